@@ -5,7 +5,7 @@ const QUANTILES = [0.5, 0.99];
 const MINUTE = 60_000;
 
 describe('a histogram of durations', () => {
-  it('tells quantiles within 7 %, whatever the size', () => {
+  it('reports quantiles within 7% at any magnitude', () => {
     for (const scale of [1, 10, 1000, 50_000, 1_000_000]) {
       const histogram = new Histogram();
       for (let i = 1; i <= 1000; i++) histogram.record(i * scale);
@@ -21,7 +21,7 @@ describe('a histogram of durations', () => {
     expect([histogram.count, histogram.sumMicros]).toEqual([6, 146]);
   });
 
-  it('takes what lies beyond its ends for the ends', () => {
+  it('clamps values outside its range', () => {
     const histogram = new Histogram();
     histogram.record(-5);
     histogram.record(2 ** 40);
@@ -34,7 +34,7 @@ describe('a histogram of durations', () => {
     expect(new Histogram().quantiles(QUANTILES, 0)).toEqual([]);
   });
 
-  it('tells of the last five minutes, however often and by how many it is read', () => {
+  it('covers the last five minutes, regardless of how often it is read', () => {
     const histogram = new Histogram();
     const median = (atMs: number) => histogram.quantiles([0.5], atMs)[0];
     for (let i = 0; i < 100; i++) histogram.record(1_000_000);

@@ -1,8 +1,8 @@
-/** Work for many items: a few at once, with the results in order. */
+/** Bounded concurrency with results in input order. */
 import { expect, it } from 'vitest';
 import { inSlices } from '../../src/base/in-slices.ts';
 
-it('goes on for several items at once, and keeps their order', async () => {
+it('processes several items at once and preserves their order', async () => {
   let underWay = 0;
   let most = 0;
   const items = Array.from({ length: 100 }, (_, i) => i);

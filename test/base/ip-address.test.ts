@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { addressBytes, hostAddress } from '../../src/base/ip-address.ts';
 
 describe('IP addresses', () => {
-  it('are written as Java writes them', () => {
+  it('are formatted as in Java', () => {
     const written: Readonly<Record<string, string>> = {
       '10.0.0.1': '10.0.0.1',
       '::1': '0:0:0:0:0:0:0:1',
@@ -27,7 +27,7 @@ describe('IP addresses', () => {
     ':1',
     '12345::',
     'g::',
-  ])('%j is none', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => addressBytes(text)).toThrow(RangeError);
   });
 });

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { Newlines } from '../../src/base/newlines.ts';
 import { fc } from '../support/fast-check.ts';
 
-/** Bytes around the newline, and those that arithmetic on words might take for one. */
+/** Byte values near the newline, and those that word arithmetic might mistake for one. */
 const byte = fc.constantFrom(0, 9, 10, 11, 13, 0x8a, 0xff, 97);
 
 describe('newlines', () => {
-  it('are found where a native search finds them, wherever the search begins', () => {
+  it('are found at the same positions as by a native search, from any start', () => {
     fc.assert(
       fc.property(fc.array(byte, { maxLength: 70 }), fc.nat(3), (bytes, words) => {
         const memory = Buffer.alloc(words * 4 + bytes.length + 1, 10);

@@ -13,16 +13,16 @@ describe('a configuration', () => {
     ['UTF-16 of the other order with a mark', bigEndian(`\uFEFF${TEXT}`)],
     ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
     ['UTF-16 of the other order without a mark', bigEndian(TEXT)],
-  ])('is the same text in %s', (_, bytes) => {
+  ])('decodes to the same text in %s', (_, bytes) => {
     expect(decodeText(bytes, 'utf8')).toBe(TEXT);
   });
 
-  it('is ISO-8859-1 where that is the rule and nothing else is marked', () => {
+  it('falls back to ISO-8859-1 if requested and no encoding is detected', () => {
     expect(decodeText(Buffer.from(TEXT, 'latin1'), 'latin1')).toBe(TEXT);
     expect(decodeText(Buffer.from(`\uFEFF${TEXT}`), 'latin1')).toBe(TEXT);
   });
 
-  it('survives a last byte without its other half', () => {
+  it('tolerates an odd trailing byte in UTF-16', () => {
     expect(decodeText(Buffer.concat([bigEndian('\uFEFFab'), Buffer.from([0])]), 'utf8')).toBe('ab');
   });
 });

@@ -18,7 +18,7 @@ interface Kind {
   readonly read: (bytes: Uint8Array, at: number, end: number) => number;
   readonly write: (target: Uint8Array, at: number, value: number) => number;
   readonly size: (value: number) => number;
-  /** The raw number that is cut into groups of seven bits. */
+  /** The raw number that is split into groups of seven bits. */
   readonly raw: (value: number) => bigint;
   readonly table: readonly number[];
   readonly any: fc.Arbitrary<number>;
@@ -97,7 +97,7 @@ const KINDS: readonly Kind[] = [
   },
 ];
 
-/** The obvious form. */
+/** A naive reference implementation. */
 function groups(raw: bigint): number[] {
   const bytes: number[] = [];
   for (let rest = raw; ; rest >>= 7n) {
@@ -122,13 +122,13 @@ describe.each(KINDS)('$name', ({ read, write, size, raw, table, any }) => {
     }
   };
 
-  it.each(table)('writes and reads %d, and refuses every cut of it', check);
+  it.each(table)('writes and reads %d, and rejects every truncation', check);
 
-  it('agrees with the obvious form on any value', () => {
+  it('agrees with the reference implementation on any value', () => {
     fc.assert(fc.property(any, check));
   });
 
-  it('accepts an overlong zero and refuses an endless one', () => {
+  it('accepts an overlong zero and rejects an unterminated varint', () => {
     expect(read(Uint8Array.of(0x80, 0x80, 0x00), 0, 3)).toBe(0);
     expect(varintEnd).toBe(3);
     read(new Uint8Array(20).fill(0x80), 0, 20);
@@ -136,14 +136,14 @@ describe.each(KINDS)('$name', ({ read, write, size, raw, table, any }) => {
   });
 });
 
-describe('limits of width', () => {
-  it('refuses 33 bits', () => {
+describe('width limits', () => {
+  it('rejects 33 bits', () => {
     readUnsignedVarint(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x1f), 0, 5);
     expect(varintEnd).toBe(-1);
   });
 
   it.each([2n ** 53n, -(2n ** 53n), 2n ** 63n - 1n, -(2n ** 63n)])(
-    'refuses the varlong %d, no safe integer',
+    'rejects the varlong %d, which is not a safe integer',
     (value) => {
       const bytes = Uint8Array.from(groups(value < 0n ? -2n * value - 1n : 2n * value));
       readVarlong(bytes, 0, bytes.length);

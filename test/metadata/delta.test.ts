@@ -33,8 +33,8 @@ function withTopic(...more: MetadataRecord[]): MetadataImage {
   return imageOf([topic('t', T1), partition(T1, 0), partition(T1, 1), ...more]);
 }
 
-describe('epochs of a partition', () => {
-  it('count every change, and for leaders every naming, also of the same one', () => {
+describe('partition epochs', () => {
+  it('increment on every change, and the leader epoch whenever a leader is named', () => {
     const image = withTopic(
       change(T1, 0, { isr: [1] }),
       change(T1, 0, { leader: 1 }),
@@ -45,7 +45,7 @@ describe('epochs of a partition', () => {
     expect(image.topics.partition('t', 1)).toMatchObject({ leaderEpoch: 0, partitionEpoch: 0 });
   });
 
-  it('keep what a change does not name', () => {
+  it('keep the fields that a change omits', () => {
     const image = withTopic(change(T1, 0, { eligibleLeaderReplicas: [2], lastKnownElr: [1], isr: [1] }));
     const after = imageOf([change(T1, 0, { isr: [1, 2] })], image).topics.partition('t', 0);
     expect(after).toMatchObject({ elr: [2], lastKnownElr: [1], isr: [1, 2], replicas: [1, 2] });
@@ -53,7 +53,7 @@ describe('epochs of a partition', () => {
 });
 
 describe('directories', () => {
-  it('go with their replicas', () => {
+  it('follow their replicas', () => {
     const image = withTopic(change(T1, 0, { directories: [T2, DIR] }));
     const first = image.topics.partition('t', 0);
     expect(first && replicaDirectory(first, 2)).toBe(DIR);
@@ -90,7 +90,7 @@ describe('topics', () => {
     expect(before.topics.byName('t')?.partitions.length).toBe(2);
   });
 
-  it('may be removed and made anew under the same name in one delta', () => {
+  it('can be removed and recreated under the same name in one delta', () => {
     const before = withTopic(config('a', '1'));
     const after = imageOf(
       [metadataRecord('removeTopic', 0, { topicId: T1 }), topic('t', T2), partition(T2, 0), config('b', '2')],
@@ -102,12 +102,12 @@ describe('topics', () => {
     expect(after.topics.size).toBe(1);
   });
 
-  it('may be made and removed in one delta', () => {
+  it('can be created and removed in one delta', () => {
     const after = imageOf([topic('x', T1), partition(T1, 0), metadataRecord('removeTopic', 0, { topicId: T1 })]);
     expect(after.topics.size).toBe(0);
   });
 
-  it('tell what was created, changed and deleted', () => {
+  it('report what was created, changed and deleted', () => {
     const before = withTopic();
     const delta = new MetadataDelta(before);
     delta.replay(change(T1, 1, { isr: [1] }));
@@ -128,11 +128,11 @@ describe('topics', () => {
     ['a topic twice', topic('t', T2)],
     ['the removal of nothing', metadataRecord('removeTopic', 0, { topicId: T2 })],
     ['a broker that is not there', metadataRecord('fenceBroker', 0, { id: 9, epoch: 0 })],
-  ])('refuse %s: the log is broken', (_what, record) => {
+  ])('reject %s as an inconsistent log', (_what, record) => {
     expect(() => imageOf([record], withTopic())).toThrow(/metadata log is inconsistent/);
   });
 
-  it('refuse a gap in their partitions', () => {
+  it('reject a gap in their partition ids', () => {
     expect(() => imageOf([partition(T1, 3)], withTopic())).toThrow(/lacks partition 2/);
   });
 });
@@ -140,13 +140,13 @@ describe('topics', () => {
 describe('ClearElr', () => {
   const elr = { eligibleLeaderReplicas: [2], lastKnownElr: [1] };
 
-  it('clears one topic, a change of its partitions like any other', () => {
+  it('clears one topic and increments its partition epochs', () => {
     const before = withTopic(change(T1, 1, elr));
     const after = imageOf([metadataRecord('clearElr', 0, { topicName: 't' })], before).topics.partition('t', 1);
     expect(after).toMatchObject({ elr: [], lastKnownElr: [], partitionEpoch: 2 });
   });
 
-  it('clears all topics with an empty name, those of the same delta included', () => {
+  it('clears all topics if the name is empty, including those created in the same delta', () => {
     const before = withTopic(change(T1, 1, elr));
     const after = imageOf(
       [topic('u', T2), partition(T2, 0, elr), metadataRecord('clearElr', 0, { topicName: '' })],
@@ -172,7 +172,7 @@ describe('brokers', () => {
   const brokerChange = (more: object) =>
     metadataRecord('brokerRegistrationChange', 3, { brokerId: 1, brokerEpoch: 10, ...more });
 
-  it('change only what a record names', () => {
+  it('change only in the fields that a record sets', () => {
     const unfenced = imageOf([register(), brokerChange({ fenced: -1 })]);
     expect(unfenced.brokers.get(1)).toMatchObject({ fenced: false, logDirs: [DIR], cordonedLogDirs: null });
     const next = imageOf([brokerChange({ inControlledShutdown: 1, cordonedLogDirs: [] })], unfenced);
@@ -180,11 +180,11 @@ describe('brokers', () => {
     expect(imageOf([brokerChange({ fenced: 1 })], next).brokers.get(1)?.fenced).toBe(true);
   });
 
-  it('know the offset of their registration', () => {
+  it('record the offset of their registration', () => {
     expect(imageOf([topic('t', T1), register()]).brokers.get(1)?.registrationOffset).toBe(1);
   });
 
-  it('go when they are unregistered, and only in their epoch', () => {
+  it('are removed when unregistered with the matching epoch', () => {
     const image = imageOf([register()]);
     const unregister = (brokerEpoch: number) => metadataRecord('unregisterBroker', 0, { brokerId: 1, brokerEpoch });
     expect(() => imageOf([unregister(9)], image)).toThrow(/epoch 9 instead of 10/);
@@ -192,7 +192,7 @@ describe('brokers', () => {
   });
 });
 
-describe('records that nothing uses yet', () => {
+describe('verbatim records', () => {
   const quota = (name: string | null, remove = false) =>
     metadataRecord('clientQuota', 0, {
       entity: [{ entityType: 'user', entityName: name }],
@@ -201,15 +201,15 @@ describe('records that nothing uses yet', () => {
       remove,
     });
 
-  it('are kept by what they are about, and go by it', () => {
+  it('are stored and removed by key', () => {
     const image = imageOf([quota('alice'), quota(null), quota('alice')]);
     expect(image.clientQuotas.size).toBe(2);
     expect(imageOf([quota('alice', true)], image).clientQuotas.size).toBe(1);
   });
 
-  it('keep tags that this software does not know', () => {
+  it('keep unknown tags', () => {
     const plain = Buffer.from(encodeRecord(quota('alice')));
-    // One unknown tag (9) of one byte instead of no tags at the end of the record.
+    // Replace the empty tag section at the end of the record with one unknown one-byte tag (9).
     const tagged = Buffer.concat([plain.subarray(0, plain.length - 1), Buffer.from([1, 9, 1, 42])]);
     const image = imageOf([decodeRecord(tagged)]);
     const [record] = image.clientQuotas.values();
@@ -224,11 +224,11 @@ describe('frames', () => {
     ['an unknown version', '010c05'],
     ['nothing', ''],
     ['trailing bytes', '0114000000'],
-  ])('refuse %s', (_what, hex) => {
+  ])('reject %s', (_what, hex) => {
     expect(() => decodeRecord(Buffer.from(hex, 'hex'))).toThrow();
   });
 
-  it('are as Kafka writes them', () => {
+  it('match what Kafka writes', () => {
     const record = metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel: 30 });
     expect(Buffer.from(encodeRecord(record)).toString('hex')).toBe(
       `010c0011${Buffer.from('metadata.version').toString('hex')}001e00`,
@@ -236,12 +236,12 @@ describe('frames', () => {
   });
 });
 
-it('an empty delta gives an image that differs in its offset alone', () => {
+it('an empty delta changes only the offset of the image', () => {
   const image = new MetadataDelta(EMPTY_IMAGE).apply({ offset: 5, epoch: 1, timestampMs: 2 });
   expect(image).toEqual({ ...EMPTY_IMAGE, offset: 5, epoch: 1, timestampMs: 2 });
 });
 
-describe('what leads from one image to another, as for a node that was left behind', () => {
+describe('the delta between two images, as on a node that has fallen behind', () => {
   const quota = (user: string, remove = false) =>
     metadataRecord('clientQuota', 0, {
       entity: [{ entityType: 'user', entityName: user }],
@@ -250,7 +250,7 @@ describe('what leads from one image to another, as for a node that was left behi
       remove,
     });
 
-  it('names only what has changed, and what is gone', () => {
+  it('contains only changes and deletions', () => {
     const version = metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel: 30 });
     const before = withTopic(
       version,

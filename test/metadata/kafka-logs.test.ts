@@ -1,4 +1,4 @@
-/** What Kafka 4.3.1 wrote: two nodes with topics, configs, restarts clean and unclean, and a snapshot. */
+/** Logs written by Kafka 4.3.1: two nodes with topics, configs, clean and unclean restarts, and a snapshot. */
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceType, configsOf, topicConfigs } from '../../src/metadata/image.ts';
 import { ImageBuilder } from '../../src/metadata/image-builder.ts';
@@ -16,7 +16,7 @@ function snapshotContent(): SnapshotContent {
   return new SnapshotContent({ endOffset: 200, epoch: 4 }, fixture(SNAPSHOT), SNAPSHOT);
 }
 
-describe.each(LOGS)('%s of Kafka 4.3.1', (name) => {
+describe.each(LOGS)('%s from Kafka 4.3.1', (name) => {
   it('is re-encoded byte for byte', () => {
     for (const batch of committedBatches(fixture(name))) {
       for (const value of batch.values) {
@@ -26,7 +26,7 @@ describe.each(LOGS)('%s of Kafka 4.3.1', (name) => {
     }
   });
 
-  it('gives the same image again from the records of its image', () => {
+  it('round-trips through the snapshot records of its image', () => {
     const image = imageOfLog(fixture(name));
     expect(plain(imageOf(metadataRecordsOf(image)))).toEqual(plain(image));
   });
@@ -35,7 +35,7 @@ describe.each(LOGS)('%s of Kafka 4.3.1', (name) => {
 describe('the log of a static node', () => {
   const image = imageOfLog(fixture('static.log'));
 
-  it('ends as its broker left it: fenced, and its partitions without a leader', () => {
+  it('ends with the broker fenced and its partitions leaderless', () => {
     const broker = image.brokers.get(1);
     expect(broker).toMatchObject({ epoch: 109, fenced: true, inControlledShutdown: true, cordonedLogDirs: [] });
     expect(image.topics.byName('a')).toBeUndefined();
@@ -61,7 +61,7 @@ describe('the log of a static node', () => {
     expect(image.features.get('metadata.version')).toBe(30);
   });
 
-  it('shows nothing of the bootstrap transaction before it ends', () => {
+  it('hides the bootstrap transaction until it ends', () => {
     const builder = new ImageBuilder();
     const [control, bootstrap] = committedBatches(fixture('static.log'));
     builder.applyBatch(control as never);
@@ -73,7 +73,7 @@ describe('the log of a static node', () => {
 });
 
 describe('the control batches of a dynamic node', () => {
-  it('name leader, version and voters', () => {
+  it('identify the leader, version and voters', () => {
     const control = readControlBatch(fixture('dynamic.log'), 0);
     expect(control).toMatchObject({ leaderId: 1, kraftVersion: 1 });
     expect(control.voters?.[0]).toMatchObject({
@@ -85,8 +85,8 @@ describe('the control batches of a dynamic node', () => {
   });
 });
 
-describe('a snapshot of Kafka 4.3.1', () => {
-  it('is the image of the log up to it, but for configs that Kafka keeps of a topic deleted before', () => {
+describe('a snapshot from Kafka 4.3.1', () => {
+  it('equals the replayed log, except for configs that Kafka retains for a deleted topic', () => {
     const fromSnapshot = new ImageBuilder().applySnapshot(snapshotContent()).image;
     const fromLog = imageOfLog(fixture('with-snapshot.log'), 200);
     const staleConfigs = fromSnapshot.configs.withOne('2:a', undefined);
@@ -95,7 +95,7 @@ describe('a snapshot of Kafka 4.3.1', () => {
     expect(fromSnapshot).toMatchObject({ offset: 199, epoch: 4 });
   });
 
-  it('over an image that lags behind is told as the difference between the two', () => {
+  it('is published as a delta from an older image', () => {
     const before = imageOfLog(fixture('with-snapshot.log'), 60);
     const after = new ImageBuilder().applySnapshot(snapshotContent()).image;
     expect(before.topics.byName('a')).toBeDefined();
@@ -105,7 +105,7 @@ describe('a snapshot of Kafka 4.3.1', () => {
   });
 });
 
-describe('names of snapshots', () => {
+describe('snapshot file names', () => {
   it.each([
     [SNAPSHOT, { endOffset: 200, epoch: 4 }],
     ['00000000000000000200-0000000004.checkpoint.part', null],

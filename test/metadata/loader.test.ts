@@ -19,7 +19,7 @@ const topic = metadataRecord('topic', 0, { name: 't', topicId: T1 });
 class Log {
   readonly failures: unknown[] = [];
   readonly loader = new MetadataLoader((cause) => this.failures.push(cause));
-  /** Set to something beyond what was handed on: the log is still being read. */
+  /** Set beyond the delivered offset to simulate a log that is still being read. */
   highWatermark: number | undefined;
   #offset = 0;
 
@@ -70,7 +70,7 @@ describe('the loader', () => {
     expect(publisher.seen).toEqual(['0 [] 100', '1 [t] 100', '2 [] 100']);
   });
 
-  it('stops the node where a publisher throws behind its preparation', async () => {
+  it('stops the node if a publisher throws after preparing', async () => {
     const log = new Log();
     const failure = new Error('a bug');
     log.loader.addPublisher({
@@ -83,7 +83,7 @@ describe('the loader', () => {
     await expect.poll(() => log.failures, { timeout: 30_000 }).toEqual([failure]);
   });
 
-  it('publishes each batch, empty ones too', () => {
+  it('publishes every batch, including empty ones', () => {
     const log = new Log();
     const publisher = new Publisher();
     log.loader.addPublisher(publisher);
@@ -92,7 +92,7 @@ describe('the loader', () => {
     expect(publisher.seen).toEqual(['0 [] 100', '1 [t] 100']);
   });
 
-  it('holds a transaction back until it ends, over several batches', () => {
+  it('withholds a multi-batch transaction until it ends', () => {
     const log = new Log();
     const publisher = new Publisher();
     log.loader.addPublisher(publisher);
@@ -104,7 +104,7 @@ describe('the loader', () => {
     expect(publisher.seen).toEqual(['0 [] 100', '4 [t] 100']);
   });
 
-  it('drops what is aborted and publishes what came before it in the batch', () => {
+  it('drops an aborted transaction and publishes the preceding records of the batch', () => {
     const log = new Log();
     const publisher = new Publisher();
     log.loader.addPublisher(publisher);
@@ -113,7 +113,7 @@ describe('the loader', () => {
     expect(log.loader.image.topics.size).toBe(1);
   });
 
-  it('gives a late publisher the image that there is', () => {
+  it('gives a late publisher the current image', () => {
     const { loader } = new Log();
     for (const batch of committedBatches(fixture('static.log'))) loader.onCommit(batch);
     let given: MetadataDelta | undefined;
@@ -125,7 +125,7 @@ describe('the loader', () => {
     expect(plain(given?.apply({ offset: 0, epoch: 0, timestampMs: 0 }) as MetadataImage)).toEqual(plain(loader.image));
   });
 
-  it('says when an offset is reached', async () => {
+  it('notifies when an offset has been applied', async () => {
     const log = new Log();
     const reached: string[] = [];
     void log.loader.whenApplied(1).then(() => reached.push('1'));
@@ -163,7 +163,7 @@ describe('snapshots', () => {
     return { time, made, log };
   }
 
-  it('are made after enough bytes', async () => {
+  it('are written after enough bytes', async () => {
     const { made, log } = generator(250, 0);
     for (let i = 0; i < 7; i++) {
       log.commit(noOp);
@@ -176,7 +176,7 @@ describe('snapshots', () => {
     ]);
   });
 
-  it('are made after enough time', () => {
+  it('are written after enough time', () => {
     const { made, log, time } = generator(1e9, 1000);
     log.commit(noOp);
     time.advance(999);
@@ -187,7 +187,7 @@ describe('snapshots', () => {
     expect(made).toEqual([{ endOffset: 3, epoch: 1 }]);
   });
 
-  it('are not made of the past', () => {
+  it('are not written while catching up', () => {
     const { made, log } = generator(50, 0);
     log.highWatermark = 2;
     log.commit(noOp);

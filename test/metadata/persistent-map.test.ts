@@ -4,7 +4,7 @@ import { fc } from '../support/fast-check.ts';
 
 const keys = fc.oneof(fc.string(), fc.integer({ min: 0, max: 20 }).map(String));
 
-it('behaves as a Map whose every version stays as it was', () => {
+it('behaves like a Map whose old versions never change', () => {
   const change = fc.tuple(keys, fc.option(fc.integer(), { nil: undefined }));
   fc.assert(
     fc.property(fc.array(fc.array(change)), (steps) => {
@@ -26,7 +26,7 @@ it('behaves as a Map whose every version stays as it was', () => {
   );
 });
 
-it('spreads numbers as well, negative ones too', () => {
+it('supports numeric keys, including negative ones', () => {
   const map = PersistentMap.empty<number, string>().with(new Map([-1, 0, 256, 5].map((n) => [n, String(n)])));
   expect([...map.keys()].sort((a, b) => a - b)).toEqual([-1, 0, 5, 256]);
   expect(map.has(-1)).toBe(true);

@@ -1,4 +1,4 @@
-/** Recorded logs of Kafka and short ways to make records and images. */
+/** Recorded Kafka logs, and helpers that build records and images. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { MetadataDelta } from '../../src/metadata/delta.ts';
@@ -42,7 +42,7 @@ export function imageOf(records: Iterable<MetadataRecord>, before: MetadataImage
   return delta.apply({ offset, epoch: 1, timestampMs: 1 });
 }
 
-/** An image as plain data, to be compared whatever the order of its maps. */
+/** Converts an image to plain data that can be compared regardless of map order. */
 export function plain(image: MetadataImage): unknown {
   const sorted = <V>(entries: Iterable<readonly [string | number, V]>): unknown[] =>
     [...entries]

@@ -1,4 +1,4 @@
-/** Values of every message at every version, for property tests; made from the recorded facts. */
+/** Arbitrary values of every message at every version, built from the recorded facts, for property tests. */
 import { fc } from '../support/fast-check.ts';
 import { type FieldFact, type MessageFact, within } from './facts.ts';
 import { absentOf } from './reference-codec.ts';
@@ -72,7 +72,7 @@ function structOf(fields: readonly FieldFact[], message: MessageFact, version: n
     .map(([value, unknownTags]) => (unknownTags === undefined ? value : { ...value, unknownTags }));
 }
 
-/** Complete values, as decoding gives them. */
+/** Complete values, as decoding returns them. */
 export function messageArbitrary(message: MessageFact, version: number): fc.Arbitrary<Struct> {
   return structOf(message.fields, message, version);
 }

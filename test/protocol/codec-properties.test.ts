@@ -8,7 +8,7 @@ import { type Form, formsOf } from './forms.ts';
 import { referenceDecode, referenceEncode } from './reference-codec.ts';
 import { schemaOf } from './schemas.ts';
 
-/** A property's seed is printed when it fails; KTS_TEST_RUNS asks for more runs. */
+/** A failing property prints its seed. KTS_TEST_RUNS sets the number of runs. */
 const RUNS = Number(process.env['KTS_TEST_RUNS'] ?? 8);
 
 function check(form: Form, fact: MessageFact, version: number, value: Record<string, unknown>, bytes: Buffer): void {
@@ -19,7 +19,7 @@ function check(form: Form, fact: MessageFact, version: number, value: Record<str
   if (!isDeepStrictEqual(decoded, value)) expect({ where, value: decoded }).toEqual({ where, value });
 }
 
-/** What a decoder makes of bytes: the value, or that it refused them. Anything but a ProtocolError is passed on. */
+/** Returns the decoded value, or a marker if the bytes were rejected. Any other error is rethrown. */
 function outcome(decode: () => unknown, refusal: new (message?: string) => Error): unknown {
   try {
     return { value: decode() };
@@ -29,7 +29,7 @@ function outcome(decode: () => unknown, refusal: new (message?: string) => Error
   }
 }
 
-/** Flips, cuts, inserts and overwrites, with the lengths that hurt. */
+/** Flips, truncates, inserts and overwrites bytes, including with dangerous length values. */
 function mutate(bytes: Buffer, changes: readonly { kind: number; at: number; byte: number }[]): Buffer {
   let mutated: Buffer = Buffer.from(bytes);
   for (const { kind, at, byte } of changes) {
@@ -62,7 +62,7 @@ describe.each(FACTS.map((fact) => [fact.name, fact] as const))('%s', (_name, fac
     }
   });
 
-  it('answers a ProtocolError or the right value to hostile bytes', () => {
+  it('returns the correct value or throws a ProtocolError for hostile bytes', () => {
     const versions = versionsOf(fact);
     for (const version of new Set([versions[0], versions.at(-1)] as number[])) {
       const [generated, closures] = formsOf(schemaOf(fact.name), version);

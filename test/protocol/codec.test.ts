@@ -24,7 +24,7 @@ import { formsOf } from './forms.ts';
 import { referenceEncode } from './reference-codec.ts';
 import { schemaOf } from './schemas.ts';
 
-/** One of each kind of field; version 0 is not flexible, `late` comes with version 1, `gone` ends with it. */
+/** One field of each kind. Version 0 is not flexible; version 1 adds `late` and removes `gone`. */
 const sample = message(
   { name: 'Sample', kind: 'request', versions: '0-2', flexible: '1+' },
   {
@@ -68,7 +68,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       });
     });
 
-    it('fields left out take their defaults', () => {
+    it('omitted fields get their defaults', () => {
       expect(form(0).encode({ id: 5 }).toString('hex')).toBe('00000005ffffffff0000000700000008');
       expect(
         form(0)
@@ -82,7 +82,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       expect(() => form(0).encode({})).toThrow(ProtocolError);
     });
 
-    it('a value other than the default is refused by a version that lacks the field', () => {
+    it('a non-default value is rejected by a version that lacks the field', () => {
       expect(() => form(0).encode({ id: 5, late: 0 })).toThrow(ProtocolError);
       expect(() => form(2).encode({ id: 5, gone: [] })).toThrow(ProtocolError);
       expect(() => form(0).encode({ id: 5, first: { a: 1 } })).toThrow(ProtocolError);
@@ -90,7 +90,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       expect(() => form(0).encode({ id: 5, third: [1] })).toThrow(ProtocolError);
     });
 
-    it('the default itself is not refused', () => {
+    it('the default value is accepted', () => {
       const given = { id: 5, late: -1, first: { a: 0 }, second: null, third: [] };
       expect(form(0).encode(given)).toEqual(form(0).encode({ id: 5 }));
     });
@@ -99,7 +99,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       expect(form(1).encode({ id: 5, ignored: 'y' })).toEqual(form(1).encode({ id: 5 }));
     });
 
-    it('null is refused where the version does not allow it', () => {
+    it('null is rejected if the version does not allow it', () => {
       expect(() => form(0).encode({ id: 5, place: null })).toThrow(ProtocolError);
       expect(() => form(2).encode({ id: 5, ignored: null })).toThrow(ProtocolError);
     });
@@ -114,14 +114,14 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       ).toBe([head, '03', '0003010100', '010101', 'ac02050200000009'].join(''));
     });
 
-    it('a tagged field that fills the scratch moves into a larger one', () => {
+    it('a tagged field that fills the scratch buffer grows it', () => {
       const value = { ...DEFAULTS, id: 5, third: Array(60).fill(1) };
       const bytes = form(1).encode(value);
       for (let size = bytes.length - 8; size < bytes.length + 8; size++)
         expect(form(1).encode(value, size)).toEqual(bytes);
     });
 
-    it('a tagged field longer than 127 bytes has a longer size', () => {
+    it('a tagged field longer than 127 bytes gets a longer size prefix', () => {
       const value = { id: 5, second: 'a'.repeat(200), third: Array(5000).fill(1) };
       expect(form(1).decode(form(1).encode(value))).toEqual({ ...DEFAULTS, ...value });
     });
@@ -149,7 +149,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
       ['an unknown tag beyond the bytes', '01' + 'e807ffffffff0f00'],
       ['a count that never ends', 'ffffffffff'],
       ['four billion tags', 'ffffffff0f'],
-    ])('%s is refused', (_what, tags) => {
+    ])('%s is rejected', (_what, tags) => {
       expect(() => form(1).decode(Buffer.from(`00000005ffffffff00000000070000000800${tags}`, 'hex'))).toThrow(
         ProtocolError,
       );
@@ -169,7 +169,7 @@ describe('stored structs', () => {
     rack: null,
   };
 
-  it('keep tagged fields that are not known, on every level', () => {
+  it('keep unknown tagged fields at every level', () => {
     const value = { ...record, unknownTags: [{ tag: 9, data: Buffer.alloc(300, 1) }] };
     const decoded = decodeMessage(registerBrokerRecord, 3, encodeMessage(registerBrokerRecord, 3, value));
     expect(decoded.unknownTags).toEqual(value.unknownTags);
@@ -192,7 +192,7 @@ describe('stored structs', () => {
     expect(encodeMessage(registerBrokerRecord, 3, decoded)).toEqual(bytes);
   });
 
-  it('have no member for them when there are none', () => {
+  it('have no unknownTags property if there are none', () => {
     const { endPoints, ...rest } = record;
     const decoded = decodeMessage(
       registerBrokerRecord,
@@ -203,7 +203,7 @@ describe('stored structs', () => {
   });
 });
 
-describe('the face of the codec', () => {
+describe('the codec API', () => {
   const request = { topics: [{ name: 'a' }, { name: 'b' }] };
 
   it('decodes a range of a larger buffer', () => {
@@ -216,7 +216,7 @@ describe('the face of the codec', () => {
     expect(() => decodeMessage(metadataRequest, 12, within, 5, 4 + bytes.length)).toThrow(ProtocolError);
   });
 
-  it('ignores what follows a message, as Kafka does, unless it is asked to be exact', () => {
+  it('ignores trailing bytes as Kafka does, except in decodeExactly', () => {
     const bytes = encodeMessage(metadataRequest, 12, request);
     const longer = Buffer.concat([bytes, Buffer.alloc(3)]);
     expect(decodeMessage(metadataRequest, 12, longer)).toEqual(decodeExactly(metadataRequest, 12, bytes));
@@ -230,7 +230,7 @@ describe('the face of the codec', () => {
     }
   });
 
-  it('refuses ranges that are not in the bytes', () => {
+  it('rejects ranges outside the buffer', () => {
     const bytes = Buffer.alloc(10);
     for (const [start, end] of [
       [-1, 5],
@@ -243,14 +243,14 @@ describe('the face of the codec', () => {
     }
   });
 
-  it('refuses versions that the message does not have', () => {
+  it('rejects versions that the message does not have', () => {
     for (const version of [-1, 14, 1.5, Number.NaN]) {
       expect(() => decodeMessage(metadataRequest, version, Buffer.alloc(4))).toThrow(ProtocolError);
       expect(() => encodeMessage(metadataRequest, version, request)).toThrow(ProtocolError);
     }
   });
 
-  it('names the field that is wrong', () => {
+  it('names the invalid field', () => {
     const value = { throttleTimeMs: 0, responses: [{ topic: 'a', partitions: [{ partitionIndex: 2 ** 40 }] }] };
     expect(() => encodeMessage(fetchResponse, 12, value as never)).toThrow(
       /FetchResponse.responses.partitions.partitionIndex must be an int32/,
@@ -260,7 +260,7 @@ describe('the face of the codec', () => {
     );
   });
 
-  it('is usable again after a message was refused half way', () => {
+  it('is usable after a message fails partway through', () => {
     const good = encodeMessage(metadataRequest, 12, request);
     expect(() => encodeMessage(metadataRequest, 12, { topics: [{ name: 'x' }, { name: 5 as never }] })).toThrow(
       ProtocolError,
@@ -268,14 +268,14 @@ describe('the face of the codec', () => {
     expect(encodeMessage(metadataRequest, 12, request)).toEqual(good);
   });
 
-  it('gives frames that later messages do not touch', () => {
+  it('returns frames that later messages do not overwrite', () => {
     const first = encodeMessage(metadataRequest, 12, request);
     const copy = Buffer.from(first);
     encodeMessage(metadataRequest, 12, { topics: [{ name: 'zzzzzzzz' }] });
     expect(first).toEqual(copy);
   });
 
-  it('grows its scratch for large messages and goes back to small ones', () => {
+  it('grows its scratch buffer for large messages and shrinks it again', () => {
     const topics = Array.from({ length: 100_000 }, (_, i) => ({ name: `topic-${i}-with-a-longer-name-than-most` }));
     const bytes = encodeMessage(metadataRequest, 12, { topics });
     expect(decodeMessage(metadataRequest, 12, bytes).topics).toHaveLength(100_000);
@@ -287,7 +287,7 @@ describe('the face of the codec', () => {
     expect(printSource(metadataRequest, 12, 'encode')).toContain('function encodeMetadataRequestV12(');
   });
 
-  it('works where code generation is forbidden', () => {
+  it('works if code generation is disallowed', () => {
     const script = `
       import { decodeMessage, encodeMessage } from ${JSON.stringify(new URL('../../src/protocol/codec.ts', import.meta.url).href)};
       import { metadataRequest } from ${JSON.stringify(new URL('../../src/protocol/messages/metadata.ts', import.meta.url).href)};
@@ -303,15 +303,15 @@ describe('the face of the codec', () => {
 });
 
 describe('hostile lengths', () => {
-  it('a count is refused before anything of its size is made', () => {
+  it('an excessive count is rejected before anything is allocated', () => {
     const count = Buffer.from('7fffffff', 'hex');
     for (const form of formsOf(metadataRequest, 4)) {
       expect(() => form.decode(Buffer.concat([count, Buffer.alloc(100)]))).toThrow(/length 2147483647 is beyond/);
     }
   });
 
-  it('the bytes left are divided by the least size of an element', () => {
-    // Each topic of Metadata 4 takes at least two bytes: a hundred bytes hold fifty.
+  it('the count is limited by the remaining bytes divided by the minimum element size', () => {
+    // Each topic in Metadata v4 takes at least two bytes, so a hundred bytes hold at most fifty.
     const bytes = Buffer.alloc(104);
     bytes.writeInt32BE(51, 0);
     expect(() => decodeMessage(metadataRequest, 4, bytes)).toThrow(/length 51 is beyond/);
@@ -334,7 +334,7 @@ describe('many entries', () => {
   };
 
   it.each(formsOf(groups, 0).map((form) => [form.name, form] as const))(
-    'are refused in a request beyond a million, before they take memory (%s)',
+    'are rejected above a million per request, before they use memory (%s)',
     (_, form) => {
       expect(() => form.decode(bytesOf([600_000, 399_999]))).toThrow('Groups.groups.names: a request may have 1000000');
       expect(form.decode(bytesOf([10, 20], 1_000_001))).toMatchObject({ groups: [{}, {}] });
@@ -343,7 +343,7 @@ describe('many entries', () => {
 });
 
 describe('absent fields', () => {
-  it('of records are null where they may be, as in Kafka', () => {
+  it('of type records are null if nullable, as in Kafka', () => {
     const late = message(
       { name: 'Late', kind: 'request', versions: '0-1', flexible: 'none' },
       { nullable: records('1+', { nullable: '1+' }), plain: records('1+'), blob: bytes('1+', { nullable: '1+' }) },
@@ -356,7 +356,7 @@ describe('absent fields', () => {
   });
 });
 
-/** Hundreds of thousands of refusals: `toThrow` takes longer for one than the decoder. */
+/** There are hundreds of thousands of rejections, and `toThrow` is slower than the decoder itself. */
 function isRefused(decode: () => unknown): boolean {
   try {
     decode();
@@ -375,19 +375,22 @@ describe('every message at every version', () => {
       return { value, bytes, forms: formsOf(schemaOf(fact.name), version) };
     });
 
-  it.each(FACTS.map((fact) => [fact.name, fact] as const))('%s is refused when cut at any byte', (_name, fact) => {
-    for (const { bytes, forms } of samples(fact)) {
-      const step = Math.max(1, Math.floor(bytes.length / 80));
-      const ends = Array.from({ length: Math.ceil(bytes.length / step) }, (_, i) => i * step);
-      for (const form of forms) {
-        expect(ends.filter((end) => !isRefused(() => form.decode(bytes, end)))).toEqual([]);
-        expect(ends.filter((end) => !isRefused(() => form.decode(bytes.subarray(0, end))))).toEqual([]);
+  it.each(FACTS.map((fact) => [fact.name, fact] as const))(
+    '%s is rejected when truncated at any byte',
+    (_name, fact) => {
+      for (const { bytes, forms } of samples(fact)) {
+        const step = Math.max(1, Math.floor(bytes.length / 80));
+        const ends = Array.from({ length: Math.ceil(bytes.length / step) }, (_, i) => i * step);
+        for (const form of forms) {
+          expect(ends.filter((end) => !isRefused(() => form.decode(bytes, end)))).toEqual([]);
+          expect(ends.filter((end) => !isRefused(() => form.decode(bytes.subarray(0, end))))).toEqual([]);
+        }
       }
-    }
-  });
+    },
+  );
 
   it.each(FACTS.map((fact) => [fact.name, fact] as const))(
-    '%s is whole however small the scratch is',
+    '%s is encoded correctly with any scratch buffer size',
     (_name, fact) => {
       for (const { value, bytes, forms } of samples(fact)) {
         const step = Math.max(1, Math.floor(bytes.length / 60));

@@ -1,6 +1,6 @@
 /**
- * The recorded facts about Kafka's messages (test/fixtures/protocol), read without any of the code under test.
- * Names come out as our schemas spell them; defaults come out as values.
+ * The recorded facts about Kafka's messages (test/fixtures/protocol), loaded without the code under test. Names are
+ * converted to the spelling of our schemas, and defaults to values.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -35,7 +35,7 @@ interface RawMessage {
 
 export interface FieldFact {
   readonly name: string;
-  /** Without the brackets of an array; the name of a struct has `fields`. */
+  /** The type without array brackets. For a struct, this is its name and `fields` is set. */
   readonly type: string;
   readonly array: boolean;
   readonly fields: readonly FieldFact[] | null;
@@ -45,7 +45,7 @@ export interface FieldFact {
   readonly flexible: string | undefined;
   readonly tag: number;
   readonly hasDefault: boolean;
-  /** The declared default, else the zero of the type; undefined stands for a struct of defaults. */
+  /** The declared default, or else the type's zero value. Undefined means a struct of defaults. */
   readonly absent: unknown;
   readonly ignorable: boolean;
   readonly mapKey: boolean;
@@ -63,7 +63,7 @@ export interface MessageFact {
   readonly fields: readonly FieldFact[];
 }
 
-/** Fields that Kafka calls int64 and that use its full range, so that ours are bigints. */
+/** Fields that use the full range of int64, which our schemas declare as bigints. */
 const FULL_RANGE = new Set([
   'FetchRequest.topics.partitions.highWatermark',
   'ListOffsetsRequest.topics.partitions.timestamp',
@@ -79,7 +79,7 @@ export function within(versions: string, version: number): boolean {
   return version >= Number(from) && version <= Number(to ?? from);
 }
 
-/** The valid versions, one by one. */
+/** Lists the valid versions. */
 export function versionsOf(fact: MessageFact): number[] {
   const versions: number[] = [];
   for (let version = 0; version < 100; version++) if (within(fact.validVersions, version)) versions.push(version);
@@ -152,7 +152,7 @@ function messageFact(file: string, raw: RawMessage): MessageFact {
   };
 }
 
-/** Every message that has a version; those that Kafka has removed are left out. */
+/** Every message with at least one valid version. Messages that Kafka has removed are omitted. */
 export const FACTS: readonly MessageFact[] = readdirSync(DIRECTORY)
   .filter((file) => file === 'rpc.json' || file.endsWith('-records.json') || file === 'storage-files.json')
   .sort()

@@ -1,4 +1,4 @@
-/** The two forms of the codec behind one face, so that tests can hold them against each other. */
+/** Both codec implementations with a common interface, so that tests can compare them. */
 import {
   closureDecoder,
   closureEncoder,
@@ -14,9 +14,9 @@ import type { Message } from '../../src/protocol/schema.ts';
 
 export interface Form {
   readonly name: string;
-  /** `scratchBytes`: the size that the scratch buffer begins with. */
+  /** `scratchBytes` is the initial size of the scratch buffer. */
   encode(value: unknown, scratchBytes?: number): Buffer;
-  /** The bytes behind `end` are there to be read by mistake. */
+  /** The bytes after `end` are there to catch out-of-bounds reads. */
   decode(bytes: Buffer, end?: number): unknown;
 }
 

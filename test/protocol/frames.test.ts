@@ -24,7 +24,7 @@ describe('request frames', () => {
     );
   });
 
-  it('have header version 2 from them on, where the client id is still not compact', () => {
+  it('have header version 2 in flexible versions, with a client id that is still not compact', () => {
     expect(encodeRequestFrame(metadataRequest, 9, header, { topics: null })).toEqual(
       hex('00000012 0003 0009 00000007 0002 6d65 00 00 01 00 00 00'),
     );
@@ -42,7 +42,7 @@ describe('request frames', () => {
     });
   });
 
-  it('are read back', () => {
+  it('round-trip', () => {
     for (const version of [0, 8, 9, 13]) {
       const topics = [{ name: 'a' }];
       const frame = encodeRequestFrame(metadataRequest, version, header, { topics }).subarray(4);
@@ -57,7 +57,7 @@ describe('request frames', () => {
     expect(decodeRequestHeader(frame)).toMatchObject({ clientId: 'me', bodyStart: frame.length });
   });
 
-  it('of a version to come are read as flexible: ApiVersions must be answered', () => {
+  it('of a future version are read as flexible, so that ApiVersions can respond', () => {
     expect(decodeRequestHeader(hex('0012 0063 00000007 0002 6d65 00 ffff'))).toEqual({
       apiKey: ApiKey.ApiVersions,
       apiVersion: 99,
@@ -72,7 +72,7 @@ describe('request frames', () => {
     expect(decodeRequestHeader(frame).bodyStart).toBe(12);
   });
 
-  it('of unknown APIs, cut headers and negative versions are refused or read, never worse', () => {
+  it('with unknown APIs, truncated headers or negative versions are parsed or rejected cleanly', () => {
     expect(() => decodeRequestHeader(hex('0004 0000 00000007 ffff'))).toThrow(ProtocolError);
     expect(() => decodeRequestHeader(hex('ffff 0000 00000007 ffff'))).toThrow(ProtocolError);
     const whole = hex('0003 0009 00000007 0002 6d65 00');
@@ -82,7 +82,7 @@ describe('request frames', () => {
     expect(decodeRequestHeader(hex('0003 ffff 00000007 ffff')).apiVersion).toBe(-1);
   });
 
-  it('carry records without passing them through a copy of the message', () => {
+  it('carry records without copying them through the scratch buffer', () => {
     const batch = Buffer.alloc(100_000, 5);
     const topicData = [{ name: 't', partitionData: [{ index: 0, records: batch }] }];
     const frame = encodeRequestFrame(produceRequest, 9, header, { acks: -1, timeoutMs: 1, topicData }).subarray(4);
@@ -94,7 +94,7 @@ describe('request frames', () => {
 });
 
 describe('response frames', () => {
-  it('have header version 0 before the flexible versions and 1 from them on', () => {
+  it('have header version 1 in flexible versions and 0 before', () => {
     const value = { brokers: [], topics: [] };
     expect(encodeResponseFrame(metadataResponse, 0, 7, value)).toEqual(hex('0000000c 00000007 00000000 00000000'));
     const frame = encodeResponseFrame(metadataResponse, 9, 7, value);
@@ -105,7 +105,7 @@ describe('response frames', () => {
     });
   });
 
-  it('are read although bytes follow the message', () => {
+  it('are decoded despite trailing bytes', () => {
     const value = { brokers: [], topics: [] };
     for (const version of [0, 9]) {
       const frame = Buffer.concat([encodeResponseFrame(metadataResponse, version, 7, value), Buffer.alloc(5)]);
@@ -119,14 +119,14 @@ describe('response frames', () => {
     expect(decodeResponseFrame(apiVersionsResponse, 3, frame.subarray(4)).body.errorCode).toBe(35);
   });
 
-  it('let sources of records write themselves into the one exact frame', () => {
+  it('let record sources write directly into the frame', () => {
     const written: [Uint8Array, number][] = [];
     const source = (size: number, fill: number) => ({
       sizeInBytes: size,
       copyTo(target: Uint8Array, position: number) {
         written.push([target, position]);
         target.fill(fill, position, position + size);
-        // A source may itself encode: the scratch is free by then.
+        // A source may itself encode, because the scratch buffer is free by then.
         encodeRequestFrame(metadataRequest, 9, header, { topics: null });
       },
     });
@@ -164,13 +164,13 @@ describe('response frames', () => {
     expect(frame.readInt32BE(0)).toBe(frame.length - 4);
   });
 
-  it('must get a frame of the size that was asked for', () => {
+  it('require the allocator to return the requested size', () => {
     expect(() =>
       encodeResponseFrame(metadataResponse, 0, 7, { brokers: [], topics: [] }, () => Buffer.alloc(3)),
     ).toThrow(RangeError);
   });
 
-  it('beyond two gigabytes are refused before they are allocated', () => {
+  it('above two gigabytes are rejected before allocation', () => {
     const huge = { sizeInBytes: 2 ** 31 - 1, copyTo: () => undefined };
     const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null, records: huge };
     expect(() =>

@@ -1,6 +1,6 @@
 /**
- * Frames that real clients and real Kafka nodes sent (recorded by scripts/record-frames.ts; quorum.txt comes from the
- * connections between three nodes): each is decoded and encoded again, byte for byte.
+ * Frames sent by real clients and Kafka nodes, recorded by scripts/record-frames.ts (quorum.txt comes from the
+ * connections between three nodes). Each is decoded and re-encoded byte for byte.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -25,7 +25,7 @@ interface Golden {
   readonly api: Api;
   readonly version: number;
   readonly direction: 'req' | 'rsp';
-  /** With the four size bytes. */
+  /** Includes the four-byte size. */
   readonly frame: Buffer;
 }
 
@@ -80,7 +80,7 @@ describe('golden frames', () => {
     expect(count('quorum.txt')).toBeGreaterThan(10);
   });
 
-  it('hold what the clients said', () => {
+  it('contain what the clients sent', () => {
     const request = (file: string, name: string): unknown => {
       const { api, version, frame } = GOLDEN.find(
         (golden) =>

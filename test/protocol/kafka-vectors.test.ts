@@ -1,4 +1,4 @@
-/** What Kafka 4.3.1's own classes made of these values: the corners that recorded frames do not show. */
+/** Encodings produced by Kafka 4.3.1's own classes, for edge cases that the recorded frames do not cover. */
 import { describe, expect, it } from 'vitest';
 import { consumerGroupHeartbeatResponse } from '../../src/protocol/messages/consumer-group-heartbeat.ts';
 import { fetchRequest } from '../../src/protocol/messages/fetch.ts';
@@ -99,7 +99,7 @@ describe('what Kafka writes', () => {
     }
   });
 
-  it('a field that the version lacks is refused by Kafka too', () => {
+  it('Kafka also rejects a field that the version lacks', () => {
     const value = { maxWaitMs: 0, minBytes: 0, topics: [], replicaState: { replicaId: 3 } };
     for (const form of formsOf(fetchRequest, 11)) expect(() => form.encode(value)).toThrow(/replicaState/);
   });

@@ -1,4 +1,6 @@
-/** Which Apache Kafka the recorded facts come from; scripts/kafka-facts.ts brings those of another. */
+/**
+ * The Apache Kafka version that the recorded facts come from. scripts/kafka-facts.ts records those of another version.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import * as foreign from '../../scripts/foreign-programs.ts';
@@ -7,7 +9,7 @@ import { METADATA_VERSIONS, MV } from '../../src/metadata/features.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
-it('is the one that kts names, is held against, and formats for: 4.4.0', () => {
+it('matches the version that kts reports, is tested against and formats for: 4.4.0', () => {
   expect(read('../fixtures/kafka-version.txt').trim()).toBe('4.4.0');
   expect(KAFKA_VERSION).toBe('4.4.0');
   expect(foreign.KAFKA_VERSION).toBe(KAFKA_VERSION);

@@ -1,4 +1,4 @@
-/** Decoded messages as Kafka's tools print them. */
+/** Decoded messages formatted as Kafka's tools print them. */
 import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts';
 import { messageJson } from '../../src/protocol/message-json.ts';
@@ -70,7 +70,7 @@ describe('a message as JSON', () => {
     expect(printed(0, { ...plain, real })).toContain(`"real":${expected},`);
   });
 
-  it('has tagged fields only where they say something', () => {
+  it('includes tagged fields only if they differ from the default', () => {
     const rest = { ...plain, inners: null };
     expect(printed(1, rest)).toMatch(/"inners":null}$/);
     expect(printed(1, { ...rest, numbers: [1, 2], tagged: 0 })).toMatch(/"inners":null,"numbers":\[1,2],"tagged":0}$/);

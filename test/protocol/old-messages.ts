@@ -1,13 +1,14 @@
 /**
- * Messages of the formats before Kafka 0.11, written by the classes of Kafka's Java client 4.4.0, and what those read in them: each
- * kind of compression and of timestamps, without a key, without a value, with a gap before the last one. The offsets of all go up.
+ * Messages in the formats before Kafka 0.11, written and read back by the classes of Kafka's Java client 4.4.0. They
+ * cover each codec and timestamp type, missing keys and values, and a gap before the last message. Offsets ascend
+ * across all of them.
  */
 import fs from 'node:fs';
 
 export interface OldMessageCase {
   readonly name: string;
   readonly bytes: Buffer;
-  /** Offset, timestamp, kind of timestamp, key, value. */
+  /** Offset, timestamp, timestamp type, key, value. */
   readonly records: readonly [number, number, string, string | null, string | null][];
 }
 

@@ -1,4 +1,4 @@
-/** Boundary tables: every primitive, with a length and without, flexible and not, in both forms of the codec. */
+/** Boundary values of every primitive type, flexible and non-flexible, in both codec implementations. */
 import { describe, expect, it } from 'vitest';
 import { ProtocolError } from '../../src/protocol/kafka-error.ts';
 import {
@@ -31,11 +31,11 @@ function messageOf(value: Field): Message {
 
 interface Table {
   readonly field: Field;
-  /** Value and its bytes without and with flexible lengths; the flexible ones are the same where left out. */
+  /** A value with its non-flexible and flexible encodings. The flexible one is omitted if it is the same. */
   readonly good: readonly (readonly [value: unknown, plain: string, flexible?: string])[];
-  /** Values that encoding refuses. */
+  /** Values that encoding rejects. */
   readonly bad: readonly unknown[];
-  /** Bytes that decoding refuses, without and with flexible lengths (behind them a section of no tags). */
+  /** Non-flexible and flexible encodings that decoding rejects. An empty tag section follows the flexible ones. */
   readonly badBytes?: readonly (readonly [plain: string | null, flexible: string | null])[];
 }
 
@@ -303,7 +303,7 @@ describe.each(TABLE_ROWS)('%s at version %i, %s', (_name, version, _form, table,
     ([value, plain, flexible]) => [value, (version === 1 ? (flexible ?? plain) : plain) + tail] as const,
   );
 
-  it('writes the bytes that the table gives', () => {
+  it('writes the expected bytes', () => {
     for (const [value, hex] of rows) expect(form.encode({ value }).toString('hex')).toBe(hex);
   });
 
@@ -311,7 +311,7 @@ describe.each(TABLE_ROWS)('%s at version %i, %s', (_name, version, _form, table,
     for (const [value, hex] of rows) expect(form.decode(Buffer.from(hex, 'hex'))).toEqual({ value });
   });
 
-  it('refuses them cut at any byte, and with a byte more', () => {
+  it('rejects them when truncated or extended by a byte', () => {
     for (const [, hex] of rows) {
       const bytes = Buffer.from(hex, 'hex');
       const cuts = bytes.length < 1000 ? [...bytes.keys()] : [0, 1, 2, 3, 4, bytes.length - 1];
@@ -320,11 +320,11 @@ describe.each(TABLE_ROWS)('%s at version %i, %s', (_name, version, _form, table,
     }
   });
 
-  it('refuses to write what is not of its type', () => {
+  it('rejects values of the wrong type', () => {
     for (const value of table.bad) expect(() => form.encode({ value }), String(value)).toThrow(ProtocolError);
   });
 
-  it('refuses bytes that no value has', () => {
+  it('rejects invalid encodings', () => {
     for (const pair of table.badBytes ?? []) {
       const hex = pair[version];
       if (hex === null) continue;
@@ -343,7 +343,7 @@ describe('what Kafka reads leniently', () => {
   );
 
   it.each(formsOf(messageOf(int64('0+')), 0).map((form) => [form.name, form] as const))(
-    'an int64 beyond the safe integers is the nearest one of them (%s)',
+    'an int64 outside the safe integer range is clamped (%s)',
     (_name, form) => {
       for (const [hex, value] of [
         ['0020000000000000', Number.MAX_SAFE_INTEGER],
@@ -377,7 +377,7 @@ describe('what Kafka reads leniently', () => {
     formsOf(messageOf(of(struct('Inner', { a: int8('0+') }), '0+', { nullable: '0+' })), 0).map(
       (form) => [form.name, form] as const,
     ),
-  )('any marker from zero up is a struct, any negative one is null (%s)', (_name, form) => {
+  )('a non-negative struct marker means a value, and a negative one means null (%s)', (_name, form) => {
     expect(form.decode(Buffer.from('0005', 'hex'))).toEqual({ value: { a: 5 } });
     expect(form.decode(Buffer.from('7f05', 'hex'))).toEqual({ value: { a: 5 } });
     expect(form.decode(Buffer.from('80', 'hex'))).toEqual({ value: null });

@@ -1,6 +1,6 @@
 /**
- * A slow, obvious codec that interprets the recorded facts field by field. It shares no code with the codec under test:
- * neither the schemas, nor the plans, nor the primitives.
+ * A slow, simple codec that interprets the recorded facts field by field. It shares no schemas, plans or primitives
+ * with the codec under test.
  */
 import { type FieldFact, type MessageFact, within } from './facts.ts';
 
@@ -135,7 +135,7 @@ function varint(value: number): Buffer {
 
 // ---------------------------------------------------------------------------------------------------------- decoding
 
-/** Throws a RangeError where the bytes are not the message. */
+/** Throws a RangeError if the bytes are not a valid message. */
 export function referenceDecode(fact: MessageFact, version: number, bytes: Buffer): Struct {
   const input = new Input(bytes);
   const value = decodeStruct(fact.fields, input, contextOf(fact, version));
@@ -199,7 +199,7 @@ function decodeTags(value: Struct, tagged: ReadonlyMap<number, FieldFact>, input
     const tag = input.varint();
     const size = input.varint();
     const field = tagged.get(tag);
-    // Kafka reads a field that it knows without a look at the size.
+    // Kafka ignores the size prefix of a known field.
     if (field === undefined) unknownTags.push({ tag, data: input.take(size) });
     else value[field.name] = decodeField(field, input, context);
   }

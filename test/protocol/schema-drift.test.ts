@@ -11,7 +11,7 @@ const PRIMITIVES = new Set(
   'bool int8 int16 uint16 int32 uint32 int64 bigint64 float64 string bytes records uuid'.split(' '),
 );
 
-/** What a schema and a fact have in common, in one form. */
+/** Normalizes a fact so that it can be compared with a schema. */
 function describeFact(fact: FieldFact): unknown {
   return {
     name: fact.name,
@@ -58,7 +58,10 @@ function describeSchema(name: string, { spec }: Field, fact: FieldFact | undefin
   };
 }
 
-/** A schema may declare the zero of its type as the default where Kafka does so silently; nothing else. */
+/**
+ * A schema may declare the type's zero value as the default where Kafka does so implicitly; no other difference is
+ * allowed.
+ */
 function describeDefault(name: string, { spec }: Field, fact: FieldFact | undefined): unknown {
   if (!spec.hasDefault) return 'none declared';
   const value =
@@ -71,7 +74,7 @@ function describeDefault(name: string, { spec }: Field, fact: FieldFact | undefi
 const NOT_RECORDED = 'an API is added with its facts: docs/internals/testing.md, "Following the next Kafka"';
 
 describe('the schemas and the recorded facts', () => {
-  it('are of the same messages', () => {
+  it('cover the same messages', () => {
     expect(SCHEMAS.map((schema) => schema.name).sort(), NOT_RECORDED).toEqual(FACTS.map((fact) => fact.name).sort());
   });
 
@@ -107,8 +110,8 @@ describe('the schemas and the recorded facts', () => {
   });
 });
 
-describe('the tables beside the schemas', () => {
-  it('list every API once, with the key, versions and listeners that are recorded', () => {
+describe('the API and error tables', () => {
+  it('list every API once, with the recorded key, versions and listeners', () => {
     const facts = FACTS.filter(({ kind }) => kind === 'request');
     const recorded = facts.map(({ name, apiKey, validVersions, flexible, listeners }) => [
       apiKey,
@@ -127,7 +130,7 @@ describe('the tables beside the schemas', () => {
     for (const key of [-1, 4, 5, 6, 7, 95, 32767]) expect(firstFlexibleVersion(key)).toBeUndefined();
   });
 
-  it('docs/reference/protocol-apis.md shows the rows', async () => {
+  it('generate docs/reference/protocol-apis.md', async () => {
     const rows = APIS.map((api) => {
       const { min, max } = advertisedVersions(api);
       const listeners = api.listeners.join(', ');
@@ -148,7 +151,7 @@ describe('the tables beside the schemas', () => {
     await expect(`${[...head, ...rows].join('\n')}\n`).toMatchFileSnapshot('../../docs/reference/protocol-apis.md');
   });
 
-  it('hold the error codes as recorded', () => {
+  it('contain the recorded error codes', () => {
     const facts = JSON.parse(readFileSync(new URL('../fixtures/protocol/error-codes.json', import.meta.url), 'utf8'));
     expect(ERROR_ROWS).toEqual(facts);
   });
@@ -167,7 +170,7 @@ describe('what the codec relies on', () => {
     }
   }
 
-  it('elements of arrays take at least one byte, so that counts are bounded by the bytes left', () => {
+  it('array elements take at least one byte, so that counts are bounded by the remaining bytes', () => {
     for (const [name, version, plan] of plans) {
       everyStruct(plan, (struct) => {
         for (const field of struct.fields) {
@@ -200,7 +203,7 @@ describe('what the codec relies on', () => {
     }
   });
 
-  it('no struct has a field named as the kept unknown tags are', () => {
+  it('no struct has a field named unknownTags', () => {
     for (const [, , plan] of plans) {
       everyStruct(plan, (struct) => {
         expect(struct.fields.map((field) => field.name)).not.toContain('unknownTags');

@@ -1,4 +1,4 @@
-/** Every schema of the tree, found by looking, so that none is left out of the tests. */
+/** Discovers every schema in the source tree, so that the tests cannot miss one. */
 import { readdirSync } from 'node:fs';
 import type { Message } from '../../src/protocol/schema.ts';
 

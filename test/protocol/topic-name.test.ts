@@ -1,8 +1,8 @@
-/** The names that Kafka lets a topic have, at their edges. */
+/** Edge cases of Kafka's topic name rules. */
 import { expect, it } from 'vitest';
 import { topicNameProblem } from '../../src/protocol/topic-name.ts';
 
-it.each(['a', '...', '._-', 'x'.repeat(249), '-a', '0'])("'%s' can be a topic's name", (name) => {
+it.each(['a', '...', '._-', 'x'.repeat(249), '-a', '0'])("'%s' is a valid topic name", (name) => {
   expect(topicNameProblem(name)).toBeNull();
 });
 
@@ -14,6 +14,6 @@ it.each([
   ['a b', 'contains one or more characters other than'],
   ['é', 'contains one or more characters other than'],
   ['a\n', 'contains one or more characters other than'],
-])("'%s' cannot", (name, problem) => {
+])("'%s' is not a valid topic name", (name, problem) => {
   expect(topicNameProblem(name)).toContain(problem);
 });

@@ -11,10 +11,10 @@ const book = () =>
     random: nodeRuntime.random,
   });
 
-describe('what an answer tells of the leader', () => {
+describe('the leader address in a response', () => {
   it.each([
     ['a host', 'h1:9093', 'h2:9093', 'h1:9093'],
-    // A ZooKeeper's file without server lines names no host.
+    // A ZooKeeper configuration without server lines has no host name.
     ['localhost, asked from another host', '127.0.0.1:2181', '10.0.0.7:2181', '10.0.0.7:2181'],
     ['localhost, asked there', 'localhost:2181', '127.0.0.1:2181', 'localhost:2181'],
     ['the localhost of somebody else', '127.0.0.1:9093', '10.0.0.7:2181', '127.0.0.1:9093'],

@@ -4,7 +4,7 @@ import { readRecords } from '../../src/protocol/batch/record.ts';
 import { AppendQueue } from '../../src/raft/append-queue.ts';
 import { ManualTime } from '../support/manual-time.ts';
 
-it('gives all records of a batch one time, as Kafka demands of a metadata log', () => {
+it('gives all records of a batch the same timestamp, as Kafka requires in the metadata log', () => {
   const time = new ManualTime();
   const batches: Uint8Array[] = [];
   const queue = new AppendQueue(time, time, (batch) => batches.push(batch));

@@ -8,8 +8,8 @@ import { SnapshotFiles } from '../../src/raft/snapshot-files.ts';
 import { ManualTime } from '../support/manual-time.ts';
 import { MemoryFiles, MemoryRaftLog } from './support.ts';
 
-describe('a fetch that is held', () => {
-  it('fails when the log cannot be read by then, as any other fetch', async () => {
+describe('a parked fetch', () => {
+  it('fails like any other fetch if the log has become unreadable', async () => {
     const time = new ManualTime();
     const log = new MemoryRaftLog();
     const quorum = { epoch: 1, isLeader: true, highWatermark: -1, fetched: () => false };

@@ -4,7 +4,7 @@ import { directoryIdOf, endpointOf, QuorumWorld } from './quorum-world.ts';
 const SEEDS = Array.from({ length: 6 }, (_, index) => index + 1);
 const STEPS = 150;
 
-/** One thing that happens to the cluster. */
+/** Injects one random fault into the cluster. */
 async function fault(world: QuorumWorld): Promise<void> {
   const { random } = world;
   const ids = [...world.members.keys()];
@@ -18,7 +18,7 @@ async function fault(world: QuorumWorld): Promise<void> {
       return;
     case 12:
       await burst(world);
-      // The power is back at once: what was not synced is gone, whoever had heard of it.
+      // Power returns immediately. Unsynced data is lost, even if other nodes had seen it.
       for (const one of world.up) world.crash(one.id);
       for (const one of ids) world.start(one);
       return;
@@ -28,7 +28,7 @@ async function fault(world: QuorumWorld): Promise<void> {
       world.start(id);
       return;
     case 15: {
-      // A follower loses what it had not synced while the leader is away.
+      // A follower loses its unsynced data while the leader is down.
       const leader = world.leader();
       if (leader === null || leader.id === id || !world.member(id).isUp) return;
       await burst(world);
@@ -47,7 +47,7 @@ async function fault(world: QuorumWorld): Promise<void> {
       world.cut.add(`${id}>${other}`);
       return;
     case 3:
-      // On its own.
+      // Isolate the node.
       for (const one of ids) world.cut.add(`${id}>${one}`).add(`${one}>${id}`);
       return;
     case 4:
@@ -73,7 +73,7 @@ async function fault(world: QuorumWorld): Promise<void> {
   }
 }
 
-/** The node becomes a voter, or is one no more; whether that can be now is the leader's to say. */
+/** Adds the node to the voters or removes it. The leader decides whether that is currently possible. */
 function changeVoters(world: QuorumWorld, id: number): void {
   const leader = world.leader();
   if (leader === null) return;
@@ -88,7 +88,7 @@ function changeVoters(world: QuorumWorld, id: number): void {
   void Promise.resolve(response);
 }
 
-/** Of all that the node was told so far. */
+/** Takes a snapshot of everything delivered to the node so far. */
 async function snapshot(world: QuorumWorld, id: number): Promise<void> {
   const { node, watcher, log } = world.member(id);
   const endOffset = watcher.next;
@@ -111,7 +111,7 @@ function write(world: QuorumWorld): void {
   }
 }
 
-/** Writes that are on their way to everybody's disk. */
+/** Starts writes that are still in flight when the next fault hits. */
 async function burst(world: QuorumWorld): Promise<void> {
   for (let count = 0; count < 3; count++) write(world);
   await world.run(world.random.int(40));
@@ -127,7 +127,7 @@ describe.each([
     retentionBytes: 0,
   },
 ])('$name', (options) => {
-  it.each(SEEDS)('never disagree, and heal (seed %i)', { timeout: 60_000 }, async (seed) => {
+  it.each(SEEDS)('never disagree, and recover (seed %i)', { timeout: 60_000 }, async (seed) => {
     const world = new QuorumWorld({ seed, ...options });
     if (world.isDynamic) for (const id of [6, 7]) world.add(id);
     world.startAll();

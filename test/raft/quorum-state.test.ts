@@ -12,7 +12,7 @@ const V0 =
 const V1 = `{"leaderId":1,"leaderEpoch":3,"votedId":2,"votedDirectoryId":"${ZERO}","data_version":1}`;
 
 describe('quorum-state', () => {
-  it('is the text that Kafka writes, in both versions', () => {
+  it('matches the text that Kafka writes, in both versions', () => {
     expect(quorumStateText({ epoch: 2, leaderId: 5, votedId: -1, votedDirectoryId: ZERO }, 0, [5])).toBe(V0);
     expect(quorumStateText({ epoch: 3, leaderId: 1, votedId: 2, votedDirectoryId: ZERO }, 1, [1])).toBe(V1);
   });
@@ -23,11 +23,11 @@ describe('quorum-state', () => {
     expect(parseQuorumState(V1, 'f')).toEqual({ epoch: 3, leaderId: 1, votedId: 2, votedDirectoryId: ZERO });
   });
 
-  it.each(['', '{', '{}', '{"data_version":2}', '{"data_version":0,"leaderEpoch":"x"}'])('refuses %j', (text) => {
+  it.each(['', '{', '{}', '{"data_version":2}', '{"data_version":0,"leaderEpoch":"x"}'])('rejects %j', (text) => {
     expect(() => parseQuorumState(text, '/d/quorum-state')).toThrow(/\/d\/quorum-state/);
   });
 
-  it('takes no file and an empty file for a voter that never voted', () => {
+  it('treats a missing or empty file as a voter that has never voted', () => {
     const files = new MemoryFiles();
     const file = new QuorumStateFile(files.asFiles(), '/d/quorum-state');
     expect(file.read()).toBe(NO_ELECTION);
@@ -35,7 +35,7 @@ describe('quorum-state', () => {
     expect(file.read()).toBe(NO_ELECTION);
   });
 
-  it.each(['ENOSPC', 'EDQUOT'])('is written over in its place where the disk has no other (%s)', (code) => {
+  it.each(['ENOSPC', 'EDQUOT'])('is overwritten in place if the disk is full (%s)', (code) => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-quorum-state-'));
     const where = path.join(directory, 'quorum-state');
     let isFull = false;

@@ -1,6 +1,6 @@
 /**
- * Several RaftNodes in memory under one seed: a network that loses, delays and cuts, logs that are durable only after a
- * while, crashes that lose the rest. It watches over what must never happen.
+ * Several RaftNodes in memory, driven by one seed: a network with loss, delays and partitions, logs that become durable
+ * only after a delay, and crashes that lose unsynced data. It checks the safety invariants throughout.
  */
 import { expect } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
@@ -25,12 +25,12 @@ export function directoryIdOf(id: number): string {
   return `${String.fromCharCode(64 + id)}EXY6aqzQY-32P5TStzaFg`;
 }
 
-/** Remembers how far it is durable. */
+/** A log that tracks its durable offset. */
 class SlowLog extends MemoryRaftLog {
   durable = 0;
-  /** No fsync ever ends. */
+  /** If set, no fsync ever completes. */
   isStuck = false;
-  /** Until there is space again, what is appended waits in memory. */
+  /** If set, appends wait in memory until there is space again. */
   isFull = false;
   canReadWhatWaits = true;
   readonly #pause: () => Promise<void>;
@@ -69,7 +69,7 @@ class SlowLog extends MemoryRaftLog {
     this.durable = to.endOffset;
   }
 
-  /** Power is lost: what was not synced is gone, all of it or its end. */
+  /** Simulates a power failure, which loses all or the end of the unsynced data. */
   crash(keepUpTo: number): void {
     const end = Math.max(this.durable, keepUpTo);
     this.batches = this.batches.filter((batch) => {
@@ -82,7 +82,7 @@ class SlowLog extends MemoryRaftLog {
   }
 }
 
-/** What one incarnation of a node has been told. */
+/** Records what was delivered to one incarnation of a node. */
 class Watcher implements RaftListener {
   readonly #world: QuorumWorld;
   readonly #id: number;
@@ -98,7 +98,7 @@ class Watcher implements RaftListener {
     expect(snapshot.id.endOffset).toBeGreaterThanOrEqual(this.#next);
     this.#next = snapshot.id.endOffset;
     this.state = [...snapshot.batches()].flat().map((value) => Buffer.from(value).toString());
-    // Every snapshot of the same place holds the same.
+    // All snapshots at the same offset must have the same content.
     this.#world.agree(`state before ${this.#next}`, this.state.join(' '), this.#id);
   }
 
@@ -126,11 +126,11 @@ export interface Member {
   node: RaftNode;
   watcher: Watcher;
   isUp: boolean;
-  /** Changes with each start: answers for an earlier life are lost. */
+  /** Incremented on each start. Responses addressed to an earlier incarnation are lost. */
   life: number;
   highWatermark: number;
   fatal: unknown;
-  /** Of this life. */
+  /** Resolves when this incarnation ends. */
   whenGone: PromiseWithResolvers<null>;
 }
 
@@ -149,10 +149,10 @@ export class QuorumWorld {
   readonly #options: WorldOptions;
   readonly #leaders = new Map<number, number>();
   readonly #agreed = new Map<string, { text: string; by: number }>();
-  /** `from>to` pairs that carry nothing. */
+  /** The `from>to` links that drop all messages. */
   readonly cut = new Set<string>();
   lossPercent = 0;
-  /** Requests that come a second time, after the sender has gone on. */
+  /** The percentage of requests that are delivered again later. */
   repeatPercent = 0;
 
   constructor(options: WorldOptions) {
@@ -176,7 +176,7 @@ export class QuorumWorld {
     }));
   }
 
-  /** A node that is not started yet; of a dynamic quorum those beyond the first know no voters. */
+  /** Adds a node without starting it. In a dynamic quorum, only the first node initially knows the voters. */
   add(id: number): Member {
     const files = new MemoryFiles();
     const log = new SlowLog(() => this.pause(this.random.int(this.random.int(3) === 0 ? SLOW_SYNC_MS : MAX_DELAY_MS)));
@@ -271,7 +271,7 @@ export class QuorumWorld {
       },
       send: async (to, request, timeoutMs) => {
         const response = await this.#carry(from, to, request, timeoutMs).catch((error: Error) => error);
-        // A node that is gone hears nothing any more.
+        // A dead node receives nothing.
         if (!isAlive()) return new Promise<RaftResponse>(() => {});
         if (!(response instanceof Error)) return response;
         if (response.message === 'refused') events.refused(to);
@@ -294,14 +294,14 @@ export class QuorumWorld {
     const { life } = target;
     if (this.repeatPercent > 0 && this.random.int(100) < this.repeatPercent) void this.#repeat(target, request);
     const response = await Promise.race([target.node.handle(structuredClone(request)), target.whenGone.promise]);
-    // The process has ended and with it the connection; the next one is refused.
+    // The process has exited, which closes the connection; the reconnect is refused.
     if (response === null) throw new Error('refused');
     await this.pause(1 + this.random.int(MAX_DELAY_MS));
     if (target.life !== life || this.#isLost(target.id, from)) return this.#silence(timeoutMs);
     return structuredClone(response);
   }
 
-  /** Its answer reaches nobody. */
+  /** Redelivers a request and discards the response. */
   async #repeat(target: Member, request: RaftRequest): Promise<void> {
     await this.pause(this.random.int(MAX_LATE_MS));
     if (target.isUp) await target.node.handle(structuredClone(request));
@@ -316,7 +316,7 @@ export class QuorumWorld {
     return this.cut.has(`${from}>${to}`) || this.random.int(100) < this.lossPercent;
   }
 
-  /** Lets time pass, and looks at everything after each step. */
+  /** Advances time, and checks the invariants after each step. */
   async run(ms: number): Promise<void> {
     const end = this.time.nowMs() + ms;
     while (this.time.nowMs() < end) {
@@ -341,14 +341,14 @@ export class QuorumWorld {
     }
   }
 
-  /** Whoever is told of the same thing is told the same. */
+  /** Asserts that all nodes receive the same value for `what`. */
   agree(what: string, text: string, by: number): void {
     const known = this.#agreed.get(what);
     if (known === undefined) this.#agreed.set(what, { text, by });
     else expect(text, `${what}: node ${by} against node ${known.by}`).toBe(known.text);
   }
 
-  /** After the last fault: everybody is up, agrees on a leader, and has all that was committed. */
+  /** Ends all faults, then expects every node to be up, to agree on a leader and to have all committed records. */
   async heal(boundMs: number): Promise<void> {
     this.cut.clear();
     this.lossPercent = 0;

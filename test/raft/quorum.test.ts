@@ -14,7 +14,7 @@ function voter(id: number): Voter {
   };
 }
 
-/** Node 1 on the given directory; the voters are nodes 1 to 3 on their own. */
+/** Node 1 with the given directory. The voters are nodes 1 to 3, each with its own directory. */
 function quorumOn(directoryId: string): Quorum {
   return new Quorum({
     localId: 1,
@@ -33,7 +33,7 @@ function quorumOn(directoryId: string): Quorum {
   });
 }
 
-it('a voter of which the others say that it leads, and which does not know it, tells them that it is over', () => {
+it('a voter that has forgotten that it leads ends the epoch when others name it as leader', () => {
   const step = quorumOn(directoryIdOf(1)).discovered(1, 5, 10);
   expect(step.sends.map(({ to, request }) => `${to} ${request.kind} e${request.epoch}`)).toEqual([
     '2 end e5',
@@ -41,7 +41,7 @@ it('a voter of which the others say that it leads, and which does not know it, t
   ]);
 });
 
-it('a node that observes speaks for no leader of its id, whose directory is another', () => {
+it('an observer does not resign on behalf of a leader with its id but another directory', () => {
   const quorum = quorumOn(directoryIdOf(9));
   expect(quorum.discovered(1, 5, 10)).toMatchObject({ election: { epoch: 5, leaderId: 1 }, sends: [] });
   expect(quorum.leaderId).toBe(-1);

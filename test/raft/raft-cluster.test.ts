@@ -40,7 +40,7 @@ describe('three voters', () => {
     expect(third.watcher.state).toEqual(['a']);
   });
 
-  it('drop what a leader on its own has written, and keep what the others agreed on', async () => {
+  it('drop what an isolated leader wrote and keep what the majority committed', async () => {
     const world = await started();
     const old = leaderOf(world);
     isolate(world, old.id);
@@ -56,7 +56,7 @@ describe('three voters', () => {
     for (const member of world.up) expect(member.watcher.state).toEqual(['a']);
   });
 
-  it('elect another at once when the process of the leader is gone', async () => {
+  it("elect a new leader immediately when the leader's process exits", async () => {
     const world = await started();
     const leader = leaderOf(world);
     world.crash(leader.id);
@@ -64,7 +64,7 @@ describe('three voters', () => {
     expect(leaderOf(world).id).not.toBe(leader.id);
   });
 
-  it('hand over when the leader stops', async () => {
+  it('transfer leadership when the leader stops', async () => {
     const world = await started({ prompt: false });
     const leader = leaderOf(world);
     const closing = leader.node.close();
@@ -75,7 +75,7 @@ describe('three voters', () => {
   });
 
   it.each([true, false])(
-    'are not waited for by a leader that stops, once they are gone (fast detection: %s)',
+    'do not delay a stopping leader once they have exited (fast detection: %s)',
     async (prompt) => {
       const world = await started({ prompt });
       const leader = leaderOf(world);
@@ -91,7 +91,7 @@ describe('three voters', () => {
     },
   );
 
-  it('hear what is committed while their disk is full, and count for nothing until it has taken that', async () => {
+  it('receive commits while their disk is full, but do not count until the data is written', async () => {
     const world = await started();
     const leader = leaderOf(world);
     const [full, other] = world.up.filter(({ id }) => id !== leader.id) as [Member, Member];
@@ -110,7 +110,7 @@ describe('three voters', () => {
     expect([leader.watcher.state.at(-1), full.watcher.state.at(-1)]).toEqual(['d', 'd']);
   });
 
-  it('are told what is committed as soon as a full disk has taken it', async () => {
+  it('deliver committed records as soon as a full disk has written them', async () => {
     const world = await started();
     const leader = leaderOf(world);
     const full = world.up.find(({ id }) => id !== leader.id) as Member;
@@ -123,14 +123,14 @@ describe('three voters', () => {
     await world.run(4_000);
     expect(full.node.highWatermark(), 'it knows that it is committed').toBe(leader.node.highWatermark());
     expect(full.watcher.state).toEqual([]);
-    // Nobody tells it more.
+    // It receives nothing further.
     isolate(world, full.id);
     full.log.isFull = false;
     await world.run(250);
     expect(full.watcher.state).toEqual(['a']);
   });
 
-  it('get another leader when the disk of this one takes nothing any more', async () => {
+  it("elect a new leader when the leader's disk stalls", async () => {
     const world = await started();
     const leader = leaderOf(world);
     leader.log.isStuck = true;
@@ -143,7 +143,7 @@ describe('three voters', () => {
     expect(fresh.watcher.state.at(-1)).toBe('b');
   });
 
-  it('leave a leader alone that one of them cannot hear', async () => {
+  it('do not disrupt a leader that one of them cannot reach', async () => {
     const world = await started({ prompt: false });
     const leader = leaderOf(world);
     const deaf = world.up.find(({ id }) => id !== leader.id) as Member;
@@ -154,8 +154,8 @@ describe('three voters', () => {
   });
 });
 
-describe('snapshots of the leader', () => {
-  it('bring up a voter whose log is older than everything that is left', async () => {
+describe('snapshots from the leader', () => {
+  it('catch up a voter that is behind the log start offset', async () => {
     const world = await started({ dynamic: true, retentionBytes: 0 });
     const leader = leaderOf(world);
     const late = world.up.find(({ id }) => id !== leader.id) as Member;
@@ -221,7 +221,7 @@ describe('membership', () => {
     expect(node.describeQuorum()?.observers.map(({ replicaId }) => replicaId)).toEqual([4]);
   });
 
-  it('counts of a controller that observes only what is on its disk: it may be a voter the next moment', async () => {
+  it('counts only the durable data of an observing controller, which may become a voter at any time', async () => {
     const world = await started({ dynamic: true });
     const leader = leaderOf(world);
     const joining = world.add(4);
@@ -237,7 +237,7 @@ describe('membership', () => {
     expect(joining.log.durable).toBeLessThan(leader.log.endOffset());
   });
 
-  it('lets a leader go that was removed, once that is committed', async () => {
+  it('makes a removed leader resign once the removal is committed', async () => {
     const world = await started({ dynamic: true });
     const leader = leaderOf(world);
     const voter = { id: leader.id, directoryId: directoryIdOf(leader.id) };
@@ -248,7 +248,7 @@ describe('membership', () => {
   });
 
   it.each([true, false])(
-    'elects a leader that was removed again when only it has written so (fast detection: %s)',
+    're-elects a removed leader if only its log has the removal (fast detection: %s)',
     async (prompt) => {
       const world = await started({ voters: 2, dynamic: true, prompt });
       const leader = leaderOf(world);
@@ -281,7 +281,7 @@ describe('membership', () => {
     expect(leaderOf(world).node.leaderAndEpoch().epoch).toBe(epoch + 1);
   });
 
-  it('lets a sole leader go whose second voter is gone', async () => {
+  it('makes a leader resign if its only other voter is gone', async () => {
     const world = await started({ voters: 1, dynamic: true, prompt: false });
     world.add(2);
     world.start(2);
@@ -295,7 +295,7 @@ describe('membership', () => {
     await world.heal(10_000);
   });
 
-  it('takes back voters that were never committed', async () => {
+  it('reverts voter changes that were never committed', async () => {
     const world = await started({ dynamic: true });
     world.add(4);
     world.start(4);
@@ -310,7 +310,7 @@ describe('membership', () => {
     for (const member of world.up) expect(member.node.voters()).toHaveLength(3);
   });
 
-  it('joins by itself where that is on, also in place of a directory that was lost', async () => {
+  it('auto-joins if enabled, also replacing a lost directory', async () => {
     const world = await started({ dynamic: true });
     world.add(4);
     world.start(4, { autoJoin: true });
@@ -324,7 +324,7 @@ describe('membership', () => {
     expect(voters.find(({ id }) => id === 4)?.directoryId).toBe(directoryIdOf(9));
   });
 
-  it('says why it cannot join, once', async () => {
+  it('logs once why it cannot join', async () => {
     const world = await started({ dynamic: true });
     const logger = new LineLogger();
     world.add(4);
@@ -346,7 +346,7 @@ describe('membership', () => {
     expect(voter?.endpoints[0]?.host).toBe('elsewhere');
   });
 
-  it('becomes dynamic online, once every voter has told its directory', async () => {
+  it('upgrades to a dynamic quorum online once every voter has reported its directory', async () => {
     const world = await started({ prompt: false });
     const { node } = leaderOf(world);
     const { epoch } = node.leaderAndEpoch();

@@ -1,4 +1,4 @@
-/** One voter and the faults of its disk: it never votes twice in an epoch, and never hands on damaged metadata. */
+/** One voter with a faulty disk: it never votes twice in an epoch and never delivers corrupt metadata. */
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
@@ -50,8 +50,8 @@ function vote(candidate: number, epoch: number): VoteRequest {
 }
 
 /**
- * Votes in one epoch after the other until the crash, and after it is asked by the other candidate. True when the crash came.
- * On a full disk there is room for no second file, only for a text of the same length in the place of the old one.
+ * Votes in successive epochs until the crash, and is then asked by the other candidate. Returns true if the crash
+ * happened. A full disk has no room for a second file, only for overwriting the old text with one of the same length.
  */
 function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: boolean; seed: number }): boolean {
   const what = `${kind} at change ${step}${isFull ? ' of a full disk' : ''}, seed ${seed}`;
@@ -73,7 +73,7 @@ function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: bo
       }
       const candidate = 2 + (epoch % 2);
       const response = node.handle(vote(candidate, epoch)) as RaftResponse;
-      // What is answered in the rest of a turn after a crash reaches nobody.
+      // Responses sent in the rest of the turn after a crash reach nobody.
       if (!isOver && response.granted === true) told.set(epoch, candidate);
     }
     host.disk.noCrash();
@@ -102,9 +102,9 @@ describe('a voter', () => {
     ['power', false],
     ['kill', true],
     ['power', true],
-  ] as const)('keeps to its votes when a %s comes between any two writes (full disk: %s)', async (kind, isFull) => {
+  ] as const)('keeps its votes after a %s between any two writes (full disk: %s)', async (kind, isFull) => {
     await outside(() => {
-      // What a power cut takes is drawn.
+      // What a power failure loses is random.
       for (let seed = kind === 'power' ? 1 : 10; seed <= 10; seed++) {
         let step = 1;
         while (voteTwice(kind, step, { isFull, seed })) step++;
@@ -128,7 +128,7 @@ describe('committed metadata', () => {
     return { node, log, fatal };
   };
 
-  it('that the disk gives back with a flipped bit is not handed on: the node stops', async () => {
+  it('stops the node instead of being delivered with a flipped bit', async () => {
     const { node, log, fatal } = await append(['a', 'b', 'c']);
     const damaged = log.batches[2] as Buffer;
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 2) ^ 1, damaged.length - 2);
@@ -140,7 +140,7 @@ describe('committed metadata', () => {
     ]);
   });
 
-  it('of which the disk has lost a batch is not handed on behind the gap: the node stops', async () => {
+  it('stops the node instead of being delivered after a lost batch', async () => {
     const { node, log, fatal } = await append(['a', 'b', 'c']);
     log.batches.splice(2, 1);
     const trace = new TraceListener();

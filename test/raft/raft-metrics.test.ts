@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { RaftMetrics } from '../../src/raft/raft-metrics.ts';
 
-describe('the metrics of raft', () => {
-  it('time an election from its first candidate here to the leader that it brings, whichever node that is', () => {
+describe('Raft metrics', () => {
+  it('time an election from the local candidacy until any leader is known', () => {
     const metrics = new RaftMetrics();
     metrics.roleChanged('prospective', -1, 1000);
     metrics.roleChanged('candidate', -1, 1100);
@@ -12,7 +12,7 @@ describe('the metrics of raft', () => {
     expect(metrics.electionTimes).toMatchObject({ count: 1, sumMicros: 350_000 });
   });
 
-  it('time no election that another node has begun', () => {
+  it('do not time elections that another node started', () => {
     const metrics = new RaftMetrics();
     metrics.roleChanged('unattached', -1, 1000);
     metrics.roleChanged('follower', 2, 1350);

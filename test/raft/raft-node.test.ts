@@ -69,7 +69,7 @@ function dynamicFiles(port = 9093): MemoryFiles {
 }
 
 describe('a quorum of one', () => {
-  it('leads at once, in a new epoch that is durable first', async () => {
+  it('becomes leader immediately, after persisting a new epoch', async () => {
     const { node, files, log } = makeNode();
     node.start();
     expect(node.leaderAndEpoch()).toEqual({ leaderId: 1, epoch: 1 });
@@ -81,7 +81,7 @@ describe('a quorum of one', () => {
     expect(node.highWatermark()).toBe(1);
   });
 
-  it('raises the epoch at every start, also when quorum-state is lost', async () => {
+  it('increments the epoch on every start, even if quorum-state is lost', async () => {
     const first = makeNode();
     first.node.start();
     await first.node.close();
@@ -95,7 +95,7 @@ describe('a quorum of one', () => {
     expect(third.node.leaderAndEpoch().epoch).toBe(3);
   });
 
-  it('commits only what is synced, and tells listeners in order', async () => {
+  it('commits only synced records, and notifies listeners in order', async () => {
     const { node, log } = makeNode();
     const trace = new TraceListener();
     node.start();
@@ -114,7 +114,7 @@ describe('a quorum of one', () => {
     expect(node.highWatermark()).toBe(4);
   });
 
-  it('shares one sync among all that was appended meanwhile', async () => {
+  it('shares one fsync among concurrent appends', async () => {
     const { node, log } = makeNode();
     node.start();
     await settle();
@@ -134,7 +134,7 @@ describe('a quorum of one', () => {
     expect(node.highWatermark()).toBe(5);
   });
 
-  it('brings a late listener up to date and hands a leader change only behind its log', async () => {
+  it('catches up a late listener, and reports a leader change only after the log', async () => {
     const { node } = makeNode();
     node.start();
     node.scheduleAppend(1, values('a'));
@@ -144,14 +144,14 @@ describe('a quorum of one', () => {
     expect(trace.lines).toEqual(['commit 0-0 e1 []', 'commit 1-1 e1 [a]', 'leader 1 e1']);
   });
 
-  it('refuses appends of other epochs', () => {
+  it('rejects appends for other epochs', () => {
     const { node } = makeNode();
     expect(() => node.scheduleAppend(0, values('a'))).toThrow(NotLeaderError);
     node.start();
     expect(() => node.scheduleAppend(2, values('a'))).toThrow(NotLeaderError);
   });
 
-  it('resigns and leads again in the next epoch with everything that was appended', async () => {
+  it('resigns and is re-elected in the next epoch without losing appends', async () => {
     const { node, time } = makeNode();
     const trace = new TraceListener();
     node.start();
@@ -179,7 +179,7 @@ describe('a quorum of one', () => {
 });
 
 describe('a dynamic quorum', () => {
-  it('writes version and voters beside the first leader change, and quorum-state in version 1', async () => {
+  it('writes the version and voters with the first leader change, and quorum-state version 1', async () => {
     const { node, log, files } = makeNode({ files: dynamicFiles(), options: { staticVoters: null } });
     node.start();
     const control = readControlBatch(log.batches[0] as Buffer, 0);
@@ -191,7 +191,7 @@ describe('a dynamic quorum', () => {
     );
   });
 
-  it('writes its voters anew when its listener has moved', async () => {
+  it('rewrites its voters when its listener has changed', async () => {
     const first = makeNode({ files: dynamicFiles(9093), options: { staticVoters: null } });
     first.node.start();
     await first.node.close();
@@ -203,7 +203,7 @@ describe('a dynamic quorum', () => {
     expect(control.voters?.[0]?.endpoints).toEqual([moved]);
   });
 
-  it('has no leader when the voter is another directory', () => {
+  it('has no leader if the voter has a different directory', () => {
     const { node } = makeNode({
       files: dynamicFiles(),
       options: { staticVoters: null, directoryId: 'KEXY6aqzQY-32P5TStzaFg' },
@@ -212,7 +212,7 @@ describe('a dynamic quorum', () => {
     expect(node.leaderAndEpoch().leaderId).toBe(-1);
   });
 
-  it('moves a static quorum over and remembers it', async () => {
+  it('upgrades a static quorum durably', async () => {
     const first = makeNode();
     first.node.start();
     await settle();
@@ -229,7 +229,7 @@ describe('a dynamic quorum', () => {
 });
 
 describe('snapshots', () => {
-  it('are made of committed state only, and once', async () => {
+  it('are created only from committed state, and only once', async () => {
     const { node } = makeNode();
     node.start();
     node.scheduleAppend(1, values('a'));
@@ -240,7 +240,7 @@ describe('snapshots', () => {
     expect(node.latestSnapshotId()).toEqual({ endOffset: 2, epoch: 1 });
   });
 
-  it('come before the log to a listener that begins', async () => {
+  it('are delivered to a new listener before the log', async () => {
     const first = makeNode();
     first.node.start();
     first.node.scheduleAppend(1, values('a'));
@@ -256,7 +256,7 @@ describe('snapshots', () => {
     expect(trace.lines).toEqual(['snapshot 2-1 [A]', 'commit 2-2 e1 [b]', 'commit 3-3 e2 []', 'leader 1 e2']);
   });
 
-  it('replace a log that they have overtaken', async () => {
+  it('replace a log that ends before them', async () => {
     const first = makeNode();
     first.node.start();
     first.node.scheduleAppend(1, values('a'));
@@ -271,7 +271,7 @@ describe('snapshots', () => {
     expect(trace.lines).toEqual(['snapshot 2-1 [A]', 'commit 2-2 e2 []', 'leader 1 e2']);
   });
 
-  it('cut the log once a newer one exists and the bytes are too many', async () => {
+  it('truncate the log once a newer one exists and the size limit is exceeded', async () => {
     const { node, log, files, time } = makeNode({ options: { retentionBytes: 0 } });
     node.start();
     for (const text of ['a', 'b']) {
@@ -288,7 +288,7 @@ describe('snapshots', () => {
     expect(files.listSync(DIRECTORY).some((name) => name.endsWith('.deleted'))).toBe(false);
   });
 
-  it('go when they are too old, also when their records are damaged by then', async () => {
+  it('are deleted when too old, even if their records are corrupt', async () => {
     const { node, log, files, time, fatal } = makeNode({ options: { retentionMs: 1000 } });
     node.start();
     for (const text of ['a', 'b']) {
@@ -304,7 +304,7 @@ describe('snapshots', () => {
     expect([fatal, snapshots(), log.startOffset()]).toEqual([[], [next], 3]);
   });
 
-  it('are refused when damaged, by name', async () => {
+  it('are rejected with the file name if corrupt', async () => {
     const first = makeNode();
     first.node.start();
     first.node.scheduleAppend(1, values('a'));
@@ -317,7 +317,7 @@ describe('snapshots', () => {
     expect(() => makeNode(first).node.start()).toThrow(/00000000000000000002-0000000001\.checkpoint is damaged/);
   });
 
-  it('leave no half-written file behind a restart', () => {
+  it('leave no partial file after a restart', () => {
     const files = new MemoryFiles();
     for (const part of ['', '-8872361'])
       files.content.set(`${DIRECTORY}/00000000000000000002-0000000001${part}.checkpoint.part`, Buffer.from('x'));
@@ -339,7 +339,7 @@ describe('a voter among others', () => {
     preVote: false,
   });
 
-  it('has its vote on the disk before it is told, and keeps to it after a restart', () => {
+  it('persists its vote before responding, and keeps it after a restart', () => {
     const first = makeNode({ options: { staticVoters: voters } });
     first.node.start();
     expect(first.node.handle(vote(2, 1))).toMatchObject({ granted: true });
@@ -350,7 +350,7 @@ describe('a voter among others', () => {
     expect(second.node.handle(vote(2, 1))).toMatchObject({ granted: true });
   });
 
-  it('loads its snapshot also while a new leader does not know yet how much of it is committed', async () => {
+  it('loads its snapshot even if a new leader does not know the high watermark yet', async () => {
     const head = { lastContainedLogTimestampMs: 5, kraftVersion: 0, voters: [], nowMs: 5, epoch: 1 };
     const files = new MemoryFiles();
     files.content.set(`${DIRECTORY}/00000000000000000003-0000000001.checkpoint`, snapshotBytes(head, values('A')));
@@ -388,7 +388,7 @@ describe('a voter among others', () => {
     expect(trace.lines).toContain('snapshot 3-1 [A]');
   });
 
-  it('takes nothing for committed before its log agrees with the leader', async () => {
+  it("treats nothing as committed until its log matches the leader's", async () => {
     const make = (baseOffset: number, epoch: number) =>
       controlBatch([leaderChangeRecord(2, [1, 2, 3], [2])], { baseOffset, epoch, nowMs: 0 });
     const log = new MemoryRaftLog();
@@ -403,7 +403,7 @@ describe('a voter among others', () => {
       };
       return { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 4, nodes: [], fetched };
     };
-    // The leader has epoch 2, of which this node knows nothing, and less of epoch 1.
+    // The leader has epoch 2, which this node lacks, and fewer records of epoch 1.
     const diverging = [null, { offset: 2, epoch: 2 }, { offset: 1, epoch: 1 }];
     const answers = [...diverging.map((place) => answerWith(place)), answerWith(null, make(1, 2))];
     const transport = {
@@ -427,7 +427,7 @@ describe('a voter among others', () => {
   it.each([
     ['is damaged', 2, true],
     ['is of a later epoch than the leader', 3, false],
-  ])('takes what comes before a batch that %s, and asks again', async (_how, epoch, isDamaged) => {
+  ])('appends the batches before one that %s, and fetches again', async (_how, epoch, isDamaged) => {
     const make = (baseOffset: number, ofEpoch: number) =>
       controlBatch([leaderChangeRecord(2, [1, 2, 3], [2])], { baseOffset, epoch: ofEpoch, nowMs: 0 });
     const odd = Buffer.from(make(1, epoch));
@@ -460,7 +460,7 @@ describe('a voter among others', () => {
   it.each([
     [ErrorCode.INCONSISTENT_CLUSTER_ID, 'is of another cluster than c'],
     [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'refuses this node: its super.users lack the user'],
-  ])('says once why the controllers refuse this node, and asks them less often: error %i', async (errorCode, text) => {
+  ])('logs once why the controllers reject this node, and backs off: error %i', async (errorCode, text) => {
     let fetches = 0;
     const transport = {
       start: () => {},
@@ -491,7 +491,7 @@ describe('a voter among others', () => {
     await node.close();
   });
 
-  it('learns where a leader is from that leader alone', async () => {
+  it("learns the leader's address only from that leader", async () => {
     const asked: string[] = [];
     const transport = {
       start: () => {},
@@ -526,7 +526,7 @@ describe('a voter among others', () => {
     expect(node.leaderAddress()).toMatchObject({ host: 'there' });
   });
 
-  it('stops when its vote cannot be written, and does not answer with it', () => {
+  it('stops without granting a vote that cannot be persisted', () => {
     const { node, files, fatal } = makeNode({ options: { staticVoters: voters } });
     node.start();
     files.replaceFileSync = () => {

@@ -1,6 +1,6 @@
 /**
- * Runs a script against one pure Quorum and writes down what it does, in the order in which it has to happen: what is
- * persisted, what is answered, what is sent. A script is a list of blocks: a command, `----`, the expected trace.
+ * Runs a script against one Quorum and traces its output in the required order: state to persist, the response, then
+ * requests to send. A script is a list of blocks, each with a command, `----`, and the expected trace.
  */
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { errorName } from '../../src/protocol/error-codes.ts';
@@ -19,13 +19,13 @@ export function parseScript(text: string): Block[] {
   const blocks: Block[] = [];
   for (const part of text.split(/\n{2,}/)) {
     const [command = '', trace] = part.trim().split(/\n?----\n?/);
-    // What has no trace is a comment.
+    // A block without a trace is a comment.
     if (trace !== undefined) blocks.push({ command: command.trim(), trace: trace.trim() });
   }
   return blocks;
 }
 
-/** The script with the traces that came, for whoever writes one. */
+/** Renders the script with the actual traces, for updating script files. */
 export function renderScript(text: string, traces: readonly string[]): string {
   let index = 0;
   return text
@@ -41,7 +41,7 @@ export function renderScript(text: string, traces: readonly string[]): string {
 
 const NO_ANSWER: RaftResponse = { errorCode: 0, errorMessage: null, leaderId: -1, epoch: -1, nodes: [] };
 
-/** `from=2 epoch=1 pre` as a map; words without a value are ''. */
+/** Parses `from=2 epoch=1 pre` into a map. A key without a value maps to ''. */
 function words(text: string): Map<string, string> {
   return new Map(
     text
@@ -233,7 +233,7 @@ export class ScriptRun {
     return request;
   }
 
-  /** What was asked before the last. */
+  /** Returns the second-to-last request to the peer. */
   #late(peer: number): ElectionRequest {
     const request = this.#askedBefore.get(peer);
     if (request === undefined) throw new Error(`node ${peer} was asked once at most`);

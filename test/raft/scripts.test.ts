@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { parseScript, renderScript, ScriptRun } from './script-runner.ts';
 
 const FOLDER = new URL('./scripts/', import.meta.url);
-/** `RAFT_SCRIPTS=write` writes the traces that come into the files, to be read before they are believed. */
+/** `RAFT_SCRIPTS=write` writes the actual traces into the script files. Review them before committing. */
 const WRITES = process.env['RAFT_SCRIPTS'] === 'write';
 
 describe.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', (name) => {
-  it('goes as the script says', () => {
+  it('produces the expected trace', () => {
     const path = new URL(name, FOLDER);
     const text = readFileSync(path, 'utf8');
     const blocks = parseScript(text);

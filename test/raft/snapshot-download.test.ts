@@ -11,7 +11,7 @@ type Options = Parameters<typeof downloadSnapshot>[0];
 const ID = { endOffset: 200, epoch: 5 };
 const FROM = { id: 2, host: 'n', port: 2 };
 
-/** What of the follower a download touches, with a leader that sends the snapshot in one part. */
+/** The parts of a follower that a download uses, with a leader that sends the snapshot in one chunk. */
 function download(files: MemoryFiles, isWanted: () => boolean): { snapshots: SnapshotFiles; done: Promise<boolean> } {
   const head = { lastContainedLogTimestampMs: 5, kraftVersion: 0, voters: [], nowMs: 5, epoch: 5 };
   const bytes = snapshotBytes(head, [Buffer.from('a')]);
@@ -30,13 +30,13 @@ function download(files: MemoryFiles, isWanted: () => boolean): { snapshots: Sna
   return { snapshots, done: downloadSnapshot({ id: ID, from: FROM, state, actions, isWanted }) };
 }
 
-it('a snapshot gets its name once it is whole', async () => {
+it('a snapshot is renamed once it is complete', async () => {
   const { snapshots, done } = download(new MemoryFiles(), () => true);
   expect(await done).toBe(true);
   expect(snapshots.ids).toEqual([ID]);
 });
 
-it('a snapshot that the next epoch has overtaken while it was synced gets no name: the log does not begin with it', async () => {
+it('a snapshot is discarded if the epoch changes while it is being synced', async () => {
   const files = new MemoryFiles();
   let isWanted = true;
   const open = files.openSync.bind(files);
@@ -53,7 +53,7 @@ it('a snapshot that the next epoch has overtaken while it was synced gets no nam
   expect([...files.content.keys()]).toEqual([]);
 });
 
-it('a snapshot that a full disk refuses leaves the space that there is to the log', async () => {
+it('a snapshot that fails on a full disk frees its space for the log', async () => {
   const files = new MemoryFiles();
   const open = files.openSync.bind(files);
   files.openSync = (path, mode) => {

@@ -1,4 +1,4 @@
-/** A raft log and files in memory, and a listener that keeps what it hears. */
+/** An in-memory Raft log and file system, and a listener that records its calls. */
 import {
   baseOffsetAt,
   batchSizeAt,
@@ -21,7 +21,7 @@ export class MemoryRaftLog implements RaftLog {
   #start = 0;
   #startEpoch = 0;
   syncs = 0;
-  /** Set to hold back fsyncs until `releaseSync`. */
+  /** Set this to block fsyncs until `releaseSync`. */
   holdSync = false;
   failAppend: Error | null = null;
   failSync: Error | null = null;
@@ -84,7 +84,7 @@ export class MemoryRaftLog implements RaftLog {
     this.#startEpoch = to.epoch;
   }
 
-  /** It has none. */
+  /** This log has no gaps. */
   settleGaps(): void {}
 
   deleteBefore(snapshot: SnapshotId): void {
@@ -97,7 +97,7 @@ export class MemoryRaftLog implements RaftLog {
   }
 }
 
-/** Just the calls that raft makes. */
+/** Implements only the calls that Raft makes. */
 export class MemoryFiles {
   readonly content = new Map<string, Buffer>();
 
@@ -156,7 +156,7 @@ export class MemoryFiles {
   }
 }
 
-/** One line for each call, as `commit 1-3 e1 [a b c]`. */
+/** Records one line per call, such as `commit 1-3 e1 [a b c]`. */
 export class TraceListener implements RaftListener {
   readonly lines: string[] = [];
 
@@ -175,7 +175,7 @@ export class TraceListener implements RaftListener {
   }
 }
 
-/** Lets everything run that is ready: appends, syncs, deliveries. */
+/** Runs all pending appends, syncs and deliveries. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 50; i++) await Promise.resolve();
 }

@@ -30,7 +30,7 @@ it.each([
   expect(grants({ ...request, preVote: true })).toBe(expected);
 });
 
-it('one vote an epoch, again for the same candidate, and for its other directory not', () => {
+it('votes once per epoch: again for the same candidate, but not for another directory of it', () => {
   const voted = { ...NO_VOTE, votedId: 2, votedDirectoryId: CANDIDATE.directoryId };
   expect(grants({}, UNATTACHED, voted)).toBe(true);
   expect(grants({ candidate: { id: 3, directoryId: CANDIDATE.directoryId } }, UNATTACHED, voted)).toBe(false);
@@ -38,11 +38,11 @@ it('one vote an epoch, again for the same candidate, and for its other directory
   expect(grants({}, UNATTACHED, { ...NO_VOTE, votedId: 2 })).toBe(true);
 });
 
-it('no vote in an epoch whose leader is known', () => {
+it('does not vote in an epoch whose leader is known', () => {
   expect(grants({}, follower(false), { ...NO_VOTE, leaderId: 3 })).toBe(false);
 });
 
-it('a pre-vote does not disturb a leader that is heard', () => {
+it('a pre-vote does not disrupt a reachable leader', () => {
   expect(grants({ preVote: true }, follower(true))).toBe(false);
   expect(grants({ preVote: true }, follower(false))).toBe(true);
   expect(grants({ preVote: true }, { role: 'leader' } as RoleState)).toBe(false);

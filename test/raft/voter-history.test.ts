@@ -15,8 +15,8 @@ function voters(...ids: number[]): Voter[] {
 
 const key = (id: number) => ({ id, directoryId: directoryIdOf(id) });
 
-describe('who voted before', () => {
-  it('counts until what came after is known to be committed', () => {
+describe('a previous voter', () => {
+  it('counts until its removal is known to be committed', () => {
     const history = new VoterHistory({ kraftVersion: 1, voters: voters(1, 2) });
     history.take(10, { voters: voters(2) });
     expect([-1, 0, 10].map((end) => history.wasVoter(key(1), end))).toEqual([true, true, true]);
@@ -25,7 +25,7 @@ describe('who voted before', () => {
     expect(history.wasVoter(key(3), -1)).toBe(false);
   });
 
-  it('reaches over several changes of which none is known to be committed', () => {
+  it('counts across several uncommitted changes', () => {
     const history = new VoterHistory({ kraftVersion: 1, voters: voters(1, 2, 3) });
     history.take(10, { voters: voters(2, 3) });
     history.take(20, { voters: voters(2, 3) });
@@ -33,7 +33,7 @@ describe('who voted before', () => {
     expect(history.wasVoter(key(1), 11)).toBe(false);
   });
 
-  it('is nobody whose other directory votes now, also where ids alone counted before', () => {
+  it('does not count if another directory of its node is a voter, even after a static quorum', () => {
     const history = new VoterHistory({
       kraftVersion: 0,
       voters: voters(1, 2, 3).map((voter) => ({ ...voter, directoryId: ZERO_UUID })),

@@ -4,7 +4,7 @@ import { EndOfTurn } from '../../src/runtime/end-of-turn.ts';
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-it('runs once for all who ask in a turn of the loop, behind them', async () => {
+it('runs once after all requests in an event-loop turn', async () => {
   let runs = 0;
   const end = new EndOfTurn(() => runs++);
   end.ask();
@@ -17,7 +17,7 @@ it('runs once for all who ask in a turn of the loop, behind them', async () => {
   expect(runs).toBe(2);
 });
 
-it('runs before the process ends, and leaves nothing behind in it', async () => {
+it('runs before the process exits, and leaves no exit listener', async () => {
   const before = process.listenerCount('exit');
   let runs = 0;
   const end = new EndOfTurn(() => runs++);

@@ -10,7 +10,7 @@ let nowMs: number;
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'kts-log-file-'));
-  // The file's own time is the machine's.
+  // The file's modification time comes from the real clock.
   nowMs = Date.now();
 });
 
@@ -20,7 +20,7 @@ const open = () => new LogFile(join(root, 'logs', 'server.log'), () => nowMs);
 const textOf = (name: string) => readFileSync(join(root, 'logs', name), 'utf8');
 
 describe('the log file of a node', () => {
-  it('is made with its folder, and appended to by all who have it', () => {
+  it('is created with its directory, and shared by all writers', () => {
     const [one, other] = [open(), open()];
     one.write('a\n');
     one.flush();
@@ -33,7 +33,7 @@ describe('the log file of a node', () => {
     expect(textOf('server.log')).toBe('a\nb\nc\n');
   });
 
-  it('takes nothing once it is closed, although its descriptor is that of another file by then', () => {
+  it('drops lines after close, even if its descriptor has been reused', () => {
     const log = open();
     log.close();
     const other = join(root, 'data');
@@ -44,7 +44,7 @@ describe('the log file of a node', () => {
     expect(readFileSync(other, 'utf8')).toBe('');
   });
 
-  it('is set aside every hour, once', () => {
+  it('is rotated once every hour', () => {
     const [one, other] = [open(), open()];
     one.write('before\n');
     one.flush();

@@ -8,7 +8,7 @@ import { makeDirectories } from '../../src/runtime/make-directories.ts';
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-make-'));
 afterAll(() => fs.rmSync(folder, { recursive: true }));
 
-it('makes all that are missing, and leaves what is there', () => {
+it('creates missing directories and keeps existing ones', () => {
   const deep = path.join(folder, 'a', 'b', 'c');
   makeDirectories(deep);
   fs.writeFileSync(path.join(deep, 'kept'), '');
@@ -17,13 +17,13 @@ it('makes all that are missing, and leaves what is there', () => {
   expect(fs.readdirSync(deep)).toEqual(['kept']);
 });
 
-it('refuses a file in the way', () => {
+it('fails if a file is in the way', () => {
   const file = path.join(folder, 'file');
   fs.writeFileSync(file, '');
   expect(() => makeDirectories(file)).toThrow('EEXIST');
   expect(() => makeDirectories(path.join(file, 'below'))).toThrow(/EEXIST|ENOTDIR/);
 });
 
-it.runIf(process.platform === 'linux')('ends where the system makes no directories', () => {
+it.runIf(process.platform === 'linux')('terminates where the system cannot create directories', () => {
   expect(() => makeDirectories('/proc/none/data')).toThrow('ENOENT');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ProcessWatch } from '../../src/runtime/process-watch.ts';
 
-it('tells what the process has used since it began', () => {
+it("reports the process's resource usage since it started", () => {
   const watch = new ProcessWatch();
   try {
     const before = watch.figures();
@@ -17,7 +17,7 @@ it('tells what the process has used since it began', () => {
   }
 });
 
-it.runIf(process.platform === 'linux')('counts open files and sockets where the system tells them', () => {
+it.runIf(process.platform === 'linux')('counts open files and sockets where the system exposes them', () => {
   const watch = new ProcessWatch();
   watch.stop();
   const { openFiles, maxOpenFiles, threads } = watch.figures();

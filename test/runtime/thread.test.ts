@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { startThread } from '../../src/runtime/thread.ts';
 
-it('a thread whose file is gone is refused at once, and not by an error of the disk', () => {
+it('a thread whose file is missing fails immediately with a clear error', () => {
   const start = () => startThread('storage/cleaner/removed-worker', null);
   expect(start).toThrow(/removed-worker\.ts is gone: this program was removed or replaced/);
   expect(start).not.toThrow(expect.objectContaining({ code: expect.anything() }));

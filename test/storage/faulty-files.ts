@@ -1,7 +1,7 @@
 /**
- * Real files with an unreliable disk under them. Calls can be told to fail, and `crash` takes away what was not synced:
- * bytes of log and index files behind the last sync are cut at a random place, zeroed or filled with garbage, and files
- * that were written without a sync are emptied.
+ * Real files on a simulated unreliable disk. Calls can be made to fail, and `crash` loses unsynced data: log and index
+ * bytes after the last sync are truncated at a random position, zeroed or filled with garbage, and files written
+ * without a sync are emptied.
  */
 import fs from 'node:fs';
 import { nodeFiles } from '../../src/runtime/node/node-files.ts';
@@ -11,9 +11,9 @@ export interface Fault {
   readonly operation: 'write' | 'sync' | 'read' | 'truncate' | 'open' | 'replace' | 'rename';
   readonly path: RegExp;
   readonly code: string;
-  /** Writes put this many bytes down before they fail. */
+  /** The number of bytes that a write stores before it fails. */
   readonly partialBytes?: number;
-  /** How many matching calls pass before. */
+  /** The number of matching calls that succeed first. */
   readonly after?: number;
   readonly times?: number;
 }
@@ -60,7 +60,7 @@ export class FaultyFiles implements Files {
     if (!this.#synced.has(path)) this.#synced.set(path, fs.statSync(path).isDirectory() ? 0 : fs.statSync(path).size);
   }
 
-  /** The machine loses power: what was not synced is gone, wholly or in part. */
+  /** Simulates a power failure, which loses all or part of the unsynced data. */
   crash(random: Random): void {
     for (const path of this.#unsynced) {
       if (fs.existsSync(path) && random.int(2) === 0) fs.truncateSync(path, 0);
@@ -72,7 +72,7 @@ export class FaultyFiles implements Files {
       fs.truncateSync(path, keep);
       const mode = random.int(3);
       if (mode === 0 || keep === synced) continue;
-      // A page that never reached the disk reads as zeros, or as what was there before.
+      // A page that never reached the disk reads as zeros or as its previous content.
       const from = synced + random.int(keep - synced);
       const bytes = mode === 1 ? new Uint8Array(keep - from) : random.bytes(keep - from);
       const fd = fs.openSync(path, 'r+');

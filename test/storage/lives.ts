@@ -1,4 +1,4 @@
-/** Short lives of a process on a simulated disk, for faults at each of its steps. */
+/** Runs short-lived processes on a simulated disk, to inject faults at each step. */
 import type { Runtime } from '../../src/runtime/runtime.ts';
 import type { DiskOperation } from '../support/sim/disk.ts';
 import type { SimHost } from '../support/sim/sim-host.ts';
@@ -8,7 +8,7 @@ import { World } from '../support/sim/world.ts';
 export const SEED = process.env['KTS_TEST_SEED'] ?? '1';
 export const DIRECTORY = '/data';
 
-/** The calls that need space: others do not fail on a full disk. */
+/** The calls that need space. Other calls do not fail on a full disk. */
 export const NEEDS_SPACE: readonly DiskOperation[] = ['write', 'make'];
 
 export function hostOf(seed: string): SimHost {
@@ -17,7 +17,7 @@ export function hostOf(seed: string): SimHost {
   return host;
 }
 
-/** Runs in a process of its own; null when that died on the way. */
+/** Runs the work in a new process. Returns null if the process died first. */
 export function run<T>(host: SimHost, work: (runtime: Runtime) => Promise<T>): T | null {
   const { world } = host;
   const process = host.boot();

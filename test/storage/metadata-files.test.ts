@@ -1,4 +1,4 @@
-/** The small files of a log directory, each written and read back, and each in a state that cannot be. */
+/** The small metadata files of a log directory: round trips and invalid content. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -47,7 +47,7 @@ afterEach(() => removeDirectory(directory));
 const path = (name: string) => join(directory, name);
 
 describe('checkpoints', () => {
-  it('hold topic, partition and offset, one a line', () => {
+  it('hold one topic, partition and offset per line', () => {
     const text = encodeOffsetCheckpoint([
       { topic: 'a-b', partition: 3, offset: 17 },
       { topic: 't', partition: 0, offset: 2 ** 40 },
@@ -62,7 +62,7 @@ describe('checkpoints', () => {
     );
   });
 
-  it('are empty when the file is missing or has no bytes', () => {
+  it('are empty if the file is missing or empty', () => {
     expect(readOffsetCheckpoint(nodeFiles, path('none')).size).toBe(0);
     fs.writeFileSync(path('c'), '');
     expect(readEpochCheckpoint(nodeFiles, path('c'))).toEqual([]);
@@ -77,7 +77,7 @@ describe('checkpoints', () => {
     ['a number beyond all offsets', '0\n1\nt 0 99999999999999999999\n'],
     ['zeros', '\0\0\0\0'],
     ['no count', '0\n'],
-  ])('with %s are refused by the name of their file', (_, text) => {
+  ])('with %s are rejected with the file name', (_, text) => {
     fs.writeFileSync(path('c'), text);
     expect(() => readOffsetCheckpoint(nodeFiles, path('c'))).toThrow(CorruptCheckpointError);
     expect(() => readOffsetCheckpoint(nodeFiles, path('c'))).toThrow(path('c'));
@@ -95,7 +95,7 @@ describe('checkpoints', () => {
 });
 
 describe('partition.metadata', () => {
-  it('is absent when it was not written to its end and the stop was not clean', () => {
+  it('is treated as missing if it is incomplete after an unclean shutdown', () => {
     const whole = encodePartitionMetadata(TOPIC_ID);
     for (let size = 0; size < whole.length; size++) {
       for (const zeros of [0, whole.length - size]) {
@@ -106,7 +106,7 @@ describe('partition.metadata', () => {
     expect(() => readPartitionMetadata(nodeFiles, path('m'))).toThrow(CorruptPartitionMetadataError);
   });
 
-  it('is what Kafka writes, without a newline at the end', () => {
+  it('matches what Kafka writes, without a trailing newline', () => {
     expect(encodePartitionMetadata(TOPIC_ID)).toHaveLength(43);
     fs.writeFileSync(path('m'), encodePartitionMetadata(TOPIC_ID));
     expect(readPartitionMetadata(nodeFiles, path('m'))).toBe(TOPIC_ID);
@@ -120,7 +120,7 @@ describe('partition.metadata', () => {
 describe('meta.properties', () => {
   const properties = { clusterId: '5L6g3nShT-eMCtK--X86sw', nodeId: 1, directoryId: TOPIC_ID };
 
-  it('is read back, also with comments, spaces and escapes as Java writes them', () => {
+  it('round-trips, and accepts comments, spaces and escapes as Java writes them', () => {
     expect(parseMetaProperties(encodeMetaProperties(properties), 'p')).toEqual(properties);
     const java = `#\n#Sat Nov 21 15:39:40 UTC 2026\ncluster.id=${properties.clusterId}\nversion = 1\nnode.id: 1\r\ndirectory.id=${TOPIC_ID}\n`;
     expect(parseMetaProperties(java, 'p')).toEqual(properties);
@@ -135,14 +135,14 @@ describe('meta.properties', () => {
     ['a node id that is none', 'version=1\ncluster.id=x\nnode.id=-3\n'],
     ['a directory id that is none', 'version=1\ncluster.id=x\nnode.id=1\ndirectory.id=zz\n'],
     ['no bytes', ''],
-  ])('with %s is refused in one line that names the file', (_, text) => {
+  ])('with %s is rejected in one line that names the file', (_, text) => {
     fs.writeFileSync(path('meta.properties'), text);
     expect(() => readMetaProperties(nodeFiles, directory)).toThrow(/^\S*meta\.properties is not usable: [^\n]+$/);
   });
 });
 
 describe('.kafka_cleanshutdown', () => {
-  it('tells the broker epoch, and nothing when it is gone or not understood', () => {
+  it('returns the broker epoch, unless the file is missing or unparsable', () => {
     expect(readCleanShutdownFile(nodeFiles, directory)).toBeNull();
     writeCleanShutdownFile(nodeFiles, directory, 18);
     expect(fs.readFileSync(path('.kafka_cleanshutdown'), 'utf8')).toBe('{"version":0,"brokerEpoch":18}');
@@ -164,14 +164,14 @@ describe('producer snapshots', () => {
     currentTxnFirstOffset: -1,
   };
 
-  it('are read back, 46 bytes for each producer', () => {
+  it('round-trip, with 46 bytes per producer', () => {
     const bytes = encodeProducerSnapshot([entry, { ...entry, producerId: 1, batches: [] }], 2);
     expect(bytes).toHaveLength(10 + 2 * 46);
     expect(decodeProducerSnapshot(bytes, 's')).toEqual([entry, { ...entry, producerId: 1, batches: [] }]);
     expect(encodeProducerSnapshot([], 0)).toHaveLength(10);
   });
 
-  it('are refused when any bit of them is wrong or a byte is missing', () => {
+  it('are rejected if any bit is flipped or a byte is missing', () => {
     const bytes = encodeProducerSnapshot([entry], 1);
     for (let i = 0; i < bytes.length; i++) {
       const changed = Buffer.from(bytes);
@@ -196,7 +196,7 @@ describe('names', () => {
     }
   });
 
-  it('of partition directories may hold dashes and dots, and a mark', () => {
+  it('of partition directories can contain dashes, dots and a suffix', () => {
     expect(parsePartitionDirectory('my-topic.x-12')).toEqual({ topic: 'my-topic.x', partition: 12, kind: 'live' });
     const hex = '0123456789abcdef0123456789abcdef';
     expect(parsePartitionDirectory(`a-b-0.${hex}-delete`)).toEqual({ topic: 'a-b', partition: 0, kind: 'delete' });
@@ -211,7 +211,7 @@ describe('names', () => {
 });
 
 describe('GroupCommit', () => {
-  it('runs once for all who came before it began, and again for who came later', async () => {
+  it('runs once for all earlier callers, and again for later ones', async () => {
     const ends: (() => void)[] = [];
     const commit = new GroupCommit(() => new Promise((end) => ends.push(end)));
     const first = commit.run();
@@ -231,7 +231,7 @@ describe('GroupCommit', () => {
     expect(ends).toHaveLength(3);
   });
 
-  it('tells everybody when it fails, and can be asked again', async () => {
+  it('rejects all callers on failure, and can run again', async () => {
     let fail = true;
     const commit = new GroupCommit(async () => {
       if (fail) throw new Error('no');

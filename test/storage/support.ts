@@ -1,4 +1,4 @@
-/** What the storage tests share: a directory that goes away, a clock and timers that stand still, batches to append. */
+/** Shared helpers of the storage tests: a temporary directory, a fake clock and timers, and batches to append. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ export function removeDirectory(path: string): void {
 
 export class FakeClock implements Clock {
   ms = 1_700_000_000_000;
-  /** Somebody has set the wall clock. */
+  /** The offset by which the wall clock has been adjusted. */
   skewMs = 0;
 
   nowMs(): number {
@@ -38,7 +38,7 @@ export class FakeClock implements Clock {
   }
 }
 
-/** Timers fire only when a test says so. */
+/** Timers that fire only when the test advances them. */
 export class FakeTimers implements Timers {
   readonly clock: FakeClock;
   #waiting: { readonly at: number; readonly run: () => void }[] = [];
@@ -75,7 +75,7 @@ export class FakeTimers implements Timers {
   }
 }
 
-/** A small generator with a seed, for properties that can be repeated. */
+/** A small seeded generator, for reproducible property tests. */
 export class SeededRandom implements Random {
   #state: number;
 
@@ -95,7 +95,7 @@ export class SeededRandom implements Random {
   }
 }
 
-/** Keeps the lines, for tests that look at them. */
+/** Records log lines for tests to inspect. */
 export class LineLogger implements Logger {
   readonly lines: string[] = [];
 
@@ -127,7 +127,7 @@ export interface TestContext extends LogContext {
   readonly timers: FakeTimers;
   readonly logger: LineLogger;
   readonly failures: string[];
-  /** Invariants that did not hold. */
+  /** The invariants that were violated. */
   readonly bugs: string[];
 }
 
@@ -186,7 +186,7 @@ export function batch(shape: BatchShape = {}): Buffer {
   );
 }
 
-/** Offsets and sizes of all whole batches that a log gives from `offset` on. */
+/** Returns the offsets and sizes of all complete batches from `offset` onwards. */
 export function readAll(log: UnifiedLog, offset = log.logStartOffset, maxBytes = 1 << 20): RecordBatch[] {
   const found: RecordBatch[] = [];
   let next = offset;

@@ -1,7 +1,7 @@
 /** The latest metrics pushed by clients (KIP-714), grouped by name as Prometheus requires. */
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
-import { type Attribute, type MetricPoint, metricPoints, decompressMetrics } from '../../protocol/otlp/reader.ts';
+import { type Attribute, decompressMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 import type { TimeSlicer } from './time-slicer.ts';
 

@@ -1,4 +1,4 @@
-/** The order of Java's sets, as Kafka's tools were seen to print them. */
+/** The iteration order of Java's sets, as observed in the output of Kafka's tools. */
 import { describe, expect, it } from 'vitest';
 import {
   ComputedMap,
@@ -15,20 +15,22 @@ describe("a HashSet's order", () => {
     expect(partitionsInSetOrder(two).map(({ partition }) => partition)).toEqual([1, 0]);
   });
 
-  it('of numbers is theirs until they are beyond its buckets', () => {
+  it('of numbers is numeric until they exceed the table size', () => {
     expect(numbersInSetOrder([3, 1, 2])).toEqual([1, 2, 3]);
     expect(numbersInSetOrder([17, 16, 2])).toEqual([16, 17, 2]);
     const many = Array.from({ length: 13 }, (_, i) => 16 + i);
     expect(numbersInSetOrder([...many, 1])).toEqual([1, ...many]);
   });
 
-  it('of names keeps that of those that fall together', () => {
+  it('of names keeps insertion order within a bucket', () => {
     expect(inSetOrder(['Aa', 'BB'], (name) => name)).toEqual(['Aa', 'BB']);
     expect(inSetOrder(['BB', 'Aa'], (name) => name)).toEqual(['BB', 'Aa']);
   });
 });
 
-/** What `new ArrayList<>(set)` gave under Java 21, for a set made of the first list, to which the second was added. */
+/**
+ * The result of `new ArrayList<>(set)` on Java 21, for a set copied from the first list and extended with the second.
+ */
 const JAVA: [number[], number[], number[]][] = [
   [[4, 5], [], [4, 5]],
   [[7], [7, 0, 1], [0, 1, 7]],
@@ -85,7 +87,7 @@ it('topic configs, as Kafka writes those of a new topic', () => {
   expect(ordered.get('segment.bytes')).toBe(13);
 });
 
-/** Java 17's order of so many paths after computeIfAbsent for each, and for the first of them again where that is true. */
+/** Java 17's order after computeIfAbsent on this many paths, optionally repeated for the first path. */
 const COMPUTED: [number, boolean, number[]][] = [
   [3, false, [2, 1, 0]],
   [13, false, [2, 1, 7, 0, 12, 9, 3, 8, 5, 4, 11, 10, 6]],
@@ -98,7 +100,7 @@ const COMPUTED: [number, boolean, number[]][] = [
   ],
 ];
 
-it.each(COMPUTED)('%i entries that were computed, one again: %s', (count, isAgain, expected) => {
+it.each(COMPUTED)('%i entries added with computeIfAbsent, one repeated: %s', (count, isAgain, expected) => {
   const map = new ComputedMap<number>();
   const pathOf = (i: number) => `/data/t-0/${String(i * 37).padStart(20, '0')}.log`;
   for (let i = 0; i < count; i++) map.computeIfAbsent(pathOf(i), () => i);

@@ -1,4 +1,4 @@
-/** Bytes that are no text, as Java 17's `new String(bytes, UTF_8)` decoded them. */
+/** Invalid UTF-8 as decoded by Java 17's `new String(bytes, UTF_8)`. */
 import { expect, it } from 'vitest';
 import { javaUtf8Text } from '../../../src/base/java/utf8.ts';
 

@@ -19,7 +19,7 @@ const anyRecord: fc.Arbitrary<RecordInput> = fc.record({
 });
 
 describe('BatchBuilder', () => {
-  it.each(Object.entries(CODEC))('writes with %s what reading gives back', (_name, compression) => {
+  it.each(Object.entries(CODEC))('round-trips records with %s', (_name, compression) => {
     fc.assert(
       fc.property(fc.array(anyRecord, { minLength: 1, maxLength: 30 }), (records) => {
         const batch = buildBatch(records, { compression, baseOffset: 1000, initialBytes: 64 });
@@ -40,7 +40,7 @@ describe('BatchBuilder', () => {
     );
   });
 
-  it('tells before it appends what the size would be', () => {
+  it('predicts the size before appending', () => {
     fc.assert(
       fc.property(fc.array(anyRecord, { minLength: 1, maxLength: 8 }), (records) => {
         const builder = new BatchBuilder();
@@ -65,7 +65,7 @@ describe('BatchBuilder', () => {
     expect(bulk.seal().equals(plain.seal())).toBe(true);
   });
 
-  it('leaves a prefix free before the batch, compressed or not, and is used again after reset', () => {
+  it('reserves a prefix with or without compression, and is reusable after reset', () => {
     for (const compression of [CODEC.none, CODEC.zstd]) {
       const builder = new BatchBuilder({ prefixBytes: 33, compression });
       for (const round of [1, 2]) {
@@ -96,14 +96,14 @@ describe('BatchBuilder', () => {
     });
   });
 
-  it('builds control batches whose records are key and value as given', () => {
+  it('builds control batches with the given keys and values', () => {
     const key = Buffer.from([0, 0, 0, 3]);
     const batch = buildControlBatch([{ key, value: Buffer.from('x') }], 42, { baseOffset: 9, partitionLeaderEpoch: 2 });
     expect(new RecordBatch(batch)).toMatchObject({ isControl: true, partitionLeaderEpoch: 2, lastOffset: 9 });
     expect(readRecords(batch)[0]).toMatchObject({ key, value: Buffer.from('x'), timestamp: 42, offset: 9 });
   });
 
-  it('compresses harder at a higher level', () => {
+  it('compresses better at a higher level', () => {
     const records = Array.from({ length: 3000 }, (_, i) => ({
       value: Buffer.from(`{"id":${i},"n":${(i * 7919) % 997}}`),
     }));

@@ -1,4 +1,4 @@
-/** The codes of this table were recorded from Apache Kafka 4.3.1; where it answers otherwise, the row says how. */
+/** The error codes in this table were recorded from Apache Kafka 4.3.1. Rows where kts differs say how. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { writeVarint, writeVarlong } from '../../../src/base/varint.ts';
@@ -58,7 +58,7 @@ function changed(change: (bytes: Buffer) => void, seal = true): Buffer {
   return bytes;
 }
 
-/** A batch whose header is right around record bytes that need not be. */
+/** Wraps possibly invalid record bytes in a valid batch header. */
 function around(recordBytes: Uint8Array, count = 1, codec: number = CODEC.none): Buffer {
   const bytes = Buffer.concat([batch().subarray(0, BATCH_HEADER_BYTES), recordBytes]);
   setInt32At(bytes, BATCH_LENGTH_AT, bytes.length - 12);
@@ -265,7 +265,7 @@ describe.each([
   ['the framing of records', FRAMING],
   ['compressed records', COMPRESSED],
   ['keys and timestamps', CONTENTS],
-] as const)('checking %s', (_name, rows) => {
+] as const)('validating %s', (_name, rows) => {
   for (const [row, expected, bytes, rules] of rows) {
     it(`${row}: ${errorName(expected)}`, () => {
       expect(errorName(validate(bytes, rules).code)).toBe(errorName(expected));
@@ -273,8 +273,8 @@ describe.each([
   }
 });
 
-describe('what it finds', () => {
-  it('is the size, the count, and the newest record', () => {
+describe('the validation result', () => {
+  it('has the size, the record count and the newest record', () => {
     const bytes = buildBatch([NOW - 5, NOW + 9, NOW - 20, NOW + 9].map((timestamp) => ({ value: null, timestamp })));
     setInt64At(bytes, MAX_TIMESTAMP_AT, 1);
     sealCrc(bytes, 0);
@@ -288,7 +288,7 @@ describe('what it finds', () => {
     });
   });
 
-  it('names the bad records in Kafka’s words', () => {
+  it('reports invalid records with Kafka’s messages', () => {
     const keyless = validate(batch({}, { key: null }, 5), { compacted: true }).found;
     const message = 'Compacted topic cannot accept message without key in topic partition checks-0';
     expect(keyless.recordErrors).toEqual([0, 1, 2, 3, 4].map((batchIndex) => ({ batchIndex, message })));
@@ -308,11 +308,11 @@ describe('what it finds', () => {
     ]);
   });
 
-  it('names no more than a hundred bad records', () => {
+  it('reports at most a hundred invalid records', () => {
     expect(validate(batch({}, { key: null }, 5000), { compacted: true }).found.recordErrors.length).toBe(100);
   });
 
-  it('holds no leftovers of the batch before', () => {
+  it('keeps nothing from the previous batch', () => {
     const found = new ProducedBatch();
     const bad = batch({}, { key: null });
     validateProducedBatch(bad, 0, bad.length, { ...RULES, compacted: true }, found);
@@ -339,7 +339,7 @@ describe('hostile batches', () => {
     { value: null, timestamp: NOW - 100_000 },
   ]);
 
-  it('answer a code to every flipped bit, also with a right checksum', () => {
+  it('get an error code for every flipped bit, even with a valid checksum', () => {
     for (const codec of Object.values(CODEC)) {
       const base =
         codec === CODEC.none ? good : around(compress(codec, undefined, good.subarray(BATCH_HEADER_BYTES)), 5, codec);
@@ -353,7 +353,7 @@ describe('hostile batches', () => {
     }
   });
 
-  it('that inflate beyond the bound are MESSAGE_TOO_LARGE, and memory stays flat', () => {
+  it('that decompress beyond the limit get MESSAGE_TOO_LARGE without using much memory', () => {
     const zeros = Buffer.alloc(50 << 20);
     const bombs = [CODEC.gzip, CODEC.snappy, CODEC.lz4, CODEC.zstd].map((codec) =>
       around(compress(codec, undefined, zeros), 1, codec),
@@ -365,14 +365,14 @@ describe('hostile batches', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(24 << 20);
   });
 
-  it('hold no record of more than max.decompressed.message.bytes; without a codec it does not count', () => {
+  it('are limited by max.decompressed.message.bytes per record, but only if compressed', () => {
     const codeOf = (valueBytes: number, codec: number) => {
       const one = buildBatch([{ key: null, value: Buffer.alloc(valueBytes, 'x'), timestamp: NOW }], {
         compression: codec,
       });
       return validate(one, { maxDecompressedMessageBytes: 1000 }).code;
     };
-    // A record has seven bytes around a value of this size.
+    // A record with a value of this size has seven bytes of overhead.
     expect([codeOf(993, CODEC.gzip), codeOf(994, CODEC.gzip), codeOf(994, CODEC.none)]).toEqual([
       NONE,
       INVALID_RECORD,
@@ -382,11 +382,11 @@ describe('hostile batches', () => {
     expect(validate(many, { maxDecompressedMessageBytes: 1000 }).code).toBe(NONE);
   });
 
-  it('have a bound that follows max.message.bytes', () => {
+  it('have a decompression limit derived from max.message.bytes', () => {
     expect(maxDecompressedBytes(1_048_588)).toBe(32 * 1_048_588);
     expect(maxDecompressedBytes(1000)).toBe(1 << 25);
     expect(maxDecompressedBytes(2 ** 31 - 1)).toBe(1 << 30);
-    // Or a consumer would stop for ever at a batch that its broker has taken.
+    // Otherwise a consumer would be stuck forever at a batch that its broker accepted.
     expect(DEFAULT_MAX_DECOMPRESSED_BYTES).toBeGreaterThanOrEqual(maxDecompressedBytes(2 ** 31 - 1));
   });
 });

@@ -26,7 +26,7 @@ import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch
 
 const value = (text: string, timestamp = 1000) => ({ value: Buffer.from(text), timestamp });
 
-describe('integers by position', () => {
+describe('integer accessors', () => {
   it.each([0, 1, -1, 127, -128, 32767, -32768])('int16 %d', (n) => {
     const bytes = Buffer.alloc(4);
     setInt16At(bytes, 1, n);
@@ -66,7 +66,7 @@ describe('integers by position', () => {
   });
 });
 
-describe('a batch seen by position', () => {
+describe('batch accessors', () => {
   const bytes = buildBatch([value('a', 5000), value('b', 4000), value('c', 6000)], {
     baseOffset: 2 ** 40 + 7,
     partitionLeaderEpoch: 12,
@@ -76,7 +76,7 @@ describe('a batch seen by position', () => {
     isTransactional: true,
   });
 
-  it('has every field of its header', () => {
+  it('read every header field', () => {
     const batch = new RecordBatch(bytes);
     expect(batch).toMatchObject({
       baseOffset: 2 ** 40 + 7,
@@ -104,7 +104,7 @@ describe('a batch seen by position', () => {
     expect(batch.isIntact()).toBe(true);
   });
 
-  it('lets a leader stamp offset and epoch without breaking the checksum', () => {
+  it('let a leader set the offset and epoch without invalidating the checksum', () => {
     const copy = Buffer.concat([Buffer.alloc(5), bytes]);
     patchBaseOffset(copy, 5, 99);
     patchPartitionLeaderEpoch(copy, 5, -1);
@@ -112,7 +112,7 @@ describe('a batch seen by position', () => {
     expect([batch.baseOffset, batch.partitionLeaderEpoch, batch.isIntact()]).toEqual([99, -1, true]);
   });
 
-  it('takes the time of the broker, with a new checksum', () => {
+  it('set the log append time and recompute the checksum', () => {
     const copy = Buffer.from(bytes);
     setLogAppendTime(copy, 0, 123456);
     const batch = new RecordBatch(copy);
@@ -122,20 +122,20 @@ describe('a batch seen by position', () => {
     expect(copy.equals(bytes)).toBe(true);
   });
 
-  it('leaves a maximum that is right alone, even over a wrong checksum', () => {
+  it('leave a correct max timestamp unchanged, even if the checksum is wrong', () => {
     const copy = Buffer.from(bytes);
     copy[17] = ~copy[17]!;
     setMaxCreateTime(copy, 0, 6000);
     expect(crcMatches(copy, 0)).toBe(false);
   });
 
-  it('adds sequences around their end', () => {
+  it('wrap sequence numbers', () => {
     expect(addSequence(2 ** 31 - 1, 1)).toBe(0);
     expect(addSequence(2 ** 31 - 1, 0)).toBe(2 ** 31 - 1);
     expect(addSequence(5, 6)).toBe(11);
   });
 
-  it('marks control batches', () => {
+  it('detect control batches', () => {
     const control = buildControlBatch([{ key: Buffer.from([0, 0, 0, 2]), value: Buffer.from([0, 0]) }], 77);
     expect(new RecordBatch(control)).toMatchObject({
       isControl: true,
@@ -146,12 +146,12 @@ describe('a batch seen by position', () => {
   });
 });
 
-describe('walking over batches', () => {
+describe('iterating over batches', () => {
   const first = buildBatch([value('one')]);
   const second = buildBatch([value('two'), value('three')], { baseOffset: 1 });
   const both = Buffer.concat([first, second]);
 
-  it('visits every whole batch and says where it ended', () => {
+  it('visits every complete batch and returns the end position', () => {
     for (let cut = 0; cut <= both.length; cut++) {
       const seen: number[] = [];
       const end = forEachBatch(both.subarray(0, cut), (_bytes, at, size) => seen.push(at, size));
@@ -161,7 +161,7 @@ describe('walking over batches', () => {
     }
   });
 
-  it('stops when told to', () => {
+  it('stops when the visitor returns false', () => {
     expect(forEachBatch(both, () => false)).toBe(first.length);
   });
 
@@ -170,7 +170,7 @@ describe('walking over batches', () => {
   });
 });
 
-describe('trusting a batch', () => {
+describe('checking batch integrity', () => {
   const good = buildBatch([value('one')]);
   const changed = (change: (bytes: Buffer) => void) => {
     const copy = Buffer.from(good);
@@ -178,17 +178,17 @@ describe('trusting a batch', () => {
     return copy;
   };
 
-  it('calls every cut incomplete', () => {
+  it('reports every truncation as incomplete', () => {
     for (let cut = 0; cut < good.length; cut++) expect(batchIntegrity(good, 0, cut)).toBe(BATCH_INCOMPLETE);
     expect(batchIntegrity(good, 0, good.length)).toBe(good.length);
   });
 
-  it.each([-1, 0, 13, 14, BATCH_HEADER_BYTES - 13])('calls a length of %d corrupt', (length) => {
+  it.each([-1, 0, 13, 14, BATCH_HEADER_BYTES - 13])('reports a length of %d as corrupt', (length) => {
     const bytes = changed((copy) => copy.writeInt32BE(length, BATCH_LENGTH_AT));
     expect(wholeBatchSize(bytes, 0, bytes.length)).toBe(BATCH_CORRUPT);
   });
 
-  it('knows magic 0 and 1 by size only, and nothing above 2', () => {
+  it('checks only the size for magic 0 and 1, and rejects magic above 2', () => {
     for (const magic of [0, 1]) {
       const bytes = changed((copy) => copy.writeInt8(magic, MAGIC_AT));
       expect(wholeBatchSize(bytes, 0, bytes.length)).toBe(good.length);
@@ -200,7 +200,7 @@ describe('trusting a batch', () => {
     }
   });
 
-  it('notices every flipped bit behind the checksum', () => {
+  it('detects every flipped bit in the checksummed region', () => {
     for (let bit = 17 * 8; bit < good.length * 8; bit++) {
       const bytes = changed((copy) => {
         copy[bit >>> 3]! ^= 1 << (bit & 7);

@@ -15,8 +15,8 @@ const marker: TransactionMarker = {
   timestampMs: 1_700_000_000_000,
 };
 
-describe('the marker of a transaction', () => {
-  it.each([true, false])('is read as it was written (commit: %s)', (isCommit) => {
+describe('a transaction marker', () => {
+  it.each([true, false])('round-trips (commit: %s)', (isCommit) => {
     const bytes = encodeEndTxnMarker({ ...marker, isCommit });
     expect(readEndTxnMarker(bytes, 0)).toEqual({ ...marker, isCommit });
     const [batch] = RecordBatch.all(bytes);
@@ -24,7 +24,7 @@ describe('the marker of a transaction', () => {
     expect(isTransactionalAt(bytes, 0)).toBe(true);
   });
 
-  it('is not found in batches that are none', () => {
+  it('is not found in other batches', () => {
     const key = Buffer.from([0, 0, 0, 2]);
     expect(readEndTxnMarker(buildControlBatch([{ key, value: Buffer.alloc(10) }], 1), 0)).toBeNull();
     expect(readEndTxnMarker(buildControlBatch([], 1, { producerId: 1, isTransactional: true }), 0)).toBeNull();

@@ -45,7 +45,7 @@ describe('crc32c', () => {
     }
   });
 
-  it('is the same from tables and from the native package', () => {
+  it('is the same with the tables and with the native package', () => {
     const native = nativeCrc();
     if (native === null) return;
     fc.assert(

@@ -1,4 +1,4 @@
-/** In a file of its own: what the check inflates into grows with the first batches that a process sees. */
+/** This test needs its own file, because the scratch buffer grows with the first batches that a process validates. */
 import { describe, expect, it } from 'vitest';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import {
@@ -23,8 +23,8 @@ const RULES: ProducedBatchRules = {
 const batch = (value: Buffer, compression: number) =>
   buildBatch([{ key: null, value, timestamp: NOW }], { compression });
 
-describe('the memory that records are inflated into', () => {
-  it('is never the pool of small buffers, whatever the codec before left there', () => {
+describe('the decompression scratch buffer', () => {
+  it('is never the shared pool of small buffers, whichever codec ran before', () => {
     const text = (i: number) => `mine ${i} ${'m'.repeat(20)}`;
     const mine: Buffer[] = [];
     const keepSome = () => {

@@ -7,7 +7,7 @@ import { codecName } from '../../../src/protocol/compression/compression.ts';
 import { batch } from '../../storage/support.ts';
 import { OLD_MESSAGES, type OldMessageCase } from '../old-messages.ts';
 
-/** As the fixtures tell of records. Format 2 knows no missing kind of timestamp. */
+/** Returns the records in the fixtures' format. Format v2 always has a timestamp type. */
 function recordsOf(batches: readonly RecordBatch[]): unknown[] {
   return batches.flatMap(({ bytes, start, isLogAppendTime }) =>
     readRecords(bytes, start).map(({ offset, timestamp, key, value }) => {
@@ -19,7 +19,7 @@ function recordsOf(batches: readonly RecordBatch[]): unknown[] {
 
 const caseOf = (name: string) => OLD_MESSAGES.find((one) => one.name === name) as OldMessageCase;
 
-it.each(OLD_MESSAGES)('$name: the records are what Kafka reads, and the codec stays', ({ name, bytes, records }) => {
+it.each(OLD_MESSAGES)('$name: yields the records that Kafka reads, and keeps the codec', ({ name, bytes, records }) => {
   const batches = RecordBatch.all(upgradeOldMessages(bytes, 3));
   expect(recordsOf(batches)).toEqual(records);
   for (const one of batches) {
@@ -28,7 +28,7 @@ it.each(OLD_MESSAGES)('$name: the records are what Kafka reads, and the codec st
   }
 });
 
-it('all of them together, with a batch of today between them, which stays as it is', () => {
+it('converts all messages together and leaves a v2 batch between them unchanged', () => {
   const records = OLD_MESSAGES.flatMap((one) => one.records);
   const next = (records.at(-1)?.[0] ?? 0) + 1;
   const today = batch({ baseOffset: next, partitionLeaderEpoch: 7 });
@@ -38,11 +38,11 @@ it('all of them together, with a batch of today between them, which stays as it 
   expect(batches.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0)).toBe(upgraded.length);
   expect(recordsOf(batches).slice(0, records.length)).toEqual(records);
   expect(upgraded.includes(today)).toBe(true);
-  // An epoch that went back would be taken for a truncation.
+  // A decreasing epoch would be mistaken for a truncation.
   expect(batches.map((one) => one.partitionLeaderEpoch).at(-1)).toBe(7);
 });
 
-it('small messages share batches of a producer’s size', () => {
+it('groups small messages into batches of the default producer size', () => {
   const { bytes } = caseOf('1-none-CreateTime');
   const numbered = Array.from({ length: 400 }, (_, i) => {
     const copy = Buffer.from(bytes);
@@ -58,7 +58,7 @@ it('small messages share batches of a producer’s size', () => {
 });
 
 it.each(['1-none-CreateTime', '1-gzip-CreateTime', '0-lz4-CreateTime'])(
-  '%s: a damaged message becomes a damaged batch of its offset, and its bytes stay',
+  '%s: a corrupt message becomes a corrupt batch with the same offset and bytes',
   (name) => {
     const { bytes } = caseOf(name);
     const size = 12 + bytes.readInt32BE(8);
@@ -75,7 +75,7 @@ it.each(['1-none-CreateTime', '1-gzip-CreateTime', '0-lz4-CreateTime'])(
   },
 );
 
-it('times of producers that did not agree on their unit stay readable', () => {
+it('handles timestamps in mixed units', () => {
   const bytes = Buffer.from(caseOf('1-none-CreateTime').bytes);
   const times = [-1n, 1_700_000_000_000_000_000n, 1_700_000_000_000n];
   let at = 0;
@@ -90,7 +90,7 @@ it('times of producers that did not agree on their unit stay readable', () => {
   expect(records.map(({ timestamp }) => BigInt(timestamp))).toEqual(times);
 });
 
-it('what is cut off at the end stays as it is, at every byte', () => {
+it('leaves a truncated tail unchanged, at every length', () => {
   const { bytes, records } = caseOf('1-none-CreateTime');
   const first = 12 + bytes.readInt32BE(8);
   for (let end = first; end < first + 12 + bytes.readInt32BE(first + 8); end++) {

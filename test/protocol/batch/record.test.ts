@@ -22,7 +22,7 @@ describe.each(readdirSync(FIXTURES))('recorded batch %s', (file) => {
   const bytes = readFileSync(new URL(file, FIXTURES));
   const batches = RecordBatch.all(bytes);
 
-  it('is one whole intact batch of its codec', () => {
+  it('is one complete, intact batch with the expected codec', () => {
     expect(batches.map((batch) => [batch.isIntact(), batch.end, codecName(batch.codec)])).toEqual([
       [true, bytes.length, codec],
     ]);
@@ -53,7 +53,7 @@ describe('reading records', () => {
     { key: Buffer.from(''), value: Buffer.from('v'), timestamp: 2 ** 45 },
   ];
 
-  it('tells null from empty', () => {
+  it('distinguishes null from empty', () => {
     expect(readRecords(buildBatch(records, { baseOffset: 50 }))).toEqual([
       { offset: 50, timestamp: 100, key: Buffer.from('k'), value: null, headers: [{ key: 'ü', value: null }] },
       { offset: 51, timestamp: 90, key: null, value: Buffer.from(''), headers: [] },
@@ -82,7 +82,7 @@ describe('reading records', () => {
     expect(readRecords(buildBatch([], { compression: CODEC.gzip }))).toEqual([]);
   });
 
-  it('hands out views, and stops when told to', () => {
+  it('returns views, and stops when the visitor returns false', () => {
     const bytes = buildBatch(records);
     let visits = 0;
     forEachRecord(bytes, 0, (record) => {
@@ -93,13 +93,13 @@ describe('reading records', () => {
     expect(visits).toBe(1);
   });
 
-  it('refuses other formats', () => {
+  it('rejects other formats', () => {
     const bytes = buildBatch(records);
     bytes[16] = 1;
     expect(() => RecordCursor.open(bytes)).toThrow(ProtocolError);
   });
 
-  it('answers only ProtocolError to damaged records', () => {
+  it('throws only ProtocolError for corrupt records', () => {
     for (const compression of Object.values(CODEC)) {
       const good = buildBatch(records, { compression });
       for (let bit = 57 * 8; bit < good.length * 8; bit++) {

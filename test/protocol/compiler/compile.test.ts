@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { array, int32, message, string } from '../../../src/protocol/schema.ts';
 
-/** A message of its own for every test, so that none has been used before. */
+/** Each test gets a new message, so that its codec has never been used. */
 function freshMessage() {
   return message(
     { name: 'Fresh', kind: 'data', versions: '0', flexible: 'none' },
@@ -12,7 +12,7 @@ function freshMessage() {
 
 const VALUE = { id: 5, names: ['a', 'b'], last: 'c' };
 
-/** Whether the failing call went through generated code: its function's name is in the stack. */
+/** Reports whether the failing call ran generated code, by looking for the function's name in the stack. */
 function isGenerated(run: () => unknown, name: string): boolean {
   try {
     run();
@@ -22,8 +22,8 @@ function isGenerated(run: () => unknown, name: string): boolean {
   throw new Error('the call was expected to fail');
 }
 
-describe('the two forms of a codec in use', () => {
-  it('decoding begins with closures and goes on with generated code', () => {
+describe('switching codec implementations', () => {
+  it('decoding starts with closures and switches to generated code', () => {
     const fresh = freshMessage();
     const bytes = encodeMessage(fresh, 0, VALUE);
     const cut = () => decodeMessage(fresh, 0, bytes, 0, bytes.length - 1);
@@ -32,7 +32,7 @@ describe('the two forms of a codec in use', () => {
     expect(isGenerated(cut, 'decodeFreshV0')).toBe(true);
   });
 
-  it('encoding begins with closures and goes on with generated code', () => {
+  it('encoding starts with closures and switches to generated code', () => {
     const fresh = freshMessage();
     const bad = () => encodeMessage(fresh, 0, { ...VALUE, last: null as never });
     expect(isGenerated(bad, 'encodeFreshV0')).toBe(false);
@@ -41,7 +41,7 @@ describe('the two forms of a codec in use', () => {
     expect(isGenerated(bad, 'encodeFreshV0')).toBe(true);
   });
 
-  it('a large message is decoded by generated code at once, and encoded by it the next time', () => {
+  it('a large message switches decoding immediately, and encoding on the next call', () => {
     const fresh = freshMessage();
     const large = { ...VALUE, names: Array<string>(5000).fill('abc') };
     const bytes = encodeMessage(fresh, 0, large);

@@ -41,7 +41,7 @@ function decompressInTypeScript(codec: number, packed: Uint8Array, maxBytes = LI
 }
 
 describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (_name, codec) => {
-  it('gives back what it was given', () => {
+  it('round-trips any payload', () => {
     fc.assert(
       fc.property(payload, (bytes) => {
         const packed = compress(codec, undefined, bytes);
@@ -51,7 +51,7 @@ describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (
     );
   });
 
-  it('inflates up to the bound exactly and no further', () => {
+  it('decompresses exactly up to the limit', () => {
     for (const size of [1, 100, 65_535, 65_536, 65_537, 200_000]) {
       for (const bytes of [Buffer.alloc(size, 'a'), noise(size)]) {
         const packed = compress(codec, undefined, bytes);
@@ -61,7 +61,7 @@ describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (
     }
   });
 
-  it('answers every cut and every flipped bit with ProtocolError or bytes within the bound', () => {
+  it('throws a ProtocolError or stays within the limit for every truncation and flipped bit', () => {
     const bytes = Buffer.from('a record, a record, another record; '.repeat(9) + noise(40).toString('latin1'));
     const packed = compress(codec, undefined, bytes);
     const attempt = (damaged: Buffer) => {
@@ -79,7 +79,7 @@ describe.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s', (
     }
   });
 
-  it('answers noise with ProtocolError', () => {
+  it('throws only ProtocolError for random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         try {
@@ -118,7 +118,7 @@ describe('the block codecs in TypeScript', () => {
     );
   });
 
-  it('refuse the same damage as the native ones', () => {
+  it('reject the same corruption as the native ones', () => {
     if (nativeLz4() === null || nativeSnappy() === null) return;
     const bytes = Buffer.from(
       `${'{"id":1,"name":"customer","note":"words"}'.repeat(30)}${noise(1500).toString('latin1')}`,
@@ -145,22 +145,22 @@ function outcome(decodeBlock: () => Uint8Array): string {
   }
 }
 
-describe('bombs', () => {
-  it.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s is stopped at its bound', (_name, codec) => {
+describe('decompression bombs', () => {
+  it.each(CODECS.map((codec) => [codecName(codec), codec] as const))('%s stops at the limit', (_name, codec) => {
     const bomb = compress(codec, undefined, Buffer.alloc(64 << 20));
     const before = process.memoryUsage().arrayBuffers;
     expect(() => decompress(codec, bomb, 1 << 20)).toThrow(DecompressedTooLargeError);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(8 << 20);
   });
 
-  it('believes no length that a snappy block claims', () => {
+  it('does not trust the declared length of a snappy block', () => {
     const liar = Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0x00, 0x41]);
     expect(() => decompress(CODEC.snappy, liar, 2 ** 33)).toThrow(ProtocolError);
   });
 });
 
 describe('formats', () => {
-  it('reads a bare snappy block, joined xerial streams, and writes xerial framing', () => {
+  it('reads a raw snappy block and concatenated xerial streams, and writes xerial framing', () => {
     const text = Buffer.from('hello, hello, hello');
     const packed = compress(CODEC.snappy, undefined, text);
     expect(packed.subarray(0, 16).toString('latin1')).toBe('\x82SNAPPY\0\0\0\0\x01\0\0\0\x01');
@@ -168,13 +168,13 @@ describe('formats', () => {
     expect(String(decompress(CODEC.snappy, Buffer.concat([packed, packed]), 100))).toBe(`${text}${text}`);
   });
 
-  it('writes the lz4 frame that Kafka wants', () => {
+  it('writes the lz4 frame that Kafka expects', () => {
     const packed = compress(CODEC.lz4, undefined, Buffer.alloc(100));
     expect(packed.subarray(0, 7).toString('hex')).toBe('04224d18604082');
     expect(packed.subarray(-4)).toEqual(Buffer.alloc(4));
   });
 
-  it('checks the lz4 checksums of blocks, and steps over that of the content', () => {
+  it('verifies lz4 block checksums and skips the content checksum', () => {
     const content = Buffer.from('abcd');
     const frame = (blockHash: number, contentHash: number) => {
       const bytes = Buffer.alloc(7 + 4 + 4 + 4 + 4 + 4);
@@ -195,7 +195,7 @@ describe('formats', () => {
     expect(() => decompress(CODEC.lz4, frame(hash, hash).subarray(0, -1), 10)).toThrow('checksum');
   });
 
-  it('takes several gzip members and zstd frames, but nothing behind a zstd frame', () => {
+  it('accepts several gzip members and zstd frames, but no trailing bytes after zstd', () => {
     const a = Buffer.from('one');
     const b = Buffer.from('two');
     expect(String(decompress(CODEC.gzip, Buffer.concat([gzipSync(a), gzipSync(b)]), 10))).toBe('onetwo');
@@ -213,7 +213,7 @@ describe('formats', () => {
     expect(xxhash32(Buffer.from(text))).toBe(expected);
   });
 
-  it('knows the codecs by number and by name', () => {
+  it('maps between codec ids and names', () => {
     expect([0, 1, 2, 3, 4, 5].map(codecName)).toEqual(['none', 'gzip', 'snappy', 'lz4', 'zstd', 'unknown']);
     expect(['zstd', 'none', 'brotli'].map(codecOf)).toEqual([4, 0, null]);
     expect(() => compress(5, undefined, Buffer.alloc(1))).toThrow(ProtocolError);

@@ -17,8 +17,8 @@ const METRICS = metricsData(
 
 const read = (codec: number, bytes: Buffer) => [...pushedPoints(codec, bytes)];
 
-describe('metrics of clients', () => {
-  it('are read with their attributes, and without values that are none', () => {
+describe('client metrics', () => {
+  it('are read with their attributes, skipping points without a finite value', () => {
     const resource = [['group_id', 'gruppe ä']];
     expect(read(CODEC.none, METRICS)).toEqual([
       {
@@ -42,43 +42,43 @@ describe('metrics of clients', () => {
   });
 
   it.each([0, 1, -1, 127, 128, -129, 2 ** 31, -(2 ** 31) - 1, 2 ** 53 - 1, 1 - 2 ** 53])(
-    'have attributes like %i',
+    'support the integer attribute %i',
     (id) => {
       const [point] = read(CODEC.none, metricsData([{ name: 'a', value: 1, attributes: { id } }]));
       expect(point?.attributes).toEqual([['id', String(id)]]);
     },
   );
 
-  it('are none in an empty push', () => {
+  it('are empty for an empty push', () => {
     expect(read(CODEC.zstd, Buffer.of())).toEqual([]);
   });
 
-  it('are refused when they are cut in the middle, and never read beyond it', () => {
+  it('are rejected when truncated, without reading past the end', () => {
     for (let length = 1; length < METRICS.length; length++) {
       expect(() => read(CODEC.none, METRICS.subarray(0, length)), `${length} bytes`).toThrow(ProtocolError);
     }
   });
 
-  it('are refused when a length is negative', () => {
+  it('are rejected if a length is negative', () => {
     for (const back of [1, 11, 2 ** 40]) {
       const metrics = Buffer.concat([Buffer.of(0x0a), number(0, -back).subarray(1)]);
       expect(() => read(CODEC.none, metrics)).toThrow('corrupt metrics: a field is longer than its message');
     }
   });
 
-  it('may say more of their client than the arguments of a call can hold', () => {
+  it('can have more resource attributes than a function call can take arguments', () => {
     const attribute = nested(1, nested(2, nested(1, '')));
     const resource = nested(1, Buffer.alloc(attribute.length * 1_000_000, attribute));
     expect(read(CODEC.none, nested(1, resource))).toEqual([]);
   });
 
-  it('may have fields and kinds that are not read', () => {
+  it('can contain unknown fields and metric types', () => {
     const histogram = nested(2, nested(1, 'h'), nested(9, nested(1, number(4, 1))));
     const unknown = [number(1000, 2 ** 40), nested(99, 'later')];
     expect(read(CODEC.none, nested(1, nested(2, histogram, ...unknown), ...unknown))).toEqual([]);
   });
 
-  it('are refused when numbers have no end, groups begin, or too much comes out', () => {
+  it('are rejected for unterminated varints, groups, or excessive decompressed size', () => {
     expect(() => read(CODEC.none, Buffer.alloc(20, 0xff))).toThrow('corrupt metrics: unterminated varint');
     expect(() => read(CODEC.none, Buffer.of(0x0b))).toThrow('corrupt metrics: unsupported wire type 3');
     const huge = compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024));

@@ -19,7 +19,7 @@ describe('nodeFiles', () => {
     expect(nodeFiles.openFileLimit?.()).toBe(Number.isNaN(inherited) ? null : inherited);
   });
 
-  it('reads and writes at positions, and says where a file ends', async () => {
+  it('reads and writes at positions, and reports the end of the file', async () => {
     const file = nodeFiles.openSync(path('f'), 'create');
     file.writeSync(Buffer.from('-hello-'), 1, 5, 0);
     file.writevSync([Buffer.from(' '), Buffer.from('wor'), Buffer.alloc(0), Buffer.from('ld')], 5);
@@ -36,7 +36,7 @@ describe('nodeFiles', () => {
     expect(nodeFiles.readFileSync(path('f')).toString()).toBe('hello');
   });
 
-  it('does not close a file that the pool still works on', async () => {
+  it('does not close a file that the thread pool is still using', async () => {
     const file = nodeFiles.openSync(path('f'), 'create');
     const bytes = Buffer.alloc(1 << 20, 1);
     const writes = [
@@ -50,7 +50,7 @@ describe('nodeFiles', () => {
     expect(nodeFiles.statSync(path('f'))?.size).toBe(2 << 20);
   });
 
-  it('opens as it is told', () => {
+  it('honours the open mode', () => {
     expect(() => nodeFiles.openSync(path('f'), 'r')).toThrow(/ENOENT/);
     expect(() => nodeFiles.openSync(path('f'), 'rw')).toThrow(/ENOENT/);
     nodeFiles.openSync(path('f'), 'new').close();
@@ -60,14 +60,14 @@ describe('nodeFiles', () => {
     readOnly.close();
   });
 
-  it('replaces files whole', async () => {
+  it('replaces files atomically', async () => {
     nodeFiles.replaceFileSync(path('f'), 'one');
     await nodeFiles.replaceFile(path('f'), Buffer.from('two'));
     expect(nodeFiles.readFileSync(path('f')).toString()).toBe('two');
     expect(nodeFiles.listSync(directory)).toEqual(['f']);
   });
 
-  it('keeps the time of a change to the millisecond', () => {
+  it('preserves modification times to the millisecond', () => {
     nodeFiles.writeFileSync(path('f'), 'x');
     for (const modifiedMs of [0, 1_600_000_000_123, 1_700_000_000_999]) {
       nodeFiles.setModifiedSync(path('f'), modifiedMs);
@@ -75,7 +75,7 @@ describe('nodeFiles', () => {
     }
   });
 
-  it('does not mind removing what is not there', () => {
+  it('ignores a missing file on remove', () => {
     nodeFiles.removeSync(path('none'));
     nodeFiles.removeTreeSync(path('none'));
     expect(nodeFiles.statSync(path('none'))).toBeNull();
@@ -93,7 +93,7 @@ describe('nodeFiles', () => {
 });
 
 describe('the lock of a log directory', () => {
-  it('is held once, leaves the file empty, and can be taken again when released', () => {
+  it('is exclusive, leaves the file empty, and can be retaken after release', () => {
     const lock = nodeFiles.lockSync(path('.lock'));
     expect(lock).not.toBeNull();
     expect(nodeFiles.lockSync(path('.lock'))).toBeNull();
@@ -106,7 +106,7 @@ describe('the lock of a log directory', () => {
     again?.release();
   });
 
-  it('is held against other processes, and ends with the process', async () => {
+  it('excludes other processes, and is released when the process exits', async () => {
     const module = fileURLToPath(new URL('../../../src/runtime/node/node-files.ts', import.meta.url));
     const script = `import(${JSON.stringify(module)}).then(({ nodeFiles }) => {
       globalThis.lock = nodeFiles.lockSync(${JSON.stringify(path('.lock'))});

@@ -39,10 +39,10 @@ const closed = (connection: Connection): Promise<Error | undefined> =>
   new Promise((resolve) => connection.onClose(resolve));
 
 describe('nodeSockets', () => {
-  it('does not give up on a connection that was made while the process was busy', async () => {
+  it('does not time out a connection that completed while the process was busy', async () => {
     const listener = await nodeSockets.listen({ host: LOOPBACK, port: 0 }, (connection) => connection.destroy());
     const connecting = nodeSockets.connect({ host: LOOPBACK, port: listener.port, timeoutMs: 20 });
-    // Node asks the system for the connection in the next tick.
+    // Node starts the connect in the next tick.
     await new Promise<void>((resolve) => process.nextTick(resolve));
     const end = performance.now() + 60;
     while (performance.now() < end);
@@ -63,7 +63,7 @@ describe('nodeSockets', () => {
     await close();
   });
 
-  it('reports an address in use and a port where nobody listens', async () => {
+  it('reports an address in use and a refused connection', async () => {
     const listener = await nodeSockets.listen({ host: LOOPBACK, port: 0 }, () => {});
     await expect(nodeSockets.listen({ host: LOOPBACK, port: listener.port }, () => {})).rejects.toMatchObject({
       code: 'EADDRINUSE',
@@ -71,12 +71,12 @@ describe('nodeSockets', () => {
     await listener.close();
     const refused = nodeSockets.connect({ host: LOOPBACK, port: listener.port, timeoutMs: 5000 });
     await expect(refused).rejects.toMatchObject({ code: 'ECONNREFUSED' });
-    // A name with several addresses fails with one plain error as well.
+    // A name with several addresses also fails with a single plain error.
     const named = nodeSockets.connect({ host: 'localhost', port: listener.port, timeoutMs: 5000 });
     await expect(named).rejects.toThrow(/ECONNREFUSED/);
   });
 
-  it('counts what the kernel has not taken, and says when it has', async () => {
+  it('counts buffered bytes, and signals when they have drained', async () => {
     const { client, server, close } = await pair();
     server.onData(() => {});
     server.pause();
@@ -93,7 +93,7 @@ describe('nodeSockets', () => {
     await close();
   });
 
-  it('ends once the output is out, although the peer goes on sending', async () => {
+  it('closes after flushing its output, even if the peer keeps sending', async () => {
     const { client, server, close } = await pair();
     const all = received(client, 3_000_000);
     const gone = Promise.all([closed(client), closed(server)]);
@@ -107,7 +107,7 @@ describe('nodeSockets', () => {
     await close();
   });
 
-  it('calls back for every write, also when the connection is cut', async () => {
+  it('calls back for every write, even if the connection is reset', async () => {
     const { client, server, close } = await pair();
     server.pause();
     const callbacks: Promise<void>[] = [];
@@ -123,7 +123,7 @@ describe('nodeSockets', () => {
     await close();
   });
 
-  it('hands over what came before a connection had an owner once that is set up', async () => {
+  it('delivers bytes that arrived before the connection had an owner', async () => {
     const path = new ReadPath();
     path.keep(Buffer.from('early'));
     const seen: string[] = [];

@@ -14,7 +14,7 @@ function opened<T>(name: string, use: (descriptor: number) => T): T {
   }
 }
 
-it('answers as Node does for devices, files and what is closed', () => {
+it('agrees with Node for devices, files and closed descriptors', () => {
   const file = path.join(fs.mkdtempSync(path.join(tmpdir(), 'kts-terminal-')), 'file');
   for (const name of ['/dev/null', '/dev/ptmx', file]) {
     if (name.startsWith('/dev/') && !fs.existsSync(name)) continue;

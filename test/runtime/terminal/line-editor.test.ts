@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { editLines } from '../../../src/runtime/terminal/line-editor.ts';
 
-/** A terminal with somebody at it: what it shows, and what was used of it. */
+/** A fake terminal that records its output and the lines that were submitted. */
 function terminal(
   use: (line: string) => Promise<'continue' | 'end'> = async () => 'continue',
   clearsOnInterrupt = false,
@@ -28,7 +28,7 @@ const CTRL_C = '\u0003';
 const CTRL_D = '\u0004';
 
 describe('lines typed at a terminal', () => {
-  it('come one after the other, also where they were pasted at once', async () => {
+  it('are processed one at a time, even if pasted together', async () => {
     const inUse: string[] = [];
     const { input, used, ended, shown } = terminal(async (line) => {
       inUse.push(line);
@@ -43,12 +43,12 @@ describe('lines typed at a terminal', () => {
     expect(shown()).toContain('2> ls /\n');
   });
 
-  it('are found again with the arrow key, and completed with Tab', async () => {
+  it('are recalled with the arrow key and completed with Tab', async () => {
     const { input, used, ended } = terminal(async () => 'continue');
     input.write('first\n');
     input.write(`${UP}\n`);
     input.write('cr\t');
-    // The completion is asked for; what follows waits for it.
+    // Completion is asynchronous, so wait for it.
     await new Promise((resolve) => setImmediate(resolve));
     input.write('/x\n');
     input.end();
@@ -59,7 +59,7 @@ describe('lines typed at a terminal', () => {
   it.each([
     ['Ctrl-C', CTRL_C],
     ['Ctrl-D', CTRL_D],
-  ])('end with %s, and the line with them', async (_, key) => {
+  ])('end with %s, followed by a newline', async (_, key) => {
     const { input, used, ended, shown } = terminal();
     input.write(key);
     await ended;
@@ -67,7 +67,7 @@ describe('lines typed at a terminal', () => {
     expect(shown().endsWith('\n')).toBe(true);
   });
 
-  it('are cleared with Ctrl-C where that is wanted', async () => {
+  it('are cleared by Ctrl-C if that is enabled', async () => {
     const { input, used, ended, shown } = terminal(async () => 'continue', true);
     input.write(`create /wrong${CTRL_C}`);
     input.write('ls\n');
@@ -77,7 +77,7 @@ describe('lines typed at a terminal', () => {
     expect(shown()).toContain('create /wrong^C\n');
   });
 
-  it('end with Ctrl-C while one is in use for ever', async () => {
+  it('end with Ctrl-C even if a line never finishes', async () => {
     const { input, used, ended } = terminal(() => {
       setImmediate(() => input.write(CTRL_C));
       return new Promise(() => {});

@@ -1,6 +1,6 @@
 /**
- * Random compacted logs against a list of records: whatever is written, cleaned, killed and opened again, in the end a reader from the
- * start finds the last value of each key, and each record where and as it was.
+ * Compares random compacted logs with a list of records. After any sequence of writes, cleanings, kills and reopens, a
+ * reader must find the last value of each key, and every record at its original offset and unchanged.
  */
 import { describe, expect, it } from 'vitest';
 import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
@@ -40,7 +40,7 @@ interface Producer {
   readonly id: number;
   epoch: number;
   sequence: number;
-  /** Offsets of its open transaction. */
+  /** The offsets of its open transaction. */
   open: number[] | null;
 }
 
@@ -50,7 +50,7 @@ class Life {
   #context: TestContext;
   #log: UnifiedLog;
   #checkpoint: number | null = null;
-  /** By offset; a record of an aborted transaction is taken out. */
+  /** The records by offset. Records of aborted transactions are removed. */
   readonly #written = new Map<number, Read>();
   readonly #producers: Producer[] = [7, 8, 9].map((id) => ({ id, epoch: 0, sequence: 0, open: null }));
   #number = 0;
@@ -76,7 +76,7 @@ class Life {
     else await this.#kill();
   }
 
-  /** Everything is cleaned, again and again, until nothing changes any more; and then it stays so. */
+  /** Cleans repeatedly until nothing changes, then checks that the result is stable. */
   async finish(): Promise<void> {
     for (const producer of this.#producers.slice(1)) if (producer.open !== null) this.#end(producer);
     this.#log.roll();
@@ -89,7 +89,7 @@ class Life {
     this.#log.abandon();
   }
 
-  /** There may be room for a few keys only, so that it takes several rounds. */
+  /** The offset map may hold only a few keys, so that several rounds are needed. */
   async clean(dedupeBufferBytes = this.#random.int(2) === 0 ? 200 : 1 << 20): Promise<void> {
     const log = this.#log;
     const nowMs = this.#context.clock.nowMs();
@@ -171,7 +171,7 @@ class Life {
     this.#reopen(true);
   }
 
-  /** A flush that goes on in the background would write into the files of the next process. */
+  /** A background flush would otherwise write into the next process's files. */
   async #kill(): Promise<void> {
     await this.#log.flush();
     this.#log.abandon();
@@ -196,7 +196,7 @@ class Life {
 }
 
 describe('a compacted log', () => {
-  it(`is a table, whatever happens to it (KTS_TEST_SEED=${SEED})`, async () => {
+  it(`keeps the latest value of each key under any operations (KTS_TEST_SEED=${SEED})`, async () => {
     let removedBytes = 0;
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       const directory = temporaryDirectory();

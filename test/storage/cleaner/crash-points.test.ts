@@ -1,6 +1,6 @@
 /**
- * A compacted log is cleaned again and again, each time with a fault at another step of it: a call that fails, a kill, a power cut.
- * All records were on the disk before, so that the next start must find the last value of each key.
+ * Cleans a compacted log repeatedly, each time with a fault at a different step: a failed call, a kill or a power
+ * failure. All records were durable beforehand, so the next start-up must find the last value of each key.
  */
 import { describe, expect, it } from 'vitest';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
@@ -13,7 +13,7 @@ import type { SimHost } from '../../support/sim/sim-host.ts';
 import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
 import { LineLogger, logConfig, TOPIC_ID } from '../support.ts';
 import { committedRecords, type Keyed, keyedBatch, tableOf } from './support.ts';
-// The simulation does not wait for a module that is loaded while it runs.
+// The simulation cannot wait for a module that loads while it runs.
 import '../../../src/storage/cleaner/main-thread-cleaner.ts';
 
 const config = logConfig({
@@ -30,7 +30,7 @@ const WRITTEN: readonly Keyed[] = Array.from({ length: 20 }, (_, i) => ({
   key: `k${i % KEYS}`,
   value: i % 5 === 4 ? null : `v${i}`.padEnd(30, '.'),
 }));
-/** The last of all is as long as a segment, so that everything before it can be cleaned. */
+/** The final record fills a segment, so that everything before it can be cleaned. */
 const LAST: Keyed = { key: 'last', value: 'x'.repeat(500) };
 const TABLE = tableOf([...WRITTEN, LAST]);
 
@@ -48,7 +48,7 @@ function open(runtime: Runtime, failures: string[]): Promise<LogManager> {
   });
 }
 
-/** Until nothing is left to clean, or the disk has failed. */
+/** Cleans until nothing is left to clean or the disk has failed. */
 async function clean(runtime: Runtime, manager: LogManager, log: UnifiedLog): Promise<void> {
   manager.cleaner.start();
   for (let i = 0; i < 100 && log.health.failure === null; i++) {
@@ -58,7 +58,7 @@ async function clean(runtime: Runtime, manager: LogManager, log: UnifiedLog): Pr
   await manager.cleaner.stop();
 }
 
-/** `begin` is called when all records are on the disk. */
+/** `begin` is called once all records are durable. */
 async function live(runtime: Runtime, failures: string[], begin: () => void): Promise<void> {
   const manager = await open(runtime, failures);
   const log = manager.getOrCreateLog(request);
@@ -71,7 +71,7 @@ async function live(runtime: Runtime, failures: string[], begin: () => void): Pr
   await manager.shutdown();
 }
 
-/** What the next start finds, before and after it has cleaned the log itself. */
+/** Checks what the next start-up finds, before and after it cleans the log itself. */
 function expectWhole(host: SimHost, what: string): void {
   const found = run(host, async (runtime) => {
     const manager = await open(runtime, []);
@@ -80,7 +80,7 @@ function expectWhole(host: SimHost, what: string): void {
     const before = { gapAt: log.gapAt, table: tableOf(committedRecords(log)) };
     await clean(runtime, manager, log);
     const left = committedRecords(log);
-    // Tombstones may be left.
+    // Tombstones may remain.
     const after = { table: tableOf(left), isClean: left.length <= KEYS + 1 };
     const names = runtime.files.listSync(`${DIRECTORY}/t-0`).filter((name) => /cleaned|swap/.test(name));
     await manager.shutdown();
@@ -95,7 +95,7 @@ function expectWhole(host: SimHost, what: string): void {
 
 describe(`cleaning a log (KTS_TEST_SEED=${SEED})`, () => {
   it.each<CrashKind>(['kill', 'power'])(
-    'loses nothing and brings nothing back at a %s between any two writes',
+    'neither loses nor resurrects records after a %s between any two writes',
     async (kind) => {
       await outside(() => {
         for (let step = 1; ; step++) {
@@ -116,7 +116,7 @@ describe(`cleaning a log (KTS_TEST_SEED=${SEED})`, () => {
     },
   );
 
-  it('goes on when there is space again', async () => {
+  it('resumes when there is space again', async () => {
     await outside(() => expect(eachFault('ENOSPC', (operation) => NEEDS_SPACE.includes(operation))).toBeGreaterThan(8));
   });
 
@@ -125,7 +125,7 @@ describe(`cleaning a log (KTS_TEST_SEED=${SEED})`, () => {
   });
 });
 
-/** Cleans with one fault after the other. Returns how many calls can fail. */
+/** Cleans once for each possible fault. Returns the number of calls that can fail. */
 function eachFault(code: string, concerns: (operation: DiskOperation) => boolean): number {
   for (let step = 1; ; step++) {
     const host = hostOf(`clean ${code} ${step}`);

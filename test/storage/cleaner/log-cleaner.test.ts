@@ -55,7 +55,7 @@ function write(log: UnifiedLog, records: readonly Keyed[]): void {
 const updates = (count: number, keys: number, word = 'v'): Keyed[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i % keys}`, value: `${word}${i}` }));
 
-/** Until everything below the active segment is clean. */
+/** Waits until everything below the active segment is clean. */
 async function cleaned(log: UnifiedLog): Promise<void> {
   const end = () => log.segments.at(-1)?.baseOffset ?? 0;
   await expect.poll(() => log.cleaning.checkpoint, PATIENT).toBe(end());
@@ -72,9 +72,9 @@ afterEach(() => {
 });
 
 describe('the log cleaner', () => {
-  it('gives a cleaned segment the age of the newest one that it replaces', async () => {
+  it('gives a cleaned segment the modification time of the newest one that it replaces', async () => {
     let most = 0;
-    // The second cleaning joins what the first one has made small.
+    // The second cleaning merges the segments that the first one shrank.
     for (const word of ['first', 'second']) {
       const manager = await open();
       const log = logOf(manager);
@@ -121,7 +121,7 @@ describe('the log cleaner', () => {
     },
   );
 
-  it('keeps the batches of a reader that holds a segment while it is replaced twice', async () => {
+  it('keeps a segment readable for a reader while it is replaced twice', async () => {
     const manager = await open();
     const log = logOf(manager);
     write(log, updates(60, 3));
@@ -134,7 +134,7 @@ describe('the log cleaner', () => {
     expect(slice.toBuffer()).toEqual(before);
   });
 
-  it('does nothing while log.cleaner.enable is off, and begins when its settings change', async () => {
+  it('is idle while log.cleaner.enable is false, and starts when that changes', async () => {
     const settings = { ...DEFAULT_CLEANER_SETTINGS, backoffMs: 5 };
     const manager = await open({ cleaner: { ...settings, threads: 0 } });
     const log = logOf(manager);
@@ -164,7 +164,7 @@ describe('the log cleaner', () => {
     expect(performance.now() - started).toBeGreaterThan((2 * bytes) / 100 - 200);
   });
 
-  it('knows how far a log is clean that has moved to another directory', async () => {
+  it('keeps the cleaner checkpoint of a log that moved to another directory', async () => {
     const directories = ['a', 'b'].map((name) => join(directory, name));
     const manager = await open({ directories });
     const log = logOf(manager);
@@ -181,7 +181,7 @@ describe('the log cleaner', () => {
     expect(readFileSync(join(target.path, 'cleaner-offset-checkpoint'), 'utf8')).toContain('t 0 ');
   });
 
-  it('brings no deleted key back in a log that was cleaned while it moved to another directory', async () => {
+  it('does not resurrect deleted keys in a log that was cleaned while it moved', async () => {
     const directories = ['a', 'b'].map((name) => join(directory, name));
     const manager = await open({ directories });
     const log = logOf(manager, { deleteRetentionMs: 0 });
@@ -203,7 +203,7 @@ describe('the log cleaner', () => {
     expect([...tableOf(recordsOf(future)).keys()].sort()).toEqual(['k0', 'k1', 'k2']);
   });
 
-  it('leaves the last of a disk to metadata, and goes on when there is more', async () => {
+  it('leaves the reserved disk space to metadata, and resumes when space is freed', async () => {
     let usableBytes = 1 << 20;
     const freeBytesSync = () => ({ totalBytes: 1 << 30, usableBytes });
     const files = Object.assign(Object.create(nodeRuntime.files), { freeBytesSync });
@@ -219,7 +219,7 @@ describe('the log cleaner', () => {
     await cleaned(log);
   });
 
-  it('leaves a log with damage as it is, and says so', async () => {
+  it('leaves a corrupt log unchanged and logs an error', async () => {
     const manager = await open();
     const log = logOf(manager);
     write(log, updates(100, 3));
@@ -234,7 +234,7 @@ describe('the log cleaner', () => {
     expect(logger.matching(/Marking its partition \(t-0\) as uncleanable: Record batch at position 0/)).toHaveLength(1);
   });
 
-  it('goes on with other logs when one cannot be read', async () => {
+  it('continues with other logs if one cannot be read', async () => {
     const manager = await open();
     const broken = manager.getOrCreateLog({
       ...{ topic: 'broken', partition: 0, topicId: TOPIC_ID },
@@ -250,7 +250,7 @@ describe('the log cleaner', () => {
     expect([...manager.cleaner.uncleanable]).toEqual([broken]);
   });
 
-  it('goes on with another thread when one has ended by itself', async () => {
+  it('starts a new thread if one exits unexpectedly', async () => {
     let threads = 0;
     const startThread = (worker: string): Promise<Thread> => {
       if (++threads > 1) return nodeRuntime.startThread?.(worker) as Promise<Thread>;
@@ -272,7 +272,7 @@ describe('the log cleaner', () => {
     expect(manager.cleaner.uncleanable.size).toBe(1);
   });
 
-  it('stops also while a thread is being started', async () => {
+  it('stops even while a thread is starting', async () => {
     const ended: string[] = [];
     let begin = () => {};
     const startThread = async (): Promise<Thread> => {
@@ -293,7 +293,7 @@ describe('the log cleaner', () => {
     expect(ended).toEqual(['thread']);
   });
 
-  it('believes of a log that a crash has cut no more than it still has', async () => {
+  it('caps the checkpoint of a log that a crash has truncated', async () => {
     const manager = await open();
     const log = logOf(manager);
     write(log, updates(200, 50));
@@ -309,7 +309,7 @@ describe('the log cleaner', () => {
     expect(again.cleaning.checkpoint).toBe(again.logEndOffset);
   });
 
-  it('drops its work when the log is truncated meanwhile', async () => {
+  it('discards its work if the log is truncated meanwhile', async () => {
     const manager = await open();
     const log = logOf(manager);
     write(log, updates(200, 3));
@@ -323,10 +323,10 @@ describe('the log cleaner', () => {
     expect(tableOf(recordsOf(log))).toEqual(table);
   });
 
-  it('finds the latest record that is left where the latest of all was cleaned away', async () => {
+  it('finds the largest remaining timestamp after the record with the largest one was cleaned', async () => {
     const manager = await open();
     const log = logOf(manager);
-    // As the last of its producer, the batch stays without its record.
+    // The batch is its producer's last, so it is retained without its record.
     const old = keyedBatch([{ key: 'a', value: 'old', timestamp: 1_700_000_009_000 }], {
       producerId: 7,
       producerEpoch: 0,

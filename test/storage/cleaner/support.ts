@@ -1,4 +1,4 @@
-/** Logs of keyed records, and what a reader from the start finds in them. */
+/** Helpers that write keyed records and read a log back from the start. */
 import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { readEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
@@ -51,7 +51,7 @@ export function tableOf(records: readonly Keyed[]): Map<string | null, string> {
   return table;
 }
 
-/** What a `read_committed` consumer is given: it drops the records of the aborted transactions that the log names. */
+/** Returns what a `read_committed` consumer sees, by dropping the aborted transactions that the log reports. */
 export function committedRecords(log: UnifiedLog): Read[] {
   const aborted = [...log.abortedTransactions(log.logStartOffset, log.logEndOffset)];
   aborted.sort((a, b) => a.firstOffset - b.firstOffset);

@@ -74,7 +74,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('finds everything again after a clean stop, and tells the broker epoch once', async () => {
+  it('reloads everything after a clean shutdown, and reports the broker epoch once', async () => {
     const first = await open();
     expect(first.manager.previousBrokerEpoch).toBe(-1);
     const log = first.manager.getOrCreateLog(request('t', 3));
@@ -107,7 +107,7 @@ describe('LogManager', () => {
     third.manager.abandon();
   });
 
-  it('does not call a stop clean after a failed assert, so that the next start recovers', async () => {
+  it('does not mark a shutdown clean after a failed assertion, so that the next start recovers', async () => {
     const bugs: string[] = [];
     const first = await open({ directories: [a], onBug: ({ message }) => bugs.push(message) });
     const log = first.manager.getOrCreateLog(request('t'));
@@ -126,7 +126,7 @@ describe('LogManager', () => {
     second.manager.abandon();
   });
 
-  it('refuses a directory that another one holds', async () => {
+  it('rejects a directory that another manager has locked', async () => {
     const { manager } = await open();
     await expect(open()).rejects.toThrow(/Failed to acquire lock on file .lock in/);
     manager.abandon();
@@ -148,7 +148,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('begins a topic that is made anew at its own start, also after a kill', async () => {
+  it('starts a recreated topic at its own start offset, even after a kill', async () => {
     const first = await open({ directories: [a] });
     const former = first.manager.getOrCreateLog(request('t'));
     for (let i = 0; i < 10; i++) former.appendAsLeader(batch(), 0);
@@ -169,7 +169,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('forgets how far a deleted log was clean, also when that was found at the start', async () => {
+  it('forgets the cleaner checkpoint of a deleted log, including one loaded at start-up', async () => {
     const cleaned = join(a, 'cleaner-offset-checkpoint');
     const first = await open({ directories: [a] });
     first.manager.getOrCreateLog(request('t')).appendAsLeader(batch(), 0);
@@ -191,7 +191,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('sets logs aside that nobody knows: without metadata, of another topic id, not assigned', async () => {
+  it('marks logs as stray if they lack metadata, have another topic id, or are unassigned', async () => {
     const first = await open({ directories: [a] });
     for (const topic of ['t', 'u', 'v', 'w']) first.manager.getOrCreateLog(request(topic));
     await first.manager.shutdown();
@@ -205,7 +205,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('takes a failing directory offline, goes on with the other, and says which was the last', async () => {
+  it('takes a failed directory offline, continues with the other, and reports the last failure', async () => {
     const files = new FaultyFiles();
     const { manager, failures } = await open({ files });
     const bad = manager.getOrCreateLog(request('t', 0, { directoryId: DIR_A }));
@@ -229,7 +229,7 @@ describe('LogManager', () => {
     alone.manager.abandon();
   });
 
-  it('makes a new log elsewhere where its disk has failed without a word', async () => {
+  it('creates a new log in another directory if its disk has failed unnoticed', async () => {
     const files = new FaultyFiles();
     const { manager, failures } = await open({ files });
     files.failWith({ operation: 'write', path: new RegExp(`${a}/.*partition.metadata$`), code: 'EROFS' });
@@ -238,7 +238,7 @@ describe('LogManager', () => {
     await manager.shutdown();
   });
 
-  it('lives through a full disk, and stops uncleanly when it is still full then', async () => {
+  it('survives a full disk, and shuts down uncleanly if it is still full', async () => {
     const files = new FaultyFiles();
     const { manager, failures, logger } = await open({ files, directories: [a] });
     const log = manager.getOrCreateLog(request('t', 0, { config: logConfig({ segmentBytes: 150 }) }));
@@ -260,7 +260,7 @@ describe('LogManager', () => {
     await again.manager.shutdown(2);
   });
 
-  it('makes a log once there is space, of which a full disk had taken half a partition.metadata', async () => {
+  it('creates a log once there is space, after a full disk left a partial partition.metadata', async () => {
     const files = new FaultyFiles();
     const { manager, failures } = await open({ files, directories: [a] });
     const full = { operation: 'write', path: /partition\.metadata$/, code: 'ENOSPC', partialBytes: 12 } as const;
@@ -283,7 +283,7 @@ describe('LogManager', () => {
     expect(fs.existsSync(join(a, '.kafka_cleanshutdown'))).toBe(false);
   });
 
-  it('makes no log while it shuts down: the marker would not be true of it', async () => {
+  it('creates no log during shutdown, which would invalidate the marker', async () => {
     const { manager } = await open({ directories: [a] });
     const log = manager.getOrCreateLog(request('t'));
     const down = manager.shutdown(1);
@@ -293,7 +293,7 @@ describe('LogManager', () => {
     expect(fs.readdirSync(a).filter((name) => name.startsWith('t-'))).toEqual(['t-0']);
   });
 
-  /** Of three records the one in the middle is gone with a power cut. */
+  /** Simulates a power failure that loses the second of three records. */
   async function loseSecondSegment(): Promise<void> {
     const config = logConfig({ segmentBytes: batch().length });
     const first = await open({ directories: [a] });
@@ -303,7 +303,7 @@ describe('LogManager', () => {
     fs.truncateSync(join(a, 't-0', '00000000000000000001.log'), 0);
   }
 
-  it('writes no clean-shutdown marker over a log that may lack records before its end', async () => {
+  it('writes no clean-shutdown marker if a log may have a gap', async () => {
     await loseSecondSegment();
     for (const gapAt of [1, 1]) {
       const { manager } = await open({ directories: [a] });
@@ -316,7 +316,7 @@ describe('LogManager', () => {
     expect(fs.existsSync(join(a, '.kafka_cleanshutdown'))).toBe(true);
   });
 
-  it('lacks nothing once it begins anew behind a gap', async () => {
+  it('has no gap once the log is restarted after it', async () => {
     await loseSecondSegment();
     const { manager } = await open({ directories: [a] });
     const torn = manager.getLog('t', 0);
@@ -324,7 +324,7 @@ describe('LogManager', () => {
     expect([torn?.gapAt, torn?.logStartOffset, torn?.logEndOffset]).toEqual([null, 2, 2]);
   });
 
-  it('checkpoints, deletes by retention and expires producers on its own', async () => {
+  it('writes checkpoints, applies retention and expires producers in the background', async () => {
     const { manager, timers, clock } = await open({ directories: [a] });
     manager.start();
     const config = logConfig({ segmentBytes: 150, retentionMs: 1000, fileDeleteDelayMs: 1 });
@@ -352,7 +352,7 @@ describe('LogManager', () => {
     await manager.shutdown();
   });
 
-  it('expires producers by a time that was altered while the logs are open', async () => {
+  it('applies a producer expiration time that changed at run time', async () => {
     const { manager, timers, clock } = await open({ directories: [a] });
     manager.start();
     const log = manager.getOrCreateLog(request('t', 0));
@@ -366,7 +366,7 @@ describe('LogManager', () => {
     await manager.shutdown();
   });
 
-  it('names broken checkpoints and goes on without them', async () => {
+  it('reports corrupt checkpoints and continues without them', async () => {
     const first = await open({ directories: [a] });
     first.manager.getOrCreateLog(request('t')).appendAsLeader(batch(), 0);
     await first.manager.shutdown();
@@ -380,7 +380,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('names a partition that it cannot open and serves the others', async () => {
+  it('reports a partition that it cannot open and serves the others', async () => {
     const first = await open({ directories: [a] });
     for (const topic of ['t', 'u']) first.manager.getOrCreateLog(request(topic));
     await first.manager.shutdown();
@@ -394,34 +394,37 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it.each(['clean', 'killed'])('opens a log that it could not open as it would have at first: %s', async (kind) => {
-    const first = await open({ directories: [a] });
-    const config = logConfig({ segmentBytes: 2 * batch().length });
-    const log = first.manager.getOrCreateLog({ ...request('t'), config });
-    for (let i = 0; i < 6; i++) log.appendAsLeader(batch(), 0);
-    log.highWatermark = 6;
-    log.deleteRecordsBefore(1);
-    await first.manager.checkpointOffsets();
-    if (kind === 'clean') await first.manager.shutdown();
-    else first.manager.abandon();
-    // A power cut has taken the end of a segment.
-    if (kind === 'killed') fs.truncateSync(join(a, 't-0', '00000000000000000002.log'), batch().length);
-    const metadata = join(a, 't-0', 'partition.metadata');
-    const whole = fs.readFileSync(metadata);
-    fs.writeFileSync(metadata, 'garbage');
-    const second = await open({ directories: [a] });
-    expect(second.manager.getLog('t', 0)).toBeNull();
-    await second.manager.shutdown();
-    // Apache Kafka recovers no log of a directory that has this file.
-    expect(fs.existsSync(join(a, '.kafka_cleanshutdown'))).toBe(kind === 'clean');
-    fs.writeFileSync(metadata, whole);
-    const { manager } = await open({ directories: [a] });
-    const again = manager.getLog('t', 0);
-    expect([again?.logStartOffset, again?.logEndOffset, again?.gapAt]).toEqual([1, 6, kind === 'killed' ? 3 : null]);
-    manager.abandon();
-  });
+  it.each(['clean', 'killed'])(
+    'preserves the state of a log that it could not open for the next attempt: %s',
+    async (kind) => {
+      const first = await open({ directories: [a] });
+      const config = logConfig({ segmentBytes: 2 * batch().length });
+      const log = first.manager.getOrCreateLog({ ...request('t'), config });
+      for (let i = 0; i < 6; i++) log.appendAsLeader(batch(), 0);
+      log.highWatermark = 6;
+      log.deleteRecordsBefore(1);
+      await first.manager.checkpointOffsets();
+      if (kind === 'clean') await first.manager.shutdown();
+      else first.manager.abandon();
+      // A power failure has lost the end of a segment.
+      if (kind === 'killed') fs.truncateSync(join(a, 't-0', '00000000000000000002.log'), batch().length);
+      const metadata = join(a, 't-0', 'partition.metadata');
+      const whole = fs.readFileSync(metadata);
+      fs.writeFileSync(metadata, 'garbage');
+      const second = await open({ directories: [a] });
+      expect(second.manager.getLog('t', 0)).toBeNull();
+      await second.manager.shutdown();
+      // Apache Kafka skips recovery for all logs in a directory that has this file.
+      expect(fs.existsSync(join(a, '.kafka_cleanshutdown'))).toBe(kind === 'clean');
+      fs.writeFileSync(metadata, whole);
+      const { manager } = await open({ directories: [a] });
+      const again = manager.getLog('t', 0);
+      expect([again?.logStartOffset, again?.logEndOffset, again?.gapAt]).toEqual([1, 6, kind === 'killed' ? 3 : null]);
+      manager.abandon();
+    },
+  );
 
-  it('sets a log aside that it cannot open once the topic was made anew', async () => {
+  it('marks an unopenable log as stray once its topic is recreated', async () => {
     const first = await open({ directories: [a] });
     first.manager.getOrCreateLog(request('t'));
     await first.manager.shutdown();
@@ -438,7 +441,7 @@ describe('LogManager', () => {
     await manager.shutdown();
   });
 
-  it('keeps nothing of a log that was set aside for the next one of its name', async () => {
+  it('carries nothing over from a stray log to the next log with its name', async () => {
     const first = await open({ directories: [a] });
     const former = first.manager.getOrCreateLog(request('t'));
     for (let i = 0; i < 3; i++) former.appendAsLeader(batch(), 0);
@@ -457,7 +460,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('keeps records of a new log although the checkpoints named one that an operator removed', async () => {
+  it('keeps the records of a new log even if the checkpoints listed one that an operator removed', async () => {
     const first = await open({ directories: [a] });
     const former = first.manager.getOrCreateLog(request('t'));
     for (let i = 0; i < 6; i++) former.appendAsLeader(batch(), 0);
@@ -478,7 +481,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('leaves the metadata log and foreign directories alone', async () => {
+  it('ignores the metadata log and unrelated directories', async () => {
     fs.mkdirSync(join(a, '__cluster_metadata-0'));
     fs.mkdirSync(join(a, 'lost+found'));
     const { manager, logger } = await open({ directories: [a] });
@@ -487,7 +490,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('refuses two directories with the same partition', async () => {
+  it('rejects two directories with the same partition', async () => {
     const first = await open();
     const log = first.manager.getOrCreateLog(request('t'));
     log.appendAsLeader(batch({ records: 1 }), 0);
@@ -497,7 +500,7 @@ describe('LogManager', () => {
   });
 
   it.each(['first', 'second'])(
-    'of two topics with one name serves the %s, which the cluster has, when a disk is back that was away meanwhile',
+    'serves the %s of two same-named topics, as the cluster says, when an offline disk returns',
     async (present) => {
       const ids = ['xxxxxxxxxxxxxxxxxxxxxA', 'yyyyyyyyyyyyyyyyyyyyyA'];
       for (const [i, directory] of [a, b].entries()) {
@@ -516,7 +519,7 @@ describe('LogManager', () => {
   );
 
   it.each(['first', 'second'])(
-    'of two directories with the same partition drops the %s, which never held a record',
+    'drops the %s of two directories of one partition if it never held a record',
     async (empty) => {
       const first = await open();
       const log = first.manager.getOrCreateLog(request('t'));
@@ -534,7 +537,7 @@ describe('LogManager', () => {
     },
   );
 
-  it('goes on where a disk refused the beginning of a log, also when the topic was made anew since', async () => {
+  it('retries after a disk error interrupted log creation, even if the topic was recreated since', async () => {
     const { manager } = await open();
     fs.mkdirSync(join(b, 't-0'));
     fs.writeFileSync(join(b, 't-0', 'partition.metadata'), encodePartitionMetadata('zzzzzzzzzzzzzzzzzzzzzA'));
@@ -544,7 +547,7 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('keeps what a topic was, across runs and two directories', async () => {
+  it('preserves the state of a topic across restarts and two directories', async () => {
     const first = await open();
     for (let i = 0; i < 6; i++)
       first.manager.getOrCreateLog(request('t', i)).appendAsLeader(batch({ records: i + 1 }), 0);
@@ -557,7 +560,7 @@ describe('LogManager', () => {
     second.manager.abandon();
   });
 
-  it('flushes after flush.ms also when somebody sets the clock back', async () => {
+  it('flushes after flush.ms even if the clock is set back', async () => {
     const { manager, clock } = await open();
     const log = manager.getOrCreateLog({ ...request('t'), config: logConfig({ flushMs: 1000 }) });
     log.appendAsLeader(batch(), 1);
@@ -572,7 +575,7 @@ describe('LogManager', () => {
   });
 });
 
-/** Waits for work that goes through the thread pool. */
+/** Waits for work that runs in the thread pool. */
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((go) => setImmediate(go));
 }

@@ -17,8 +17,8 @@ function disk(usableBytes: number) {
 
 const refused = expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR });
 
-describe('the reserve of a disk', () => {
-  it('is never taken, whatever the sizes of the appends', () => {
+describe('the reserved disk space', () => {
+  it('is never used, whatever the sizes of the appends', () => {
     const { state, guard } = disk(200 * MB);
     const sizes = [100, 16_384, 1 * MB, 70, 300_000];
     let taken = 0;
@@ -39,7 +39,7 @@ describe('the reserve of a disk', () => {
     expect(taken).toBeGreaterThan(190 * MB);
   });
 
-  it('is said once, and so is that there is space again', () => {
+  it('logs once when it is reached, and once when space is available again', () => {
     const { state, logger, guard } = disk(RESERVED_BYTES + 10);
     guard.admit(10);
     for (let n = 0; n < 3; n++) expect(() => guard.admit(11)).toThrow(refused);
@@ -50,7 +50,7 @@ describe('the reserve of a disk', () => {
     expect(logger.lines.slice(1)).toEqual(['INFO There is space again in /data: records are accepted again']);
   });
 
-  it('is left to the writes where the system cannot tell', () => {
+  it('is not enforced if the system reports no size', () => {
     const logger = new LineLogger();
     const unknown = new SpaceGuard({ freeBytesSync: () => ({ totalBytes: 0, usableBytes: 0 }) }, '/data', logger);
     unknown.admit(1000);
@@ -61,7 +61,7 @@ describe('the reserve of a disk', () => {
     expect(logger.lines).toEqual([]);
   });
 
-  it('costs a full disk one question for each try, and a large one few', () => {
+  it('is checked on every attempt on a full disk, and rarely on a large one', () => {
     const { state, guard } = disk(1 << 30);
     for (let n = 0; n < 1000; n++) guard.admit(64 * 1024);
     expect(state.asked).toBe(1);

@@ -4,7 +4,7 @@ import type { Files } from '../../../src/runtime/runtime.ts';
 import { EpochFile } from '../../../src/storage/log/epoch-file.ts';
 import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.ts';
 
-it('a write waits for one that is under way, and does what that one failed to do', async () => {
+it('a write waits for one in progress, and retries if that one failed', async () => {
   const writes: { readonly content: string; readonly end: PromiseWithResolvers<void> }[] = [];
   const files: Files = Object.assign(Object.create(nodeFiles) as Files, {
     replaceFile: (_path: string, content: string) => {
@@ -35,7 +35,7 @@ it('a write waits for one that is under way, and does what that one failed to do
   expect(writes.length).toBe(2);
 });
 
-it('follows a log whose directory is renamed under a write', async () => {
+it('follows a log whose directory is renamed during a write', async () => {
   const written: string[] = [];
   let directory = '/dir/t-0.0123-future';
   const files: Files = Object.assign(Object.create(nodeFiles) as Files, {

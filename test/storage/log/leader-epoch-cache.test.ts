@@ -6,7 +6,7 @@ const make = (...pairs: [number, number][]) =>
 const entries = (cache: LeaderEpochCache) => cache.entries.map((e) => [e.epoch, e.startOffset]);
 
 describe('LeaderEpochCache', () => {
-  it('answers where an epoch ended', () => {
+  it('returns the end offset of an epoch', () => {
     const cache = make([2, 10], [4, 20], [7, 20 + 11]);
     const end = (epoch: number) => Object.values(cache.endOffsetFor(epoch, 50));
     expect(end(-1)).toEqual([-1, -1]);
@@ -20,12 +20,12 @@ describe('LeaderEpochCache', () => {
     expect(Object.values(make().endOffsetFor(0, 5))).toEqual([-1, -1]);
   });
 
-  it('tells the epoch of an offset', () => {
+  it('returns the epoch of an offset', () => {
     const cache = make([2, 10], [4, 20]);
     expect([9, 10, 19, 20, 99].map((offset) => cache.epochFor(offset))).toEqual([-1, 2, 2, 4, 4]);
   });
 
-  it('replaces what a new epoch contradicts', () => {
+  it('replaces entries that conflict with a new epoch', () => {
     const cache = make([2, 10], [4, 20]);
     cache.assign(4, 25);
     expect(cache.dirty).toBe(false);
@@ -42,7 +42,7 @@ describe('LeaderEpochCache', () => {
     expect(cache.dirty).toBe(true);
   });
 
-  it('forgets what the log no longer has at either end', () => {
+  it('truncates at either end together with the log', () => {
     const cache = make([1, 0], [2, 10], [3, 20]);
     cache.truncateFromEnd(20);
     cache.truncateFromStart(5);

@@ -1,4 +1,4 @@
-/** What a log holds to on write and on read, whatever the disk or a bug has done. */
+/** The invariants that a log maintains on write and read despite disk faults and bugs. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -16,13 +16,13 @@ beforeEach(() => {
 afterEach(() => removeDirectory(directory));
 
 describe('a segment', () => {
-  it('that was begun behind a gap, and got no record, does not take the records before it', async () => {
+  it('that was started after a gap and is still empty does not receive earlier offsets', async () => {
     const files = new FaultyFiles();
     const log = openLog(testContext({ files }), directory);
     log.appendAsLeader(batch({ producerId: 5, producerEpoch: 0, baseSequence: 0 }), 1);
     files.failWith({ operation: 'write', path: /4294967296\.log$/, code: 'ENOSPC', times: 1 });
     expect(() => log.appendAsFollower(batch({ baseOffset: 2 ** 32, partitionLeaderEpoch: 1 }))).toThrow();
-    // Another leader never had the gap.
+    // A different leader never had the gap.
     log.appendAsFollower(batch({ baseOffset: 1, partitionLeaderEpoch: 2 }));
     log.appendAsLeader(batch(), 3);
     await log.close();
@@ -34,10 +34,10 @@ describe('a segment', () => {
   });
 });
 
-it('a truncation whose place cannot be found for damage changes nothing', () => {
+it('a truncation whose position is hidden by corruption changes nothing', () => {
   const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: 2 * batch().length }) });
   for (let i = 0; i < 6; i++) log.appendAsLeader(batch(), 1);
-  // The batch of offset 2 calls itself 1.
+  // Corrupt the base offset of batch 2 to 1.
   log.segments[1]?.log.get().writeSync(Buffer.of(1), 0, 1, 7);
   expect(() => log.truncateTo(3)).toThrow(expect.objectContaining({ code: ErrorCode.CORRUPT_MESSAGE }));
   expect([log.logEndOffset, log.segments.length]).toEqual([6, 3]);
@@ -57,7 +57,7 @@ function flip(name: string, at: number, mask: number): void {
   fs.closeSync(file);
 }
 
-/** Base offsets of all batches, each asked for by itself; or the code of the error that comes before the end. */
+/** Reads each batch separately and returns the base offsets, or the error code if a read fails. */
 function readOneByOne(log: UnifiedLog): number[] | string {
   const found: number[] = [];
   try {
@@ -73,8 +73,8 @@ function readOneByOne(log: UnifiedLog): number[] | string {
   return found;
 }
 
-describe('a record on the disk', () => {
-  it('is never given under another offset than its own, although no checksum covers that', () => {
+describe('a record on disk', () => {
+  it('is never returned under a wrong offset, although no checksum covers it', () => {
     const config = logConfig({ segmentBytes: 5 * batch().length, indexIntervalBytes: 150 });
     const log = openLog(testContext(), directory, { config });
     for (let i = 0; i < 8; i++) log.appendAsLeader(batch(), 1);
@@ -91,7 +91,7 @@ describe('a record on the disk', () => {
     log.abandon();
   });
 
-  it('is not taken for a gap when the size before it reaches beyond the segment', () => {
+  it('is not mistaken for a gap if the preceding batch size extends past the segment', () => {
     const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: 5 * batch().length }) });
     for (let i = 0; i < 8; i++) log.appendAsLeader(batch(), 1);
     flip(FIRST_LOG, 2 * batch().length + 9, 1);
@@ -104,11 +104,11 @@ describe('a record on the disk', () => {
   });
 });
 
-describe('a failed assert', () => {
+describe('a failed assertion', () => {
   it.each([
     ['an append', (log: UnifiedLog) => log.appendAsLeader(batch(), 1)],
     ['a truncation', (log: UnifiedLog) => log.truncateTo(1)],
-  ])('in %s ends the log, and is no fault of its disk', (_, change) => {
+  ])('in %s takes the log offline without failing its disk', (_, change) => {
     const context = testContext();
     const log = openLog(context, directory);
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 1);
@@ -136,7 +136,7 @@ describe('leader epochs', () => {
     ['has epochs that do not ascend', '0\n3\n1 0\n3 2\n2 4\n'],
     ['has offsets that do not ascend', '0\n3\n1 0\n2 5\n3 4\n'],
     ['has a negative epoch', '0\n1\n-1 0\n'],
-  ])('are taken from the records when their file %s, also after a clean stop', async (_, text) => {
+  ])('are derived from the records when their file %s, even after a clean shutdown', async (_, text) => {
     const log = openLog(testContext(), directory);
     for (const epoch of [1, 1, 2, 2, 3]) log.appendAsLeader(batch(), epoch);
     await log.close();
@@ -153,7 +153,7 @@ describe('leader epochs', () => {
   });
 });
 
-describe('a log whose last batches have another offset on the disk, after a clean stop', () => {
+describe('a log whose last batches have corrupt offsets after a clean shutdown', () => {
   it.each([
     ['one before it', 1, 4096, [0, 1, 2, 3, 4, 5]],
     ['one before it, with index entries', 1, 1, [0, 1, 2, 3, 4, 5]],
@@ -162,7 +162,7 @@ describe('a log whose last batches have another offset on the disk, after a clea
     const log = openLog(testContext(), directory, { config });
     for (let i = 0; i < 8; i++) log.appendAsLeader(batch({ timestamp: 1000 + i }), 1);
     await log.close();
-    // The sign, and the bits that make 6 smaller.
+    // The sign bit, and the bits that make 6 smaller.
     for (const bit of [63, 2, 1]) {
       const at = index * batch().length + 7 - (bit >> 3);
       flip(SECOND_LOG, at, 1 << (bit & 7));
@@ -183,13 +183,13 @@ describe('a log whose last batches have another offset on the disk, after a clea
   });
 });
 
-describe('the last batch of a log that has another offset on the disk, after a clean stop', () => {
+describe('a corrupt offset in the last batch after a clean shutdown', () => {
   it.each([
     [1, 4096],
     [1, 1],
     [3, 4096],
     [3, 1],
-  ])('has its own again (%i records, an index entry each %i bytes)', async (records, indexIntervalBytes) => {
+  ])('is repaired (%i records, an index entry every %i bytes)', async (records, indexIntervalBytes) => {
     const config = logConfig({ segmentBytes: 5 * batch({ records }).length, indexIntervalBytes });
     const log = openLog(testContext(), directory, { config });
     for (let i = 0; i < 8; i++) log.appendAsLeader(batch({ timestamp: 1000 + i, records }), 1);
@@ -212,34 +212,31 @@ describe('the last batch of a log that has another offset on the disk, after a c
     ['.timeindex', 1],
     ['.timeindex', 4096],
     ['.index', 4096],
-  ])(
-    'has its own again in the indexes too, where %s is lost (an entry each %i bytes)',
-    async (suffix, indexIntervalBytes) => {
-      const config = logConfig({ indexIntervalBytes });
-      for (const bit of [0, 2, 31, 40, 62, 63]) {
-        const log = openLog(testContext(), directory, { config });
-        for (let i = 0; i < 8; i++) log.appendAsLeader(batch({ timestamp: 1000 + i }), 1);
-        await log.close();
-        flip(FIRST_LOG, 7 * batch().length + 7 - (bit >> 3), 1 << (bit & 7));
-        fs.rmSync(join(directory, 't-0', FIRST_LOG.replace('.log', suffix)));
-        const again = openLog(testContext(), directory, { config, clean: true, recoveryPoint: 8 });
-        again.appendAsLeader(batch({ timestamp: 1001 }), 1);
-        again.roll();
-        expect([again.logEndOffset, again.segments[0]?.maxTimestamp], `bit ${bit}`).toEqual([
-          9,
-          { timestamp: 1007, offset: 7 },
-        ]);
-        await again.close();
-        fs.rmSync(join(directory, 't-0'), { recursive: true });
-      }
-    },
-  );
+  ])('is also repaired in the indexes if %s is lost (an entry every %i bytes)', async (suffix, indexIntervalBytes) => {
+    const config = logConfig({ indexIntervalBytes });
+    for (const bit of [0, 2, 31, 40, 62, 63]) {
+      const log = openLog(testContext(), directory, { config });
+      for (let i = 0; i < 8; i++) log.appendAsLeader(batch({ timestamp: 1000 + i }), 1);
+      await log.close();
+      flip(FIRST_LOG, 7 * batch().length + 7 - (bit >> 3), 1 << (bit & 7));
+      fs.rmSync(join(directory, 't-0', FIRST_LOG.replace('.log', suffix)));
+      const again = openLog(testContext(), directory, { config, clean: true, recoveryPoint: 8 });
+      again.appendAsLeader(batch({ timestamp: 1001 }), 1);
+      again.roll();
+      expect([again.logEndOffset, again.segments[0]?.maxTimestamp], `bit ${bit}`).toEqual([
+        9,
+        { timestamp: 1007, offset: 7 },
+      ]);
+      await again.close();
+      fs.rmSync(join(directory, 't-0'), { recursive: true });
+    }
+  });
 
-  it('stays where it is when its checksum is wrong too, or its offset may be its own', async () => {
+  it('is not changed if the checksum is also wrong or the offset is plausible', async () => {
     const log = openLog(testContext(), directory);
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 1);
     await log.close();
-    // The file has lost its end since.
+    // The end of the file has been lost since then.
     const ended = openLog(testContext(), directory, { clean: true, recoveryPoint: 5 });
     expect([ended.logEndOffset, readOneByOne(ended)]).toEqual([3, [0, 1, 2]]);
     await ended.close();
@@ -251,7 +248,7 @@ describe('the last batch of a log that has another offset on the disk, after a c
   });
 });
 
-it('retention goes on although a batch has another offset on the disk', async () => {
+it('retention continues despite a batch with a corrupt offset', async () => {
   const config = logConfig({ segmentBytes: 5 * batch().length, retentionMs: 1000 });
   const log = openLog(testContext(), directory, { config });
   for (let i = 0; i < 8; i++) log.appendAsLeader(batch({ timestamp: 1000 + i }), 1);

@@ -1,4 +1,4 @@
-/** Random lives of a log against the simplest thing that could be one: an array of batches. */
+/** Compares a log under random operations with the simplest possible model: an array of batches. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RecordBatch } from '../../../src/protocol/batch/batch.ts';
@@ -105,7 +105,7 @@ async function live(seed: number): Promise<void> {
     } else if (dice === 13) {
       log.roll();
     } else if (dice === 14 && model.end > model.start) {
-      // An end within a gap is not remembered across a restart, in Kafka neither: nothing on the disk tells it.
+      // As in Kafka, an end offset inside a gap does not survive a restart, because nothing on disk records it.
       const to = model.start + random.int(model.end - model.start + 1);
       const before = model.batches.filter((b) => b.lastOffset < to).at(-1);
       const inGap = model.batches.every((b) => to < b.baseOffset || to > b.lastOffset) && before?.lastOffset !== to - 1;
@@ -130,7 +130,7 @@ async function live(seed: number): Promise<void> {
       const recoveryPoint = log.recoveryPoint;
       log = openLog(context, directory, { path, config, clean, recoveryPoint, logStartOffset: model.start });
       if (clean) expect(log.recoveryPoint, what).toBe(model.end);
-      // Whoever leads takes what there is.
+      // A leader accepts the log as it is.
       else log.acceptGaps();
     }
     compare(log, model, random, what);
@@ -141,7 +141,7 @@ async function live(seed: number): Promise<void> {
 }
 
 describe('a log', () => {
-  it('is an array of batches, whatever happens to it', async () => {
+  it('behaves like an array of batches under any operations', async () => {
     for (let seed = 1; seed <= 12; seed++) await live(seed);
   });
 });

@@ -22,7 +22,7 @@ function code(run: () => unknown): number | string {
 }
 
 describe('appending', () => {
-  it('numbers batches from the log end offset and stamps the leader epoch', () => {
+  it('assigns offsets from the log end offset and sets the leader epoch', () => {
     const log = openLog(testContext(), directory);
     expect(log.appendAsLeader(batch({ records: 3 }), 5)).toMatchObject({
       baseOffset: 0,
@@ -42,7 +42,7 @@ describe('appending', () => {
     log.abandon();
   });
 
-  it('refuses batches that are larger than the topic or a segment takes', () => {
+  it('rejects batches that exceed the topic or segment size limit', () => {
     const log = openLog(testContext(), directory, { config: logConfig({ maxMessageBytes: 200, segmentBytes: 300 }) });
     expect(code(() => log.appendAsLeader(batch({ valueBytes: 210 }), 0))).toBe(ErrorCode.MESSAGE_TOO_LARGE);
     expect(code(() => log.appendAsLeader(batch({ valueBytes: 310 }), 0))).toBe(ErrorCode.RECORD_LIST_TOO_LARGE);
@@ -50,7 +50,7 @@ describe('appending', () => {
     log.abandon();
   });
 
-  it('takes a follower batch with its offsets, leaves out a torn one, and refuses offsets that it has', () => {
+  it('accepts follower batches with their offsets, ignores a partial one, and rejects existing offsets', () => {
     const log = openLog(testContext(), directory);
     const whole = batch({ records: 2, baseOffset: 10, partitionLeaderEpoch: 3 });
     const torn = batch({ baseOffset: 12 }).subarray(0, 50);
@@ -67,7 +67,7 @@ describe('idempotent producers', () => {
   const producer = (baseSequence: number, more = {}) =>
     batch({ producerId: 9, producerEpoch: 0, baseSequence, ...more });
 
-  it('answers a repeated batch with its first offsets, for the last five', () => {
+  it('returns the original offsets for a duplicate of the last five batches', () => {
     const log = openLog(testContext(), directory);
     for (let i = 0; i < 6; i++) log.appendAsLeader(producer(i * 2, { records: 2 }), 0);
     expect(log.appendAsLeader(producer(2, { records: 2 }), 0)).toMatchObject({
@@ -80,7 +80,7 @@ describe('idempotent producers', () => {
     log.abandon();
   });
 
-  it('refuses a gap and an older epoch, and takes any sequence of a producer that it does not know', () => {
+  it('rejects a sequence gap and an older epoch, and accepts any sequence from an unknown producer', () => {
     const log = openLog(testContext(), directory);
     log.appendAsLeader(producer(41), 0);
     expect(code(() => log.appendAsLeader(producer(43), 0))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -104,7 +104,7 @@ describe('idempotent producers', () => {
     log.abandon();
   });
 
-  it('remembers the last batch across a clean stop, and five after an unclean one', async () => {
+  it('remembers the last batch after a clean shutdown, and five after an unclean one', async () => {
     const context = testContext();
     let log = openLog(context, directory);
     for (let i = 0; i < 3; i++) log.appendAsLeader(producer(i), 0);
@@ -122,7 +122,7 @@ describe('idempotent producers', () => {
 });
 
 describe('rolling', () => {
-  it('begins a segment when a batch does not fit, named by its first offset', () => {
+  it('starts a segment named after its first offset when a batch does not fit', () => {
     const one = batch().length;
     const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: one * 2 }) });
     for (let i = 0; i < 5; i++) log.appendAsLeader(batch(), 0);
@@ -135,7 +135,7 @@ describe('rolling', () => {
     log.abandon();
   });
 
-  it('begins a segment when the records say that it is old', () => {
+  it('starts a segment when record timestamps exceed segment.ms', () => {
     const log = openLog(testContext(), directory, { config: logConfig({ segmentMs: 1000 }) });
     log.appendAsLeader(batch({ timestamp: 5000 }), 0);
     log.appendAsLeader(batch({ timestamp: 6000 }), 0);
@@ -144,11 +144,11 @@ describe('rolling', () => {
     log.abandon();
   });
 
-  it('begins a segment when the offsets no longer fit into four bytes', () => {
+  it('starts a segment when relative offsets no longer fit into four bytes', () => {
     const log = openLog(testContext(), directory);
     log.appendAsFollower(batch({ baseOffset: 0 }));
     log.appendAsFollower(batch({ baseOffset: 0x80000000 }));
-    // Here not even a segment that begins at the log end could hold the batch.
+    // Not even a segment that starts at the log end offset could hold this batch.
     log.appendAsFollower(batch({ baseOffset: 0x1_0000_0001 }));
     expect(log.segments.map((s) => s.baseOffset)).toEqual([0, 1, 0x1_0000_0001]);
     expect(readAll(log).map((b) => b.baseOffset)).toEqual([0, 0x80000000, 0x1_0000_0001]);
@@ -157,7 +157,7 @@ describe('rolling', () => {
 });
 
 describe('reading', () => {
-  it('begins at the batch that holds the offset and ends below maxOffset', () => {
+  it('starts at the batch that contains the offset and ends below maxOffset', () => {
     const log = openLog(testContext(), directory);
     for (let i = 0; i < 4; i++) log.appendAsLeader(batch({ records: 3 }), 0);
     const size = batch({ records: 3 }).length;
@@ -175,7 +175,7 @@ describe('reading', () => {
     log.abandon();
   });
 
-  it('writes exactly the bytes of the file into the frame, at the position asked for', () => {
+  it('copies exactly the bytes of the file into the frame at the requested position', () => {
     const log = openLog(testContext(), directory);
     log.appendAsLeader(batch({ value: 'hello' }), 1);
     const slice = log.read(0, 1000, { maxOffset: 1, minOneBatch: true });
@@ -187,8 +187,8 @@ describe('reading', () => {
   });
 });
 
-describe('offsets by time', () => {
-  it('finds the first record not earlier than the timestamp, and the earliest of the latest', () => {
+describe('offsets by timestamp', () => {
+  it('finds the first record at or after a timestamp, and the first with the max timestamp', () => {
     const log = openLog(testContext(), directory, {
       config: logConfig({ segmentBytes: 2000, indexIntervalBytes: 100 }),
     });
@@ -204,7 +204,7 @@ describe('offsets by time', () => {
     log.abandon();
   });
 
-  it('knows the latest record although later ones carry earlier times', () => {
+  it('finds the max timestamp even if later records have earlier timestamps', () => {
     const log = openLog(testContext(), directory);
     for (const timestamp of [10, 50, 20, 50, 30]) log.appendAsLeader(batch({ timestamp }), 0);
     expect(log.offsetOfMaxTimestamp()).toEqual({ timestamp: 50, offset: 1 });
@@ -214,7 +214,7 @@ describe('offsets by time', () => {
 });
 
 describe('truncation', () => {
-  it('drops records, epochs and producer state behind the offset', () => {
+  it('drops records, epochs and producer state from the offset onwards', () => {
     const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: 400 }) });
     for (let i = 0; i < 10; i++) {
       log.appendAsLeader(batch({ producerId: 1, producerEpoch: 0, baseSequence: i }), i < 5 ? 1 : 2);
@@ -229,7 +229,7 @@ describe('truncation', () => {
     log.abandon();
   });
 
-  it('brings the cut itself to the disk before what is appended behind it, in whatever segment', async () => {
+  it('syncs the truncation before later appends, in any segment', async () => {
     const files = new SyncedFiles();
     const log = openLog(testContext({ files }), directory);
     for (let i = 0; i < 4; i++) log.appendAsLeader(batch({}), 1);
@@ -258,7 +258,7 @@ describe('truncation', () => {
     log.abandon();
   });
 
-  it('forgets a transaction that ended in what it leaves out', async () => {
+  it('forgets a transaction that ended in the skipped range', async () => {
     const first = openLog(testContext(), directory);
     first.appendAsFollower(batch({ producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
     await first.close();
@@ -280,7 +280,7 @@ describe('retention', () => {
     return { context, log, one: batch().length };
   };
 
-  it('deletes by time only what lies below the high watermark', () => {
+  it('deletes by time only below the high watermark', () => {
     const { context, log } = fill({ retentionMs: 5000 });
     context.clock.ms += 10_000;
     expect(log.deleteOldSegments()).toBe(0);
@@ -296,7 +296,7 @@ describe('retention', () => {
     log.abandon();
   });
 
-  it('deletes by size, and begins a new segment when all go', () => {
+  it('deletes by size, and starts a new segment if all are deleted', () => {
     const { log, one } = fill({ retentionBytes: 600 });
     log.updateHighWatermark(10);
     log.deleteOldSegments();
@@ -309,7 +309,7 @@ describe('retention', () => {
     log.abandon();
   });
 
-  it('never deletes by time or size without the delete policy, but does what DeleteRecords released', () => {
+  it('ignores time and size without the delete policy, but honours DeleteRecords', () => {
     const { context, log } = fill({
       retentionMs: 1,
       retentionBytes: 0,
@@ -328,7 +328,7 @@ describe('retention', () => {
 });
 
 describe('flushing', () => {
-  it('moves the recovery point to the end offset from before the fsync', async () => {
+  it('advances the recovery point to the end offset from before the fsync', async () => {
     const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: 200 }) });
     for (let i = 0; i < 5; i++) log.appendAsLeader(batch(), 0);
     const flushed = log.flush();
@@ -340,7 +340,7 @@ describe('flushing', () => {
     log.abandon();
   });
 
-  it('hands out the promise that flush.messages asks for', async () => {
+  it('returns a flush promise when flush.messages requires it', async () => {
     const log = openLog(testContext(), directory, { config: logConfig({ flushMessages: 2 }) });
     expect(log.appendAsLeader(batch(), 0).durable).toBeNull();
     const { durable } = log.appendAsLeader(batch(), 0);
@@ -350,8 +350,8 @@ describe('flushing', () => {
   });
 });
 
-describe('opening again', () => {
-  it('after a clean close finds everything, with exact index files', async () => {
+describe('reopening', () => {
+  it('finds everything after a clean close, with unpadded index files', async () => {
     const context = testContext();
     const config = logConfig({ segmentBytes: 4000, indexIntervalBytes: 300 });
     let log = openLog(context, directory, { config });
@@ -381,7 +381,7 @@ describe('opening again', () => {
     log.abandon();
   });
 
-  it('is given up when its directory is renamed, and slices on their way still find the records', async () => {
+  it('keeps pending slices readable after the log is abandoned and its directory renamed', async () => {
     const context = testContext();
     const log = openLog(context, directory);
     log.appendAsLeader(batch(), 0);
@@ -396,7 +396,7 @@ describe('opening again', () => {
   });
 });
 
-/** Real files that tell which of them were synced. */
+/** Real files that record which of them were synced. */
 class SyncedFiles extends FaultyFiles {
   readonly synced: string[] = [];
 

@@ -24,8 +24,8 @@ function opened(context = testContext(), options = {}) {
 
 const offsets = (log: ReturnType<typeof openLog>) => readAll(log).map(({ baseOffset }) => baseOffset);
 
-describe('batches that are held', () => {
-  it('have their offsets, and are in the log once they are written', () => {
+describe('record batches in a write batch', () => {
+  it('get their offsets immediately, and appear in the log once written', () => {
     const { log, defer } = opened();
     log.appendAsLeader(batch({ records: 2 }), 3);
     const first = defer(batch({ records: 3 }));
@@ -48,7 +48,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('lie in the file as if each had been written by itself', () => {
+  it('produce the same file as separate writes', () => {
     const alone = opened();
     for (let i = 0; i < 5; i++) alone.log.appendAsLeader(batch({ valueBytes: 5_000, records: 2 }), 3);
     const expected = readFileSync(join(alone.log.path, '00000000000000000000.log'));
@@ -78,7 +78,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('survive a clean end', async () => {
+  it('survive a clean close', async () => {
     const context = testContext();
     const { log, defer } = opened(context);
     defer(producer(0));
@@ -89,7 +89,7 @@ describe('batches that are held', () => {
     again.abandon();
   });
 
-  it('are written at once where there are many, and before a segment is full', () => {
+  it('are written early at the size limit, and before a segment is full', () => {
     const { log, defer } = opened(testContext(), { config: logConfig({ segmentBytes: 400_000 }) });
     for (let i = 0; i < 9; i++) defer(batch({ valueBytes: 60_000 }));
     expect(log.logEndOffset).toBeGreaterThanOrEqual(6);
@@ -99,7 +99,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('count for their producer', () => {
+  it('count towards the producer state', () => {
     const { log, defer } = opened();
     const first = defer(producer(0, { records: 2 }));
     expect(defer(producer(0, { records: 2 }))).toMatchObject({
@@ -114,7 +114,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('are all out of the log again where a full disk refuses them, for their producers too', () => {
+  it('are all rolled back, including producer state, if the disk is full', () => {
     const files = new FaultyFiles();
     const { log, defer } = opened(testContext({ files }));
     log.appendAsLeader(producer(0), 3);
@@ -133,7 +133,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('take nothing from other producers when they are refused, and need no file for it', () => {
+  it('are rolled back without affecting other producers or reading any file', () => {
     const files = new FaultyFiles();
     const { log, defer } = opened(testContext({ files }));
     const transactional = (baseSequence: number) =>
@@ -159,7 +159,7 @@ describe('batches that are held', () => {
   it.each([
     ['the same batch', 0],
     ['the next one', 1],
-  ])('take the log out of service where the disk fails, before %s is judged', (_, baseSequence) => {
+  ])('take the log offline on a disk failure, before %s is validated', (_, baseSequence) => {
     const files = new FaultyFiles();
     const { log, defer } = opened(testContext({ files }));
     const { writeBatch } = defer(producer(0));
@@ -171,7 +171,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('meet a disk that fails before they are held', async () => {
+  it('report a disk failure that occurs before they are added', async () => {
     const first = opened();
     for (let i = 0; i < 5; i++) first.log.appendAsLeader(batch({ valueBytes: 5_000 }), 3);
     await first.log.close();
@@ -184,7 +184,7 @@ describe('batches that are held', () => {
     log.abandon();
   });
 
-  it('are refused where the log has gone before they were written', () => {
+  it('fail if the log is closed before they are written', () => {
     const { log, defer } = opened();
     const { writeBatch } = defer(batch());
     log.abandon();
@@ -192,7 +192,7 @@ describe('batches that are held', () => {
     expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
   });
 
-  it('are none of a transaction, of another epoch, and of topics that flush', () => {
+  it('exclude transactions, other epochs, and topics with flush.messages', () => {
     const { log, defer } = opened();
     expect(defer(batch()).writeBatch).not.toBeNull();
     const guard = log.producers.startVerification(8, 0, 0, false);

@@ -1,6 +1,6 @@
 /**
- * A log that Apache Kafka 4.4.0 has filled: three producers, transactions that overlap, committed and aborted, over many
- * segments; the last one is open, and two more came behind it.
+ * A log written by Apache Kafka 4.4.0: three producers with overlapping committed and aborted transactions across many
+ * segments. One transaction is still open, and two more follow it.
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const FILES: Record<string, string> = JSON.parse(
   fs.readFileSync(join(import.meta.dirname, '../../fixtures/transactions/kafka-log.json'), 'utf8'),
 );
 const END = 65;
-/** Producers expire by the clock, which stands at the time of the records. */
+/** Producers expire by the clock, so set it to the time of the records. */
 const WRITTEN_MS = 1_798_031_600_000;
 
 let directory: string;
@@ -51,7 +51,7 @@ afterEach(() => {
   removeDirectory(directory);
 });
 
-it('ends for read_committed at the open transaction, and names the aborted ones', () => {
+it('stops read_committed at the open transaction, and lists the aborted ones', () => {
   const { lastStableOffset, logEndOffset } = open(true);
   expect([lastStableOffset, logEndOffset]).toEqual([60, END]);
   expect(log.abortedTransactions(0, 20)).toEqual([
@@ -62,7 +62,7 @@ it('ends for read_committed at the open transaction, and names the aborted ones'
   ]);
 });
 
-it('has the same indexes and producers when they are found anew in its records', async () => {
+it('rebuilds the same indexes and producer state from the records', async () => {
   for (const suffix of ['.txnindex', '.snapshot']) {
     for (const [name] of kafkas(suffix)) fs.unlinkSync(join(directory, 't-0', name));
   }

@@ -8,8 +8,8 @@ const PRODUCER = { producerId: 7, producerEpoch: 0 };
 const numbered = (baseSequence: number) => batch({ ...PRODUCER, baseSequence });
 const ONE = numbered(0).length;
 
-describe('producer state after a clean stop', () => {
-  it('knows the last five batches, also behind later ones', async () => {
+describe('producer state after a clean shutdown', () => {
+  it('recognizes the last five batches, even after later appends', async () => {
     const directory = temporaryDirectory();
     const config = logConfig({ segmentBytes: 3 * ONE, indexIntervalBytes: 1 });
     const log = openLog(testContext(), directory, { config });
@@ -29,7 +29,7 @@ describe('producer state after a clean stop', () => {
   });
 });
 
-describe('producer state after an unclean stop', () => {
+describe('producer state after an unclean shutdown', () => {
   let directory: string;
 
   beforeEach(() => {
@@ -40,7 +40,7 @@ describe('producer state after an unclean stop', () => {
     removeDirectory(directory);
   });
 
-  it('does without damaged batches below the recovery point, also where no snapshot is left', () => {
+  it('skips corrupt batches below the recovery point, even without a snapshot', () => {
     const config = logConfig({ segmentBytes: 4 * ONE });
     const log = openLog(testContext(), directory, { config });
     for (let sequence = 0; sequence < 10; sequence++) log.appendAsLeader(numbered(sequence), 0);
@@ -54,7 +54,7 @@ describe('producer state after an unclean stop', () => {
     again.abandon();
   });
 
-  /** Batches 0 to 5, of which the segment at `rollAt` holds the last ones, and then a crash. */
+  /** Appends batches 0 to 5, rolls a segment at `rollAt`, and then crashes. */
   function crash(rollAt: number, recoveryPoint: number) {
     const config = logConfig({ segmentBytes: rollAt * ONE, indexIntervalBytes: 1 });
     const log = openLog(testContext(), directory, { config });
@@ -70,20 +70,17 @@ describe('producer state after an unclean stop', () => {
     { rollAt: 3, recoveryPoint: 6 },
     { rollAt: 6, recoveryPoint: 6 },
     { rollAt: 1, recoveryPoint: 6 },
-  ])(
-    'knows the last five batches, whatever rolled among them ($rollAt, $recoveryPoint)',
-    ({ rollAt, recoveryPoint }) => {
-      const log = crash(rollAt, recoveryPoint);
-      for (let sequence = 1; sequence < 6; sequence++) {
-        expect(log.appendAsLeader(numbered(sequence), 0)).toMatchObject({ duplicate: true, baseOffset: sequence });
-      }
-      expect(() => log.appendAsLeader(numbered(0), 0)).toThrow(
-        expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }),
-      );
-      expect(log.appendAsLeader(numbered(6), 0)).toMatchObject({ duplicate: false, baseOffset: 6 });
-      log.abandon();
-    },
-  );
+  ])('recognizes the last five batches across a roll ($rollAt, $recoveryPoint)', ({ rollAt, recoveryPoint }) => {
+    const log = crash(rollAt, recoveryPoint);
+    for (let sequence = 1; sequence < 6; sequence++) {
+      expect(log.appendAsLeader(numbered(sequence), 0)).toMatchObject({ duplicate: true, baseOffset: sequence });
+    }
+    expect(() => log.appendAsLeader(numbered(0), 0)).toThrow(
+      expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }),
+    );
+    expect(log.appendAsLeader(numbered(6), 0)).toMatchObject({ duplicate: false, baseOffset: 6 });
+    log.abandon();
+  });
 
   it('forgets the batches of an older epoch', () => {
     const config = logConfig({ segmentBytes: 3 * ONE });

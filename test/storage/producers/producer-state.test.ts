@@ -1,4 +1,4 @@
-/** What a partition answers to the batches of transactional producers, as Apache Kafka 4.4 does. */
+/** How a partition responds to the batches of transactional producers, matching Apache Kafka 4.4. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import {
   type AppendOrigin,
@@ -20,7 +20,7 @@ const { INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, OUT_OF_ORDER_SEQUENCE_NUMBER,
 let producers: ProducerState;
 let end: number;
 
-/** 0 when the batch was appended. */
+/** Returns the error code, or 0 if the batch was appended. */
 function append(bytes: Buffer, origin: AppendOrigin): number {
   try {
     producers.check(bytes, 0, end, origin);
@@ -46,7 +46,7 @@ beforeEach(() => {
 });
 
 describe('the first batch of a transaction', () => {
-  it('needs the guard of a verification, and the next ones do not', () => {
+  it('needs a verification guard, whereas later batches do not', () => {
     expect(append(data(0), CLIENT_ORIGIN)).toBe(INVALID_TXN_STATE);
     const guard = producers.startVerification(7, 0, 0, false);
     expect(append(data(0), from(guard))).toBe(0);
@@ -54,7 +54,7 @@ describe('the first batch of a transaction', () => {
     expect(append(data(1), CLIENT_ORIGIN)).toBe(0);
   });
 
-  it('is refused with a guard from before the end of a transaction', () => {
+  it('is rejected with a guard from before the end of a transaction', () => {
     const late = producers.startVerification(7, 0, 0, false);
     expect(append(marker(), COORDINATOR_ORIGIN)).toBe(0);
     expect(append(data(0), from(late))).toBe(INVALID_TXN_STATE);
@@ -63,7 +63,7 @@ describe('the first batch of a transaction', () => {
     expect(append(data(0), from(guard))).toBe(0);
   });
 
-  it('is taken although the former transaction has ended behind the guard, which the epochs tell apart from version 2 on', () => {
+  it('is accepted from version 2 if the previous transaction ended after the guard was created', () => {
     expect(append(data(0, 5), from(producers.startVerification(7, 0, 5, true)))).toBe(0);
     const guard = producers.startVerification(7, 0, 6, true);
     expect(append(marker(6), version2)).toBe(0);
@@ -73,24 +73,24 @@ describe('the first batch of a transaction', () => {
     expect(append(data(0, 7), from(late))).not.toBe(0);
   });
 
-  it('needs no guard where verification is switched off', () => {
+  it('needs no guard if verification is disabled', () => {
     producers = new ProducerState('t-0', () => false);
     expect(append(data(0), CLIENT_ORIGIN)).toBe(0);
   });
 
-  it('waits for one with a lower sequence that could not be verified', () => {
+  it('waits for a lower sequence number that could not be verified', () => {
     producers.startVerification(7, 0, 0, false);
     const guard = producers.startVerification(7, 1, 0, false);
     expect(append(data(1), from(guard))).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER);
     expect([append(data(0), from(guard)), append(data(1), CLIENT_ORIGIN)]).toEqual([0, 0]);
   });
 
-  it('begins at sequence 0 from transaction.version 2 on, where the partition knows no batch', () => {
+  it('must start at sequence 0 from transaction.version 2 if the partition has no batch from the producer', () => {
     const guard = producers.startVerification(7, 3, 0, true);
     expect(append(data(3), from(guard))).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER);
   });
 
-  it('is forgotten to be verified with the producers that expire', () => {
+  it('loses its pending verification when producers expire', () => {
     const guard = producers.startVerification(7, 0, 0, false);
     producers.expire(NOW_MS, 1000);
     producers.expire(NOW_MS + 1000, 1000);
@@ -103,32 +103,32 @@ describe('an open transaction', () => {
     expect(append(data(0, 5), from(producers.startVerification(7, 0, 5, false)))).toBe(0);
   });
 
-  it('takes no batch without it, and none of an older epoch', () => {
+  it('rejects non-transactional batches and older epochs', () => {
     expect(append(data(1, 5, false), CLIENT_ORIGIN)).toBe(INVALID_TXN_STATE);
     expect(append(data(1, 4), CLIENT_ORIGIN)).toBe(INVALID_PRODUCER_EPOCH);
     expect(() => producers.startVerification(7, 1, 4, false)).toThrow(/smaller than the last seen epoch 5/);
   });
 
-  it('answers a batch that comes again with its first offset', () => {
+  it('returns the original offset for a duplicate batch', () => {
     expect(producers.check(data(0, 5), 0, end, CLIENT_ORIGIN)).toMatchObject({ lastOffset: 0, lastSequence: 0 });
   });
 
-  it('is ended by a marker of its epoch; from transaction.version 2 on by a later one', () => {
+  it('is ended by a marker of its epoch, or of a later one from transaction.version 2', () => {
     expect(append(marker(5), version2)).toBe(INVALID_PRODUCER_EPOCH);
     expect(append(marker(4), COORDINATOR_ORIGIN)).toBe(INVALID_PRODUCER_EPOCH);
     expect(append(marker(6), version2)).toBe(0);
     expect(producers.get(7)).toMatchObject({ epoch: 6, batches: [], currentTxnFirstOffset: -1 });
-    // The coordinator repeats a marker whose answer it has missed.
+    // The coordinator resends a marker whose response it missed.
     expect(append(marker(6), version2)).toBe(0);
   });
 
-  it('is not ended by a coordinator that was replaced', () => {
+  it('is not ended by a fenced coordinator', () => {
     expect(append(marker(5, 8), COORDINATOR_ORIGIN)).toBe(0);
     expect(append(data(1, 5), from(producers.startVerification(7, 1, 5, false)))).toBe(0);
     expect(append(marker(5, 7), COORDINATOR_ORIGIN)).toBe(TRANSACTION_COORDINATOR_FENCED);
   });
 
-  it('keeps its producer from expiring, and is late after the longest timeout and five minutes', () => {
+  it('keeps its producer from expiring, and is late after the maximum timeout plus five minutes', () => {
     expect(producers.expire(NOW_MS + 1e9, 1000)).toBe(0);
     const lateMs = NOW_MS + 900_000 + 300_000;
     expect(producers.hasLateTransaction(lateMs, 900_000)).toBe(false);

@@ -1,7 +1,6 @@
 /**
- * One short life of a log with transactions, again and again: each time another of its calls to the disk fails, or is the last
- * one of the process or of the power. Whatever records the next start finds: what it says of their transactions is what the
- * records say.
+ * Repeats a short run of a log with transactions. Each time, a different disk call fails or is the last before a kill
+ * or power failure. Whichever records the next start-up finds, its transaction state must match them.
  */
 import { describe, expect, it } from 'vitest';
 import { KtsError } from '../../../src/base/kts-error.ts';
@@ -35,7 +34,7 @@ async function open(runtime: Runtime, failures: string[] = []): Promise<{ manage
   return { manager, log: manager.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config }) };
 }
 
-/** A refusal is what a disk that fails leads to; transactions that it tears apart are held against their records later. */
+/** A failing disk causes rejections. Transactions that it breaks up are checked against their records later. */
 function attempt(change: () => void): void {
   try {
     change();
@@ -77,7 +76,7 @@ async function live(runtime: Runtime, failures: string[] = []): Promise<void> {
   await manager.shutdown(3);
 }
 
-/** Twice, because the first start repairs. */
+/** Checks twice, because the first start-up repairs the log. */
 function expectAgreement(host: SimHost, what: string): void {
   for (const start of ['first', 'second']) {
     const found = run(host, async (runtime) => {
@@ -101,7 +100,7 @@ function expectAgreement(host: SimHost, what: string): void {
 }
 
 describe(`transactions in a log directory (KTS_TEST_SEED=${SEED})`, () => {
-  it.each<CrashKind>(['kill', 'power'])('are known after a %s between any two writes', async (kind) => {
+  it.each<CrashKind>(['kill', 'power'])('are consistent after a %s between any two writes', async (kind) => {
     await outside(() => {
       for (let step = 1; ; step++) {
         const host = hostOf(`transactions ${kind} ${step}`);
@@ -123,7 +122,7 @@ describe(`transactions in a log directory (KTS_TEST_SEED=${SEED})`, () => {
   it.each([
     ['ENOSPC', (operation: DiskOperation) => NEEDS_SPACE.includes(operation)],
     ['EIO', () => true],
-  ] as const)('are known after %s of any call to the disk', async (code, concerns) => {
+  ] as const)('are consistent after %s in any disk call', async (code, concerns) => {
     await outside(() => {
       for (let step = 1; ; step++) {
         const host = hostOf(`transactions ${code} ${step}`);
@@ -137,7 +136,7 @@ describe(`transactions in a log directory (KTS_TEST_SEED=${SEED})`, () => {
         try {
           run(host, (runtime) => live(runtime));
         } catch (error) {
-          // The directory could not be opened, and said so.
+          // The directory could not be opened and reported that.
           if (!(error instanceof KtsError || error instanceof KafkaError)) throw new Error(what, { cause: error });
         }
         host.disk.fault = null;

@@ -1,4 +1,4 @@
-/** A log directory gets the indexes of aborted transactions that an earlier version of kts left out. */
+/** Builds the transaction indexes that an earlier version of kts did not write. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -54,7 +54,7 @@ const looked = () => logger.matching(/Looking for aborted transactions/).length 
 const aborted = (log: UnifiedLog) => log.abortedTransactions(0, log.logEndOffset);
 const indexes = () => fs.readdirSync(join(directory, 't-0')).filter((name) => name.endsWith('.txnindex'));
 
-/** As an earlier version leaves it: without the indexes, and without knowing the mark. */
+/** Leaves the directory as an earlier version would: without the indexes, and with the marker file untouched. */
 function withoutIndexes(mark: string | null): void {
   for (const name of indexes()) fs.unlinkSync(join(directory, 't-0', name));
   const path = join(directory, '.kts_transaction_indexes');
@@ -82,7 +82,7 @@ afterEach(() => {
 });
 
 describe('a directory that an earlier version has used', () => {
-  it('gets its indexes at the first start, and is not read again', async () => {
+  it('is indexed on the first start and not scanned again', async () => {
     await manager.shutdown(3);
     const whole = indexes();
     expect(whole.length).toBeGreaterThan(2);
@@ -94,7 +94,7 @@ describe('a directory that an earlier version has used', () => {
     expect(looked()).toBe(false);
   });
 
-  it('is read again when a log could not be opened meanwhile', async () => {
+  it('is scanned again if a log could not be opened', async () => {
     await manager.shutdown(3);
     withoutIndexes(null);
     const metadata = join(directory, 't-0', 'partition.metadata');
@@ -106,23 +106,23 @@ describe('a directory that an earlier version has used', () => {
     expect(aborted(await start())).toEqual(ABORTED);
   });
 
-  it('is read again when the first start was killed before it was', async () => {
+  it('is scanned again if the first start was killed before the scan', async () => {
     await manager.shutdown(3);
-    // This version was killed before the earlier one came.
+    // This version was killed before the earlier one ran.
     withoutIndexes('in use');
     await open();
     manager.abandon();
     expect(aborted(await start())).toEqual(ABORTED);
   });
 
-  it('is not read where the cluster never had transactions', async () => {
+  it('is not scanned if the cluster never had transactions', async () => {
     await manager.shutdown(3);
     withoutIndexes(null);
     await start(false);
     expect(looked()).toBe(false);
   });
 
-  it('is read again when that version was there between', async () => {
+  it('is scanned again if the earlier version ran in between', async () => {
     await manager.shutdown(3);
     withoutIndexes('stopped 2');
     expect(aborted(await start())).toEqual(ABORTED);
@@ -130,13 +130,13 @@ describe('a directory that an earlier version has used', () => {
   });
 });
 
-it('a directory that was killed is not read beyond its recovery', async () => {
+it('a directory is not scanned beyond recovery after a kill', async () => {
   manager.abandon();
   expect(aborted(await start())).toEqual(ABORTED);
   expect(looked()).toBe(false);
 });
 
-it('a directory that Apache Kafka has left is believed', async () => {
+it('a directory that Apache Kafka shut down cleanly is trusted', async () => {
   await manager.shutdown(3);
   withoutIndexes('stopped 2');
   fs.unlinkSync(join(directory, '.lock'));
@@ -145,7 +145,7 @@ it('a directory that Apache Kafka has left is believed', async () => {
 });
 
 it.each([true, false])(
-  'a directory in which Apache Kafka was killed is believed, and no other (%s)',
+  'a directory is trusted after a kill only if Apache Kafka was running (%s)',
   async (isKafkas) => {
     manager.abandon();
     withoutIndexes(null);

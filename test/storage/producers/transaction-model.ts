@@ -1,4 +1,4 @@
-/** What transactions a log holds, found in a list of all its batches in the most obvious way. */
+/** A naive model that derives a log's transactions from a list of all its batches. */
 import { isEndTxnAt, readEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { readAll } from '../support.ts';
@@ -6,7 +6,7 @@ import { readAll } from '../support.ts';
 export interface Written {
   readonly base: number;
   readonly last: number;
-  /** -1 without a transaction. */
+  /** -1 for a non-transactional batch. */
   readonly producerId: number;
   readonly kind: 'data' | 'commit' | 'abort';
 }
@@ -14,7 +14,7 @@ export interface Written {
 export interface Transaction {
   readonly producerId: number;
   readonly first: number;
-  /** Infinity while there is no marker. */
+  /** Infinity if there is no marker yet. */
   readonly marker: number;
   readonly isAborted: boolean;
 }
@@ -35,7 +35,7 @@ export function transactionsOf(written: readonly Written[]): Transaction[] {
   return all;
 }
 
-/** What the records themselves say. */
+/** Lists the batches as read from the log's records. */
 export function writtenIn(log: UnifiedLog): Written[] {
   return readAll(log).map(({ bytes, start, baseOffset, lastOffset, producerId }) => {
     const marker = isEndTxnAt(bytes, start) ? readEndTxnMarker(bytes, start) : null;

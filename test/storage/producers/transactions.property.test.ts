@@ -1,6 +1,6 @@
 /**
- * Random lives of a log that several producers write transactions to, held against a model that looks through a list of all
- * batches. The log answers from its state, its snapshots and its indexes.
+ * Compares a log with several transactional producers, under random operations, with a model that scans a list of all
+ * batches. The log itself uses its state, snapshots and indexes.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { patchBaseOffset } from '../../../src/protocol/batch/batch.ts';

@@ -1,6 +1,6 @@
 /**
- * One short life of a log directory, again and again: each time another of its calls to the disk fails, or is the last one of
- * the process or of the power. What the next start finds is held against what the log had been told.
+ * Repeats a short run of a log directory. Each time, a different disk call fails or is the last before a kill or power
+ * failure. What the next start-up finds is compared with the operations that were requested.
  */
 import { describe, expect, it } from 'vitest';
 import { KtsError } from '../../../src/base/kts-error.ts';
@@ -14,7 +14,7 @@ import { outside } from '../../support/sim/outside.ts';
 import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
 import { batch, LineLogger, logConfig, readAll, TOPIC_ID } from '../support.ts';
 
-/** Longer than a page, which a power cut can take out of its middle. */
+/** Longer than a page, so that a power failure can lose a page from its middle. */
 const recordOf = (number: number) => `v${String(number).padStart(2, '0')}`.padEnd(3000, '.');
 const config = logConfig({
   retentionMs: -1,
@@ -23,25 +23,25 @@ const config = logConfig({
 });
 const request = { topic: 't', partition: 0, topicId: TOPIC_ID, config };
 
-/** What the log may hold: by offset, from 0 on. */
+/** The possible content of the log, indexed by offset from 0. */
 type Content = readonly string[];
 
-/** What the log was told, and so what it may and must hold. */
+/** The operations requested so far, which determine what the log may and must contain. */
 class Story {
   now: Content = [];
-  /** All that it has been since everything of it was last on the disk, and what it was about to become. */
+  /** Every state of the log since it was last fully durable, including the one being written. */
   versions: Content[] = [[]];
-  /** Cannot go with the power. */
+  /** The content that must survive a power failure. */
   durable: Content = [];
   start = 0;
   refused = 0;
 
-  /** As it stands now: what is done in the rest of a turn after a crash reaches nothing. */
+  /** Returns a copy of the current state. Work in the rest of the turn after a crash has no effect. */
   copy(): Story {
     return Object.assign(new Story(), this, { versions: [...this.versions] });
   }
 
-  /** Changes the log; a refusal leaves it as it was, unless the log fails half way. */
+  /** Changes the log. A rejected change leaves it as it was, unless the log fails partway through. */
   change(log: UnifiedLog, next: Content, change: () => void): boolean {
     if (log.health.failure !== null) return this.attempt(change);
     this.versions.push(next);
@@ -66,7 +66,7 @@ class Story {
     const { now } = this;
     try {
       await log.flush();
-      // What a failed log has refused may be in its file all the same.
+      // A change that a failed log rejected may still be in its file.
       if (log.health.failure !== null) return;
       this.durable = now;
       this.versions = [now];
@@ -104,7 +104,7 @@ async function open(runtime: Runtime, failures: string[] = []): Promise<Life> {
   return { manager, log: manager.getOrCreateLog(request) };
 }
 
-/** Appends over several segments, a flush, a truncation, deleted records, and a clean end. */
+/** Appends across several segments, flushes, truncates, deletes records, and closes cleanly. */
 async function live({ manager, log }: Life, story: Story): Promise<void> {
   let written = 0;
   const sequences = [0, 0, 0];
@@ -148,12 +148,12 @@ function textOf(one: RecordBatch): string {
 
 interface Found {
   readonly start: number;
-  /** Before the first gap. */
+  /** The content before the first gap. */
   readonly whole: Content;
   readonly isWhole: boolean;
 }
 
-/** What the next start finds. The log must also take records again, and end cleanly. */
+/** Returns what the next start-up finds. The log must also accept appends and close cleanly. */
 async function restart(runtime: Runtime): Promise<Found> {
   const { manager, log } = await open(runtime);
   const whole: string[] = [];
@@ -163,7 +163,7 @@ async function restart(runtime: Runtime): Promise<Found> {
     whole[one.baseOffset] = textOf(one);
     end = one.nextOffset;
   }
-  // A power cut may take a segment and leave the next. Then the log knows that it lacks something.
+  // A power failure may lose a segment and keep the next one. The log must then report a gap.
   if (end < log.logEndOffset) expect(log.gapAt).not.toBeNull();
   whole.length = end;
   const isWhole = end === log.logEndOffset;
@@ -178,7 +178,7 @@ function holds({ start, whole }: Found, version: Content): boolean {
 }
 
 describe(`a log directory (KTS_TEST_SEED=${SEED})`, () => {
-  it.each<CrashKind>(['kill', 'power'])('keeps what it must when a %s comes between any two writes', async (kind) => {
+  it.each<CrashKind>(['kill', 'power'])('keeps durable records after a %s between any two writes', async (kind) => {
     await outside(() => {
       for (let step = 1; ; step++) {
         const what = `${kind} at change ${step}`;
@@ -200,19 +200,19 @@ describe(`a log directory (KTS_TEST_SEED=${SEED})`, () => {
     });
   });
 
-  it('refuses a change for which there is no space, whichever it is, and goes on with all the others', async () => {
+  it('rejects any one change that runs out of space, and completes all others', async () => {
     await outside(() => {
       expect(eachFault('ENOSPC', (operation) => NEEDS_SPACE.includes(operation))).toBeGreaterThan(30);
     });
   });
 
-  it('keeps what it must when any call to the disk fails', async () => {
+  it('keeps durable records when any disk call fails', async () => {
     await outside(() => {
       expect(eachFault('EIO', () => true)).toBeGreaterThan(150);
     });
   });
 
-  it.each(['ENOSPC', 'EIO'])('keeps what a log has flushed that was made after %s', async (code) => {
+  it.each(['ENOSPC', 'EIO'])('keeps the flushed records of a log that was created after %s', async (code) => {
     await outside(() => {
       let refused = 0;
       for (let step = 1; isRefused(step, code); step++) refused++;
@@ -222,12 +222,12 @@ describe(`a log directory (KTS_TEST_SEED=${SEED})`, () => {
 });
 
 /**
- * Makes a log at the second attempt, since one call of the first one fails, and looks for a flushed record after a power
- * cut. False when the first attempt has fewer calls.
+ * Fails one call while creating a log, creates it on the second attempt, and expects a flushed record to survive a
+ * power failure. Returns false if the first attempt makes fewer calls than `step`.
  */
 function isRefused(step: number, code: string): boolean {
   let refusedAt = '';
-  // What the power takes is drawn.
+  // What a power failure loses is random.
   for (let draw = 0; draw < 5; draw++) {
     const host = hostOf(`${code} ${step} ${draw}`);
     run(host, async (runtime) => {
@@ -250,7 +250,7 @@ function isRefused(step: number, code: string): boolean {
   return refusedAt !== '';
 }
 
-/** Lives with one fault after the other. Returns how many calls can fail. */
+/** Runs once for each possible fault. Returns the number of calls that can fail. */
 function eachFault(code: string, concerns: (operation: DiskOperation) => boolean): number {
   for (let step = 1; ; step++) {
     const host = hostOf(`${code} ${step}`);
@@ -266,7 +266,7 @@ function eachFault(code: string, concerns: (operation: DiskOperation) => boolean
     try {
       run(host, async (runtime) => live(await open(runtime, failures), story));
     } catch (error) {
-      // The directory could not be opened, and said so.
+      // The directory could not be opened and reported that.
       if (!(error instanceof KtsError || error instanceof KafkaError)) throw new Error(what, { cause: error });
     }
     host.disk.fault = null;
@@ -279,7 +279,7 @@ function eachFault(code: string, concerns: (operation: DiskOperation) => boolean
 function expectKept(found: Found, story: Story, kind: CrashKind, step: string): void {
   const what = `${step}: ${JSON.stringify({ found, story })}`;
   const { now, durable, versions } = story;
-  // Of a change that was under way there may be anything between before and after.
+  // A change in progress may be left in any state between before and after.
   if (kind === 'kill') expect(found.isWhole, what).toBe(true);
   const sure = kind === 'power' ? durable : now.slice(0, versions.at(-1)?.length);
   expect(
@@ -290,7 +290,7 @@ function expectKept(found: Found, story: Story, kind: CrashKind, step: string): 
   if (sure.length > 0) expect(found.start, what).toBeLessThanOrEqual(story.start);
 }
 
-it('the offset that a start has put right stays so when the power goes', async () => {
+it('an offset repaired at start-up survives a power failure', async () => {
   await outside(() => {
     for (let seed = 0; seed < 10; seed++) {
       const host = hostOf(`offset ${seed}`);

@@ -1,4 +1,4 @@
-/** Indexes that a log finds beside its segments: broken ones are made anew, wherever they are first looked at. */
+/** Existing index files. Corrupt ones are rebuilt wherever they are first used. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ const file = (name: string) => join(directory, 't-0', name);
 const FIRST = '00000000000000000000';
 const BROKEN = Buffer.alloc(13, 1);
 
-it('a flush makes the broken index of a closed segment anew, and does not blame the disk', async () => {
+it('a flush rebuilds the corrupt index of an inactive segment without failing the disk', async () => {
   const first = openLog(testContext(), directory);
   for (let i = 0; i < 3; i++) first.appendAsLeader(batch(), 0);
   first.roll();
@@ -30,7 +30,7 @@ it('a flush makes the broken index of a closed segment anew, and does not blame 
   await log.close();
 });
 
-it('a log with producers opens after a crash, although the index of a segment before is broken', () => {
+it('a log with producers opens after a crash even if an earlier segment has a corrupt index', () => {
   const config = logConfig({ segmentBytes: 5_300_000 });
   const first = openLog(testContext(), directory, { config });
   const producer = { producerId: 7, producerEpoch: 0 };
@@ -44,7 +44,7 @@ it('a log with producers opens after a crash, although the index of a segment be
   log.abandon();
 });
 
-it('times in nanoseconds, which former versions of Kafka took, do not make an index a broken one', async () => {
+it('nanosecond timestamps, which older versions of Kafka accepted, do not make an index corrupt', async () => {
   const timestamp = 1.7e18;
   const first = openLog(testContext(), directory);
   first.appendAsFollower(batch({ timestamp }));
@@ -56,12 +56,12 @@ it('times in nanoseconds, which former versions of Kafka took, do not make an in
   log.abandon();
 });
 
-it('an entry of several batches is right, which followers of Kafka before 4.1 wrote', async () => {
+it('accepts one entry for several batches, as written by followers before Kafka 4.1', async () => {
   const config = logConfig({ indexIntervalBytes: 1 });
   const first = openLog(testContext(), directory, { config });
   for (let i = 0; i < 5; i++) first.appendAsLeader(batch(), 0);
   await first.close();
-  // Batches 1 to 3 came together.
+  // Batches 1 to 3 were appended together.
   const entry = Buffer.alloc(8);
   entry.writeInt32BE(3, 0);
   entry.writeInt32BE(batch().length, 4);

@@ -1,4 +1,4 @@
-/** What a broker that was killed in the middle of a swap has left, ours or Kafka's: named as at each of its steps. */
+/** The files that kts or Kafka leaves if it is killed at each step of a segment swap. */
 import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -11,7 +11,7 @@ const path = (name: string) => join(directory, 't-0', name);
 const file = (offset: number, suffix: string) => path(String(offset).padStart(20, '0') + suffix);
 const offsets = (log: UnifiedLog) => readAll(log).map(({ baseOffset }) => baseOffset);
 
-/** Offsets 0 to 6 in segments of two; a cleaned segment holds 1 and 3 in the place of the first two. */
+/** Offsets 0 to 6, two per segment. A cleaned segment with offsets 1 and 3 replaces the first two segments. */
 beforeEach(async () => {
   directory = temporaryDirectory();
   const log = openLog(testContext(), directory, { config });
@@ -61,7 +61,7 @@ it.each([
     },
     [1, 3, 4, 5, 6],
   ],
-])('a swap that ended %s is finished or forgotten', (_, interrupt, expected) => {
+])('a swap that was interrupted %s is completed or rolled back', (_, interrupt, expected) => {
   interrupt();
   const log = openLog(testContext(), directory, { config, recoveryPoint: 7 });
   expect(offsets(log)).toEqual(expected);

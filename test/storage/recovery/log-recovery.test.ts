@@ -39,7 +39,7 @@ function overwrite(name: string, position: number, bytes: Uint8Array): void {
   fs.closeSync(fd);
 }
 
-describe('recovery after an unclean stop', () => {
+describe('recovery after an unclean shutdown', () => {
   it('keeps everything that reached the file, and rebuilds indexes and epochs', () => {
     const config = logConfig({ indexIntervalBytes: 200 });
     write(20, config);
@@ -82,14 +82,14 @@ describe('recovery after an unclean stop', () => {
     again.abandon();
   });
 
-  it('believes the records where the file of epochs is older than a truncation', async () => {
+  it('trusts the records if the epoch checkpoint predates a truncation', async () => {
     const log = openLog(testContext(), directory);
     const follow = (epoch: number, baseOffset: number) => {
       const bytes = batch({ baseOffset, partitionLeaderEpoch: epoch });
       log.appendAsFollower(bytes);
     };
     follow(4, 0);
-    // It led in epoch 6, which nobody else has heard of; the next leader has records of epoch 5.
+    // This replica led in epoch 6, which no other replica saw. The next leader has records of epoch 5.
     log.appendAsLeader(batch(), 6);
     await log.writeEpochs();
     log.truncateTo(1);
@@ -107,7 +107,7 @@ describe('recovery after an unclean stop', () => {
     again.abandon();
   });
 
-  it('believes the epochs of the records, not a file that names a later one for them', () => {
+  it('trusts the epochs in the records over a checkpoint with a later epoch', () => {
     write(20);
     fs.writeFileSync(
       file('leader-epoch-checkpoint'),
@@ -121,7 +121,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('cuts a torn batch at the end and goes on behind the last whole one', () => {
+  it('truncates a torn batch at the end and continues after the last complete one', () => {
     write(5);
     fs.appendFileSync(file(`${FIRST}.log`), batch({ baseOffset: 5 }).subarray(0, 70));
     const context = testContext();
@@ -133,7 +133,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('leaves no gap when it is cut short itself: later segments go before the torn end is cut', () => {
+  it('leaves no gap if it is interrupted, by deleting later segments before truncating', () => {
     const config = logConfig({ segmentBytes: 3 * one });
     write(5, config);
     fs.appendFileSync(file(`${FIRST}.log`), Buffer.alloc(70));
@@ -145,7 +145,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('truncates a segment whose index was not written to its end', () => {
+  it('truncates a segment whose index was only partly written', () => {
     const config = logConfig({ segmentBytes: 6 * one, indexIntervalBytes: 1 });
     write(9, config);
     fs.appendFileSync(file(`${FIRST}.timeindex`), Buffer.alloc(7));
@@ -155,7 +155,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('drops the segment behind a torn end together with its producer snapshot', () => {
+  it('drops the segment after a torn tail together with its producer snapshot', () => {
     const config = logConfig({ segmentBytes: 3 * one });
     const log = openLog(testContext(), directory, { config });
     for (let i = 0; i < 4; i++) log.appendAsLeader(batch({ producerId: 7, producerEpoch: 0, baseSequence: i }), 1);
@@ -168,7 +168,7 @@ describe('recovery after an unclean stop', () => {
     again.abandon();
   });
 
-  it('cuts at a batch with a wrong checksum and keeps the whole ones behind it aside', () => {
+  it('truncates at a batch with a wrong checksum and saves the valid batches after it', () => {
     write(6);
     overwrite(`${FIRST}.log`, 3 * one + 65, Buffer.from('damage'));
     const recovered = `${directory}.recovered`;
@@ -185,7 +185,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('keeps later segments aside also when the disk is full', () => {
+  it('saves later segments even if the disk is full', () => {
     write(6, logConfig({ segmentBytes: 2 * one }));
     overwrite(`${FIRST}.log`, one + 65, Buffer.from('damage'));
     const recovered = `${directory}.recovered`;
@@ -210,7 +210,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('drops the segments behind a bad one', () => {
+  it('drops the segments after a corrupt one', () => {
     write(6, logConfig({ segmentBytes: 2 * one }));
     overwrite('00000000000000000002.log', one, new Uint8Array(one));
     const log = openLog(testContext(), directory, { clean: false });
@@ -220,7 +220,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  describe('where a power cut took the end of a segment and left the next one', () => {
+  describe('after a power failure lost the end of a segment but kept the next one', () => {
     const config = logConfig({ segmentBytes: 3 * one });
     const open = (recoveryPoint = 0) => openLog(testContext(), directory, { clean: false, config, recoveryPoint });
     beforeEach(() => {
@@ -228,14 +228,14 @@ describe('recovery after an unclean stop', () => {
       fs.truncateSync(file('00000000000000000003.log'), one);
     });
 
-    it('tells where records may be missing, and keeps what there is', () => {
+    it('reports the gap and keeps the existing records', () => {
       const log = open();
       expect([log.gapAt, log.logEndOffset]).toEqual([4, 8]);
       expect(readAll(log).map((found) => found.baseOffset)).toEqual([0, 1, 2, 3, 6, 7]);
       log.abandon();
     });
 
-    it('takes nothing behind the gap for durable until somebody has decided', async () => {
+    it('treats nothing after the gap as durable until the gap is resolved', async () => {
       let log = open(5);
       expect(log.recoveryPoint).toBe(4);
       await log.flush();
@@ -249,7 +249,7 @@ describe('recovery after an unclean stop', () => {
       log.abandon();
     });
 
-    it('ends there where every record is synced before it counts: all else comes again', () => {
+    it('truncates at the gap if every record is synced before it is acknowledged', () => {
       const log = open();
       log.updateConfig({ ...config, flushMessages: 1 });
       log.acceptGaps();
@@ -257,7 +257,7 @@ describe('recovery after an unclean stop', () => {
       log.abandon();
     });
 
-    it('keeps what lies behind a gap that is older than the crash: others were told of it', () => {
+    it('keeps the records after a gap that predates the crash, because they were acknowledged', () => {
       const log = open();
       const end = log.logEndOffset;
       log.updateHighWatermark(end);
@@ -276,7 +276,7 @@ describe('recovery after an unclean stop', () => {
       log.abandon();
     });
 
-    it('lets a producer send again what is missing, whatever a snapshot behind it says', () => {
+    it('lets a producer resend the missing batches, regardless of a later snapshot', () => {
       removeDirectory(join(directory, 't-0'));
       const sent = (i: number) => batch({ producerId: 7, producerEpoch: 0, baseSequence: i });
       const size = sent(0).length;
@@ -293,7 +293,7 @@ describe('recovery after an unclean stop', () => {
       log.abandon();
     });
 
-    it('is whole again once it was cut there, or begins behind it', async () => {
+    it('has no gap once the log is truncated there or starts after it', async () => {
       let log = open();
       log.updateHighWatermark(8);
       log.deleteRecordsBefore(5);
@@ -312,7 +312,7 @@ describe('recovery after an unclean stop', () => {
     });
   });
 
-  it('misses nothing where a segment began with a batch behind offsets that the leader had cleaned away', () => {
+  it('reports no gap if a segment starts after offsets that the leader had cleaned', () => {
     const config = logConfig({ segmentBytes: 2 * one });
     let log = openLog(testContext(), directory, { config });
     for (const baseOffset of [0, 1, 5, 6, 9]) log.appendAsFollower(batch({ baseOffset }));
@@ -323,7 +323,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('tells that its first segment is missing, unless it was deleted', () => {
+  it('reports a missing first segment, unless it was deleted', () => {
     const config = logConfig({ segmentBytes: 3 * one });
     write(8, config);
     fs.rmSync(file(`${FIRST}.log`));
@@ -340,7 +340,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('does not look at segments below the recovery point', () => {
+  it('does not read segments below the recovery point', () => {
     write(6, logConfig({ segmentBytes: 2 * one }));
     overwrite(`${FIRST}.log`, 65, Buffer.from('damage'));
     const context = testContext();
@@ -350,7 +350,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('keeps a batch below the recovery point whose checksum is wrong, and says so', () => {
+  it('keeps and reports a batch with a wrong checksum below the recovery point', () => {
     write(6);
     overwrite(`${FIRST}.log`, 2 * one + 65, Buffer.from('damage'));
     const context = testContext();
@@ -360,7 +360,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('rebuilds producer state from the log when the snapshot is broken', async () => {
+  it('rebuilds producer state from the log if the snapshot is corrupt', async () => {
     const context = testContext();
     let log = openLog(context, directory);
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch({ producerId: 4, producerEpoch: 0, baseSequence: i }), 0);
@@ -374,7 +374,7 @@ describe('recovery after an unclean stop', () => {
     log.abandon();
   });
 
-  it('reads the zero-padded indexes that an unclean Kafka leaves', async () => {
+  it('reads the zero-padded indexes of an unclean Kafka shutdown', async () => {
     const config = logConfig({ segmentBytes: 20 * one, indexIntervalBytes: 200 });
     const context = testContext();
     let log = openLog(context, directory, { config });
@@ -391,7 +391,7 @@ describe('recovery after an unclean stop', () => {
   });
 });
 
-describe('damaged files after a clean stop', () => {
+describe('corrupt files after a clean shutdown', () => {
   const config = logConfig({ segmentBytes: 20 * one, indexIntervalBytes: 200 });
   const prepare = async () => {
     const log = openLog(testContext(), directory, { config });
@@ -421,7 +421,7 @@ describe('damaged files after a clean stop', () => {
     }
   }
 
-  it('takes epochs from the records when leader-epoch-checkpoint is broken', async () => {
+  it('derives epochs from the records if leader-epoch-checkpoint is corrupt', async () => {
     await prepare();
     fs.writeFileSync(file('leader-epoch-checkpoint'), 'nonsense\n');
     const context = testContext();
@@ -431,7 +431,7 @@ describe('damaged files after a clean stop', () => {
     log.abandon();
   });
 
-  it('recovers a log whose end is damaged, loudly', async () => {
+  it('recovers a log with a corrupt tail and logs an error', async () => {
     await prepare();
     overwrite(`${LAST}.log`, 9 * one, new Uint8Array(one));
     const context = testContext();
@@ -442,7 +442,7 @@ describe('damaged files after a clean stop', () => {
   });
 });
 
-describe('a disk that fails', () => {
+describe('a failing disk', () => {
   const open = (files: FaultyFiles, config = logConfig()) => {
     const context = testContext({ files });
     return { context, log: openLog(context, directory, { config }) };
@@ -456,7 +456,7 @@ describe('a disk that fails', () => {
     return 0;
   };
 
-  it('cuts a short write on a full disk back, and goes on when there is space again', () => {
+  it('rolls back a short write on a full disk, and continues when there is space again', () => {
     const files = new FaultyFiles();
     const { context, log } = open(files);
     log.appendAsLeader(batch(), 0);
@@ -471,7 +471,7 @@ describe('a disk that fails', () => {
     log.abandon();
   });
 
-  it('deletes what is old on a full disk, but for the segment that it cannot replace', () => {
+  it('applies retention on a full disk, except to the segment that it cannot replace', () => {
     const files = new FaultyFiles();
     const context = testContext({ files });
     const log = openLog(context, directory, { config: logConfig({ segmentBytes: 200, retentionMs: 1000 }) });
@@ -490,7 +490,7 @@ describe('a disk that fails', () => {
     log.appendAsLeader(batch(), 0);
   });
 
-  it('goes on after a full disk has refused a new segment', () => {
+  it('continues after a segment roll failed on a full disk', () => {
     const files = new FaultyFiles();
     const { log } = open(files, logConfig({ segmentBytes: 2 * one }));
     log.appendAsLeader(batch(), 0);
@@ -504,7 +504,7 @@ describe('a disk that fails', () => {
     log.abandon();
   });
 
-  it('goes offline when a write fails otherwise, or when what was written cannot be cut off', () => {
+  it('goes offline on any other write error, or if a partial write cannot be truncated', () => {
     for (const faults of [
       [{ operation: 'write', path: /\.log$/, code: 'EIO' }],
       [
@@ -524,7 +524,7 @@ describe('a disk that fails', () => {
     }
   });
 
-  it('never tries a failed fsync again', async () => {
+  it('never retries a failed fsync', async () => {
     const files = new FaultyFiles();
     const { context, log } = open(files);
     log.appendAsLeader(batch(), 0);
@@ -550,7 +550,7 @@ describe('a disk that fails', () => {
 });
 
 describe('losing power at random moments', () => {
-  it('leaves the topic id of a log that was flushed, also when a kill came before its first flush', async () => {
+  it('keeps the topic id of a flushed log, even if a kill preceded its first flush', async () => {
     const files = new FaultyFiles();
     openLog(testContext({ files }), directory).abandon();
     const log = openLog(testContext({ files }), directory, { clean: false });

@@ -1,6 +1,6 @@
 /**
- * Logs that Kafka has kept since the years before 0.11, whose messages have other formats: they are written anew when the directory is
- * loaded, and then read like all others.
+ * Logs with messages from before Kafka 0.11. They are converted when the directory is loaded, and then read like any
+ * other log.
  */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -36,7 +36,7 @@ interface Directory {
   readonly epochs?: string;
 }
 
-/** Two old segments, of which the second goes on with batches of today. */
+/** Two legacy segments, of which the second continues with v2 batches. */
 function segments(): Map<number, Buffer> {
   const bytes = OLD_MESSAGES.map((one) => one.bytes);
   const today = [0, 1].map((i) => batch({ baseOffset: END + i, partitionLeaderEpoch: 4, timestamp: LATER + i }));
@@ -82,7 +82,7 @@ const offsetsOf = (log: UnifiedLog) =>
   readAll(log).flatMap(({ bytes, start }) => readRecords(bytes, start).map(({ offset }) => offset));
 const EXPECTED = [...ALL.map(([offset]) => offset), END, END + 1];
 
-it('are written anew once, and serve every reader', async () => {
+it('are converted once, and serve every reader', async () => {
   await outside(() => {
     const host = hostOf('once');
     run(host, async (runtime) => {
@@ -110,7 +110,7 @@ it('are written anew once, and serve every reader', async () => {
   });
 });
 
-it('are found between others, where a topic had gone back to an old format for a while', async () => {
+it('are found between v2 batches, if a topic temporarily reverted to an old format', async () => {
   await outside(() => {
     run(hostOf('between'), async (runtime) => {
       const [, second] = OLD_MESSAGES;
@@ -131,7 +131,7 @@ it('are found between others, where a topic had gone back to an old format for a
   });
 });
 
-it('keep their age, which retention goes by where messages have no time', async () => {
+it('keep their modification time, which retention uses for messages without timestamps', async () => {
   await outside(() => {
     run(hostOf('age'), async (runtime) => {
       write(runtime, { segments: segments() });
@@ -148,7 +148,7 @@ it('keep their age, which retention goes by where messages have no time', async 
   });
 });
 
-it('lose after an unclean stop what a crash has cut off, and nothing else', async () => {
+it('lose only the torn tail after an unclean shutdown', async () => {
   await outside(() => {
     run(hostOf('torn'), async (runtime) => {
       const old = Buffer.concat(OLD_MESSAGES.map(({ bytes }) => bytes));
@@ -164,10 +164,10 @@ it('lose after an unclean stop what a crash has cut off, and nothing else', asyn
   });
 });
 
-it('are not looked for again in what only begins like one', async () => {
+it('are not confused with bytes that only look like the start of one', async () => {
   await outside(() => {
     run(hostOf('rubbish'), async (runtime) => {
-      // Offset 9, a size that no message has, format 0.
+      // Offset 9, an invalid size, format 0.
       const rubbish = Buffer.alloc(40);
       rubbish[7] = 9;
       rubbish[11] = 8;
@@ -181,7 +181,7 @@ it('are not looked for again in what only begins like one', async () => {
   });
 });
 
-/** In the second message of the log. */
+/** Corrupts the second message of the log. */
 function damage(): Map<number, Buffer> {
   const damaged = segments();
   const first = damaged.get(0) as Buffer;
@@ -190,7 +190,7 @@ function damage(): Map<number, Buffer> {
   return damaged;
 }
 
-it('that are damaged stay where the disk had them, and end the log where a crash may have done it', async () => {
+it('that are corrupt are kept if they were durable, and otherwise truncate the log', async () => {
   await outside(() => {
     run(hostOf('kept'), async (runtime) => {
       write(runtime, { segments: damage() });
@@ -213,7 +213,7 @@ it('that are damaged stay where the disk had them, and end the log where a crash
   });
 });
 
-it.each([0x7f, 0xff])('whose offset is damaged do not keep the log closed: %i', async (byte) => {
+it.each([0x7f, 0xff])('with a corrupt offset do not prevent the log from opening: %i', async (byte) => {
   await outside(() => {
     run(hostOf('offset'), async (runtime) => {
       const damaged = segments();
@@ -228,7 +228,7 @@ it.each([0x7f, 0xff])('whose offset is damaged do not keep the log closed: %i', 
   });
 });
 
-it('are all found again where the damaged size of one reaches over the others', async () => {
+it('are all found even if the corrupt size of one spans the others', async () => {
   await outside(() => {
     run(hostOf('size'), async (runtime) => {
       const damaged = segments();
@@ -245,7 +245,7 @@ it('are all found again where the damaged size of one reaches over the others', 
   });
 });
 
-it('behind damage that hides where they begin are found again', async () => {
+it('are found after corruption that hides where they start', async () => {
   await outside(() => {
     const damaged = segments();
     const first = damaged.get(0) as Buffer;
@@ -255,7 +255,7 @@ it('behind damage that hides where they begin are found again', async () => {
       write(runtime, { segments: damaged });
       const { manager, log } = await open(runtime);
       expect(() => readAll(log)).toThrow(/is corrupt/);
-      // The index leads behind it.
+      // The index points past the corruption.
       expect(log.read(SECOND - 1, 1, { maxOffset: END, minOneBatch: true }).sizeInBytes).toBeGreaterThan(0);
       manager.abandon();
     });
@@ -270,7 +270,7 @@ it('behind damage that hides where they begin are found again', async () => {
   });
 });
 
-it('stay as they are on a disk that is too full, which is said', async () => {
+it('are left unchanged, with an error, if the disk is too full', async () => {
   await outside(() => {
     let refused = 0;
     for (let step = 1; ; step++) {
@@ -312,31 +312,28 @@ function restarted(host: SimHost): readonly number[] | null {
   });
 }
 
-it.each<CrashKind>(['kill', 'power'])(
-  'lose nothing when a %s comes between any two changes of the disk',
-  async (kind) => {
-    await outside(() => {
-      for (let step = 1; ; step++) {
-        const host = hostOf(`${kind} ${step}`);
-        run(host, async (runtime) => write(runtime, { segments: segments() }));
-        let crashed = false;
-        host.disk.crashIn(step, () => {
-          crashed = true;
-          host.crash(kind);
-        });
-        run(host, async (runtime) => (await open(runtime)).manager.abandon());
-        host.disk.noCrash();
-        if (!crashed) {
-          expect(step).toBeGreaterThan(20);
-          return;
-        }
-        expect(restarted(host), `${kind} at change ${step}`).toEqual(EXPECTED);
+it.each<CrashKind>(['kill', 'power'])('lose nothing after a %s between any two disk changes', async (kind) => {
+  await outside(() => {
+    for (let step = 1; ; step++) {
+      const host = hostOf(`${kind} ${step}`);
+      run(host, async (runtime) => write(runtime, { segments: segments() }));
+      let crashed = false;
+      host.disk.crashIn(step, () => {
+        crashed = true;
+        host.crash(kind);
+      });
+      run(host, async (runtime) => (await open(runtime)).manager.abandon());
+      host.disk.noCrash();
+      if (!crashed) {
+        expect(step).toBeGreaterThan(20);
+        return;
       }
-    });
-  },
-);
+      expect(restarted(host), `${kind} at change ${step}`).toEqual(EXPECTED);
+    }
+  });
+});
 
-it('become several segments where they grow beyond one, with the aborted transactions of each', async () => {
+it('are split into several segments if necessary, each with its aborted transactions', async () => {
   await outside(() => {
     run(hostOf('split'), async (runtime) => {
       write(runtime, { segments: segments() });
@@ -357,7 +354,7 @@ it('become several segments where they grow beyond one, with the aborted transac
   });
 });
 
-it('do not hide an aborted transaction behind them from the index that is made anew', async () => {
+it('do not hide a later aborted transaction from the rebuilt index', async () => {
   await outside(() => {
     run(hostOf('aborted'), async (runtime) => {
       const producer = { producerId: 9, producerEpoch: 0 };
@@ -374,7 +371,7 @@ it('do not hide an aborted transaction behind them from the index that is made a
   });
 });
 
-it('say nothing of a log that has none', async () => {
+it('cause no log output if there are none', async () => {
   await outside(() => {
     run(hostOf('none'), async (runtime) => {
       const today = Buffer.concat([0, 1].map((i) => batch({ baseOffset: i, partitionLeaderEpoch: 4 })));

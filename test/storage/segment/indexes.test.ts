@@ -24,7 +24,7 @@ describe('OffsetIndex', () => {
 
   it('finds the greatest entry that is not above the offset, in memory, on disk and across both', () => {
     const index = make();
-    // Enough for the tail to be written out several times, with some left in memory.
+    // Enough entries to write the tail several times and leave some in memory.
     const count = 1800;
     for (let i = 1; i <= count; i++) index.append(BASE + i * 10, i * 5000);
     expect(index.entries).toBe(count);
@@ -47,14 +47,14 @@ describe('OffsetIndex', () => {
     check(make(false));
   });
 
-  it('writes Kafka s bytes: relative offset and position, big endian', () => {
+  it('writes the bytes that Kafka does: relative offset and position, big-endian', () => {
     const index = make();
     index.append(BASE + 0x33, 0x4049);
     index.seal();
     expect(fs.readFileSync(path()).toString('hex')).toBe('0000003300004049');
   });
 
-  it('is an empty file when there is nothing to say', () => {
+  it('is an empty file if it has no entries', () => {
     make().seal();
     expect(fs.statSync(path()).size).toBe(0);
     expect(make(false).positionBefore(BASE + 5)).toBe(0);
@@ -75,7 +75,7 @@ describe('OffsetIndex', () => {
     expect(make(false).positionBefore(BASE + 50)).toBe(444);
   });
 
-  it('tells what stands in its file, whatever was read of it and of many others before', () => {
+  it('returns its own entries regardless of what the shared block cache holds', () => {
     const pool = new FilePool(nodeFiles);
     const indexes = Array.from(
       { length: 12 },
@@ -96,7 +96,7 @@ describe('OffsetIndex', () => {
     }
   });
 
-  it('cuts the zeros of a preallocated file', () => {
+  it('trims the zeros of a preallocated file', () => {
     const index = make();
     for (let i = 1; i <= 5; i++) index.append(BASE + i, i * 100);
     index.seal();
@@ -109,7 +109,7 @@ describe('OffsetIndex', () => {
     expect(make(false).entries).toBe(0);
   });
 
-  it('refuses files of another size and entries that lie outside of the segment', () => {
+  it('rejects files of an invalid size and entries outside the segment', () => {
     fs.writeFileSync(path(), Buffer.alloc(9, 1));
     expect(() => make(false).entries).toThrow(CorruptIndexError);
     fs.writeFileSync(path(), Buffer.from('0000000500000400', 'hex'));
@@ -117,7 +117,7 @@ describe('OffsetIndex', () => {
     make(false).sanityCheck(0x401);
   });
 
-  it('goes on in memory while the disk is full', () => {
+  it('buffers entries in memory while the disk is full', () => {
     const files = new FaultyFiles();
     const index = new OffsetIndex(new FilePool(files), path(), BASE, true);
     files.failWith({ operation: 'write', path: /index/, code: 'ENOSPC' });
@@ -134,7 +134,7 @@ describe('TimeIndex', () => {
   const path = () => join(directory, 'x.timeindex');
   const make = (isNew = true) => new TimeIndex(new FilePool(nodeFiles), path(), BASE, isNew);
 
-  it('takes only later timestamps, and finds the last that is not later than asked', () => {
+  it('accepts only later timestamps, and finds the last entry at or before a timestamp', () => {
     const index = make();
     for (const [timestamp, offset] of [
       [100, 5],
@@ -167,7 +167,7 @@ describe('TimeIndex', () => {
     expect(index.last).toEqual({ timestamp: 20, offset: BASE + 2 });
   });
 
-  it('refuses what does not ascend', () => {
+  it('rejects entries that are not ascending', () => {
     fs.writeFileSync(path(), Buffer.alloc(24, 7));
     expect(() => make(false).sanityCheck()).toThrow(path());
   });
@@ -177,9 +177,9 @@ describe('TransactionIndex', () => {
   const make = (isNew: boolean) =>
     new TransactionIndex(new FilePool(nodeFiles), join(directory, 'x.txnindex'), BASE, isNew);
 
-  it('is sound with zeros behind its entries, whatever was read of other indexes before', () => {
+  it('is valid with trailing zeros, regardless of what was read from other indexes', () => {
     const written = make(true);
-    // As many as are read at once, so that the zeros are found with the next read.
+    // Fill exactly one block, so that the zeros are found by the next read.
     for (let i = 1; i <= 120; i++) {
       written.append({ producerId: 7, firstOffset: BASE + i, lastOffset: BASE + i, lastStableOffset: BASE + i });
     }
@@ -195,7 +195,7 @@ describe('TransactionIndex', () => {
 });
 
 describe('FilePool', () => {
-  it('keeps at most so many files open, and reopens what is used again', () => {
+  it('limits the number of open files, and reopens files on demand', () => {
     const pool = new FilePool(nodeFiles, 3);
     const all = Array.from({ length: 10 }, (_, i) => pool.file(join(directory, `f${i}`)));
     for (let round = 0; round < 3; round++) {
@@ -209,7 +209,7 @@ describe('FilePool', () => {
     expect(pool.openCount).toBe(0);
   });
 
-  it('gives up files when the system has no more descriptors', () => {
+  it('closes files when the system runs out of descriptors', () => {
     const files = new FaultyFiles();
     const pool = new FilePool(files, 100);
     for (let i = 0; i < 10; i++) pool.file(join(directory, `f${i}`)).get();
@@ -218,7 +218,7 @@ describe('FilePool', () => {
     expect(pool.openCount).toBe(6);
   });
 
-  it('does not make a file again that vanished', () => {
+  it('does not recreate a file that has disappeared', () => {
     const pool = new FilePool(nodeFiles, 1);
     const file = pool.file(join(directory, 'gone'));
     file.get();

@@ -1,6 +1,7 @@
 /**
- * The content of one file: what programs see (the page cache), and how to get back to what the disk holds for certain.
- * Nothing is copied for a plain append; what is overwritten or cut off below the synced size is kept until the next sync.
+ * The content of one file: what programs see (the page cache), and enough history to restore what is certainly on disk.
+ * A plain append copies nothing. Data that is overwritten or truncated below the synced size is kept until the next
+ * sync.
  */
 import type { Seeded } from './seeded.ts';
 
@@ -11,7 +12,7 @@ interface Undo {
   readonly bytes: Buffer;
 }
 
-/** How far a sync in progress reaches. */
+/** The extent of a sync in progress. */
 export interface SyncMark {
   readonly serial: number;
   undos: number;
@@ -24,7 +25,7 @@ export class DiskFile {
   data: Buffer = NOTHING;
   size = 0;
   modifiedMs = 0;
-  /** Bytes that a power cut cannot take. */
+  /** The number of bytes that survive a power failure. */
   #durableSize = 0;
   #undos: Undo[] = [];
   #marks: SyncMark[] = [];
@@ -67,7 +68,7 @@ export class DiskFile {
 
   endSync(mark: SyncMark, succeeded: boolean): void {
     this.#marks = this.#marks.filter((one) => one !== mark);
-    // A sync that began earlier and ended later has nothing to add.
+    // A sync that started earlier but finished later adds nothing.
     if (!succeeded || mark.serial < this.#syncedSerial) return;
     this.#syncedSerial = mark.serial;
     this.#undos.splice(0, mark.undos);
@@ -79,7 +80,7 @@ export class DiskFile {
     this.endSync(this.startSync(), true);
   }
 
-  /** The same content, with the same pages not synced. */
+  /** Returns a copy with the same content and the same unsynced pages. */
   copy(): DiskFile {
     const copy = new DiskFile();
     copy.data = Buffer.from(this.data.subarray(0, this.size));
@@ -90,7 +91,7 @@ export class DiskFile {
     return copy;
   }
 
-  /** What is left when the power goes: each page that was not synced is there, or is not. */
+  /** Returns the file after a power failure, in which each unsynced page either survives or is lost. */
   afterPowerCut(random: Seeded): DiskFile {
     const left = new DiskFile();
     left.modifiedMs = this.modifiedMs;
@@ -105,7 +106,7 @@ export class DiskFile {
     const size = this.#survivingSize(random);
     const result = Buffer.alloc(size);
     durable.copy(result, 0, 0, Math.min(size, durable.length));
-    // All of it, nothing of it, or page by page.
+    // Keep everything, nothing, or a random choice of pages.
     const share = random.pick([0, 0.5, 0.5, 1]);
     for (let page = 0; page < size; page += PAGE) {
       const end = Math.min(page + PAGE, size, this.size);
@@ -128,7 +129,7 @@ export class DiskFile {
     return durable;
   }
 
-  /** Remembers what is about to go, as far as the disk, or a sync under way, has it. */
+  /** Saves the bytes that are about to change, if the disk or a sync in progress has them. */
   #keep(from: number, to: number): void {
     let limit = this.#durableSize;
     for (const mark of this.#marks) limit = Math.max(limit, mark.size);

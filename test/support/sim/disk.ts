@@ -1,7 +1,7 @@
 /**
- * The disk of one host, which outlives its processes. Names are durable only when their directory was synced: a power
- * cut keeps the first so many of a directory's changes. A kill loses nothing that was written, but may come in the middle
- * of a write; `crashIn` takes the image of the disk then, while the process goes on for the rest of its turn in vain.
+ * The disk of one host, which outlives its processes. Names are durable only after their directory is synced; a power
+ * failure keeps a prefix of each directory's changes. A kill loses no written data but may interrupt a write. `crashIn`
+ * captures the disk's image at that point, while the process runs on to the end of its turn without effect.
  */
 import { DiskFile } from './disk-file.ts';
 import type { Seeded } from './seeded.ts';
@@ -9,14 +9,14 @@ import type { Seeded } from './seeded.ts';
 type Entry = DiskFile | DiskDirectory;
 
 interface Change {
-  /** Undone by a power cut as one with its counterpart in another directory: then it is not undone here alone. */
+  /** Whether the change has a counterpart in another directory. A power failure undoes both or neither. */
   readonly crossing: boolean;
   apply(entries: Map<string, Entry>): void;
 }
 
 export class DiskDirectory {
   entries = new Map<string, Entry>();
-  /** What is on the disk, when changes came since. */
+  /** The durable entries, if there have been changes since the last sync. */
   #durable: Map<string, Entry> | null = null;
   #changes: Change[] = [];
 
@@ -65,7 +65,7 @@ export class DiskDirectory {
     copy.entries = mapped(this.entries, copyOf);
     if (this.#durable !== null) {
       copy.#durable = mapped(this.#durable, copyOf);
-      // Changes name entries of the old tree; as steps to the present they are one.
+      // The changes refer to entries of the old tree, so collapse them into one step to the current state.
       const now = copy.entries;
       copy.#changes = [
         {
@@ -112,15 +112,15 @@ export class Disk {
   root: DiskDirectory;
   capacity = Number.POSITIVE_INFINITY;
   usedBytes = 0;
-  /** Calls that failed so far. */
+  /** The number of calls that have failed. */
   errors = 0;
-  /** The code of an error that the next operation meets, if any. */
+  /** Returns the error code with which an operation fails, if any. */
   fault: ((operation: DiskOperation, path: string) => string | null) | null = null;
   /** How long a sync takes. */
   syncMs: () => number = () => 1;
-  /** Syncs take so many times as long. */
+  /** The factor by which syncs are slowed down. */
   slowness = 1;
-  /** Calls left until the process dies in the middle of one. */
+  /** The number of calls left before the process dies during one. */
   #callsLeft = Number.POSITIVE_INFINITY;
   #onCrash: (() => void) | null = null;
 
@@ -128,7 +128,7 @@ export class Disk {
     this.root = root;
   }
 
-  /** Makes the directory, and makes it durable. */
+  /** Creates the directory durably. */
   mount(path: string): void {
     let at = this.root;
     for (const name of path.split('/').filter((part) => part !== '')) {
@@ -138,7 +138,7 @@ export class Disk {
     }
   }
 
-  /** After so many more changes `crash` is called, in the middle of one, or rather before it. */
+  /** Calls `crash` after this many more changes, during or just before the next one. */
   crashIn(calls: number, crash: () => void): void {
     this.#callsLeft = calls;
     this.#onCrash = crash;
@@ -149,7 +149,7 @@ export class Disk {
     this.#onCrash = null;
   }
 
-  /** Every call that changes something counts. True when the crash comes here; a write then puts a part down before. */
+  /** Every modifying call counts. True if the crash happens in this call, in which case a write is partial. */
   get crashIsNext(): boolean {
     return this.#callsLeft <= 1;
   }
@@ -161,7 +161,7 @@ export class Disk {
     crash?.();
   }
 
-  /** The disk as another process finds it after this moment. */
+  /** Returns the disk as the next process would find it after a crash at this moment. */
   image(kind: CrashKind, random: Seeded): Disk {
     const image = new Disk(kind === 'kill' ? this.root.copy() : this.root.afterPowerCut(random));
     image.capacity = this.capacity;

@@ -1,4 +1,4 @@
-/** Runs a simulation: promises can be drained only in a turn of the loop that is not a promise's own. */
+/** Runs a simulation in a new macrotask, because promises cannot be drained from within a promise callback. */
 export function outside(run: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     setImmediate(() => {

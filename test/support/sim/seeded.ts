@@ -1,4 +1,4 @@
-/** Random numbers of a seed: sfc32, with streams of their own by name, so that one user's draws never shift another's. */
+/** Seeded random numbers (sfc32), with named independent streams so that one user's draws never affect another's. */
 import type { Random } from '../../../src/runtime/runtime.ts';
 
 export class Seeded implements Random {
@@ -17,12 +17,12 @@ export class Seeded implements Random {
     for (let i = 0; i < 12; i++) this.next();
   }
 
-  /** A stream that depends on this one's name only, not on what was drawn. */
+  /** Returns a stream that depends only on this stream's name, not on what has been drawn from it. */
   fork(name: string): Seeded {
     return new Seeded(`${this.#name}/${name}`);
   }
 
-  /** 32 bits. */
+  /** Returns 32 random bits. */
   next(): number {
     const t = (((this.#a + this.#b) | 0) + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
@@ -33,17 +33,17 @@ export class Seeded implements Random {
     return t >>> 0;
   }
 
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   float(): number {
     return this.next() / 4_294_967_296;
   }
 
-  /** Whole, in [0, limit). */
+  /** Returns an integer in [0, limit). */
   int(limit: number): number {
     return Math.floor(this.float() * limit);
   }
 
-  /** In [from, to). */
+  /** Returns a number in [from, to). */
   between(from: number, to: number): number {
     return from + this.float() * (to - from);
   }

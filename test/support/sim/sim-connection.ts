@@ -1,6 +1,6 @@
 /**
- * One end of a simulated connection. Packets (bytes, an end, a reset) travel in order; the sender's kernel takes what
- * fits the window, the rest stays with the program until the other end has read.
+ * One end of a simulated connection. Packets (data, FIN, reset) are delivered in order. The sender's kernel accepts
+ * what fits into the window, and the rest stays buffered in the program until the peer has read.
  */
 
 import { crc32c } from '../../../src/protocol/batch/crc32c.ts';
@@ -34,12 +34,12 @@ export class SimConnection implements Connection {
   bufferedBytes = 0;
   #wasLarge = false;
   #unsent: Unsent[] = [];
-  /** Taken by the kernel, not read at the other end. */
+  /** Bytes that the kernel has accepted and the peer has not read yet. */
   #flyingBytes = 0;
   #lastArrivalMs = 0;
-  /** Packets that a cut link holds up. */
+  /** Packets that are held up by a cut link. */
   #stalled: Packet[] = [];
-  /** Packets that came while the process did not run. */
+  /** The number of packets that arrived while the process was paused. */
   #inKernel = 0;
   #inbox: Buffer[] = [];
   #paused = false;
@@ -47,7 +47,7 @@ export class SimConnection implements Connection {
   #took: ((bytes: Uint8Array) => void) | null = null;
   #onClosed: ((error?: Error) => void) | null = null;
   #onDrain: (() => void) | null = null;
-  /** The program is done with it: nothing more is written or received. */
+  /** Whether the program has closed the connection, so that nothing more is written or received. */
   #ended = false;
   #closed = false;
   #delivering = false;
@@ -141,9 +141,9 @@ export class SimConnection implements Connection {
     this.process.after(LINGER_MS, 'linger', () => this.#close());
   }
 
-  // ---- the world's side ----
+  // ---- called by the simulation ----
 
-  /** From outside: both ends learn that the connection is gone. */
+  /** Resets the connection externally, notifying both ends. */
   reset(): void {
     for (const end of [this, this.peer] as const) {
       end.#stalled = [];
@@ -151,20 +151,23 @@ export class SimConnection implements Connection {
     }
   }
 
-  /** The client has given up before it was connected. */
+  /** Called when the client gives up before the connection is established. */
   abandon(): void {
     this.#ended = true;
     this.#send('reset');
     this.#close();
   }
 
-  /** The link is whole again. */
+  /** Called when the link is restored. */
   flow(delayMs: number): void {
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, this.process.world.nowMs + delayMs);
     for (const packet of this.#stalled.splice(0)) this.#send(packet);
   }
 
-  /** The process is no more. Its kernel says so, when it has power; what the program wrote before is sent first. */
+  /**
+   * Called when the process dies. If the host still has power, its kernel sends the pending data and then closes the
+   * connection.
+   */
   die(kind: CrashKind): void {
     this.process.sockets.remove(this);
     this.#unsent = [];
@@ -172,13 +175,13 @@ export class SimConnection implements Connection {
       this.#stalled = [];
       this.#closed = true;
     } else if (!this.#closed) {
-      // Unread input makes it a reset.
+      // Unread input turns the close into a reset.
       this.#send(this.#inbox.length > 0 ? 'reset' : 'end');
       this.#closed = true;
     }
   }
 
-  // ---- inside ----
+  // ---- internals ----
 
   #post(kind: string, run: () => void): void {
     this.process.after(0, kind, run);
@@ -231,17 +234,17 @@ export class SimConnection implements Connection {
     world.at(this.#lastArrivalMs, THE_WORLD, kind, () => this.#reach(packet));
   }
 
-  /** At the other host. */
+  /** Called when a packet arrives at the peer's host. */
   #reach(packet: Packet): void {
     const { peer } = this;
     const { process } = peer;
     if (process.alive && !process.dying) {
-      // In the kernel until the process runs.
+      // The packet waits in the kernel until the process runs.
       if (process.heldUntilMs > process.world.nowMs || peer.#inKernel > 0) peer.#arriveLater(packet);
       else peer.#arrive(packet);
       return;
     }
-    // Nobody has this connection any more: its kernel says so, if it has power.
+    // No process owns this connection any more. The kernel replies with a reset if the host has power.
     if (process.host.up && packet !== 'reset') {
       const back = process.host.network.isCut(process.host, this.process.host);
       if (!back) this.process.after(0.1, 'reset', () => this.#arrive('reset'));
@@ -263,7 +266,7 @@ export class SimConnection implements Connection {
       return;
     }
     if (packet === 'end') {
-      // Both ways end together, once what was written is out.
+      // Both directions close together, once the written data has been sent.
       if (this.#inbox.length > 0 && !this.#ended) this.#inbox.push(THE_END);
       else this.#ending();
       return;
@@ -304,7 +307,7 @@ export class SimConnection implements Connection {
     this.#delivering = false;
   }
 
-  /** The other end has read so much. */
+  /** Called when the peer has read this many bytes. */
   #acknowledge(size: number): void {
     this.#flyingBytes -= size;
     if (this.#unsent.length > 0 && this.process.alive && !this.process.dying) this.#post('window', () => this.#push());
@@ -323,5 +326,5 @@ export class SimConnection implements Connection {
 }
 
 const SCRATCH = new Uint8Array(64 * 1024);
-/** Stands in the inbox for the other end's end. */
+/** The inbox entry that represents the peer's FIN. */
 const THE_END = Buffer.alloc(0);

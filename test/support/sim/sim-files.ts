@@ -13,7 +13,7 @@ const SECTOR_BYTES = 512;
 
 export class SimFiles implements Files {
   readonly #process: SimProcess;
-  /** The host's, until a crash in the middle of a call: what comes behind it goes to a disk that nobody will read. */
+  /** The host's disk. After a crash during a call, further writes go to a disk that is never read again. */
   readonly disk: Disk;
 
   constructor(process: SimProcess, disk: Disk) {
@@ -21,7 +21,7 @@ export class SimFiles implements Files {
     this.disk = disk;
   }
 
-  /** Before a call: may throw, or let the process die. */
+  /** Called before each operation. May throw or crash the process. */
   enter(operation: DiskOperation, path: string): void {
     this.#process.checkAlive(`${operation} ${path}`);
     const code = this.disk.fault?.(operation, path) ?? null;
@@ -41,7 +41,7 @@ export class SimFiles implements Files {
     return this.#process.runtime.clock.nowMs();
   }
 
-  /** Ends later, as the pool's calls do. */
+  /** Completes asynchronously, like a call in the thread pool. */
   pooled<T>(kind: string, delayMs: number, finish: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#process.after(delayMs, kind, () => {
@@ -164,7 +164,7 @@ export class SimFiles implements Files {
     this.enter('remove', path);
     const found = this.#find(path);
     if (found === null) return;
-    // One name after the other, so that a crash leaves a part of the tree.
+    // Remove entries one at a time, so that a crash leaves part of the tree.
     if (found instanceof DiskDirectory)
       for (const name of [...found.entries.keys()]) this.removeTreeSync(`${path}/${name}`);
     this.#drop(path, found);
@@ -216,10 +216,10 @@ export class SimFiles implements Files {
 
   // ---- for handles ----
 
-  /** As much as there is space for; then ENOSPC. A crash that is due tears the write. */
+  /** Writes as much as fits, then throws ENOSPC. A pending crash tears the write. */
   writeTo(file: DiskFile, path: string, bytes: Uint8Array, position: number): void {
     const { disk } = this;
-    // A sector that a file has is written whole or not at all, and takes no more space.
+    // Overwriting an existing sector is atomic and needs no new space.
     const isOneSector = file.size > 0 && position + bytes.length <= SECTOR_BYTES;
     if (disk.crashIsNext && bytes.length > 1 && !isOneSector) {
       const torn = this.#process.random.int(bytes.length);
@@ -373,7 +373,7 @@ class SimFileHandle implements FileHandle {
   }
 }
 
-/** Of a directory, which can only be synced. */
+/** A handle on a directory, which supports only sync. */
 class SimDirectoryHandle implements FileHandle {
   readonly path: string;
   readonly #files: SimFiles;
@@ -406,7 +406,7 @@ class SimDirectoryHandle implements FileHandle {
   }
 
   async sync(): Promise<void> {
-    // What came since may be synced too, or not: it is not.
+    // A real sync may or may not include later changes. Here it never does.
     const directory = this.#directory;
     const count = directory.changeCount;
     return this.#files.pooled('pool.sync', this.#files.syncMs, () => {

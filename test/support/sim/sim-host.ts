@@ -1,4 +1,4 @@
-/** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
+/** A simulated machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 import type { FileLock } from '../../../src/runtime/runtime.ts';
 import { type CrashKind, Disk } from './disk.ts';
 import type { SimNetwork } from './sim-network.ts';
@@ -13,10 +13,10 @@ export class SimHost {
   readonly world: World;
   readonly network: SimNetwork;
   disk = new Disk();
-  /** Without power it answers nothing, not even that nobody listens. */
+  /** A host without power sends nothing, not even a connection refusal. */
   up = true;
   process: SimProcess | null = null;
-  /** How far the wall clock is off. */
+  /** The offset of the wall clock. */
   skewMs = 0;
   #lives = 0;
   readonly #locks = new Map<string, SimProcess>();
@@ -32,7 +32,7 @@ export class SimHost {
     return EPOCH_MS + this.skewMs + this.world.nowMs;
   }
 
-  /** A new process; the one before must be dead. */
+  /** Starts a new process. The previous one must be dead. */
   boot(): SimProcess {
     if (this.process?.alive) throw new Error(`${this.name} runs already`);
     this.up = true;
@@ -41,14 +41,14 @@ export class SimHost {
     return this.process;
   }
 
-  /** Takes effect at the end of the event that happens now, for the disk and the network at once. */
+  /** Takes effect at the end of the current event, for the disk and the network together. */
   crash(kind: CrashKind): void {
     const { process, world } = this;
     if (process === null || !process.alive || process.dying) return;
     process.note('crash', kind);
     process.dying = true;
     world.isVoid = true;
-    // What it writes in the rest of its turn goes to the old disk.
+    // Whatever the process writes in the rest of its turn goes to the old disk.
     this.disk = this.disk.image(kind, world.random.fork(`crash/${process.name}`));
     if (kind === 'power') this.up = false;
     process.sockets.die(kind);
@@ -58,7 +58,7 @@ export class SimHost {
     });
   }
 
-  /** The process has ended by itself: what it held is free. */
+  /** Called when the process exits on its own. Releases its resources. */
   exit(): void {
     this.crash('kill');
   }

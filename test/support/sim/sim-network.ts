@@ -1,7 +1,8 @@
 /**
- * The network between simulated hosts. A connection keeps its bytes in order, as TCP does; everything else may go wrong:
- * links are slow or cut in one direction or both, and what is under way then waits, as it would for retransmission, until
- * the link heals or the connection is reset. A host without power answers nothing; a dead process is told by its kernel.
+ * The network between simulated hosts. As in TCP, a connection keeps its bytes in order; anything else may go wrong.
+ * Links may be slow, or cut in one or both directions. Data in flight then waits, as if for retransmission, until the
+ * link heals or the connection is reset. A host without power sends nothing, whereas the kernel closes the connections
+ * of a dead process.
  */
 import type { Connection, ListenerHandle, Sockets } from '../../../src/runtime/runtime.ts';
 import type { CrashKind } from './disk.ts';
@@ -27,7 +28,7 @@ export class SimNetwork {
   readonly hosts = new Map<string, SimHost>();
   readonly connections = new Set<SimConnection>();
   readonly #links = new Map<string, LinkState>();
-  /** Of every link without a state of its own. */
+  /** The state of every link that has no override. */
   readonly usual: LinkState = { cut: false, minMs: 0.05, maxMs: 0.5 };
 
   constructor(world: World) {
@@ -62,7 +63,7 @@ export class SimNetwork {
     return state;
   }
 
-  /** In this direction only. */
+  /** Cuts the link in this direction only. */
   cut(from: SimHost, to: SimHost): void {
     if (from !== to) this.#own(from, to).cut = true;
   }
@@ -71,7 +72,7 @@ export class SimNetwork {
     if (from !== to) Object.assign(this.#own(from, to), { minMs, maxMs });
   }
 
-  /** Every link is as usual. What waited arrives after all, or its connection is reset. */
+  /** Restores all links. Waiting data is delivered, or its connection is reset. */
   heal(resetShare: number): void {
     this.#links.clear();
     const { random } = this.world;
@@ -93,7 +94,7 @@ export class SimNetwork {
     return random.between(minMs, maxMs);
   }
 
-  /** Connections between the two that exist now, reset from outside. */
+  /** Resets all current connections between the two hosts. */
   resetBetween(one: SimHost, other: SimHost): void {
     for (const connection of [...this.connections]) {
       if (connection.process.host === one && connection.peer.process.host === other) connection.reset();
@@ -170,7 +171,7 @@ export class SimSockets implements Sockets {
     this.#process.host.network.connections.delete(connection);
   }
 
-  /** The kernel closes what the process had open; a host without power says nothing. */
+  /** The kernel closes the process's open sockets. A host without power sends nothing. */
   die(kind: CrashKind): void {
     this.#listening.clear();
     for (const connection of [...this.#connections]) connection.die(kind);
@@ -182,7 +183,7 @@ interface Settle {
   readonly reject: (error: Error) => void;
 }
 
-/** One attempt to connect: packets there and back, each of which a cut link or a dead host may swallow. */
+/** One connection attempt: a packet in each direction, either of which a cut link or a dead host may drop. */
 class Dial {
   readonly #process: SimProcess;
   readonly #target: SimHost;
@@ -224,14 +225,14 @@ class Dial {
     this.#process.world.after(this.#network.latencyMs(from, to), THE_WORLD, kind, run);
   }
 
-  /** At the target's kernel. */
+  /** Called when the request reaches the target's kernel. */
   #arrived(): void {
     const own = this.#process;
     if (this.#done || !own.alive) return;
     const target = this.#target;
     const server = target.process;
     const listener = server?.alive ? server.sockets.listener(this.#port) : undefined;
-    // Swallowed, or the answer to it was.
+    // The request or its reply was dropped.
     if (!target.up || this.#network.isCut(target, own.host)) {
       this.#later();
       return;

@@ -1,4 +1,4 @@
-/** A node of kts on a simulated host: formatted once, then started, stopped, crashed and started again. */
+/** A kts node on a simulated host. It is formatted once, and can then be started, stopped, crashed and restarted. */
 import { createLogger, type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { formatDirectories } from '../../../src/server/format/format-directories.ts';
@@ -18,13 +18,13 @@ export class SimNode {
   readonly config: BrokerConfig;
   state: NodeState = 'down';
   running: RunningNode | null = null;
-  /** Why the last life ended, or did not begin, by itself. */
+  /** The error with which the last process exited or failed to start. */
   lastError: unknown = null;
   starts = 0;
   crashes = 0;
   stops = 0;
   #errorsBefore = 0;
-  /** Told of errors that end a life. */
+  /** Called for errors that end a process. */
   onError: (error: unknown, during: 'start' | 'run' | 'stop') => void = () => {};
 
   constructor(
@@ -47,7 +47,7 @@ export class SimNode {
     return this.host.name;
   }
 
-  /** In this life, the disk has failed or was full. */
+  /** Whether the disk failed or was full during the current process. */
   get hadDiskErrors(): boolean {
     return this.host.disk.errors > this.#errorsBefore;
   }
@@ -76,7 +76,7 @@ export class SimNode {
     );
   }
 
-  /** A clean stop; the state tells when it is through. */
+  /** Starts a clean shutdown. The state shows when it has completed. */
   stop(): void {
     const { process } = this.host;
     const node = this.running;
@@ -108,7 +108,7 @@ export class SimNode {
     this.host.disk.noCrash();
   }
 
-  /** It failed by itself: the process exits. */
+  /** Called when the node fails, which ends the process. */
   #ended(process: SimProcess, error: unknown, during: 'start' | 'run' | 'stop'): void {
     if (this.host.process !== process || !process.alive || process.dying) return;
     this.lastError = error;

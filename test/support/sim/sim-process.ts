@@ -1,6 +1,6 @@
 /**
- * One life of a process on a simulated host: its runtime, and all that it may ever do. Once it is dead nothing of it runs
- * on: its timers, the ends of its connections and its calls to the disk are gone with it.
+ * One process on a simulated host, with its runtime. Once it is dead, none of its code runs again: its timers,
+ * connections and pending disk calls are gone with it.
  */
 import type { Clock, Random, Runtime, TimerHandle, Timers } from '../../../src/runtime/runtime.ts';
 import type { Seeded } from './seeded.ts';
@@ -9,7 +9,7 @@ import type { SimHost } from './sim-host.ts';
 import { SimSockets } from './sim-network.ts';
 import type { Owner, World } from './world.ts';
 
-/** A timer fires up to so much late. */
+/** The maximum delay with which a timer fires. */
 const LATE_MS = 1;
 
 export class SimProcess implements Owner {
@@ -21,7 +21,7 @@ export class SimProcess implements Owner {
   readonly files: SimFiles;
   readonly sockets: SimSockets;
   alive = true;
-  /** It dies at the end of this event; what it still does reaches nobody. */
+  /** Whether the process dies at the end of this event. Its remaining actions have no effect. */
   dying = false;
   heldUntilMs = 0;
   /** For the trace. */
@@ -54,7 +54,7 @@ export class SimProcess implements Owner {
     return this.world.after(delayMs, this, kind, run);
   }
 
-  /** A dead process that still does something would make the crash a lie. */
+  /** A dead process that still acted would make the simulated crash unrealistic. */
   checkAlive(what: string): void {
     if (this.alive) return;
     this.world.fail(`the simulation is broken: ${this.name} is dead and does: ${what}`);

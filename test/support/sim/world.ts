@@ -1,16 +1,16 @@
 /**
- * The one scheduler of a simulation: a queue of events over virtual time. Everything happens in an event; promises are
- * drained to their end behind each, so no real turn of the loop takes part and nothing real can come in between.
- * What happens is folded into a hash: two runs of a seed are the same run when their hashes are.
+ * The scheduler of a simulation: a queue of events in virtual time. Everything happens in an event, and promises are
+ * drained after each one, so the real event loop takes no part and cannot interfere. All events are folded into a hash;
+ * two runs of a seed are identical if their hashes match.
  */
 import type { TimerHandle } from '../../../src/runtime/runtime.ts';
 import { Seeded } from './seeded.ts';
 
-/** Whoever an event belongs to: it does not happen when its owner is dead, and later when its owner is held. */
+/** The owner of an event. The event is dropped if its owner is dead, and postponed if its owner is paused. */
 export interface Owner {
   readonly name: string;
   readonly alive: boolean;
-  /** Runs nothing before this time. */
+  /** The owner runs nothing before this time. */
   readonly heldUntilMs: number;
 }
 
@@ -42,27 +42,27 @@ interface Count {
   value: number;
 }
 
-/** The queue is rid of cancelled events when there are so many, and no others are more. Most timers are cancelled. */
+/** Cancelled events are purged once there are this many and they outnumber the others. Most timers are cancelled. */
 const MOST_CANCELLED = 500;
 
-/** What the simulation itself does: faults, checks. */
+/** The owner of the simulation's own events, such as faults and checks. */
 export const THE_WORLD: Owner = { name: '*', alive: true, heldUntilMs: 0 };
 
 export type Trace = (line: string) => void;
 
-/** Runs every promise that is ready, and those that become ready by it. Works only outside of promises. */
+/** Runs all ready promise callbacks, including those that they enable. Works only outside a promise callback. */
 const drain = (process as unknown as { _tickCallback(): void })._tickCallback;
 
 export class World {
   readonly seed: string;
   readonly random: Seeded;
-  /** Null: nobody looks, and no line is made. */
+  /** If null, no trace lines are built. */
   readonly trace: Trace | null;
   nowMs = 0;
   events = 0;
-  /** A process dies in this event: what still happens in it does not count. */
+  /** Set if a process dies in this event, so that the rest of the event does not count. */
   isVoid = false;
-  /** What is wrong with this run. The first counts. */
+  /** The first failure found in this run. */
   failure: string | null = null;
   #queue: Event[] = [];
   readonly #cancelled: Count = { value: 0 };
@@ -87,7 +87,7 @@ export class World {
     this.trace?.(`${this.nowMs.toFixed(3)} FAILED ${reason}`);
   }
 
-  /** `a` and `b` and the text tell what happened; they must be the same whenever the seed is. */
+  /** `a`, `b` and `text` describe the event, and must be deterministic for a given seed. */
   note(owner: Owner, kind: string, text = '', a = 0, b = 0): void {
     this.#mix(this.nowMs * 1000);
     this.#mixText(owner.name);
@@ -100,7 +100,7 @@ export class World {
     }
   }
 
-  /** A line of the trace that is no part of the hash. */
+  /** Adds a trace line that is not included in the hash. */
   say(owner: Owner, text: () => string): void {
     this.trace?.(`${this.nowMs.toFixed(3).padStart(12)} ${owner.name.padEnd(6)} ${text()}`);
   }
@@ -117,12 +117,15 @@ export class World {
     return this.at(this.nowMs + delayMs, owner, kind, run);
   }
 
-  /** Runs when the event that happens now, and every promise behind it, is through. */
+  /** Runs the callback after the current event and all of its promises have completed. */
   behind(run: () => void): void {
     this.#behind.push(run);
   }
 
-  /** Until the time, a failure, or `until` holds (asked between events). True when it ended before the time. */
+  /**
+   * Runs until the given time, a failure, or `until` returns true (checked between events). Returns true if it stopped
+   * early.
+   */
   run(untilMs: number, until?: () => boolean): boolean {
     drain();
     for (;;) {
@@ -142,7 +145,7 @@ export class World {
     if (run === null) this.#cancelled.value--;
     if (run === null || !owner.alive) return;
     if (owner.heldUntilMs > event.atMs) {
-      // In the order in which they would have happened: the queue keeps the sequence.
+      // The queue preserves sequence numbers, so postponed events keep their order.
       event.atMs = owner.heldUntilMs;
       this.#push(event);
       return;
@@ -160,7 +163,7 @@ export class World {
   }
 
   #mix(value: number): void {
-    // Fractions count too: both halves of a double's thousandth.
+    // Include the fractional part in the hash as well.
     const whole = Math.floor(value);
     this.#hashA = Math.imul(this.#hashA ^ (whole | 0), 0x01000193);
     this.#hashB = Math.imul((this.#hashB << 5) ^ (this.#hashB >>> 27) ^ (whole | 0), 0x85ebca6b);
@@ -179,7 +182,7 @@ export class World {
   }
 
   #tidy(): void {
-    // A sorted list is a heap.
+    // A sorted array is a valid heap.
     this.#queue = this.#queue.filter(({ run }) => run !== null).sort((a, b) => (isBefore(a, b) ? -1 : 1));
     this.#cancelled.value = 0;
   }
