@@ -122,10 +122,7 @@ export class Quorum {
     return this.canVote && this.#voters.some((voter) => isSameVoter(voter, this.local));
   }
 
-  /**
-   * Returns the time of the next election: delayed for a node that was removed from the voter set, and never for other
-   * non-voters.
-   */
+  /** Returns the next election time, which is delayed for a removed voter and infinite for other non-voters. */
   #electionAt(atMs: number): number {
     if (this.isVoter) return atMs;
     const isNeeded = this.canVote && this.#options.wasVoter(this.#highWatermark);
@@ -386,7 +383,7 @@ export class Quorum {
     return granted === undefined ? head : { ...head, granted };
   }
 
-  #respondAfterStep(errorCode: number, nowMs: number, granted?: boolean): StepWithResponse {
+  #respond(errorCode: number, nowMs: number, granted?: boolean): StepWithResponse {
     // Take the step first, because the response depends on the resulting role.
     const step = this.#step(nowMs);
     return { step, response: this.#response(errorCode, granted) };
@@ -399,15 +396,14 @@ export class Quorum {
   }
 
   vote(request: VoteRequest, nowMs: number): StepWithResponse {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
-      return this.#rejectClusterId(nowMs);
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#wrongCluster(nowMs);
     const isIllegal = request.preVote ? request.lastEpoch > request.epoch : request.lastEpoch >= request.epoch;
     if (request.endOffset < 0 || request.lastEpoch < 0 || request.candidate.id < 0 || isIllegal) {
-      return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs, false);
+      return this.#respond(ErrorCode.INVALID_REQUEST, nowMs, false);
     }
-    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs, false);
+    if (request.epoch < this.epoch) return this.#respond(ErrorCode.FENCED_LEADER_EPOCH, nowMs, false);
     if (request.epoch > this.epoch) this.#unattached(request.epoch, nowMs);
-    if (!this.#isForThisVoter(request.voter)) return this.#respondAfterStep(ErrorCode.INVALID_VOTER_KEY, nowMs, false);
+    if (!this.#isForThisVoter(request.voter)) return this.#respond(ErrorCode.INVALID_VOTER_KEY, nowMs, false);
     const { log } = this.#options;
     const granted = grantsVote(request, { log, state: this.#state, election: this.#election });
     if (granted && !request.preVote && this.#election.votedId < 0) {
@@ -421,34 +417,29 @@ export class Quorum {
         },
       );
     }
-    return this.#respondAfterStep(ErrorCode.NONE, nowMs, granted);
+    return this.#respond(ErrorCode.NONE, nowMs, granted);
   }
 
-  #rejectClusterId(nowMs: number): StepWithResponse {
-    const { step, response } = this.#respondAfterStep(ErrorCode.INCONSISTENT_CLUSTER_ID, nowMs, false);
+  #wrongCluster(nowMs: number): StepWithResponse {
+    const { step, response } = this.#respond(ErrorCode.INCONSISTENT_CLUSTER_ID, nowMs, false);
     return { step, response: { ...response, leaderId: -1, epoch: -1 } };
   }
 
   begin(request: BeginQuorumEpochRequest, nowMs: number): StepWithResponse {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
-      return this.#rejectClusterId(nowMs);
-    if (request.leaderId < 0) return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs);
-    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#wrongCluster(nowMs);
+    if (request.leaderId < 0) return this.#respond(ErrorCode.INVALID_REQUEST, nowMs);
+    if (request.epoch < this.epoch) return this.#respond(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
     this.#discover(request.leaderId, request.epoch, nowMs);
     // The leader itself has made contact, so stop looking for another one.
     const isBack = this.role === 'prospective' && this.#election.leaderId === request.leaderId;
     if (isBack) this.#enter(this.#followerState(nowMs), null);
-    return this.#respondAfterStep(
-      this.#isForThisVoter(request.voter) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY,
-      nowMs,
-    );
+    return this.#respond(this.#isForThisVoter(request.voter) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY, nowMs);
   }
 
   end(request: EndQuorumEpochRequest, nowMs: number): StepWithResponse {
-    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId)
-      return this.#rejectClusterId(nowMs);
-    if (request.leaderId < 0) return this.#respondAfterStep(ErrorCode.INVALID_REQUEST, nowMs);
-    if (request.epoch < this.epoch) return this.#respondAfterStep(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
+    if (request.clusterId !== null && request.clusterId !== this.#options.clusterId) return this.#wrongCluster(nowMs);
+    if (request.leaderId < 0) return this.#respond(ErrorCode.INVALID_REQUEST, nowMs);
+    if (request.epoch < this.epoch) return this.#respond(ErrorCode.FENCED_LEADER_EPOCH, nowMs);
     this.#discover(request.leaderId, request.epoch, nowMs);
     const state = this.#state;
     if (state.role === 'follower' && this.#election.leaderId === request.leaderId) {
@@ -456,17 +447,15 @@ export class Quorum {
       state.fetchUntilMs = Math.min(state.fetchUntilMs, nowMs + this.#timing.successorBackoffMs(place, this.#voters));
       state.hasFetched = false;
     }
-    return this.#respondAfterStep(ErrorCode.NONE, nowMs);
+    return this.#respond(ErrorCode.NONE, nowMs);
   }
 
   /** Records a replica's fetch from this leader. Returns true if the high watermark advanced. */
   fetched(request: FetchRequest, nowMs: number): boolean {
     const { leader } = this;
     assert(leader !== null, 'only a leader counts fetches');
-    return (
-      leader.fetched(request.replica, request.offset, this.#options.log.endOffset(), nowMs) &&
-      this.#advanceHighWatermark(leader)
-    );
+    const mayAdvance = leader.fetched(request.replica, request.offset, this.#options.log.endOffset(), nowMs);
+    return mayAdvance && this.#advanceHighWatermark(leader);
   }
 
   // Responses.
@@ -482,13 +471,9 @@ export class Quorum {
         // A voter that does not support pre-votes is assumed to grant the real vote.
         const isTooOld = request.preVote && this.isVoter && response.errorCode === ErrorCode.UNSUPPORTED_VERSION;
         const isFailure = !isTooOld && response.errorCode !== ErrorCode.NONE && response.epoch < this.epoch;
+        const isGranted = response.granted === true && response.errorCode === ErrorCode.NONE;
         if (isFailure) state.tally.failed(to, retryAtMs);
-        else
-          state.tally.responded(
-            to,
-            isTooOld || (response.granted === true && response.errorCode === ErrorCode.NONE),
-            nowMs,
-          );
+        else state.tally.responded(to, isTooOld || isGranted, nowMs);
       }
     } else if (request.kind === 'begin') {
       // A voter that rejects the request, for example because of its directory id, would reject an immediate retry too.
@@ -520,10 +505,7 @@ export class Quorum {
     return this.#step(nowMs);
   }
 
-  /**
-   * Called when a node's connection closed and the reconnect was refused. Its process has exited, so stop waiting for
-   * it.
-   */
+  /** Called when a node refuses a reconnect. Its process has exited, so there is no point in waiting for it. */
   gone(nodeId: number, nowMs: number): QuorumStep {
     const state = this.#state;
     if (state.role === 'follower' && this.#election.leaderId === nodeId) {
@@ -544,10 +526,7 @@ export class Quorum {
     return this.role === 'follower' || this.role === 'unattached';
   }
 
-  /**
-   * Starts a fetch if one is due; otherwise returns null. `from` is the leader, or -1 for any node that may know the
-   * leader.
-   */
+  /** Starts a fetch if one is due, or returns null. `from` is the leader, or -1 for any node that may know it. */
   takeFetch(nowMs: number): { readonly from: number; readonly generation: number } | null {
     const generation = this.#wantsFetch() ? this.#fetch.take(nowMs) : null;
     if (generation === null) return null;
@@ -564,9 +543,7 @@ export class Quorum {
     return this.#state.role === 'follower' && this.#state.hasFetched;
   }
 
-  /**
-   * Resets the fetch timeout. Called when the leader responds, and again when the fetched records have been written.
-   */
+  /** Resets the fetch timeout. Called when the leader responds, and again once the fetched records are written. */
   leaderResponded(nowMs: number): void {
     const state = this.#state;
     if (state.role !== 'follower') return;

@@ -1,10 +1,10 @@
 /** Fetches from a specific replica, leader or follower, so that replicas can be compared. */
 import { api } from '../../network/api.ts';
+import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './groups.ts';
-import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
 /** Kafka's replica id for a debugging consumer, which may fetch from any replica. */

@@ -3,7 +3,7 @@
  * without that literal are skipped without decoding their records.
  */
 import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
-import { type RecordCursor, DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../protocol/batch/record.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
 import { CODEC, decompress } from '../../protocol/compression/compression.ts';
 
 export type RecordPart = 'key' | 'value' | 'headers';

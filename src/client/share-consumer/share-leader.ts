@@ -4,6 +4,7 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { api } from '../../network/api.ts';
+import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../../protocol/messages/share-acknowledge.ts';
@@ -14,7 +15,6 @@ import { partitionKey } from '../offsets.ts';
 import { type Acknowledgements, acknowledgementBatches, type SharePartition } from './acknowledgements.ts';
 import type { ShareConsumerSettings } from './settings.ts';
 import { FINAL_EPOCH, ShareSession } from './share-session.ts';
-import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 
 const SHARE_FETCH = api(shareFetchRequest, shareFetchResponse);
 const SHARE_ACKNOWLEDGE = api(shareAcknowledgeRequest, shareAcknowledgeResponse);

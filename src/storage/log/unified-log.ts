@@ -49,14 +49,9 @@ export interface AppendResult {
   readonly logStartOffset: number;
   /** True if the batch was already in the log. Nothing was written, and the offsets are those of the original. */
   readonly duplicate: boolean;
-  /**
-   * Set if `flush.messages` requires a flush. The batch does not count as appended on this node until this resolves.
-   */
+  /** Set if `flush.messages` requires a flush. The append is not complete on this node until this resolves. */
   readonly durable: Promise<void> | null;
-  /**
-   * The write batch that the batch was added to, if any. The append succeeds only if it has no error after
-   * `writePending`.
-   */
+  /** The write batch that holds the append, if any. Check it for an error after `writePending`. */
   readonly writeBatch: WriteBatch | null;
 }
 
@@ -166,10 +161,7 @@ export class UnifiedLog {
     return this.#local.recoveryPoint;
   }
 
-  /**
-   * The first offset at which this replica may be missing records that other replicas have (see LoadedLog). Null if
-   * there is no gap or the gaps were accepted.
-   */
+  /** The first offset at which records may be missing (see LoadedLog). Null if there is no unaccepted gap. */
   get gapAt(): number | null {
     return this.#gaps[0] ?? null;
   }
@@ -251,10 +243,7 @@ export class UnifiedLog {
     return offset > before && this.updateHighWatermark(offset) > before;
   }
 
-  /**
-   * Called when this replica becomes the leader. Its epoch starts at the log end offset, even before any record is
-   * written.
-   */
+  /** Called when this replica becomes the leader. Its epoch starts at the log end offset, even with no records. */
   assignEpochStartOffset(leaderEpoch: number, startOffset = this.logEndOffset): void {
     this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when an epoch begins');
     if (leaderEpoch > this.#epochs.latestEpoch) this.#epochs.assign(leaderEpoch, startOffset);
@@ -341,10 +330,7 @@ export class UnifiedLog {
     return found;
   }
 
-  /**
-   * ListOffsets by timestamp: returns the first record at or after the log start offset whose timestamp is at least
-   * `timestamp`.
-   */
+  /** For ListOffsets: returns the first record from the log start offset with a timestamp of at least `timestamp`. */
   offsetForTimestamp(timestamp: number): TimestampedOffset | null {
     return this.#health.reading(() => findOffsetByTimestamp(this, timestamp));
   }
@@ -358,10 +344,7 @@ export class UnifiedLog {
     return this.#epochs.endOffsetFor(epoch, this.logEndOffset);
   }
 
-  /**
-   * Advances the log start offset, for DeleteRecords or to follow the leader. The files are deleted by the next
-   * retention run.
-   */
+  /** Advances the log start offset (DeleteRecords, or following the leader). Retention deletes the files later. */
   deleteRecordsBefore(offset: number, reason = 'client delete records request'): number {
     if (offset > this.#highWatermark) {
       throw new KafkaError(
@@ -534,10 +517,7 @@ export class UnifiedLog {
     this.roll(isNear ? this.logEndOffset : baseOffsetAt(bytes, 0));
   }
 
-  /**
-   * Removes an empty segment that was started after a gap and whose first append failed on a full disk. The incoming
-   * records belong before it.
-   */
+  /** Removes an empty segment after a gap, left by an append to a full disk. The incoming records precede it. */
   #removeSegmentAfterGap(): void {
     this.#local.truncateTo(this.logEndOffset);
     this.#rebuildProducers();
