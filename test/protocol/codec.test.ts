@@ -137,7 +137,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
     it.each([
       ['beyond', '0004010100'],
       ['within', '0002010100'],
-      ['beyond all bytes behind', '00ff0f010100'],
+      ['past the end of the input', '00ff0f010100'],
     ])("a known tag's size %s its content does not matter, as in Kafka", (_what, tag) => {
       const bytes = Buffer.from(`00000005ffffffff0000000007000000080001${tag}`, 'hex');
       expect(form(1).decode(bytes)).toEqual({ ...DEFAULTS, id: 5, first: { a: 1, b: '' } });
@@ -146,7 +146,7 @@ describe.each(formsOf(sample, 0).map((_, i) => [['generated', 'closures'][i] as 
     it.each([
       ['a tag of more than 32 bits', '01' + 'ffffffff1f00'],
       ['more tags than there are', '02' + '0003010100'],
-      ['an unknown tag beyond the bytes', '01' + 'e807ffffffff0f00'],
+      ['an unknown tag past the end of the input', '01' + 'e807ffffffff0f00'],
       ['a count that never ends', 'ffffffffff'],
       ['four billion tags', 'ffffffff0f'],
     ])('%s is rejected', (_what, tags) => {
@@ -306,7 +306,7 @@ describe('hostile lengths', () => {
   it('an excessive count is rejected before anything is allocated', () => {
     const count = Buffer.from('7fffffff', 'hex');
     for (const form of formsOf(metadataRequest, 4)) {
-      expect(() => form.decode(Buffer.concat([count, Buffer.alloc(100)]))).toThrow(/length 2147483647 is beyond/);
+      expect(() => form.decode(Buffer.concat([count, Buffer.alloc(100)]))).toThrow(/length 2147483647 exceeds/);
     }
   });
 
@@ -314,7 +314,7 @@ describe('hostile lengths', () => {
     // Each topic in Metadata v4 takes at least two bytes, so a hundred bytes hold at most fifty.
     const bytes = Buffer.alloc(104);
     bytes.writeInt32BE(51, 0);
-    expect(() => decodeMessage(metadataRequest, 4, bytes)).toThrow(/length 51 is beyond/);
+    expect(() => decodeMessage(metadataRequest, 4, bytes)).toThrow(/length 51 exceeds/);
   });
 });
 

@@ -330,7 +330,7 @@ describe('membership', () => {
     world.add(4);
     world.start(4, { autoJoin: true, logger, localEndpoints: [{ name: 'CONTROLLER', host: 'nowhere', port: 99 }] });
     await world.run(20_000);
-    const told = logger.lines.filter((line) => line.includes('does not vote yet'));
+    const told = logger.lines.filter((line) => line.includes('is not a voter yet'));
     expect(told).toEqual([expect.stringContaining('CONTROLLER://nowhere:99')]);
   });
 

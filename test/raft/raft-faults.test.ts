@@ -136,7 +136,7 @@ describe('committed metadata', () => {
     node.register(trace);
     expect(trace.lines).toEqual(['commit 0-0 e1 []', 'commit 1-1 e1 [a]']);
     expect(fatal).toEqual([
-      expect.objectContaining({ message: expect.stringContaining('no whole batch of offset 2') }),
+      expect.objectContaining({ message: expect.stringContaining('no valid batch at offset 2') }),
     ]);
   });
 

@@ -314,7 +314,7 @@ describe('snapshots', () => {
     const bytes = Buffer.from(first.files.readFileSync(name));
     bytes[bytes.length - 3] = (bytes[bytes.length - 3] as number) ^ 1;
     first.files.content.set(name, bytes);
-    expect(() => makeNode(first).node.start()).toThrow(/00000000000000000002-0000000001\.checkpoint is damaged/);
+    expect(() => makeNode(first).node.start()).toThrow(/00000000000000000002-0000000001\.checkpoint is corrupt/);
   });
 
   it('leave no partial file after a restart', () => {
@@ -458,8 +458,8 @@ describe('a voter among others', () => {
   });
 
   it.each([
-    [ErrorCode.INCONSISTENT_CLUSTER_ID, 'is of another cluster than c'],
-    [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'refuses this node: its super.users lack the user'],
+    [ErrorCode.INCONSISTENT_CLUSTER_ID, 'belongs to a different cluster'],
+    [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'denies access to this node: add the principal'],
   ])('logs once why the controllers reject this node, and backs off: error %i', async (errorCode, text) => {
     let fetches = 0;
     const transport = {

@@ -177,7 +177,7 @@ describe('the metadata log', () => {
       /Found a corrupt batch at position \d+ of .*__cluster_metadata-0\/00000000000000000000\.log; discarding/,
     );
     expect(said).toMatch(
-      /Recovery dropped \d+ whole batches .* of __cluster_metadata-0; they are kept in .*\.recovered/,
+      /Recovery dropped \d+ valid batches .* of __cluster_metadata-0; they are kept in .*\.recovered/,
     );
     const names = fs.readdirSync(home.directories[0] as string);
     expect(names.filter((name) => /^(t|bystander)-0/.test(name))).toHaveLength(2);

@@ -139,7 +139,7 @@ describe('a ZooKeeper-era server.properties', () => {
   it('leaves the directory of a ZooKeeper-mode broker untouched', async () => {
     mkdirSync(data());
     writeFileSync(join(data(), 'meta.properties'), 'version=0\nbroker.id=0\ncluster.id=x\n');
-    await expect(prepare({ 'zookeeper.connect': 'zk:2181' })).rejects.toThrow('that of a ZooKeeper cluster');
+    await expect(prepare({ 'zookeeper.connect': 'zk:2181' })).rejects.toThrow('belongs to a ZooKeeper cluster');
   });
 });
 

@@ -9,9 +9,9 @@ import { PASS_THROUGH } from '../../client/producer/line-encoder.ts';
 import type { BulkWriter } from '../../client/producer/producer.ts';
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import type { Chunk, Chunks } from '../../runtime/terminal/background-reader.ts';
 import type { StartLines } from './background-lines.ts';
 import type { LineParser } from './line-parser.ts';
-import type { Chunk, Chunks } from '../../runtime/terminal/background-reader.ts';
 
 const SLICE_BYTES = 1 << 20;
 const SLICES_PER_TURN = 4;

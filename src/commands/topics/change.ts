@@ -32,7 +32,7 @@ function brokerError(error: KafkaError, hints: Hints): CommandError {
   });
 }
 
-type Hints = Readonly<Record<number, string>>;
+type Hints = Readonly<Record<number, string | undefined>>;
 
 interface Changed {
   readonly context: CommandContext;
@@ -153,7 +153,7 @@ export async function create(
       '--replication-factor cannot exceed the number of brokers that accept new replicas',
     [ErrorCode.INVALID_CONFIG]: await configHint(topic),
     // The same code also reports a valid name that collides with an existing topic.
-    ...(topicNameProblem(name) === null ? {} : { [ErrorCode.INVALID_TOPIC_EXCEPTION]: TOPIC_NAME_HINT }),
+    [ErrorCode.INVALID_TOPIC_EXCEPTION]: topicNameProblem(name) === null ? undefined : TOPIC_NAME_HINT,
   });
 }
 

@@ -11,7 +11,11 @@ import type { BulkWriter } from '../../../src/client/producer/producer.ts';
 import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
 import { linesInBackground } from '../../../src/commands/console-producer/background-lines.ts';
 import { Feed, type FeedOptions, feedLines } from '../../../src/commands/console-producer/feed.ts';
-import { LineParser, type LineParserSettings, lineParserSettings } from '../../../src/commands/console-producer/line-parser.ts';
+import {
+  LineParser,
+  type LineParserSettings,
+  lineParserSettings,
+} from '../../../src/commands/console-producer/line-parser.ts';
 import type { Input } from '../../../src/console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';

@@ -122,7 +122,7 @@ const REQUEST: readonly Row[] = [
   ['no bytes', INVALID_RECORD, Buffer.alloc(0)],
   ['too few bytes for a length', INVALID_RECORD, Buffer.alloc(10)],
   ['a batch that is cut off', INVALID_RECORD, batch().subarray(0, 70)],
-  ['a few bytes behind the batch', NONE, Buffer.concat([batch(), Buffer.alloc(5)])],
+  ['a few bytes after the batch', NONE, Buffer.concat([batch(), Buffer.alloc(5)])],
   ['a second batch that is cut off', NONE, Buffer.concat([batch(), batch().subarray(0, 30)])],
   ['two batches', INVALID_RECORD, Buffer.concat([batch(), batch()])],
   ['zeros behind the batch', CORRUPT_MESSAGE, Buffer.concat([batch(), Buffer.alloc(30)])],
@@ -166,7 +166,7 @@ const FRAMING: readonly Row[] = [
   ['record attributes', NONE, around(record({ attributes: 5 }))],
   ['an offset delta that skips', NONE, around(record({ offsetDelta: 3 }))],
   [
-    'the same behind a codec (Kafka: -1)',
+    'the same when compressed (Kafka: -1)',
     INVALID_RECORD,
     around(packed(CODEC.gzip, { offsetDelta: 3 }), 1, CODEC.gzip),
   ],
@@ -206,7 +206,7 @@ const COMPRESSED: readonly Row[] = [
   ['a byte too many', INVALID_RECORD, around(gzipSync(Buffer.concat([record(), Buffer.from([0])])), 1, CODEC.gzip)],
   ['a record cut off', INVALID_RECORD, around(gzipSync(record().subarray(0, 4)), 1, CODEC.gzip)],
   ['fewer records than counted', INVALID_RECORD, around(packed(CODEC.gzip), 2, CODEC.gzip)],
-  ['a key beyond its record', INVALID_RECORD, around(packed(CODEC.lz4, { keyLength: 100 }), 1, CODEC.lz4)],
+  ['a key that extends past its record', INVALID_RECORD, around(packed(CODEC.lz4, { keyLength: 100 }), 1, CODEC.lz4)],
   ['a negative length (Kafka: accepted)', INVALID_RECORD, around(packed(CODEC.gzip, { length: -3 }), 1, CODEC.gzip)],
   [
     'two gzip members',
@@ -255,7 +255,12 @@ const CONTENTS: readonly Row[] = [
   ['keys on a compacted topic', NONE, batch(), { compacted: true }],
   ['empty keys on a compacted topic', NONE, batch({}, { key: Buffer.alloc(0) }), { compacted: true }],
   ['no keys on a compacted topic', INVALID_RECORD, batch({}, { key: null }), { compacted: true }],
-  ['no keys behind a codec', INVALID_RECORD, batch({ compression: CODEC.snappy }, { key: null }), { compacted: true }],
+  [
+    'no keys in a compressed batch',
+    INVALID_RECORD,
+    batch({ compression: CODEC.snappy }, { key: null }),
+    { compacted: true },
+  ],
   ['no keys and ahead', INVALID_RECORD, batch({}, { key: null, timestamp: NOW + 9e9 }), { compacted: true }],
 ];
 

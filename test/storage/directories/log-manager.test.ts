@@ -287,7 +287,7 @@ describe('LogManager', () => {
     const { manager } = await open({ directories: [a] });
     const log = manager.getOrCreateLog(request('t'));
     const down = manager.shutdown(1);
-    expect(() => manager.getOrCreateLog(request('t', 1))).toThrow(/comes too late/);
+    expect(() => manager.getOrCreateLog(request('t', 1))).toThrow(/the logs are closed/);
     expect(manager.getOrCreateLog(request('t'))).toBe(log);
     await down;
     expect(fs.readdirSync(a).filter((name) => name.startsWith('t-'))).toEqual(['t-0']);

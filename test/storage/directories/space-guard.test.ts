@@ -47,7 +47,7 @@ describe('the reserved disk space', () => {
     state.usableBytes = 100 * MB;
     guard.admit(11);
     guard.admit(11);
-    expect(logger.lines.slice(1)).toEqual(['INFO There is space again in /data: records are accepted again']);
+    expect(logger.lines.slice(1)).toEqual(['INFO Disk space is available again in /data; accepting records']);
   });
 
   it('is not enforced if the system reports no size', () => {

@@ -135,7 +135,7 @@ async function live(seed: number): Promise<void> {
     }
     compare(log, model, random, what);
   }
-  expect(context.logger.matching(/WARN (?!There is nothing between)|ERROR/), `seed ${seed}`).toEqual([]);
+  expect(context.logger.matching(/WARN (?!Found a gap between)|ERROR/), `seed ${seed}`).toEqual([]);
   expect(context.failures, `seed ${seed}`).toEqual([]);
   log.abandon();
 }

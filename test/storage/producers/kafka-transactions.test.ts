@@ -11,6 +11,7 @@ import { logConfig, openLog, removeDirectory, temporaryDirectory, testContext } 
 const FILES: Record<string, string> = JSON.parse(
   fs.readFileSync(join(import.meta.dirname, '../../fixtures/transactions/kafka-log.json'), 'utf8'),
 );
+const KAFKA_TOPIC_ID = 'KHclhgPpQkq07WmH2Uw_6Q';
 const END = 65;
 /** Producers expire by the clock, so set it to the time of the records. */
 const WRITTEN_MS = 1_798_031_600_000;
@@ -24,6 +25,7 @@ function open(clean: boolean): UnifiedLog {
   log = openLog(context, directory, {
     config: logConfig({ retentionMs: -1 }),
     clean,
+    topicId: KAFKA_TOPIC_ID,
     recoveryPoint: clean ? END : 0,
     highWatermark: END,
   });

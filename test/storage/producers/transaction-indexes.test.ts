@@ -50,7 +50,7 @@ async function start(hasTransactions = true): Promise<UnifiedLog> {
   return manager.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config });
 }
 
-const looked = () => logger.matching(/Looking for aborted transactions/).length > 0;
+const looked = () => logger.matching(/once for aborted transactions/).length > 0;
 const aborted = (log: UnifiedLog) => log.abortedTransactions(0, log.logEndOffset);
 const indexes = () => fs.readdirSync(join(directory, 't-0')).filter((name) => name.endsWith('.txnindex'));
 

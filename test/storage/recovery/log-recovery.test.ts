@@ -356,7 +356,7 @@ describe('recovery after an unclean shutdown', () => {
     const context = testContext();
     const log = openLog(context, directory, { clean: false, recoveryPoint: 5 });
     expect(log.logEndOffset).toBe(6);
-    expect(context.logger.matching(new RegExp(`ERROR Damage in .*${FIRST}.log.*offsets 2 to 2`))).toHaveLength(1);
+    expect(context.logger.matching(new RegExp(`ERROR Corruption in .*${FIRST}.log.*offsets 2 to 2`))).toHaveLength(1);
     log.abandon();
   });
 

@@ -88,7 +88,7 @@ it('are converted once, and serve every reader', async () => {
     run(host, async (runtime) => {
       write(runtime, { segments: segments() });
       const { manager, logger, log } = await open(runtime);
-      expect(logger.matching(/written anew/)).toHaveLength(2);
+      expect(logger.matching(/was converted/)).toHaveLength(2);
       expect(offsetsOf(log)).toEqual(EXPECTED);
       expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([0, SECOND]);
       const [timed] = ALL.filter(([, timestamp]) => timestamp > 0);
@@ -195,7 +195,7 @@ it('that are corrupt are kept if they were durable, and otherwise truncate the l
     run(hostOf('kept'), async (runtime) => {
       write(runtime, { segments: damage() });
       const { manager, logger, log } = await open(runtime);
-      expect(logger.matching(/ERROR 1 old messages in .* are damaged/)).toHaveLength(1);
+      expect(logger.matching(/ERROR 1 legacy messages in .* are corrupt/)).toHaveLength(1);
       expect([log.logStartOffset, log.logEndOffset]).toEqual([0, END + 2]);
       expect(
         readAll(log)
@@ -288,8 +288,7 @@ it('are left unchanged, with an error, if the disk is too full', async () => {
         const { manager, logger, log } = await open(runtime, failures);
         manager.abandon();
         return log === undefined
-          ? logger.matching(/\.log has .* and \d+ bytes\. Its disk has too little space to write it anew, \d+ bytes/)
-              .length
+          ? logger.matching(/\.log \(\d+ bytes\) has .* too little space to convert it \(\d+ bytes free\)/).length
           : -1;
       });
       if (at === '') break;
