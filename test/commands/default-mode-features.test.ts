@@ -133,9 +133,9 @@ describe('a range', () => {
   });
 
   it.each([
-    ['--from 1h --group g', '--from and --group'],
-    ['--from 1 --from-beginning', '--from and --from-beginning'],
-    ['--from 1 --offset 2 --partition 0', '--from and --offset'],
+    ['--from 1h --group g', '--from cannot be combined with --group'],
+    ['--from 1 --from-beginning', '--from cannot be combined with --from-beginning'],
+    ['--from 1 --offset 2 --partition 0', '--from cannot be combined with --offset'],
     ['--grep (', 'not a regular expression'],
   ])('rejects %s', async (words, cause) => {
     const run = await kts(`console-consumer 1st ${words}`);

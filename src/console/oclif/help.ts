@@ -14,6 +14,7 @@ function sentenceCase(header: string): string {
 
 const OTHERS_COLUMNS = 84;
 const INDENT = 2;
+const EXAMPLE_INDENT = '    ';
 /** The maximum share of the width for option names, and for commands on the overview page. */
 const OPTIONS_SHARE = 0.45;
 const COMMANDS_SHARE = 0.6;
@@ -55,7 +56,12 @@ class ToolHelp extends CommandHelp {
     const rows = (examples ?? []).flatMap((example) =>
       typeof example === 'string'
         ? [example]
-        : [...wrapCommand(example.command, this.opts.maxWidth - INDENT), `    ${example.description}`],
+        : [
+            ...wrapCommand(example.command, this.opts.maxWidth - INDENT),
+            ...wrapWords(example.description, this.opts.maxWidth - INDENT - EXAMPLE_INDENT.length).map(
+              (line) => EXAMPLE_INDENT + line,
+            ),
+          ],
     );
     return rows.length === 0 ? undefined : rows.join('\n');
   }
