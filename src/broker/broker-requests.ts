@@ -54,7 +54,7 @@ export class BrokerRequests {
     const { endpointOf, runtime, timeoutMs } = this.#options;
     const address = endpointOf(brokerId);
     if (address === undefined) {
-      throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `the metadata has no address of broker ${brokerId}`);
+      throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `the metadata has no address for broker ${brokerId}`);
     }
     const deadline = new Deadline(runtime, timeoutMs());
     try {
@@ -68,7 +68,7 @@ export class BrokerRequests {
     }
     throw new KafkaError(
       ErrorCode.UNSUPPORTED_VERSION,
-      `broker ${brokerId} lacks ${api.request.name} ${oldestVersion}`,
+      `broker ${brokerId} does not support ${api.request.name} v${oldestVersion}`,
     );
   }
 

@@ -48,8 +48,8 @@ export class IneffectiveConfigs {
     for (const [same, [first, ...others]] of found) {
       const resources = others.length === 0 ? first : `${first} and ${others.length} more`;
       const keys = same.slice(same.indexOf(' ') + 1);
-      const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts so far';
-      this.#logger.warn(`altered for ${resources}, but without effect ${why}: ${keys}`);
+      const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts yet';
+      this.#logger.warn(`Configs altered for ${resources} have no effect ${why}: ${keys}`);
     }
     if ([...configs.keys()].some((key) => this.#appliesToThisNode(configResourceOf(key))))
       this.#warnAboutConflicts(image);
@@ -60,7 +60,7 @@ export class IneffectiveConfigs {
     const { excluded } = compatibleConfigs(this.#config, dynamicBrokerConfigs(image, this.#config.nodeId));
     for (const [name, rejection] of excluded) {
       this.#logger.warn(
-        `${name} is altered, but without effect on this node, whose other configs exclude it: ${rejection}`,
+        `${name} was altered but has no effect on this node, because it conflicts with other configs: ${rejection}`,
       );
     }
   }

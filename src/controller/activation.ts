@@ -55,7 +55,7 @@ export function activationRecords(
     return {
       records: abort,
       reason: openTransaction
-        ? 'Aborting the partially written transaction of a former controller.'
+        ? 'Aborting the partially written transaction of a previous controller.'
         : `Loaded metadata.version ${image.features.get(METADATA_VERSION) ?? MV.unset}.`,
     };
   }

@@ -198,7 +198,7 @@ export class Controller implements RaftListener {
       const timestampMs = this.#options.clock.nowMs();
       const { delta, image: after } = stepAfter(this.#image, records, { baseOffset, epoch, timestampMs });
       const lastOffset = this.#append(epoch, values, isDivisible);
-      assert(lastOffset === after.offset, `${name}: raft appended at another offset than the controller expected`);
+      assert(lastOffset === after.offset, `${name}: raft appended at an unexpected offset`);
       this.#image = after;
       this.#logScramChanges(delta);
       this.#lastScheduledOffset = lastOffset;

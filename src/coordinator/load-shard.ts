@@ -53,7 +53,7 @@ export class ShardLoad<Record> {
     for await (const chunk of loader()) {
       if (!isWanted()) break;
       const end = forEachBatch(chunk, (bytes, at) => this.#replayBatch(bytes, at));
-      if (end !== chunk.length) throw corrupt(`no whole batch follows offset ${this.#nextOffset - 1}`);
+      if (end !== chunk.length) throw corrupt(`no complete batch after offset ${this.#nextOffset - 1}`);
       this.#bytes += chunk.length;
     }
     return { recordCount: this.#recordCount, bytes: this.#bytes, unknownRecords: this.#unknownRecords };
@@ -61,7 +61,7 @@ export class ShardLoad<Record> {
 
   #replayBatch(bytes: Uint8Array, at: number): void {
     const baseOffset = baseOffsetAt(bytes, at);
-    if (!crcMatches(bytes, at)) throw corrupt(`the batch at offset ${baseOffset} fails its checksum`);
+    if (!crcMatches(bytes, at)) throw corrupt(`the batch at offset ${baseOffset} has an invalid checksum`);
     if (baseOffset < this.#nextOffset) throw corrupt(`offset ${baseOffset} follows offset ${this.#nextOffset - 1}`);
     this.#nextOffset = nextOffsetAt(bytes, at);
     // Everything loaded is already committed. Committing the offset first makes the replay write directly to the

@@ -102,7 +102,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     try {
       const hosted = this.#requireActive();
       if (hosted.commits.isFull) {
-        throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'too many operations wait for their commit');
+        throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'too many operations are waiting to commit');
       }
       return this.#finish(hosted, operation(hosted.shard), transaction);
     } catch (error) {
@@ -196,7 +196,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     result: CoordinatorResult<Record, unknown>,
     transaction: TransactionalWrite | null,
   ): void {
-    assert(result.replay || result.isAtomic, 'records that are not replayed are written together');
+    assert(result.replay || result.isAtomic, 'records that are not replayed must be written atomically');
     const { writer, serde, clock } = this.#options;
     const encoded = result.records.map((record) => serde.encode(record));
     const producerId = transaction?.producerId ?? NO_PRODUCER_ID;
@@ -243,7 +243,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
 
   #appendBytes(hosted: Hosted<Shard>, bytes: Uint8Array, recordCount: number, origin: AppendOrigin): number {
     const { offset, committed } = this.#options.writer.append(this.#partition, bytes, this.#leaderEpoch, origin);
-    assert(offset > hosted.timeline.committedOffset, `${this.#name} takes offset ${offset} for a second time`);
+    assert(offset > hosted.timeline.committedOffset, `${this.#name} reused offset ${offset}`);
     const append = hosted.commits.add(offset + recordCount - 1);
     committed.then(
       () => hosted.commits.committed(append),

@@ -38,7 +38,7 @@ export function logMisplacedConfigs(quorum: QuorumNode, nodeId: number, logger: 
   follow(quorum, (image) => {
     const names = misplacedConfigs(image, nodeId).join(', ');
     if (names !== '' && names !== lastLogged) {
-      const hint = 'alter them for one node, and stores with the prefix listener.name.NAME.';
+      const hint = 'set them per node, and prefix key and trust store configs with listener.name.NAME.';
       logger.named('kafka.server.DynamicBrokerConfig').error(`Dynamic configs are ignored: ${names}; ${hint}`);
     }
     lastLogged = names;

@@ -66,13 +66,13 @@ function formatHint(config: BrokerConfig, hasData: boolean): string {
     const quorum = quorumVoters.length === 0 && processRoles.has('controller') ? '--standalone ' : '';
     return `Format the storage first: kts storage format ${quorum}--cluster-id "$(kts storage random-uuid)" --config FILE (log.dirs: ${logDirs.join(', ')}).`;
   }
-  return `${metadataLogDir} has data: bring its meta.properties back, or format it with the id of its cluster, which kts cluster cluster-id prints.`;
+  return `${metadataLogDir} contains data. Restore its meta.properties, or format it with the cluster's id, which kts cluster cluster-id prints.`;
 }
 
 function unreadableMetadata(directory: string, error: unknown): KtsError {
   return new KtsError(
     `Encountered I/O error in metadata log directory ${directory}. Cannot continue: ${(error as Error).message}`,
-    { hint: 'Look at the disk. A disk that is lost is replaced by a new one, formatted with kts storage format.' },
+    { hint: 'Check the disk. If it is lost, replace it and format the new one with kts storage format.' },
   );
 }
 
@@ -80,7 +80,7 @@ function check(path: string, properties: MetaProperties, first: MetaProperties, 
   if (properties.clusterId !== first.clusterId) {
     throw new KtsError(
       `Invalid cluster.id in: ${path}. Expected ${first.clusterId}, but read ${properties.clusterId}`,
-      { hint: 'All log.dirs must belong to one cluster: take out the directory that does not.' },
+      { hint: 'All log.dirs must belong to the same cluster. Remove the directory that does not.' },
     );
   }
   if (properties.nodeId !== nodeId) {
@@ -112,6 +112,6 @@ export function lockDirectory(files: Files, directory: string): FileLock {
   if (lock !== null) return lock;
   throw new KtsError(
     `Failed to acquire lock on file .lock in ${directory}. A Kafka instance in another process or thread is using this directory.`,
-    { hint: 'Stop the other node first, or give this one directories of its own in metadata.log.dir and log.dirs.' },
+    { hint: 'Stop the other node first, or give this one its own directories in metadata.log.dir and log.dirs.' },
   );
 }

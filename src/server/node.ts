@@ -216,7 +216,7 @@ class Node implements RunningNode {
     const epoch = this.#broker?.end() ?? -1;
     this.#channels?.close();
     await this.#listeners.closeBroker(0);
-    await this.#closeQuorum(0).catch((error: unknown) => this.#logger.error('The quorum did not close', error));
+    await this.#closeQuorum(0).catch((error: unknown) => this.#logger.error('Failed to close the quorum', error));
     await this.#logs?.shutdown(epoch >= 0 ? epoch : this.#logs.previousBrokerEpoch);
     await this.#metrics?.close();
     this.#metadataLock?.release();
@@ -235,7 +235,7 @@ class Node implements RunningNode {
     await this.#logs?.shutdown(brokerEpoch);
     await this.#closeQuorum(CLOSE_GRACE_MS).catch((error: unknown) => {
       if (this.failure === null) throw error;
-      this.#logger.error('The quorum did not close', error);
+      this.#logger.error('Failed to close the quorum', error);
     });
     await this.#metrics?.close();
     this.#metadataLock?.release();

@@ -2,7 +2,7 @@
 import type { Address } from '../network/address.ts';
 import type { Sockets } from '../runtime/runtime.ts';
 
-export type Probe = 'refused' | 'answered' | 'unknown';
+export type Probe = 'refused' | 'connected' | 'unknown';
 
 const TIMEOUT_MS = 1000;
 
@@ -11,7 +11,7 @@ export async function probe(sockets: Sockets, { host, port }: Address): Promise<
     const connection = await sockets.connect({ host, port, timeoutMs: TIMEOUT_MS });
     connection.onClose(() => {});
     connection.destroy();
-    return 'answered';
+    return 'connected';
   } catch (error) {
     return (error as { code?: unknown }).code === 'ECONNREFUSED' ? 'refused' : 'unknown';
   }

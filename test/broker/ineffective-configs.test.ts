@@ -19,7 +19,7 @@ function said(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const image = { ...EMPTY_IMAGE, configs: EMPTY_IMAGE.configs.with(now) };
   const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(file)]));
   new IneffectiveConfigs(config, logger).onMetadataUpdate({ configs: delta }, image);
-  return logger.lines.map((line) => line.replace(', but without effect in kts so far', ''));
+  return logger.lines.map((line) => line.replace('Configs ', '').replace(' have no effect in kts yet', ''));
 }
 
 function given(changes: Readonly<Record<string, string | null>>): Map<string, string> {
@@ -41,7 +41,7 @@ it('dynamic configs that change nothing are said for what they were altered, one
     'WARN altered for all brokers: num.network.threads',
     'WARN altered for topic a and 1 more: preallocate',
     'WARN altered for group g: consumer.assignor.offload.enable',
-    'WARN altered for client metrics subscription m, but without effect unless kts.client.metrics=true: interval.ms',
+    'WARN Configs altered for client metrics subscription m have no effect unless kts.client.metrics=true: interval.ms',
   ]);
 });
 
@@ -59,6 +59,6 @@ it('a config of all brokers that this node cannot have beside its own is said wi
   const altered: Altered = [[BROKER, '', { 'log.cleaner.threads': '2', 'max.connections': '50' }]];
   expect(said(altered)).toEqual([]);
   expect(said(altered, { 'log.cleaner.dedupe.buffer.size': '2097152' })).toEqual([
-    'WARN log.cleaner.threads is altered, but without effect on this node, whose other configs exclude it: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
+    'WARN log.cleaner.threads was altered but has no effect on this node, because it conflicts with other configs: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
   ]);
 });

@@ -226,7 +226,7 @@ export class ReplicaGroup {
         find: () => leader.partition,
         logger: this.#logger,
         requester: { ...requester, preferredReplica: null, isThrottled: null },
-        refused: null,
+        rejected: null,
       },
       { entries: [entry], incremental: false },
       { maxBytes: 1 << 20, arrivedMs: this.#clock.monotonicMs() },

@@ -196,7 +196,7 @@ describe('a broker without a controller', () => {
     expect(await readAll(client, 't', 3)).toContain('late');
     await client.close();
     await cluster.member(1).stop();
-    expect(cluster.member(1).said(/the broker goes without being released/)).toBe(true);
+    expect(cluster.member(1).said(/Skipping the controlled shutdown/)).toBe(true);
     expect(cluster.member(1).said(/shut down completed/)).toBe(true);
   });
 

@@ -66,7 +66,7 @@ describe('when nothing at all is left', () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u');
-    await vi.waitUntil(() => said(node.lines, /changes of metadata wait until there is space/) === 1, 30_000);
+    await vi.waitUntil(() => said(node.lines, /Metadata changes are paused until space is available/) === 1, 30_000);
     const reader = node.sibling();
     expect((await reader.read('t')).values).toEqual(['before']);
     expect(await reader.produce('t', ['during'])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -75,7 +75,7 @@ describe('when nothing at all is left', () => {
     await created;
     expect(await node.produce('u', ['after'])).toBe(0);
     expect(await node.produce('t', ['after'])).toBe(0);
-    expect(said(node.lines, /There is space again for __cluster_metadata-0/)).toBe(1);
+    expect(said(node.lines, /Disk space is available again for __cluster_metadata-0/)).toBe(1);
     expect(node.fatal).toEqual([]);
     await node.stop();
     const again = await home.start();
@@ -87,7 +87,7 @@ describe('when nothing at all is left', () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u').catch(() => 'not created');
-    await vi.waitUntil(() => said(node.lines, /changes of metadata wait/) === 1, 30_000);
+    await vi.waitUntil(() => said(node.lines, /Metadata changes are paused/) === 1, 30_000);
     await node.stop();
     expect(await created).toBe('not created');
     expect(node.fatal).toEqual([]);

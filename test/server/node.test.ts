@@ -204,7 +204,7 @@ describe('a start that cannot be', () => {
     const home = makeHome({ formatted: false });
     fs.mkdirSync(path.join(home.directories[0] as string, '__cluster_metadata-0'), { recursive: true });
     const failure = await home.start().catch((error: unknown) => error);
-    expect(failure).toMatchObject({ hint: expect.stringMatching(/has data: bring its meta\.properties back/) });
+    expect(failure).toMatchObject({ hint: expect.stringMatching(/contains data\. Restore its meta\.properties/) });
   });
 
   it('with another node id, or with directories of two clusters, names the file', async () => {

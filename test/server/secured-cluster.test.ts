@@ -266,7 +266,7 @@ describe('a certificate set as a dynamic config', () => {
     await leader.start(storeOf('untrusted'));
     // The follower has to connect for this: to fetch the change, or for the vote that makes it the leader.
     await alterAtController(leader, leader.id, ['--add-config', 'log.cleaner.threads=2']);
-    expect(linesWith(follower, 'cannot get to the controller')).toEqual([]);
+    expect(linesWith(follower, 'cannot connect to the controller')).toEqual([]);
   });
 
   it('does not cut a broker off from its controller if no listener of its own can validate it', async () => {
@@ -285,7 +285,7 @@ describe('a certificate set as a dynamic config', () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, OF_CONTROLLERS);
     const [first, second] = [cluster.member(1), cluster.member(2)];
     await Promise.all([first.start(storeOf('node')), second.start(storeOf('elsewhere'))]);
-    await vi.waitUntil(() => linesWith(first, 'cannot get to the controller').length > 0, 30_000);
+    await vi.waitUntil(() => linesWith(first, 'cannot connect to the controller').length > 0, 30_000);
     await second.stop();
     await second.start(storeOf('node'));
     await vi.waitUntil(() => cluster.activeController(), 30_000);

@@ -61,7 +61,7 @@ export interface PartitionAccess {
   readonly logger: Logger;
   readonly requester: FetchRequester;
   /** Error codes for the partitions that the client is not authorized to read, or null if it may read all of them. */
-  readonly refused: ReadonlyMap<CachedPartition, number> | null;
+  readonly rejected: ReadonlyMap<CachedPartition, number> | null;
 }
 
 export interface ReadLimits {
@@ -90,7 +90,7 @@ export function planFetch(
   let bytes = 0;
   let urgent = false;
   for (const entry of sessionContext.entries) {
-    const rejection = access.refused?.get(entry);
+    const rejection = access.rejected?.get(entry);
     if (rejection !== undefined) {
       urgent = true;
       reads.push(failedRead(entry, rejection));
@@ -233,7 +233,7 @@ function readPartition(
 function divergence(log: UnifiedLog, fetchOffset: number, lastFetchedEpoch: number): PartitionRead['diverging'] {
   const end = log.endOffsetForEpoch(lastFetchedEpoch);
   if (end.endOffset < 0 || fetchOffset < log.logStartOffset) {
-    throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `the end of epoch ${lastFetchedEpoch} is not known`);
+    throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `the end offset of epoch ${lastFetchedEpoch} is unknown`);
   }
   if (end.leaderEpoch >= lastFetchedEpoch && end.endOffset >= fetchOffset) return null;
   return { epoch: end.leaderEpoch, endOffset: end.endOffset };

@@ -99,7 +99,7 @@ function handleFetch(
   const rejected = services.authorization.isEnforced
     ? unauthorizedPartitions(services, context, sessionContext.entries, requester.replicaId >= 0)
     : null;
-  const access = { find: finder(services, byTopicId), logger: services.logger, requester, refused: rejected };
+  const access = { find: finder(services, byTopicId), logger: services.logger, requester, rejected };
   // As in Kafka, `fetch.max.bytes` limits only consumers. A follower's own limit applies unchanged.
   const maxBytes =
     requester.replicaId >= 0

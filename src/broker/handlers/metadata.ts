@@ -46,12 +46,12 @@ function handleMetadata(
   const creatable = creatableTopics(services, missing, context);
   const wanted = missing.filter((name) => creatable.has(name));
   const rejected = missing.filter((name) => !creatable.has(name));
-  const refusals = rejected.map((name) => [name, ErrorCode.TOPIC_AUTHORIZATION_FAILED] as const);
-  if (wanted.length === 0) return respond(services, request, context, { described, created: new Map(refusals) });
+  const unauthorized = rejected.map((name) => [name, ErrorCode.TOPIC_AUTHORIZATION_FAILED] as const);
+  if (wanted.length === 0) return respond(services, request, context, { described, created: new Map(unauthorized) });
   return services
     .autoCreateTopics(wanted, context)
     .then((outcomes) =>
-      respond(services, request, context, { described, created: new Map([...outcomes, ...refusals]) }),
+      respond(services, request, context, { described, created: new Map([...outcomes, ...unauthorized]) }),
     );
 }
 

@@ -23,7 +23,7 @@ export interface FullDisksOptions {
   readonly nodeId: number;
   readonly replicas: Pick<ReplicaManager, 'all'>;
   /** Returns the number of appends that failed because a disk was full. */
-  readonly refusals: () => number;
+  readonly rejectedWrites: () => number;
   readonly timers: Timers;
   readonly logger: Logger;
   readonly assignDirectory: (topicId: Uuid, partition: number, directoryId: Uuid) => void;
@@ -46,7 +46,7 @@ export class FullDisks {
   readonly #waiting = new Map<Partition, Waiting>();
   /** Partitions whose ISR this broker left recently. */
   readonly #left = new Map<Partition, Pause>();
-  #refusals = 0;
+  #rejectedWrites = 0;
   /** At least one log was out of space at the last check. */
   #isFull = false;
   #timer: TimerHandle | null = null;
@@ -76,9 +76,9 @@ export class FullDisks {
       if (++pause.past >= 2 * pause.checks) this.#left.delete(partition);
     }
     // Skip the scan if nothing has failed: a broker may have many thousands of partitions, and disks are rarely full.
-    const refusals = this.#options.refusals();
-    if (refusals === this.#refusals && !this.#isFull) return;
-    this.#refusals = refusals;
+    const rejectedWrites = this.#options.rejectedWrites();
+    if (rejectedWrites === this.#rejectedWrites && !this.#isFull) return;
+    this.#rejectedWrites = rejectedWrites;
     this.#isFull = false;
     for (const partition of this.#options.replicas.all()) {
       const { lacksSpace } = partition.log.health;
@@ -117,7 +117,7 @@ export class FullDisks {
     const { logger, assignDirectory } = this.#options;
     const checks = 2 * (this.#left.get(partition)?.checks ?? CHECKS_BETWEEN_LEAVES / 2);
     this.#left.set(partition, { checks: Math.min(checks, MAX_CHECKS_BETWEEN_LEAVES), past: 0 });
-    logger.warn(`The disk of ${log.directory} is full: this replica of ${name} leaves the ISR until it has caught up`);
+    logger.warn(`The disk of ${log.directory} is full: this replica of ${name} is leaving the ISR until it catches up`);
     // The next append finds out again whether there is space.
     log.health.lacksSpace = false;
     assignDirectory(log.topicId, id, LOST_DIR);

@@ -92,7 +92,7 @@ export function truncateFollower(
   } catch (error) {
     if (isInSync || !(error instanceof KafkaError) || error.code !== ErrorCode.CORRUPT_MESSAGE) throw error;
     const start = log.segments.findLast(({ baseOffset }) => baseOffset < offset)?.baseOffset ?? offset;
-    logger.error(`${error.message}; ${log.name} is truncated to offset ${start} and fetched again from there`);
+    logger.error(`${error.message}; truncating ${log.name} to offset ${start} and fetching again from there`);
     log.truncateTo(start);
   }
 }

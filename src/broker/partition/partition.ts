@@ -231,7 +231,7 @@ export class Partition implements Wakeable {
   append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
     if (!this.isLeader) {
       const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
-      throw new KafkaError(code, `this broker does not lead partition ${this.name}`);
+      throw new KafkaError(code, `this broker is not the leader of partition ${this.name}`);
     }
     if (allReplicas && this.#replicas.isr.length < this.requiredInsync) {
       throw new KafkaError(
@@ -493,10 +493,10 @@ export class Partition implements Wakeable {
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
         // Newer metadata will follow. The proposal may have been applied, so its members still count until then.
-        this.#context.logger.info(`AlterPartition of ${this.name} was refused: ${errorName(result.errorCode)}`);
+        this.#context.logger.info(`AlterPartition for ${this.name} was rejected: ${errorName(result.errorCode)}`);
         return false;
       default:
-        this.#context.logger.warn(`AlterPartition of ${this.name} failed: ${errorName(result.errorCode)}. Retrying.`);
+        this.#context.logger.warn(`AlterPartition for ${this.name} failed: ${errorName(result.errorCode)}. Retrying.`);
         return true;
     }
   }

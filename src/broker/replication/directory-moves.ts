@@ -65,7 +65,7 @@ export class DirectoryMoves {
       const future = logs.futures.create(partition.log, directory);
       this.#moves.set(partition, { partition, future, hasCaughtUp: false, isAnnounced: false });
     } catch (error) {
-      logger.error(`The log of ${partition.name} cannot be created in ${directoryPath}`, error);
+      logger.error(`Failed to create the log of ${partition.name} in ${directoryPath}`, error);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     logger.info(`Moving the log of ${partition.name} from ${partition.log.directory} to ${directoryPath}`);
@@ -97,7 +97,7 @@ export class DirectoryMoves {
       logs.futures.drop(future);
       return;
     }
-    logger.warn(`The disk of ${partition.log.path} has failed: what was copied to ${future.path} is kept`);
+    logger.warn(`The disk of ${partition.log.path} has failed. Keeping the partial copy in ${future.path}`);
     logs.futures.leave(future);
   }
 
@@ -126,7 +126,7 @@ export class DirectoryMoves {
       if (this.#catchUp(move)) this.#switch(move);
       else this.#postpone(move);
     } catch (error) {
-      this.#options.logger.error(`The log of ${partition.name} stays where it is`, error);
+      this.#options.logger.error(`Failed to complete the move of ${partition.name}`, error);
       this.#discardCopy(move);
       this.#options.assignDirectory(partition.log.topicId, partition.id, partition.log.directoryId);
     }
@@ -194,7 +194,7 @@ export class DirectoryMoves {
       else return false;
       return true;
     } catch (error) {
-      this.#options.logger.error(`The log of ${partition.name} cannot be moved to ${future.directory}`, error);
+      this.#options.logger.error(`Failed to move the log of ${partition.name} to ${future.directory}`, error);
       this.abandon(partition);
       return false;
     }
@@ -252,10 +252,10 @@ export class DirectoryMoves {
     future.updateHighWatermark(log.highWatermark);
     future.updateConfig(log.config);
     if (!logs.futures.promote(log, future)) {
-      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `${future.path} cannot take its place`);
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `failed to replace the current log with ${future.path}`);
     }
     partition.replaceLog(future);
-    logger.info(`The log of ${partition.name} is in ${future.directory} now`);
+    logger.info(`Moved the log of ${partition.name} to ${future.directory}`);
     // The checkpoints are written when the old log is removed. If the disk is full now, the next flush writes the
     // epochs.
     future.writeEpochs().catch(() => {});
@@ -284,6 +284,6 @@ function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
 function appendChunk(from: UnifiedLog, to: UnifiedLog): number {
   const slice = from.read(to.logEndOffset, CHUNK_BYTES, { maxOffset: from.logEndOffset, minOneBatch: true });
   const { bytes } = appendFetched(to, slice.toBuffer(), ANY_EPOCH);
-  if (bytes === 0) throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `nothing can be read at offset ${to.logEndOffset}`);
+  if (bytes === 0) throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `no data to read at offset ${to.logEndOffset}`);
   return bytes;
 }

@@ -55,7 +55,7 @@ export class LeaderEndpoint {
     if (this.#link?.isOpen) return;
     const { endpointOf, leaderId } = this.#options;
     const address = endpointOf(leaderId);
-    if (address === undefined) throw new Error(`the metadata has no address of broker ${leaderId}`);
+    if (address === undefined) throw new Error(`the metadata has no address for broker ${leaderId}`);
     this.#link = await this.#client.connect(address, { allocate: (bytes) => this.#responses.take(bytes) });
   }
 
@@ -90,7 +90,7 @@ export class LeaderEndpoint {
     if (link === null) throw new Error('the connection was closed');
     const version = link.version(which as Api<unknown, unknown>);
     if (version === undefined || version < oldest) {
-      throw new Error(`broker ${addressText(link.address)} is too old to be followed`);
+      throw new Error(`broker ${addressText(link.address)} is too old to replicate from`);
     }
     return { link, version };
   }

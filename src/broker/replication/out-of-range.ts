@@ -26,13 +26,13 @@ export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartit
   const behind: FollowedPartition[] = [];
   await listLeaderOffsets(
     range,
-    { followed: range.followed, timestamp: LATEST, refused: rejected },
+    { followed: range.followed, timestamp: LATEST, rejected },
     (one, leaderEnd) => {
       if (leaderEnd < one.log.logEndOffset) truncateToLeader(one, leaderEnd, range.logger);
       else behind.push(one);
     },
   );
-  await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, refused: rejected }, (one, leaderStart) => {
+  await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.
     if (leaderStart <= contiguousEnd(one.log) || one.log.closeGap(leaderStart)) return;
     startAtLeader(one, leaderStart, range.logger);
@@ -59,12 +59,12 @@ function startAtLeader(one: FollowedPartition, leaderStart: number, logger: Logg
 interface OffsetLookup {
   readonly followed: readonly FollowedPartition[];
   readonly timestamp: bigint;
-  readonly refused: FollowedPartition[];
+  readonly rejected: FollowedPartition[];
 }
 
 async function listLeaderOffsets(
   { leader, isCurrent, logger }: OutOfRange,
-  { followed, timestamp, refused: rejected }: OffsetLookup,
+  { followed, timestamp, rejected }: OffsetLookup,
   take: (one: FollowedPartition, offset: number) => void,
 ): Promise<void> {
   if (followed.length === 0) return;

@@ -83,7 +83,7 @@ interface PendingWork {
   /** Flushes that must finish before the next request. */
   readonly durable: { readonly followed: FollowedPartition; readonly flush: Promise<void> }[];
   readonly outOfRange: FollowedPartition[];
-  readonly refused: FollowedPartition[];
+  readonly rejected: FollowedPartition[];
   /** Partitions whose logs were truncated below their recovery points. */
   readonly truncated: FollowedPartition[];
 }
@@ -253,7 +253,7 @@ export class ReplicaFetcher {
   }
 
   #take(response: ReplicaFetchResponse): PendingWork {
-    const after: PendingWork = { durable: [], outOfRange: [], refused: [], truncated: [] };
+    const after: PendingWork = { durable: [], outOfRange: [], rejected: [], truncated: [] };
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#session.find(sessionKey(topic.topicId, data.partitionIndex));
@@ -267,12 +267,12 @@ export class ReplicaFetcher {
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       after.outOfRange.push(followed);
     } else if (data.errorCode === ErrorCode.FENCED_LEADER_EPOCH) {
-      this.#logger.info(`${followed.name} waits for the leader after epoch ${followed.leaderEpoch}`);
+      this.#logger.info(`${followed.name} is waiting for a leader epoch newer than ${followed.leaderEpoch}`);
       followed.isFenced = true;
       this.#session.drop(followed);
     } else if (data.errorCode !== ErrorCode.NONE) {
-      this.#logProblem(followed, `the leader answered ${errorName(data.errorCode)}`, isExpected(data.errorCode));
-      after.refused.push(followed);
+      this.#logProblem(followed, `the leader returned ${errorName(data.errorCode)}`, isExpected(data.errorCode));
+      after.rejected.push(followed);
     } else {
       this.#takeData(followed, data, after);
     }
@@ -295,7 +295,7 @@ export class ReplicaFetcher {
       else this.#takeRecords(followed, data, after);
     } catch (error) {
       this.#logProblem(followed, causeText(error), false);
-      after.refused.push(followed);
+      after.rejected.push(followed);
     }
     this.#recordIfTruncated(followed, recoveryPoint, after);
   }
@@ -322,7 +322,7 @@ export class ReplicaFetcher {
     const { epoch, endOffset } = data.divergingEpoch;
     throw new KafkaError(
       ErrorCode.UNKNOWN_SERVER_ERROR,
-      `the leader's epoch ${epoch} ends at ${endOffset}, which contradicts nothing of epoch ${latestEpoch} before ${logEndOffset}`,
+      `the leader's epoch ${epoch} ends at ${endOffset}, which does not diverge from epoch ${latestEpoch} before ${logEndOffset}`,
     );
   }
 
@@ -337,7 +337,7 @@ export class ReplicaFetcher {
     // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
     if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) this.#session.put(followed);
     if (bytes === 0 && records.length > 0) {
-      throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `${records.length} bytes came without a batch to append`);
+      throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `received ${records.length} bytes with no batch to append`);
     }
     followed.recordSuccess(data.highWatermark - log.logEndOffset);
   }
@@ -346,7 +346,7 @@ export class ReplicaFetcher {
     try {
       if (after.outOfRange.length > 0) await this.#reset(after);
     } finally {
-      if (after.refused.length > 0) this.#delay(after.refused);
+      if (after.rejected.length > 0) this.#delay(after.rejected);
       if (after.truncated.length > 0) await this.#checkpointTruncated(after.truncated);
     }
     if (after.durable.length > 0) await this.#settleFlushes(after.durable);
@@ -355,8 +355,8 @@ export class ReplicaFetcher {
   /** A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. */
   async #settleFlushes(durable: PendingWork['durable']): Promise<void> {
     const ends = await Promise.allSettled(durable.map(({ flush }) => flush));
-    const refused = durable.filter((_, i) => ends[i]?.status === 'rejected').map(({ followed }) => followed);
-    if (refused.length > 0) this.#pausePartitions(refused, FULL_DISK_RETRY_MS);
+    const rejected = durable.filter((_, i) => ends[i]?.status === 'rejected').map(({ followed }) => followed);
+    if (rejected.length > 0) this.#pausePartitions(rejected, FULL_DISK_RETRY_MS);
   }
 
   async #reset(after: PendingWork): Promise<void> {
@@ -365,8 +365,8 @@ export class ReplicaFetcher {
     const isCurrent = (followed: FollowedPartition) =>
       this.#session.find(sessionKey(followed.topicId, followed.id)) === followed;
     try {
-      const refused = await resetOutOfRange({ leader, followed: after.outOfRange, isCurrent, logger: this.#logger });
-      after.refused.push(...refused);
+      const rejected = await resetOutOfRange({ leader, followed: after.outOfRange, isCurrent, logger: this.#logger });
+      after.rejected.push(...rejected);
     } finally {
       for (const [i, followed] of after.outOfRange.entries()) {
         this.#recordIfTruncated(followed, before[i] as number, after);
@@ -409,9 +409,9 @@ export class ReplicaFetcher {
   }
 
   /** Omits these partitions from the next requests, with a backoff that grows on each consecutive failure. */
-  #delay(refused: readonly FollowedPartition[]): void {
+  #delay(rejected: readonly FollowedPartition[]): void {
     const backoff = { firstMs: FIRST_BACKOFF_MS, maxMs: this.#options.settings().backoffMs };
-    const groups = Map.groupBy(refused, (followed) => backoffMs(backoff, followed.failures));
+    const groups = Map.groupBy(rejected, (followed) => backoffMs(backoff, followed.failures));
     for (const [delayMs, group] of groups) {
       for (const followed of group) followed.failures++;
       this.#pausePartitions(group, delayMs);
@@ -477,7 +477,7 @@ export class ReplicaFetcher {
   }
 
   #reached(): void {
-    if (this.#failures > 0) this.#logger.info(`Fetching from broker ${this.#options.leaderId} works again`);
+    if (this.#failures > 0) this.#logger.info(`Resumed fetching from broker ${this.#options.leaderId}`);
     this.#failures = 0;
   }
 

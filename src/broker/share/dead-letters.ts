@@ -65,8 +65,8 @@ export class DeadLetters {
       if (error instanceof AssertionFailure) throw error;
       const { ranges, partition, groupId } = givenUp;
       const count = ranges.reduce((sum, range) => sum + sizeOf(range), 0);
-      const records = `${count} records of ${partition.name}, from offset ${ranges[0]?.firstOffset} on,`;
-      this.#logger.error(`Share group ${groupId} gives up ${records} without a dead letter: ${causeText(error)}`);
+      const records = `${count} records of ${partition.name} starting at offset ${ranges[0]?.firstOffset}`;
+      this.#logger.error(`Share group ${groupId} archived ${records} without writing them to the dead-letter queue: ${causeText(error)}`);
     }
   }
 
@@ -78,14 +78,14 @@ export class DeadLetters {
   #check(topic: string): void {
     const { config, image } = this.#options.services;
     const prefix = config['errors.deadletterqueue.topic.name.prefix'];
-    if (topic.startsWith('__')) throw refused(`the name of topic ${topic} begins with __`);
-    if (!topic.startsWith(prefix)) throw refused(`the name of topic ${topic} does not begin with ${prefix}`);
+    if (topic.startsWith('__')) throw cannotWrite(`the name of topic ${topic} begins with __`);
+    if (!topic.startsWith(prefix)) throw cannotWrite(`the name of topic ${topic} does not begin with ${prefix}`);
     if (image().topics.byName(topic) === undefined) {
       if (config['errors.deadletterqueue.auto.create.topics.enable']) return;
-      throw refused(`topic ${topic} does not exist, and errors.deadletterqueue.auto.create.topics.enable is false`);
+      throw cannotWrite(`topic ${topic} does not exist, and errors.deadletterqueue.auto.create.topics.enable is false`);
     }
     if (topicConfigs(image(), topic).get(PERMITTED_BY) !== 'true') {
-      throw refused(`topic ${topic} is not open to share groups (${PERMITTED_BY}=true)`);
+      throw cannotWrite(`topic ${topic} is not enabled as a dead-letter queue (${PERMITTED_BY}=true)`);
     }
   }
 
@@ -162,6 +162,6 @@ export class DeadLetters {
   }
 }
 
-function refused(message: string): KafkaError {
+function cannotWrite(message: string): KafkaError {
   return new KafkaError(ErrorCode.INVALID_CONFIG, message);
 }

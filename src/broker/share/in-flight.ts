@@ -275,10 +275,10 @@ export class InFlight {
   #reaches({ firstOffset, lastOffset }: OffsetRange): boolean {
     if (lastOffset < this.#startOffset) return false;
     if (this.#spans.length === 0) {
-      throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, `no records from offset ${firstOffset} on are acquired`);
+      throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, `no records at or after offset ${firstOffset} are acquired`);
     }
     if (lastOffset < this.#nextOffset) return true;
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, `the record at offset ${lastOffset} was not delivered yet`);
+    throw new KafkaError(ErrorCode.INVALID_REQUEST, `the record at offset ${lastOffset} has not been delivered yet`);
   }
 
   #checkOwner(range: OffsetRange, memberId: string): void {
@@ -328,7 +328,7 @@ export class InFlight {
 
 function renewable(range: OffsetRange, { renewed }: AcknowledgingMember): OffsetRange {
   if (renewed !== null) return range;
-  throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, 'the group does not allow to keep records for longer');
+  throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, 'the group does not allow renewing acquisition locks');
 }
 
 function emptyChange(): Change {

@@ -155,7 +155,7 @@ export class RemoteShareCoordinator implements SharePersister {
       for (const { topicId, partitions } of results) {
         for (const result of partitions) settle(batch.get(nameOf(topicId, result.partition)), result);
       }
-      const missing = new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `broker ${this.#brokerId} gave no answer`);
+      const missing = new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `broker ${this.#brokerId} did not respond`);
       for (const { reject } of calls) reject(missing);
     } catch (error) {
       for (const { reject } of calls) reject(error);

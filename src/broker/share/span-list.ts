@@ -65,7 +65,7 @@ export class SpanList {
     const { last } = this;
     assert(
       last === undefined || last.lastOffset + 1 === span.firstOffset,
-      'the spans of a share partition have no gap',
+      'the spans of a share partition must be contiguous',
     );
     this.#spans.push(span);
   }

@@ -120,5 +120,5 @@ export async function joinWithOffsets(
   });
   const { errorCode, guard } = admission as Admission;
   if (errorCode === ErrorCode.NONE) return guard;
-  throw new KafkaError(errorCode, `the offsets cannot be a part of the transaction: ${errorName(errorCode)}`);
+  throw new KafkaError(errorCode, `the offsets cannot be added to the transaction: ${errorName(errorCode)}`);
 }

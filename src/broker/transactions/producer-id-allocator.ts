@@ -48,7 +48,7 @@ export class ProducerIdAllocator {
         this.#following = block;
       })
       .catch((cause: unknown) => {
-        const message = 'no block of producer ids could be had from the controller';
+        const message = 'failed to get a block of producer ids from the controller';
         throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message, { cause });
       })
       .finally(() => {

@@ -109,7 +109,7 @@ export class TransactionVerifier {
   }
 
   async #send(broker: number, batch: readonly PendingCall[]): Promise<void> {
-    const transactions = batch.map(({ partitions, resolve: _answer, ...transaction }) => ({
+    const transactions = batch.map(({ partitions, resolve: _resolve, ...transaction }) => ({
       ...transaction,
       topics: Array.from(partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
     }));
@@ -127,12 +127,12 @@ export class TransactionVerifier {
   #failure(broker: number, error: unknown): number {
     const { logger } = this.#options;
     if (!(error instanceof KafkaError)) {
-      logger.error(`Asking broker ${broker} for partitions of transactions hit an unexpected error`, error);
+      logger.error(`Unexpected error while verifying transaction partitions with broker ${broker}`, error);
       return ErrorCode.UNKNOWN_SERVER_ERROR;
     }
     // Brokers before Kafka 3.5 do not support verification, so the transaction continues without it, as in Kafka.
     if (error.code === ErrorCode.UNSUPPORTED_VERSION) return ErrorCode.NONE;
-    logger.warn(`Broker ${broker} did not tell whether partitions belong to transactions: ${error.message}`);
+    logger.warn(`Failed to verify transaction partitions with broker ${broker}: ${error.message}`);
     if (error.code === ErrorCode.BROKER_NOT_AVAILABLE) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     // A client cannot fix an authorization failure between brokers.
     return error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED ? ErrorCode.INVALID_TXN_STATE : error.code;

@@ -35,7 +35,7 @@ export function clusterOperation(apiKey: number): number | null {
   if (BY_RESOURCE.has(api.name) || api.authorization.length === 0) return null;
   const [only, ...others] = api.authorization;
   const operation = ON_CONTROLLERS[api.name] ?? (others.length === 0 ? OPERATION_BY_NAME[only ?? ''] : undefined);
-  if (operation === undefined) throw new RangeError(`${api.name} has no check of rights on controllers`);
+  if (operation === undefined) throw new RangeError(`${api.name} has no authorization check on controllers`);
   return operation;
 }
 

@@ -77,7 +77,7 @@ function unwrap(
     throw new KafkaError(ErrorCode.INVALID_REQUEST, `API key ${header.apiKey} cannot be forwarded.`);
   }
   if (header.apiVersion < row.minVersion || header.apiVersion > row.maxVersion) {
-    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `${row.name} has no version ${header.apiVersion} here.`);
+    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `${row.name} version ${header.apiVersion} is not supported.`);
   }
   const request = decodeMessage(row.request, header.apiVersion, requestData, header.bodyStart);
   const context: ForwardedContext = {
@@ -138,5 +138,5 @@ export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean): ApiRow {
 // Formats a forwarded client's 4-byte or 16-byte address.
 function addressText(bytes: Uint8Array): string {
   if (bytes.length === 4 || bytes.length === 16) return bytesToAddress(bytes);
-  throw new KafkaError(ErrorCode.INVALID_REQUEST, `An address of ${bytes.length} bytes is none.`);
+  throw new KafkaError(ErrorCode.INVALID_REQUEST, `Invalid client address length: ${bytes.length} bytes.`);
 }

@@ -97,10 +97,10 @@ class PartitionChangeBuilder {
     const after = isr ?? this.#partition.isr;
     assert(
       after.every((id) => this.#replicas.includes(id)),
-      'an ISR consists of replicas of its partition',
+      'the ISR must be a subset of the replicas',
     );
-    assert(leader < 0 || after.includes(leader), 'the leader of a partition is in its ISR');
-    assert(!this.#hasElr || !this.#elr.some((id) => after.includes(id)), 'a member of the ISR is not in the ELR');
+    assert(leader < 0 || after.includes(leader), 'the leader must be in the ISR');
+    assert(!this.#hasElr || !this.#elr.some((id) => after.includes(id)), 'the ISR and the ELR must be disjoint');
   }
 
   /** Once all added replicas are in sync, the reassignment removes the old ones. */

@@ -90,7 +90,7 @@ export function electLeaders(
     results.push({ topic, partitionResult });
   }
   if (records.length > MAX_RECORDS_PER_USER_OPERATION) {
-    throw new KafkaError(ErrorCode.POLICY_VIOLATION, 'Too many partitions would change their leader in one request.');
+    throw new KafkaError(ErrorCode.POLICY_VIOLATION, 'Too many leader changes in one request.');
   }
   return { records, response: results, isDivisible: true };
 }

@@ -147,7 +147,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
         this.#options.writer.deleteRecordsBefore(partition, offset);
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error;
-        this.#logger.warn(`Redundant records of ${TOPIC}-${partition} stay for now: ${causeText(error)}`);
+        this.#logger.warn(`Failed to prune redundant records of ${TOPIC}-${partition}: ${causeText(error)}`);
       }
     }
   }

@@ -55,7 +55,7 @@ export function decodeRecord(key: Uint8Array, value: Uint8Array | null): ShareRe
     return { key: decodeMessage(shareSnapshotKey, 0, key, 2), snapshot };
   }
   if (kind !== UPDATE) return null;
-  if (value === null) throw new ProtocolError('an update of a share partition has no value');
+  if (value === null) throw new ProtocolError('a share partition update has no value');
   return {
     key: decodeMessage(shareUpdateKey, 0, key, 2),
     update: decodeMessage(shareUpdateValue, int16At(value, 0), value, 2),

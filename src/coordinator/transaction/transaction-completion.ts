@@ -89,7 +89,7 @@ export class TransactionCompletion {
       const results = await markers.send(this.#marker(ending.metadata), ending.remaining);
       if (this.#isClosed) return;
       if (results.some(({ errorCode }) => errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED)) {
-        context.logger.warn(`A newer coordinator ends the transaction of ${ending.transactionalId}`);
+        context.logger.warn(`A newer coordinator will complete the transaction of ${ending.transactionalId}`);
         return;
       }
       ending.remaining = this.#unacknowledged(ending, results);

@@ -65,8 +65,8 @@ const PREVIOUS_STATES: Readonly<Record<TransactionState, readonly TransactionSta
 
 function transition(from: TransactionMetadata, change: Partial<TransactionMetadata>): TransactionMetadata {
   const next = { ...from, previousProducerId: from.producerId, ...change };
-  assert(PREVIOUS_STATES[next.state].includes(from.state), `a transaction goes from ${from.state} to ${next.state}`);
-  assert(next.producerId >= 0 && next.producerEpoch >= 0, `a transaction has producer ${next.producerId}`);
+  assert(PREVIOUS_STATES[next.state].includes(from.state), `illegal transition from ${from.state} to ${next.state}`);
+  assert(next.producerId >= 0 && next.producerEpoch >= 0, `invalid id or epoch of producer ${next.producerId}`);
   return next;
 }
 

@@ -95,7 +95,7 @@ export class AlterPartitionManager {
       return { again: batch, rejected: true };
     }
     if (reply.errorCode !== ErrorCode.NONE) {
-      logger.warn(`AlterPartition was refused: ${errorName(reply.errorCode)}`);
+      logger.warn(`AlterPartition was rejected: ${errorName(reply.errorCode)}`);
       return { again: batch, rejected: true };
     }
     return applyResults(batch, reply, logger);
@@ -139,7 +139,7 @@ function applyResults(batch: ReadonlyMap<string, IsrProposal>, response: AlterPa
       try {
         if (proposal?.onResult(reply) === false) again.delete(key);
       } catch (error) {
-        logger.error(`The answer to AlterPartition of ${key} could not be taken`, error);
+        logger.error(`Failed to handle the AlterPartition response for ${key}`, error);
       }
     }
   }

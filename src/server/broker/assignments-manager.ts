@@ -94,7 +94,7 @@ export class AssignmentsManager {
       this.#failures = 0;
       return 0;
     } catch (error) {
-      logger.warn(`Directories of ${batch.length} replicas were not assigned yet: ${String((error as Error).message)}`);
+      logger.warn(`Failed to assign the directories of ${batch.length} replicas: ${String((error as Error).message)}`);
       return backoffMs(BACKOFF, this.#failures++);
     }
   }
@@ -106,10 +106,10 @@ export class AssignmentsManager {
     for (const [key, assignment] of batch) {
       const code = codes.get(key);
       const isDone = code === ErrorCode.NONE || (code !== undefined && NOT_HERE.includes(code));
-      if (!isDone) rejected = `${key}: ${code === undefined ? 'no answer' : errorName(code)}`;
+      if (!isDone) rejected = `${key}: ${code === undefined ? 'no response' : errorName(code)}`;
       else if (this.#waiting.get(key) === assignment) this.#waiting.delete(key);
       if (isDone && code !== ErrorCode.NONE) {
-        this.#options.logger.warn(`The controller does not know the replica ${key} here: ${errorName(code)}`);
+        this.#options.logger.warn(`The controller has no replica of ${key} on this broker: ${errorName(code)}`);
       }
     }
     if (rejected !== null) throw new Error(rejected);

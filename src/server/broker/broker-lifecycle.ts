@@ -128,7 +128,7 @@ export class BrokerLifecycle {
       }
       await this.#pause(CATCH_UP_RETRY_MS);
     }
-    throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stops before its broker has caught up');
+    throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stopped before the broker caught up');
   }
 
   /** Asks the controller to unfence this broker, waits until it has, and then keeps sending heartbeats. */
@@ -141,7 +141,7 @@ export class BrokerLifecycle {
       await this.#pause(CATCH_UP_RETRY_MS);
     }
     if (this.#stopped) {
-      throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stops before its broker was unfenced');
+      throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stopped before the broker was unfenced');
     }
     this.#reached = BrokerState.RUNNING;
     this.#log('The broker has been unfenced. Transitioning from RECOVERY to RUNNING.');
@@ -161,17 +161,17 @@ export class BrokerLifecycle {
     this.#isLeaving = true;
     this.#timer?.cancel();
     const { clock } = this.#options.runtime;
-    let answeredAtMs = clock.monotonicMs();
-    const giveUpAtMs = answeredAtMs + this.#options.shutdownTimeoutMs;
+    let lastResponseMs = clock.monotonicMs();
+    const giveUpAtMs = lastResponseMs + this.#options.shutdownTimeoutMs;
     void this.#watchQuorum();
     while (!this.#stopped && clock.monotonicMs() < giveUpAtMs) {
       const response = await Promise.race([this.#heartbeat(true), this.#quorumGone.promise]);
       if (response === 'no controller') break;
       // An unregistered broker leads nothing, and no controller will release it.
       if (response?.shouldShutDown || this.#unknown) break;
-      if (response !== null) answeredAtMs = clock.monotonicMs();
-      if (clock.monotonicMs() - answeredAtMs >= SHUTDOWN_WITHOUT_CONTROLLER_MS) {
-        this.#options.logger.warn('No controller answers: the broker goes without being released');
+      if (response !== null) lastResponseMs = clock.monotonicMs();
+      if (clock.monotonicMs() - lastResponseMs >= SHUTDOWN_WITHOUT_CONTROLLER_MS) {
+        this.#options.logger.warn('No controller is responding. Skipping the controlled shutdown');
         break;
       }
       await this.#pause(SHUTDOWN_RETRY_MS);
@@ -184,7 +184,7 @@ export class BrokerLifecycle {
     while (!this.#stopped) {
       await this.#pause(QUORUM_CHECK_MS);
       if (this.#stopped || !(await this.#options.isQuorumGone())) continue;
-      this.#options.logger.warn('The controllers are gone: the broker goes without being released');
+      this.#options.logger.warn('The controllers are unreachable. Skipping the controlled shutdown');
       this.#quorumGone.resolve('no controller');
       return;
     }
@@ -215,15 +215,15 @@ export class BrokerLifecycle {
     for (let failures = 0; !this.#stopped; failures++) {
       const code = await this.#tryToRegister();
       if (code === ErrorCode.NONE || this.#stopped) return;
-      const refused = `the controller refuses to register this broker: ${errorName(code)}`;
-      if (code === ErrorCode.UNSUPPORTED_VERSION) throw new KafkaError(code, refused);
+      const rejection = `the controller rejected this broker's registration: ${errorName(code)}`;
+      if (code === ErrorCode.UNSUPPORTED_VERSION) throw new KafkaError(code, rejection);
       if (code === ErrorCode.INCONSISTENT_CLUSTER_ID) {
         const own = `its log.dirs belong to cluster ${this.#options.registration.clusterId}`;
-        throw new KafkaError(code, `${refused}; ${own}, the controllers to another one`);
+        throw new KafkaError(code, `${rejection}; ${own}, but the controllers belong to a different one`);
       }
       if (runtime.clock.monotonicMs() >= giveUpAtMs) {
         throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#lastFailure}.`, {
-          hint: `Look at the controllers: ${describeQuorum()}.`,
+          hint: `Check the controllers: ${describeQuorum()}.`,
         });
       }
       await this.#pause(backoffMs(BACKOFF, failures));
@@ -274,7 +274,7 @@ export class BrokerLifecycle {
       return null;
     } catch (error) {
       if (!isWanted()) return null;
-      logger.warn(`Broker ${registration.brokerId} sent a heartbeat that failed: ${String((error as Error).message)}`);
+      logger.warn(`Broker ${registration.brokerId} failed to send a heartbeat: ${String((error as Error).message)}`);
       return null;
     }
   }
@@ -320,7 +320,7 @@ export class BrokerLifecycle {
   #withTimeout<T>(sent: Promise<T>): Promise<T> {
     const { runtime, heartbeatTimeoutMs } = this.#options;
     return new Promise((resolve, reject) => {
-      const late = () => reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the controller did not answer in time'));
+      const late = () => reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the controller did not respond in time'));
       const timer = runtime.timers.after(heartbeatTimeoutMs, late, { unref: true });
       sent.then(resolve, reject).finally(() => timer.cancel());
     });

@@ -20,11 +20,7 @@ import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
 import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
 import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
-import {
-  type ReplicationQuota,
-  replicationQuota,
-  type ThrottledSide,
-} from '../../broker/replication/replication-quota.ts';
+import { type ReplicationQuota, replicationQuota, type ThrottledSide } from '../../broker/replication/replication-quota.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import type { SharePartitions } from '../../broker/share/share-partitions.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
@@ -46,10 +42,7 @@ import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import {
-  allocateProducerIdsRequest,
-  allocateProducerIdsResponse,
-} from '../../protocol/messages/allocate-producer-ids.ts';
+import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
@@ -154,7 +147,7 @@ export class BrokerNode {
     this.#fullDisks = new FullDisks({
       nodeId: config.nodeId,
       replicas,
-      refusals: () =>
+      rejectedWrites: () =>
         this.#options.logs.directories.reduce((sum, { fullDiskRejections }) => sum + fullDiskRejections, 0),
       timers: runtime.timers,
       logger: logger.named('kafka.server.ReplicaManager'),
@@ -329,7 +322,7 @@ export class BrokerNode {
     const current = () => this.#config;
     const groups = () => this.#coordinators?.group;
     const shares = () => {
-      assert(this.#shares !== null, 'share groups are served once their code is loaded');
+      assert(this.#shares !== null, 'the share group code must be loaded first');
       return this.#shares;
     };
     const clientMetrics = () => this.#clientMetrics;

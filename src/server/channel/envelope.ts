@@ -33,7 +33,7 @@ export function openEnvelope<Res extends Message>(
 ): Decoded<Res> {
   const { errorCode, responseData } = envelope;
   if (errorCode !== ErrorCode.NONE || responseData === null) {
-    const why = `the controller refused the forwarded request: ${errorName(errorCode)}`;
+    const why = `the controller rejected the forwarded request: ${errorName(errorCode)}`;
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, why);
   }
   return decodeResponseFrame(response, apiVersion, responseData).body as Decoded<Res>;

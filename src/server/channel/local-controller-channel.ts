@@ -33,7 +33,7 @@ export class LocalControllerChannel {
   ): Promise<Decoded<Res>> {
     await this.#table.whenAdded(request.apiKey);
     const row = this.#table.get(request.apiKey);
-    if (!row) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `the controller does not answer ${request.name}`);
+    if (!row) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `the controller does not handle ${request.name}`);
     const correlationId = this.#correlationId++;
     const header = { correlationId, clientId: String(this.#nodeId) };
     const frame = encodeRequestFrame(request, version, header, value).subarray(FRAME_SIZE_BYTES);
@@ -69,7 +69,7 @@ async function handle(row: ApiRow, request: unknown, context: RequestContext): P
     result = row.errorResponse(request as never, error.code, error.message, context);
   }
   if (result === NO_RESPONSE || result === CLOSE_CONNECTION) {
-    throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `the controller gave no answer to ${row.name}`);
+    throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `the controller sent no response to ${row.name}`);
   }
   return result;
 }

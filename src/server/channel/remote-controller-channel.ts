@@ -188,14 +188,14 @@ export class RemoteControllerChannel implements ControllerChannel {
       const version = link.version(request.which, request.version);
       if (version === undefined) {
         const { name } = request.which.request;
-        throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `the controller ${to.id} has no version of ${name} for us`);
+        throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `controller ${to.id} supports no compatible version of ${name}`);
       }
       const leftMs = attempt.giveUpAtMs - runtime.clock.monotonicMs();
       return await link.send(request.which, version, request.value, Math.max(1, Math.min(leftMs, requestTimeoutMs)));
     } catch (error) {
       if (!(error instanceof LinkError)) throw error;
       attempt.reason = `${to.id} at ${addressText(to)}: ${error.reason}`;
-      this.#options.logger.debug(`The controller did not answer: ${attempt.reason}`);
+      this.#options.logger.debug(`The controller did not respond: ${attempt.reason}`);
       return null;
     }
   }
@@ -209,7 +209,7 @@ export class RemoteControllerChannel implements ControllerChannel {
   /** Disconnects, so that requests waiting for the previous controller are resent to the next one. */
   #disconnect(): void {
     if (this.#controller === null) return;
-    this.#client.disconnect(this.#controller, new LinkError('it is not the controller any more'));
+    this.#client.disconnect(this.#controller, new LinkError('it is no longer the controller'));
     this.#controller = null;
   }
 
@@ -220,7 +220,7 @@ export class RemoteControllerChannel implements ControllerChannel {
     if (leftMs <= 0) {
       throw new KafkaError(
         ErrorCode.REQUEST_TIMED_OUT,
-        `${name.replace(/Request$/, '')} was not answered in time: ${attempt.reason}`,
+        `${name.replace(/Request$/, '')} timed out: ${attempt.reason}`,
       );
     }
     const delayMs = Math.min(leftMs, backoffMs(BACKOFF, attempt.failures++));
@@ -247,7 +247,7 @@ function stopping(): KafkaError {
 
 function checkWanted(name: string, attempt: Attempt): void {
   if (attempt.isWanted()) return;
-  throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, `${name.replace(/Request$/, '')} is not to be sent any more`);
+  throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, `${name.replace(/Request$/, '')} was cancelled`);
 }
 
 function isSame(one: ControllerAddress | null, other: ControllerAddress | null): boolean {

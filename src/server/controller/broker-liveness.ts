@@ -124,9 +124,9 @@ export class BrokerLiveness {
       if (!this.#isSuspect(broker)) return;
       const outcomes = await Promise.all(addresses.map((one) => probe(this.#options.runtime.sockets, one)));
       if (outcomes.every((outcome) => outcome === 'refused')) return this.#fence(broker, where);
-      if (!outcomes.includes('answered')) return;
+      if (!outcomes.includes('connected')) return;
     }
-    logger.debug(`Broker ${broker.id} is not connected but listens at ${where}`);
+    logger.debug(`Broker ${broker.id} is not connected but is listening at ${where}`);
   }
 
   /** Reports whether the broker has still sent no heartbeat and this node is still the active controller. */

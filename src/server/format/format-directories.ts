@@ -153,7 +153,7 @@ function checkFormatted(found: FoundDirectories, clusterId: string, nodeId: numb
     if (properties.clusterId !== clusterId) {
       throw runtimeException(
         `Invalid cluster.id in: ${path}. Expected ${clusterId}, but read ${properties.clusterId}`,
-        'It is formatted already, and a node can start with it. A new cluster needs empty directories in log.dirs.',
+        'The directory is already formatted, and a node can start from it. A new cluster needs empty directories in log.dirs.',
       );
     }
     if (properties.nodeId !== nodeId) {

@@ -55,7 +55,7 @@ export class MetricsEndpoint {
     } catch (error) {
       this.#watch.stop();
       const where = addressText(address);
-      logger.error(`Metrics cannot be served at ${where}: ${causeText(error)}. Set another ${METRICS_PORT}.`);
+      logger.error(`Failed to serve metrics at ${where}: ${causeText(error)}. Set a different ${METRICS_PORT}.`);
     }
   }
 
@@ -67,7 +67,7 @@ export class MetricsEndpoint {
 
   #respond(path: string): HttpReply {
     if (path !== PATH)
-      return { status: 404, contentType: 'text/plain; charset=utf-8', body: `There is only ${PATH}.\n` };
+      return { status: 404, contentType: 'text/plain; charset=utf-8', body: `Not found. Metrics are at ${PATH}.\n` };
     return { status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: this.#exposition.text() };
   }
 }

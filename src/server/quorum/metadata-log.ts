@@ -120,10 +120,10 @@ export class MetadataLog implements RaftLog {
     if (this.#held.length === 0 && this.#tryToWrite(batches)) return;
     this.#held.push(Buffer.from(batches));
     this.#heldBytes += batches.length;
-    assert(this.#heldBytes <= MAX_HELD_BYTES, 'more metadata than memory waits for space on the disk');
+    assert(this.#heldBytes <= MAX_HELD_BYTES, 'the disk is full and too much metadata is buffered in memory');
     if (this.#held.length > 1) return;
     this.#context.logger.error(
-      'The disk of __cluster_metadata-0 is full: changes of metadata wait until there is space',
+      'The disk of __cluster_metadata-0 is full. Metadata changes are paused until space is available',
     );
     this.#stalled.resolve();
   }
@@ -183,7 +183,7 @@ export class MetadataLog implements RaftLog {
     }
     if (this.#held.length > 0) return false;
     this.#stalled = Promise.withResolvers();
-    this.#context.logger.info('There is space again for __cluster_metadata-0');
+    this.#context.logger.info('Disk space is available again for __cluster_metadata-0');
     return true;
   }
 
@@ -250,7 +250,7 @@ export class MetadataLog implements RaftLog {
       if (behind > covered) this.truncateTo(end);
       else {
         log.updateHighWatermark(log.logEndOffset);
-        log.deleteRecordsBefore(behind, 'a snapshot that has what is missing before it');
+        log.deleteRecordsBefore(behind, 'a snapshot that covers the gap in the log');
         log.deleteOldSegments();
       }
     }

@@ -61,7 +61,7 @@ export class MetadataTail {
     const last = this.#written.at(-1);
     if (last === undefined || !this.#isOverwritten(last.segment)) return;
     this.#logger.error(
-      'Another process has written into __cluster_metadata-0, which this node has locked. Its bytes are taken out; ' +
+      'Another process wrote to __cluster_metadata-0, which this node has locked. Removing the foreign data; ' +
         'do not start Apache Kafka on a directory in use',
     );
     for (const { segment, position, bytes } of this.#written) {

@@ -119,7 +119,7 @@ export class RaftLinks implements RaftTransport {
     if (this.#loggedErrors.get(text) === error.reason) return;
     this.#loggedErrors.set(text, error.reason);
     const hint = "compare the ssl and sasl keys of the controller listener in both nodes' files";
-    this.#logger.error(`This node cannot get to the controller at ${text}: ${error.reason}; ${hint}`);
+    this.#logger.error(`This node cannot connect to the controller at ${text}: ${error.reason}; ${hint}`);
   }
 
   /**
@@ -154,7 +154,7 @@ async function exchange(link: Link, message: RaftRequest, timeoutMs: number): Pr
     case 'vote': {
       const version = link.version(VOTE as Api<unknown, unknown>);
       // A peer without this API is not a voter. It must not be mistaken for an old one that would grant a pre-vote.
-      if (version === undefined) throw new Error('who listens there does not vote');
+      if (version === undefined) throw new Error('the peer does not support the Vote API');
       if (message.preVote && version < FIRST_PRE_VOTE_VERSION) return unsupported();
       return read(await call(link, VOTE, voteRequestOf(message), timeoutMs), parseVoteResponse);
     }

@@ -32,7 +32,7 @@ beforeEach(async () => {
         return broker.replicas.all();
       },
     },
-    refusals: () => broker.logs.directories.reduce((sum, { fullDiskRejections }) => sum + fullDiskRejections, 0),
+    rejectedWrites: () => broker.logs.directories.reduce((sum, { fullDiskRejections }) => sum + fullDiskRejections, 0),
     timers: broker.time,
     logger: broker.logger,
     assignDirectory: (...assignment) => broker.assigned.push(assignment),

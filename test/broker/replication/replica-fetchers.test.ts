@@ -291,7 +291,7 @@ describe('trouble of one partition', () => {
     }
     expect(good.own.logEndOffset).toBe(20);
     expect(world.context.logger.matching(/b-0/)).toEqual([
-      expect.stringContaining(`Fetching b-0 from broker 2: the leader answered ${name}`),
+      expect.stringContaining(`Fetching b-0 from broker 2: the leader returned ${name}`),
     ]);
     bad.led.refusal = null;
     await world.pass(1010);

@@ -172,6 +172,6 @@ it('holds up nobody when it does not permit share groups', async () => {
   expect(await member.acknowledge(0, 2, REJECT)).toBe(ErrorCode.NONE);
   await settled();
   expect(written()).toEqual([]);
-  expect(harness.logger.lines.join('\n')).toContain('topic dlq.g is not open to share groups');
+  expect(harness.logger.lines.join('\n')).toContain('topic dlq.g is not enabled as a dead-letter queue');
   expect(await harness.persister.read(KEY, 0)).toMatchObject({ startOffset: 3 });
 });

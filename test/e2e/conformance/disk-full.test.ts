@@ -101,7 +101,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
     // What a refused write of the node had taken until then is free again behind it.
     const waits = () => {
       fillUp();
-      return node.output().includes('changes of metadata wait until there is space');
+      return node.output().includes('Metadata changes are paused until space is available');
     };
     await expect.poll(waits, { timeout: 90_000, interval: 500 }).toBe(true);
     fs.closeSync(hog);

@@ -23,7 +23,7 @@ seq 1 100 | $bin/kafka-console-producer.sh --topic first --bootstrap-server hado
 until_lines 100 $bin/kafka-console-consumer.sh --topic first --from-beginning --bootstrap-server hadoop104:9092 | sort -n | uniq | wc -l
 until_shows 'ReplicationFactor: 3' $bin/kafka-topics.sh --describe --topic first --zookeeper hadoop102:2181 | grep -c 'Isr: .*,.*,'
 step log
-cat @ROOT@/hadoop102/kafka/logs/server.log | grep -i "error\|warn" | grep -v 'did not answer in time' | sed 's/^[^]]*] //' | cut -c1-60
+cat @ROOT@/hadoop102/kafka/logs/server.log | grep -i "error\|warn" | grep -Ev 'did not (answer|respond) in time' | sed 's/^[^]]*] //' | cut -c1-60
 step ids
 cat @ROOT@/hadoop10?/kafka/datas/meta.properties | grep node.id
 cat @ROOT@/hadoop10?/*/datas/meta.properties @ROOT@/hadoop10?/*/zkData/kraft/meta.properties 2>/dev/null | grep -c "$(grep cluster.id @ROOT@/hadoop102/kafka/datas/meta.properties)"

@@ -304,7 +304,7 @@ describe('a controlled shutdown', () => {
     const ended = world.lifecycle.controlledShutdown();
     await world.pass(6000);
     await ended;
-    expect(world.lines.some((line) => line.includes('goes without being released'))).toBe(true);
+    expect(world.lines.some((line) => line.includes('Skipping the controlled shutdown'))).toBe(true);
   });
 
   it('ends at once when so many controllers are gone that none can lead', async () => {
@@ -315,6 +315,6 @@ describe('a controlled shutdown', () => {
     const ended = world.lifecycle.controlledShutdown();
     await world.pass(600);
     await ended;
-    expect(world.lines.some((line) => line.includes('The controllers are gone'))).toBe(true);
+    expect(world.lines.some((line) => line.includes('The controllers are unreachable'))).toBe(true);
   });
 });

@@ -7,7 +7,7 @@ import { ApiKey } from '../../../src/protocol/apis.ts';
 import { BrokerLiveness } from '../../../src/server/controller/broker-liveness.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
-type Outcome = 'refused' | 'answered' | 'silent';
+type Outcome = 'refused' | 'connected' | 'silent';
 
 class World {
   readonly time = new ManualTime();
@@ -63,7 +63,7 @@ class World {
   async #dial(port: number): Promise<never> {
     this.dialled.push(port);
     const outcome = this.outcomes.length > 1 ? this.outcomes.shift() : this.outcomes[0];
-    if (outcome === 'answered') return { onClose: () => {}, destroy: () => {} } as never;
+    if (outcome === 'connected') return { onClose: () => {}, destroy: () => {} } as never;
     throw Object.assign(new Error(outcome), { code: outcome === 'refused' ? 'ECONNREFUSED' : 'ETIMEDOUT' });
   }
 
@@ -113,7 +113,7 @@ describe('the end of the connection that carried heartbeats', () => {
   });
 
   it('fences it also when the listener goes a moment after the connection', async () => {
-    world.outcomes = ['answered', 'answered', 'refused'];
+    world.outcomes = ['connected', 'connected', 'refused'];
     await world.close('a');
     expect(world.fenced).toEqual([]);
     await world.pass(100);
@@ -137,7 +137,7 @@ describe('the end of the connection that carried heartbeats', () => {
   });
 
   it('proves nothing while the listener answers', async () => {
-    world.outcomes = ['answered'];
+    world.outcomes = ['connected'];
     await world.close('a');
     await world.pass(5000);
     expect(world.fenced).toEqual([]);
@@ -159,7 +159,7 @@ describe('the end of the connection that carried heartbeats', () => {
   });
 
   it('is forgotten when the broker comes back while it is looked for', async () => {
-    world.outcomes = ['answered', 'refused'];
+    world.outcomes = ['connected', 'refused'];
     await world.close('a');
     await world.heartbeat(2, 'b');
     await world.pass(1000);
@@ -171,7 +171,7 @@ describe('the end of the connection that carried heartbeats', () => {
     ['is another incarnation by then', (it: World) => it.register(2, 99)],
     ['is none of ours to judge', (it: World) => ((it as { isActive: boolean }).isActive = false)],
   ])('does nothing to a broker that %s', async (_what, change) => {
-    world.outcomes = ['answered', 'refused'];
+    world.outcomes = ['connected', 'refused'];
     await world.close('a');
     change(world);
     await world.pass(1000);
@@ -196,7 +196,7 @@ describe('a broker that comes back before anybody has missed it', () => {
 
   it('waits while the predecessor is connected, and takes its place when that ends', async () => {
     const world = new World();
-    world.outcomes = ['answered'];
+    world.outcomes = ['connected'];
     await world.heartbeat(2, 'a');
     world.refusal = Promise.reject(new Error('DUPLICATE_BROKER_REGISTRATION'));
     await world.comesBack(2, 'n');

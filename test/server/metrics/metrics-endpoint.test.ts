@@ -49,7 +49,7 @@ describe('GET /metrics', () => {
     const { port } = other.address() as net.AddressInfo;
     const node = await home.start({ 'kts.metrics.port': String(port) });
     other.close();
-    expect(node.lines.join('\n')).toContain(`Metrics cannot be served at 127.0.0.1:${port}`);
+    expect(node.lines.join('\n')).toContain(`Failed to serve metrics at 127.0.0.1:${port}`);
     expect(node.lines.join('\n')).toContain('Set another kts.metrics.port');
   });
 
@@ -60,7 +60,7 @@ describe('GET /metrics', () => {
   it('says what there is at any other path, and that it takes only questions', async () => {
     const address = metricsAddress((await home.start()).lines);
     const root = await fetch(address.replace(/metrics$/, ''));
-    expect([root.status, await root.text()]).toEqual([404, 'There is only /metrics.\n']);
+    expect([root.status, await root.text()]).toEqual([404, 'Not found. Metrics are at /metrics.\n']);
     expect((await fetch(address, { method: 'POST', body: 'x' })).status).toBe(405);
   });
 });

@@ -79,7 +79,7 @@ export function requireFeature(
 ): void {
   const protocol = PROTOCOLS.get(feature);
   if (protocol !== undefined && !rebalanceProtocols().includes(protocol)) {
-    const text = `${groups} are switched off: group.coordinator.rebalance.protocols has no ${protocol}.`;
+    const text = `${groups} are disabled: group.coordinator.rebalance.protocols does not include ${protocol}.`;
     throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, text);
   }
   if ((image().features.get(feature) ?? 0) >= 1) return;

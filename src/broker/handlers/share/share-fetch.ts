@@ -112,22 +112,22 @@ async function openSession(
   if (session !== null) return session;
   // Delay the error, or the member would retry immediately.
   await new Promise<void>((resolve) => runtime.timers.after(request.maxWaitMs, resolve, { unref: true }));
-  throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED, 'This broker has no room for another share session.');
+  throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED, 'This broker has reached its limit of share sessions.');
 }
 
 interface Fetched {
   readonly throttleTimeMs: number;
   readonly shared: readonly SharedRecords[];
   /** Partitions that cannot be read here. */
-  readonly refused: readonly (TopicIdPartition & { readonly errorCode: number })[];
+  readonly rejected: readonly (TopicIdPartition & { readonly errorCode: number })[];
 }
 
-const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], refused: [] };
+const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], rejected: [] };
 
 async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
   const { services, context, request, requester, session, led } = operation;
   const open: SharePartition[] = [];
-  const rejected: Fetched['refused'][number][] = [];
+  const rejected: Fetched['rejected'][number][] = [];
   for (const one of rotated([...session.partitions.values()], request.shareSessionEpoch)) {
     const found = led.find(one);
     if (typeof found === 'number') rejected.push({ ...one, errorCode: found });
@@ -136,7 +136,7 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
   const { maxRecords, batchSize, maxWaitMs, minBytes } = request;
   const allowed = Math.min(services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
   const limitBytes = Math.min(request.maxBytes, allowed);
-  if (open.length === 0 || maxRecords <= 0 || limitBytes <= 0) return { ...NOTHING, refused: rejected };
+  if (open.length === 0 || maxRecords <= 0 || limitBytes <= 0) return { ...NOTHING, rejected };
   const params = {
     ...{ memberId: requester.memberId, partitions: open, settings: services.shares.settings(requester.groupId) },
     ...{ maxRecords, batchSize, maxWaitMs, minBytes, isStrict: request.shareAcquireMode === RECORD_LIMIT },
@@ -147,7 +147,7 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
   };
   const { timers } = services.runtime;
   const shared = await fetchShared(params, { timers, onConnectionClosed: (run) => context.onConnectionClosed(run) });
-  return { ...withinQuota(services, context, shared), refused: rejected };
+  return { ...withinQuota(services, context, shared), rejected };
 }
 
 /** Rotates the partitions so that each request starts with a different one. */
@@ -170,7 +170,7 @@ function withinQuota(services: BrokerServices, context: RequestContext, shared: 
 function buildResponse(
   { services, context, requester }: ShareFetchOperation,
   outcomes: readonly AcknowledgementOutcome[],
-  { throttleTimeMs, shared, refused: rejected }: Fetched,
+  { throttleTimeMs, shared, rejected }: Fetched,
 ): Response {
   const responses = new Map<string, readonly [string, PartitionResponse]>();
   const leaders = new CurrentLeaders(services, context.listenerName);

@@ -166,11 +166,11 @@ export class ClassicGroup implements Group {
 
   add(member: ClassicMember, respond: Respond<JoinResult> | null): void {
     if (member.groupInstanceId !== null) {
-      assert(!this.#staticMembers.has(member.groupInstanceId), `${member.groupInstanceId} is a member already`);
+      assert(!this.#staticMembers.has(member.groupInstanceId), `${member.groupInstanceId} is already a member`);
       this.#staticMembers.set(member.groupInstanceId, member.memberId);
     }
     if (this.#members.size === 0) this.protocolType = member.protocolType;
-    assert(this.protocolType === member.protocolType, 'a member has the protocol type of its group');
+    assert(this.protocolType === member.protocolType, "a member must use the group's protocol type");
     this.leaderId ??= member.memberId;
     this.#members.set(member.memberId, member);
     this.#countProtocols(member, 1);
@@ -215,7 +215,7 @@ export class ClassicGroup implements Group {
 
   /** Replaces the member that has the same group.instance.id. The caller fences the old one. */
   replaceStatic(old: ClassicMember, replacement: ClassicMember): void {
-    assert(old.groupInstanceId !== null && old.awaitingJoin === null, 'an answered static member is replaced');
+    assert(old.groupInstanceId !== null && old.awaitingJoin === null, 'the old member must be static with no pending join');
     this.#members.delete(old.memberId);
     this.#members.set(replacement.memberId, replacement);
     if (this.isLeader(old.memberId)) this.leaderId = replacement.memberId;
@@ -224,7 +224,7 @@ export class ClassicGroup implements Group {
   }
 
   addPendingJoin(memberId: string, session: Deadline): void {
-    assert(!this.hasMember(memberId), `${memberId} is a member already`);
+    assert(!this.hasMember(memberId), `${memberId} is already a member`);
     this.#pendingJoin.set(memberId, session);
   }
 
@@ -352,7 +352,7 @@ export class ClassicGroup implements Group {
     for (const [name, count] of inSetOrder([...votes], ([each]) => each)) {
       if (selected === undefined || count > (votes.get(selected) as number)) selected = name;
     }
-    assert(selected !== undefined, 'a protocol is selected among members');
+    assert(selected !== undefined, 'the members must have a common protocol');
     return selected;
   }
 

@@ -82,7 +82,7 @@ export class JoinGroup {
     const group = existing ?? new ClassicGroup(groupId, clock.nowMs());
     const result = this.#accept({ group, request, requester, respond });
     if (existing !== undefined) return result;
-    assert(result === NOTHING, 'joining a new group writes nothing yet');
+    assert(result === NOTHING, 'joining a new group must not write records');
     return this.#writeNewGroup(group, respond, holder?.tombstones() ?? []);
   }
 
@@ -253,7 +253,7 @@ export class JoinGroup {
   #replaceStatic(join: Join, oldMemberId: string, memberId: string): GroupResult {
     const { group, request } = join;
     const old = group.member(oldMemberId);
-    assert(old !== undefined, 'a static member is a member');
+    assert(old !== undefined, 'a static member must be in the group');
     this.#fence(group, old);
     const member = this.#replaceMember(group, old, memberId);
     const before = { ...pick(member) };
@@ -270,7 +270,7 @@ export class JoinGroup {
         // A returning leader would assume that its assignment covers the current partitions, so rebalance if it does
         // not.
         if (group.isLeader(memberId) && hasUnassignedPartitions(this.#context.image(), group)) {
-          const reason = `Leader ${memberId} comes back, and its assignment leaves out partitions of subscribed topics`;
+          const reason = `Leader ${memberId} rejoined, and its assignment omits partitions of subscribed topics`;
           return this.#rebalance.prepareOrComplete(group, withClientReason(reason, request));
         }
         return this.#keepAssignment(join, member, { oldMemberId, leaderBefore, before });

@@ -75,7 +75,7 @@ export class Members {
       this.#log(group, message);
       throw new KafkaError(ErrorCode.UNRELEASED_INSTANCE_ID, message);
     }
-    this.#log(group, `${who} takes the place of member ${existing.memberId}, using the ${protocolOf(caller)}.`);
+    this.#log(group, `${who} replaces member ${existing.memberId}, using the ${protocolOf(caller)}.`);
     const member = { ...existing, memberId, epoch: 0, previousEpoch: 0 };
     records.push(...replacement(group, existing, member));
     return member;

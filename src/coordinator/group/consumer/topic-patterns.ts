@@ -110,7 +110,7 @@ export class TopicPatterns {
   /** Stops a worker that has exceeded the time limit, and resubmits the other pending comparisons. */
   #onTimeout({ comparison, reject }: PendingComparison): void {
     this.#waiting.delete(comparison.id);
-    reject(invalid(comparison.patterns.join(' '), 'it takes too long'));
+    reject(invalid(comparison.patterns.join(' '), 'matching timed out'));
     const others = [...this.#waiting.values()];
     for (const { timer } of others) timer.cancel();
     this.#waiting.clear();
@@ -122,7 +122,7 @@ export class TopicPatterns {
     const thread = await (this.#startThread as StartThread)('coordinator/group/consumer/pattern-worker');
     thread.onMessage((message) => this.#receive(message as Matches));
     // A stopped worker reports its exit later, possibly after the next one has started.
-    thread.onEnd((error) => this.#live === thread && this.#end(error ?? new Error('the thread has ended')));
+    thread.onEnd((error) => this.#live === thread && this.#end(error ?? new Error('the worker thread exited')));
     this.#live = thread;
     return thread;
   }

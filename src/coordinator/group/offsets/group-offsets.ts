@@ -89,7 +89,7 @@ export class GroupOffsets {
     const errorCode = this.#commitError({ ...request, isTransactional: true });
     if (errorCode !== ErrorCode.NONE) {
       const code = TRANSACTIONAL_ERRORS.get(errorCode) ?? errorCode;
-      throw new KafkaError(code, `transactional commit to group ${request.groupId} refused`);
+      throw new KafkaError(code, `transactional commit to group ${request.groupId} rejected`);
     }
     return this.#records(request, -1);
   }
@@ -129,7 +129,7 @@ export class GroupOffsets {
     if (apiVersion < GROUP_ID_NOT_FOUND_FROM && errorCode !== ErrorCode.NONE && !this.#context.groups.get(groupId)) {
       throw new KafkaError(ErrorCode.ILLEGAL_GENERATION, `Group ${groupId} not found.`);
     }
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `commit to group ${groupId} refused`);
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `commit to group ${groupId} rejected`);
   }
 
   /** An unknown group is created by its first offset record. */

@@ -75,7 +75,7 @@ export class ShareGroups {
       );
     } catch (error) {
       if (error instanceof AssertionFailure) onBug(error);
-      else logger.warn(`[GroupId ${groupId}] The initialized partitions were not written down: ${causeText(error)}`);
+      else logger.warn(`[GroupId ${groupId}] Failed to persist the initialized partitions: ${causeText(error)}`);
     }
   }
 }

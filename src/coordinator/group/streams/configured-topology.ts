@@ -98,7 +98,7 @@ class PartitionCounts {
 
   #of(topic: string): number {
     const count = this.#existing(topic) ?? this.#decided.get(topic);
-    if (count === undefined) throw invalidTopology(`Topic ${topic} is read, but nothing writes it.`);
+    if (count === undefined) throw invalidTopology(`Topic ${topic} is a source, but no subtopology writes to it.`);
     return count;
   }
 

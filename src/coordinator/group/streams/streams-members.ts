@@ -63,7 +63,7 @@ export function findMember(
     const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by`;
     throw new KafkaError(ErrorCode.UNRELEASED_INSTANCE_ID, `${message} ${existing.memberId} member.`);
   }
-  log(`Static member with instance id ${instanceId} takes the place of member ${existing.memberId}.`);
+  log(`Static member with instance id ${instanceId} replaces member ${existing.memberId}.`);
   const member = { ...existing, memberId, epoch: 0, previousEpoch: 0 };
   records.push(...replacement(group, existing, member));
   return existing.memberId === memberId ? { member } : { member, replaced: existing };

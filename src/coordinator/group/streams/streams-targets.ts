@@ -165,7 +165,7 @@ export class StreamsTargets {
     });
     if (missingStandbys > 0)
       logger.warn(
-        `[GroupId ${groupId}] ${missingStandbys} standby tasks have no place: each needs another instance of the application.`,
+        `[GroupId ${groupId}] ${missingStandbys} standby tasks are unassigned: each needs another application instance.`,
       );
     return tasks;
   }

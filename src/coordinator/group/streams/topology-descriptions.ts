@@ -74,7 +74,7 @@ export class TopologyDescriptions {
       ...(isKept ? { description, bytes } : { description: null, bytes: MIN_ENTRY_BYTES }),
     });
     if (isKept) return;
-    const message = `The topology description has ${bytes} bytes, of which ${MAX_BYTES} are kept.`;
+    const message = `The topology description has ${bytes} bytes, but the limit is ${MAX_BYTES}.`;
     throw new KafkaError(ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, message);
   }
 

@@ -47,7 +47,7 @@ it('a pattern that takes too long is refused, and those behind it are compared a
   });
   const slow = expect(patterns.match([SLOW], ['t'])).rejects.toMatchObject({
     code: ErrorCode.INVALID_REGULAR_EXPRESSION,
-    message: 'SubscribedTopicRegex `slow` is not a valid regular expression: it takes too long.',
+    message: 'SubscribedTopicRegex `slow` is not a valid regular expression: matching timed out.',
   });
   const other = patterns.match(['t.*'], ['t', 'u']);
   await new Promise((resolve) => setImmediate(resolve));
