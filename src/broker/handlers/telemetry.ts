@@ -47,7 +47,8 @@ function subscriptionsRow(services: BrokerServices, manager: ClientMetricsManage
     response: getTelemetrySubscriptionsResponse,
     handle: ({ clientInstanceId }, context) => {
       const instance = manager.subscribe(clientInstanceId, context);
-      if (instance === null) throw new KafkaError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'requested before the push interval elapsed');
+      if (instance === null)
+        throw new KafkaError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'requested before the push interval elapsed');
       return {
         throttleTimeMs: 0,
         errorCode: ErrorCode.NONE,

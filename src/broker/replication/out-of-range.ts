@@ -24,14 +24,10 @@ export interface OutOfRange {
 export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartition[]> {
   const rejected: FollowedPartition[] = [];
   const behind: FollowedPartition[] = [];
-  await listLeaderOffsets(
-    range,
-    { followed: range.followed, timestamp: LATEST, rejected },
-    (one, leaderEnd) => {
-      if (leaderEnd < one.log.logEndOffset) truncateToLeader(one, leaderEnd, range.logger);
-      else behind.push(one);
-    },
-  );
+  await listLeaderOffsets(range, { followed: range.followed, timestamp: LATEST, rejected }, (one, leaderEnd) => {
+    if (leaderEnd < one.log.logEndOffset) truncateToLeader(one, leaderEnd, range.logger);
+    else behind.push(one);
+  });
   await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.
     if (leaderStart <= contiguousEnd(one.log) || one.log.closeGap(leaderStart)) return;

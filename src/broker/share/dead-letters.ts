@@ -66,7 +66,9 @@ export class DeadLetters {
       const { ranges, partition, groupId } = givenUp;
       const count = ranges.reduce((sum, range) => sum + sizeOf(range), 0);
       const records = `${count} records of ${partition.name} starting at offset ${ranges[0]?.firstOffset}`;
-      this.#logger.error(`Share group ${groupId} archived ${records} without writing them to the dead-letter queue: ${causeText(error)}`);
+      this.#logger.error(
+        `Share group ${groupId} archived ${records} without writing them to the dead-letter queue: ${causeText(error)}`,
+      );
     }
   }
 

@@ -105,7 +105,8 @@ export class ShareStatePersister implements SharePersister {
         if (!isRetriable || this.#isClosed || clock.monotonicMs() + pauseMs > giveUpAtMs) throw error;
       }
       await new Promise<void>((resolve) => timers.after(pauseMs, resolve, { unref: true }));
-      if (!mayRepeat()) throw new KafkaError(ErrorCode.NOT_COORDINATOR, 'Another broker is now the coordinator of the group.');
+      if (!mayRepeat())
+        throw new KafkaError(ErrorCode.NOT_COORDINATOR, 'Another broker is now the coordinator of the group.');
     }
   }
 

@@ -188,7 +188,10 @@ export class RemoteControllerChannel implements ControllerChannel {
       const version = link.version(request.which, request.version);
       if (version === undefined) {
         const { name } = request.which.request;
-        throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `controller ${to.id} supports no compatible version of ${name}`);
+        throw new KafkaError(
+          ErrorCode.UNSUPPORTED_VERSION,
+          `controller ${to.id} supports no compatible version of ${name}`,
+        );
       }
       const leftMs = attempt.giveUpAtMs - runtime.clock.monotonicMs();
       return await link.send(request.which, version, request.value, Math.max(1, Math.min(leftMs, requestTimeoutMs)));
@@ -218,10 +221,7 @@ export class RemoteControllerChannel implements ControllerChannel {
     const { clock, timers } = this.#options.runtime;
     const leftMs = attempt.giveUpAtMs - clock.monotonicMs();
     if (leftMs <= 0) {
-      throw new KafkaError(
-        ErrorCode.REQUEST_TIMED_OUT,
-        `${name.replace(/Request$/, '')} timed out: ${attempt.reason}`,
-      );
+      throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, `${name.replace(/Request$/, '')} timed out: ${attempt.reason}`);
     }
     const delayMs = Math.min(leftMs, backoffMs(BACKOFF, attempt.failures++));
     this.#checkOpen();

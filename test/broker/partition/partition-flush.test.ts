@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { batch, logConfig } from '../../storage/support.ts';
 import { turn } from '../harness.ts';
-import { FollowerWorld } from '../replication/follower-world.ts';
+import { FollowerWorld } from '../replication/follower-harness.ts';
 
 let world: FollowerWorld;
 

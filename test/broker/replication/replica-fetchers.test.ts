@@ -6,7 +6,7 @@ import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { OLD_MESSAGES, type OldMessageCase } from '../../protocol/old-messages.ts';
 import { batch, logConfig, readAll } from '../../storage/support.ts';
-import { bytesOf, FollowerWorld, settled } from './follower-world.ts';
+import { bytesOf, FollowerWorld, settled } from './follower-harness.ts';
 
 let world: FollowerWorld;
 

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { batch, logConfig } from '../../storage/support.ts';
-import { bytesOf, FollowerWorld, type Pair, settled, shape } from './follower-world.ts';
+import { bytesOf, FollowerWorld, type Pair, settled, shape } from './follower-harness.ts';
 
 let world: FollowerWorld;
 

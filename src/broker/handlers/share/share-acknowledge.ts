@@ -39,7 +39,10 @@ async function handleShareAcknowledge(
   const requester = requesterOf(services, context, request);
   const { shareSessionEpoch: epoch, isRenewAck } = request;
   if (epoch === INITIAL_EPOCH) {
-    throw new KafkaError(ErrorCode.INVALID_SHARE_SESSION_EPOCH, 'A share session must start with a ShareFetch request.');
+    throw new KafkaError(
+      ErrorCode.INVALID_SHARE_SESSION_EPOCH,
+      'A share session must start with a ShareFetch request.',
+    );
   }
   const { shares } = services;
   const session = shares.sessions.continue({ ...requester, epoch });

@@ -215,7 +215,10 @@ export class ClassicGroup implements Group {
 
   /** Replaces the member that has the same group.instance.id. The caller fences the old one. */
   replaceStatic(old: ClassicMember, replacement: ClassicMember): void {
-    assert(old.groupInstanceId !== null && old.awaitingJoin === null, 'the old member must be static with no pending join');
+    assert(
+      old.groupInstanceId !== null && old.awaitingJoin === null,
+      'the old member must be static with no pending join',
+    );
     this.#members.delete(old.memberId);
     this.#members.set(replacement.memberId, replacement);
     if (this.isLeader(old.memberId)) this.leaderId = replacement.memberId;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { createPartitions, deleteTopics } from '../../src/controller/topics/change-topics.ts';
-import { createTopics } from '../../src/controller/topics/create-topics.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import type { CreateTopicsRequest } from '../../src/protocol/messages/create-topics.ts';
-import { checkTopicName } from '../../src/protocol/topic-name.ts';
-import { directoryOf, Harness } from './harness.ts';
+import { createPartitions, deleteTopics } from '../../../src/controller/topics/change-topics.ts';
+import { createTopics } from '../../../src/controller/topics/create-topics.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { CreateTopicsRequest } from '../../../src/protocol/messages/create-topics.ts';
+import { checkTopicName } from '../../../src/protocol/topic-name.ts';
+import { directoryOf, Harness } from '../harness.ts';
 
 type Topic = CreateTopicsRequest['topics'][number];
 

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { registerController, unregisterBroker } from '../../src/controller/brokers/registration.ts';
-import { alterConfigs, incrementalAlterConfigs } from '../../src/controller/configs/alter-configs.ts';
-import { type FeatureUpdate, featureUpdates, updateFeatures } from '../../src/controller/features/update-features.ts';
-import { createTopics } from '../../src/controller/topics/create-topics.ts';
-import { SUPPORTED_FEATURES } from '../../src/metadata/features.ts';
-import { configsOf } from '../../src/metadata/image.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { codeOf, Harness, type HarnessOptions } from './harness.ts';
+import { registerController, unregisterBroker } from '../../../src/controller/brokers/registration.ts';
+import { alterConfigs, incrementalAlterConfigs } from '../../../src/controller/configs/alter-configs.ts';
+import {
+  type FeatureUpdate,
+  featureUpdates,
+  updateFeatures,
+} from '../../../src/controller/features/update-features.ts';
+import { createTopics } from '../../../src/controller/topics/create-topics.ts';
+import { SUPPORTED_FEATURES } from '../../../src/metadata/features.ts';
+import { configsOf } from '../../../src/metadata/image.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { codeOf, Harness, type HarnessOptions } from '../harness.ts';
 
 const SET = 0;
 const DELETE = 1;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { fenceLostBroker } from '../../src/controller/brokers/lost-broker.ts';
-import { registerBroker, registerController, unregisterBroker } from '../../src/controller/brokers/registration.ts';
-import { assignReplicasToDirs } from '../../src/controller/partitions/assign-directories.ts';
-import { electUncleanLeaders } from '../../src/controller/partitions/elections.ts';
-import { createTopics } from '../../src/controller/topics/create-topics.ts';
-import { codeOf, directoryOf, Harness, settle } from './harness.ts';
+import { fenceLostBroker } from '../../../src/controller/brokers/lost-broker.ts';
+import { registerBroker, registerController, unregisterBroker } from '../../../src/controller/brokers/registration.ts';
+import { assignReplicasToDirs } from '../../../src/controller/partitions/assign-directories.ts';
+import { electUncleanLeaders } from '../../../src/controller/partitions/elections.ts';
+import { createTopics } from '../../../src/controller/topics/create-topics.ts';
+import { codeOf, directoryOf, Harness, settle } from '../harness.ts';
 
 async function createTopic(harness: Harness, name: string, assignments: number[][]): Promise<void> {
   const request = {

@@ -1,9 +1,9 @@
 /** AlterClientQuotas. Errors, their words and the order of records are those of Apache Kafka 4.4.0. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { alterClientQuotas } from '../../src/controller/quotas/alter-client-quotas.ts';
-import { clientQuotaChanges, clientQuotasByEntity } from '../../src/metadata/client-quotas.ts';
-import { MetadataDelta } from '../../src/metadata/delta.ts';
-import { Harness } from './harness.ts';
+import { alterClientQuotas } from '../../../src/controller/quotas/alter-client-quotas.ts';
+import { clientQuotaChanges, clientQuotasByEntity } from '../../../src/metadata/client-quotas.ts';
+import { MetadataDelta } from '../../../src/metadata/delta.ts';
+import { Harness } from '../harness.ts';
 
 type Entity = Readonly<Record<string, string | null>>;
 /** Null removes. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { placeReplicas } from '../../src/controller/topics/placement.ts';
-import { metadataRecord } from '../../src/metadata/records.ts';
-import { nodeRandom } from '../../src/runtime/node/node-time.ts';
-import { imageOf } from '../metadata/support.ts';
-import { fc } from '../support/fast-check.ts';
-import { directoryOf } from './harness.ts';
+import { placeReplicas } from '../../../src/controller/topics/placement.ts';
+import { metadataRecord } from '../../../src/metadata/records.ts';
+import { nodeRandom } from '../../../src/runtime/node/node-time.ts';
+import { imageOf } from '../../metadata/support.ts';
+import { fc } from '../../support/fast-check.ts';
+import { directoryOf } from '../harness.ts';
 
 describe('placement', () => {
   interface Away {

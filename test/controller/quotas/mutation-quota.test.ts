@@ -1,11 +1,11 @@
 /** Topics that clients create and delete, held against their quota (KIP-599). */
 import { beforeEach, expect, it } from 'vitest';
-import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
-import { ClientQuotas } from '../../src/network/quotas/client-quotas.ts';
-import type { ApiRow } from '../../src/network/server/handler.ts';
-import { ALLOW_ALL } from '../../src/security/authorizer/authorization.ts';
-import { ANONYMOUS } from '../../src/security/principal.ts';
-import { Harness } from './harness.ts';
+import { controllerHandlers } from '../../../src/controller/handlers/controller-handlers.ts';
+import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
+import type { ApiRow } from '../../../src/network/server/handler.ts';
+import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
+import { ANONYMOUS } from '../../../src/security/principal.ts';
+import { Harness } from '../harness.ts';
 
 const [CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS] = [19, 20, 37];
 const THROTTLED = 'The throttling quota has been exceeded.';

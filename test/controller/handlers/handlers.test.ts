@@ -1,26 +1,26 @@
 /** The rows of the controller listener, through the codec as a client meets them. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createLogger, type Logger } from '../../src/base/logger.ts';
-import { BrokerConfig } from '../../src/config/broker-config.ts';
-import { controllerHandlers } from '../../src/controller/handlers/controller-handlers.ts';
-import type { ApiRow, RequestContext } from '../../src/network/server/handler.ts';
-import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
-import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import { createTopicsRequest, createTopicsResponse } from '../../src/protocol/messages/create-topics.ts';
-import { deleteTopicsRequest } from '../../src/protocol/messages/delete-topics.ts';
-import { describeClusterRequest } from '../../src/protocol/messages/describe-cluster.ts';
-import { describeConfigsRequest } from '../../src/protocol/messages/describe-configs.ts';
-import { describeQuorumRequest } from '../../src/protocol/messages/describe-quorum.ts';
-import { envelopeRequest, type envelopeResponse } from '../../src/protocol/messages/envelope.ts';
-import { incrementalAlterConfigsRequest } from '../../src/protocol/messages/incremental-alter-configs.ts';
-import { defaultPrincipalData } from '../../src/protocol/messages/principal.ts';
-import { updateFeaturesRequest } from '../../src/protocol/messages/update-features.ts';
-import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts';
-import { Operation } from '../../src/security/authorizer/acl.ts';
-import { type Action, ALLOW_ALL, Authorization } from '../../src/security/authorizer/authorization.ts';
-import { Harness } from './harness.ts';
+import { createLogger, type Logger } from '../../../src/base/logger.ts';
+import { BrokerConfig } from '../../../src/config/broker-config.ts';
+import { controllerHandlers } from '../../../src/controller/handlers/controller-handlers.ts';
+import type { ApiRow, RequestContext } from '../../../src/network/server/handler.ts';
+import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { decodeResponseFrame, encodeRequestFrame } from '../../../src/protocol/frames.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { createTopicsRequest, createTopicsResponse } from '../../../src/protocol/messages/create-topics.ts';
+import { deleteTopicsRequest } from '../../../src/protocol/messages/delete-topics.ts';
+import { describeClusterRequest } from '../../../src/protocol/messages/describe-cluster.ts';
+import { describeConfigsRequest } from '../../../src/protocol/messages/describe-configs.ts';
+import { describeQuorumRequest } from '../../../src/protocol/messages/describe-quorum.ts';
+import { envelopeRequest, type envelopeResponse } from '../../../src/protocol/messages/envelope.ts';
+import { incrementalAlterConfigsRequest } from '../../../src/protocol/messages/incremental-alter-configs.ts';
+import { defaultPrincipalData } from '../../../src/protocol/messages/principal.ts';
+import { updateFeaturesRequest } from '../../../src/protocol/messages/update-features.ts';
+import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts';
+import { Operation } from '../../../src/security/authorizer/acl.ts';
+import { type Action, ALLOW_ALL, Authorization } from '../../../src/security/authorizer/authorization.ts';
+import { Harness } from '../harness.ts';
 
 async function started(
   authorization = ALLOW_ALL,

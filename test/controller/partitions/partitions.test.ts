@@ -1,17 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { allocateProducerIds } from '../../src/controller/brokers/producer-ids.ts';
-import { alterPartition } from '../../src/controller/partitions/alter-partition.ts';
-import { assignReplicasToDirs } from '../../src/controller/partitions/assign-directories.ts';
-import { buildPartitionChange, type PartitionChangeOptions } from '../../src/controller/partitions/change-builder.ts';
-import { electLeaders, electPreferredLeaders } from '../../src/controller/partitions/elections.ts';
+import { allocateProducerIds } from '../../../src/controller/brokers/producer-ids.ts';
+import { alterPartition } from '../../../src/controller/partitions/alter-partition.ts';
+import { assignReplicasToDirs } from '../../../src/controller/partitions/assign-directories.ts';
+import {
+  buildPartitionChange,
+  type PartitionChangeOptions,
+} from '../../../src/controller/partitions/change-builder.ts';
+import { electLeaders, electPreferredLeaders } from '../../../src/controller/partitions/elections.ts';
 import {
   alterPartitionReassignments,
   listPartitionReassignments,
-} from '../../src/controller/partitions/reassignments.ts';
-import { createTopics } from '../../src/controller/topics/create-topics.ts';
-import type { PartitionImage } from '../../src/metadata/image.ts';
-import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { codeOf, directoryOf, Harness, recordText } from './harness.ts';
+} from '../../../src/controller/partitions/reassignments.ts';
+import { createTopics } from '../../../src/controller/topics/create-topics.ts';
+import type { PartitionImage } from '../../../src/metadata/image.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { codeOf, directoryOf, Harness, recordText } from '../harness.ts';
 
 const errorName = (code: number | undefined) => Object.entries(ErrorCode).find(([, value]) => value === code)?.[0];
 

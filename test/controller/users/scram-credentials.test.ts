@@ -1,11 +1,11 @@
 /** AlterUserScramCredentials. Errors, their words and the order of records are Kafka's. */
 import { beforeEach, expect, it, vi } from 'vitest';
-import { createLogger } from '../../src/base/logger.ts';
-import { alterScramCredentials } from '../../src/controller/users/scram-credentials.ts';
-import { PersistentMap } from '../../src/metadata/persistent-map.ts';
-import { scramCredential } from '../../src/metadata/scram-credentials.ts';
-import { SCRAM_MECHANISMS, scramKeys } from '../../src/security/sasl/scram.ts';
-import { Harness } from './harness.ts';
+import { createLogger } from '../../../src/base/logger.ts';
+import { alterScramCredentials } from '../../../src/controller/users/scram-credentials.ts';
+import { PersistentMap } from '../../../src/metadata/persistent-map.ts';
+import { scramCredential } from '../../../src/metadata/scram-credentials.ts';
+import { SCRAM_MECHANISMS, scramKeys } from '../../../src/security/sasl/scram.ts';
+import { Harness } from '../harness.ts';
 
 const [SHA_256, SHA_512] = SCRAM_MECHANISMS.map(({ type }) => type) as [number, number];
 const salted = Buffer.from('a salted password');

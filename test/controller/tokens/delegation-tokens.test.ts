@@ -1,11 +1,11 @@
 /** Life of a delegation token in the controller. Checks and records are those of Apache Kafka 4.4.0. */
 import { createHmac } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createToken, expireToken, renewToken } from '../../src/controller/tokens/delegation-tokens.ts';
-import { errorName } from '../../src/protocol/error-codes.ts';
-import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import { hmacOf } from '../../src/security/tokens/delegation-token.ts';
-import { Harness } from './harness.ts';
+import { createToken, expireToken, renewToken } from '../../../src/controller/tokens/delegation-tokens.ts';
+import { errorName } from '../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { hmacOf } from '../../../src/security/tokens/delegation-token.ts';
+import { Harness } from '../harness.ts';
 
 const CONFIG = { secretKey: 'secret', maxLifetimeMs: 1000, expiryTimeMs: 100, checkIntervalMs: 500 };
 const user = (name: string) => ({ type: 'User', name });
