@@ -13,9 +13,9 @@ import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 const MARKERS = { api: api(writeTxnMarkersRequest, writeTxnMarkersResponse), oldestVersion: 1 };
 const ADD_PARTITIONS = { api: api(addPartitionsToTxnRequest, addPartitionsToTxnResponse), oldestVersion: 4 };
 
-it('lets markers that wait for their commit hold up no request of another kind', async () => {
+it("does not block other requests behind markers that are waiting to commit", async () => {
   const markers = Promise.withResolvers<unknown>();
-  // As a broker does it: a request waits for the one before it.
+  // Like a real broker, handle one request at a time per connection.
   const openLink = async ({ address }: LinkOptions): Promise<Link> => {
     let before: Promise<unknown> = Promise.resolve();
     const send = (of: { readonly request: { readonly name: string } }) => {

@@ -1,4 +1,4 @@
-/** The ends of partitions, of this broker and of others. */
+/** End offsets of local and remote partitions. */
 import { expect, it } from 'vitest';
 import { EndOffsets } from '../../src/broker/end-offsets.ts';
 import { MetadataDelta } from '../../src/metadata/delta.ts';
@@ -13,7 +13,7 @@ const PARTITION = {
   ...{ leaderEpoch: 0, partitionEpoch: 0, directories: [] },
 };
 
-/** Partition 0 is led here, 1 to 3 by broker 2, and 4 by none. */
+/** Partition 0 is led locally, 1 to 3 by broker 2, and 4 has no leader. */
 function image() {
   const delta = new MetadataDelta(EMPTY_IMAGE);
   delta.replay(metadataRecord('topic', 0, { name: 't', topicId: T }), 0);
@@ -22,7 +22,7 @@ function image() {
   return delta.apply({ offset: 1, epoch: 1, timestampMs: 1 });
 }
 
-it('tells the ends of all partitions, and asks another broker once for those of a turn', async () => {
+it("returns all end offsets, with one request per remote broker per turn", async () => {
   const requests: ListOffsetsRequest[] = [];
   const known = image();
   const here = { checkLeader: () => ErrorCode.NONE, epochStartOffset: 5, log: { highWatermark: 7 } };
@@ -54,10 +54,10 @@ it('tells the ends of all partitions, and asks another broker once for those of 
     ...[ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
   ]);
   expect(requests).toHaveLength(1);
-  // Two share groups read the partition. A broker refuses a request that names one twice.
+  // Two share groups read the partition, and brokers reject duplicate partitions in a request.
   expect(await Promise.all([endOffsetOf(T, 1), endOffsetOf(T, 1)])).toEqual([101, 101]);
   expect(requests[1]?.topics[0]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([1]);
-  // A new leader does not know yet what is committed.
+  // A new leader does not know the high watermark yet.
   here.epochStartOffset = 8;
   await expect(endOffsetOf(T, 0)).rejects.toMatchObject({ code: ErrorCode.OFFSET_NOT_AVAILABLE });
 });

@@ -1,6 +1,6 @@
 /**
- * A broker without sockets and without a controller: real logs in a temporary directory, the real metadata publisher and handlers,
- * a clock that stands still, metadata that the test writes record by record, and requests through the codec.
+ * A broker without sockets or a controller. It uses real logs in a temporary directory, the real metadata publisher and
+ * handlers, and a manual clock. Tests apply metadata record by record, and requests go through the codec.
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -67,11 +67,11 @@ export interface HarnessOptions {
   readonly directories?: number;
   readonly files?: Files;
   readonly fetchSessionSlots?: number;
-  /** Without one every client may do everything. */
+  /** Without an authorizer, everything is allowed. */
   readonly authorizer?: Authorizer;
 }
 
-/** What the test says in the controller's place. */
+/** The controller's responses, supplied by the test. */
 export interface FakeController {
   forward: (context: RequestContext) => unknown;
   autoCreate: (names: readonly string[]) => Promise<ReadonlyMap<string, number>>;
@@ -89,10 +89,10 @@ export interface Asking {
 
 export interface Asked {
   readonly answer: Promise<Answer>;
-  /** Undefined until the answer is there. */
+  /** Undefined until the response is ready. */
   readonly settled: () => Answer | undefined;
   closeConnection(): void;
-  /** Whether later requests of the connection have to wait although this one is pipelined. */
+  /** Whether this request blocks later ones on its connection despite being pipelined. */
   readonly isHeld: () => boolean;
 }
 
@@ -100,7 +100,7 @@ export class BrokerHarness {
   readonly time = new ManualTime();
   readonly logger = new LineLogger();
   readonly replicas = new ReplicaManager();
-  /** In the place of the share coordinators. */
+  /** Stands in for the share coordinators. */
   readonly persister = new MemoryPersister();
   readonly config: BrokerConfig;
   readonly logs: LogManager;
@@ -108,10 +108,10 @@ export class BrokerHarness {
   readonly directories: readonly string[];
   readonly assigned: [string, number, string][] = [];
   readonly moveQuota = { isExceeded: false, record: (_bytes: number): void => {} };
-  /** What the partitions have asked the controller for. */
+  /** The ISR changes that partitions have proposed. */
   readonly proposals: IsrProposal[] = [];
   readonly coordinatorEvents: string[] = [];
-  /** Partitions that follow, with the leader. */
+  /** Follower partitions and their leaders. */
   readonly followed = new Map<string, string>();
   readonly controller: FakeController = {
     forward: () => {
@@ -126,7 +126,7 @@ export class BrokerHarness {
   readonly metadataPublisher: BrokerMetadataPublisher;
   readonly table: ReadonlyMap<number, ApiRow>;
   responseBytesLeft = Number.MAX_SAFE_INTEGER;
-  /** In the place of the transactions' coordinators. */
+  /** Stands in for the transaction coordinators. */
   transactions: BrokerServices['transactions'] = {
     verifyOrAdd: async () => () => ErrorCode.COORDINATOR_NOT_AVAILABLE,
   };
@@ -146,7 +146,7 @@ export class BrokerHarness {
     return BrokerHarness.#open(root, directories, config, options);
   }
 
-  /** Another broker on this one's directories, as after a restart; the metadata is taken over. */
+  /** Starts a new broker on the same directories and with the same metadata. */
   async restart(how: 'clean' | 'killed', options: HarnessOptions = {}): Promise<BrokerHarness> {
     if (how === 'clean') await this.logs.shutdown(1);
     else this.logs.abandon();
@@ -314,7 +314,7 @@ export class BrokerHarness {
     });
   }
 
-  /** One committed batch of metadata. */
+  /** Applies one committed metadata batch. */
   apply(...records: MetadataRecord[]): void {
     const delta = new MetadataDelta(this.image);
     let offset = this.image.offset;
@@ -323,7 +323,7 @@ export class BrokerHarness {
     this.metadataPublisher.onMetadataUpdate(delta, this.image);
   }
 
-  /** This broker, unfenced, and topics that it leads. */
+  /** Registers and unfences this broker, and creates topics that it leads. */
   withTopics(topics: Readonly<Record<string, TopicShape>>): this {
     const records = Object.entries(topics).flatMap(([name, shape], n) =>
       topicRecords(name, { id: topicId(n), ...shape }),
@@ -338,7 +338,7 @@ export class BrokerHarness {
     return partition;
   }
 
-  /** As the dispatcher does it: decode, handle, encode; and what a client makes of that. */
+  /** Decodes, handles and encodes like the dispatcher, then decodes the response like a client. */
   ask(apiKey: number, apiVersion: number, request: object, asking: Asking = {}): Asked {
     const row = this.table.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
     const header = { correlationId: 1, clientId: 'cid' };
@@ -367,7 +367,7 @@ export class BrokerHarness {
     return decodeMessage(row.response, version, encodeMessage(row.response, version, answer as never)) as Answer;
   }
 
-  /** One record after the other, each in a batch of its own. */
+  /** Appends each value in its own batch. */
   append(topic: string, ...values: string[]): void {
     for (const value of values) this.partition(topic).append(records({}, value), false);
   }
@@ -378,7 +378,7 @@ export class BrokerHarness {
   }
 }
 
-/** Like the network's own: what it tells of its connection are getters, which a copy of its fields has not. */
+/** As in the real context, the connection properties are getters, so spreading the object loses them. */
 class TestContext implements RequestContext {
   readonly apiKey: number;
   readonly apiVersion: number;
@@ -442,7 +442,7 @@ class TestContext implements RequestContext {
   }
 }
 
-/** Lets promises and `soon` run. */
+/** Lets promises and `soon` callbacks run. */
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export interface TopicShape {
@@ -525,7 +525,7 @@ export function unfence(id = 1, epoch = 5): MetadataRecord {
   return metadataRecord('brokerRegistrationChange', 2, { brokerId: id, brokerEpoch: epoch, fenced: -1 });
 }
 
-/** A batch of these values at the harness's time. */
+/** A batch of these values, timestamped by the harness clock. */
 export function records(options: BatchOptions & { readonly timestamp?: number }, ...values: string[]): Buffer {
   const { timestamp = 1_700_000_000_000, ...rest } = options;
   return buildBatch(

@@ -26,7 +26,7 @@ function given(changes: Readonly<Record<string, string | null>>): Map<string, st
   return new Map(Object.entries(changes).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 }
 
-it('dynamic configs that change nothing are said for what they were altered, one line for the same keys', () => {
+it("warns about ineffective dynamic configs by resource, with one line per set of keys", () => {
   expect(
     said([
       [BROKER, '1', { 'num.io.threads': '9', 'background.threads': '11', 'max.connections': '5' }],
@@ -45,7 +45,7 @@ it('dynamic configs that change nothing are said for what they were altered, one
   ]);
 });
 
-it('nothing is said of other brokers, of what is taken back, and of defaults', () => {
+it("does not warn about other brokers, removed configs or defaults", () => {
   expect(
     said([
       [BROKER, '2', { 'num.io.threads': '9' }],
@@ -55,7 +55,7 @@ it('nothing is said of other brokers, of what is taken back, and of defaults', (
   ).toEqual([]);
 });
 
-it('a config of all brokers that this node cannot have beside its own is said with the reason', () => {
+it("warns with the reason when a cluster-wide config conflicts with this node's configs", () => {
   const altered: Altered = [[BROKER, '', { 'log.cleaner.threads': '2', 'max.connections': '50' }]];
   expect(said(altered)).toEqual([]);
   expect(said(altered, { 'log.cleaner.dedupe.buffer.size': '2097152' })).toEqual([

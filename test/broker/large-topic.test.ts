@@ -1,9 +1,9 @@
-/** The logs of a topic with many partitions are made before the topic is shown, and clients are served in between. */
+/** The logs of a large topic are created before the topic is published, and clients are served meanwhile. */
 import { expect, it } from 'vitest';
 import { MetadataDelta } from '../../src/metadata/delta.ts';
 import { BrokerHarness, topicId, topicRecords } from './harness.ts';
 
-it('a large topic is made in several turns of the loop', async () => {
+it("a large topic is created over several event loop turns", async () => {
   const broker = await BrokerHarness.start();
   try {
     const delta = new MetadataDelta(broker.image);

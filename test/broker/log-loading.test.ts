@@ -7,8 +7,8 @@ import { BrokerHarness, DIRECTORY_IDS, topicId } from './harness.ts';
 let open: BrokerHarness | null = null;
 afterEach(() => open?.remove());
 
-describe('after a restart, or with several directories', () => {
-  it('gives the logs that a start finds the configuration of their topics', async () => {
+describe("log loading", () => {
+  it("applies topic configs to the logs found at startup", async () => {
     const configs = { 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.bytes': '1048576' };
     const first = (await BrokerHarness.start()).withTopics({ kept: { configs }, plain: {} });
     open = first;
@@ -21,12 +21,12 @@ describe('after a restart, or with several directories', () => {
     expect(open.partition('plain').log.config).toEqual(first.partition('plain').log.config);
   });
 
-  it('tells in which of several directories it has put a replica', async () => {
+  it("reports which directory it placed a replica in", async () => {
     open = (await BrokerHarness.start({ directories: 2 })).withTopics({ t: { directories: [UNASSIGNED_DIR] } });
     expect(open.assigned).toEqual([[topicId(0), 0, DIRECTORY_IDS[0]]]);
   });
 
-  it('begins no empty log for a replica whose directory is gone', async () => {
+  it("does not create an empty log for a replica whose directory is missing", async () => {
     const first = (await BrokerHarness.start({ directories: 2 })).withTopics({
       lost: { directories: [DIRECTORY_IDS[1]] },
       kept: {},
@@ -50,7 +50,7 @@ describe('after a restart, or with several directories', () => {
   });
 });
 
-it("a new log is reported with its topic's own configs, in Kafka's words", async () => {
+it("logs the creation of a log with its topic's overrides, in Kafka's format", async () => {
   const configs = {
     'segment.bytes': '1048576',
     'compression.type': 'gzip',

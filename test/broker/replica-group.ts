@@ -1,7 +1,7 @@
 /**
- * Three replicas of one partition on real logs, a controller in a few lines, and a network that a seed decides: metadata
- * comes late, fetches and their answers are held back or lost, proposals are applied without their answer coming home.
- * After every step the promises of replication are checked.
+ * Three replicas of one partition on real logs, with a minimal controller and a seeded network. Metadata arrives late,
+ * fetches and responses are delayed or lost, and proposals are applied without a response. The replication invariants
+ * are checked after every step.
  */
 import { type PartitionRead, planFetch } from '../../src/broker/fetch/plan-fetch.ts';
 import type { IsrProposal, IsrResult } from '../../src/broker/partition/isr-proposal.ts';
@@ -27,7 +27,7 @@ export interface GroupOptions {
   readonly maxLagMs: number;
 }
 
-/** The metadata at one moment, as a broker may see it late. */
+/** A metadata snapshot, which a broker may see late. */
 interface View {
   readonly state: PartitionState;
   readonly fenced: ReadonlySet<number>;
@@ -79,7 +79,7 @@ export class ReplicaGroup {
     for (const { partition } of this.#replicas) partition.applyState(state);
   }
 
-  /** One thing happens. */
+  /** Runs one random event. */
   step(): void {
     const replica = this.#replicas[this.#random.int(IDS.length)] as Replica;
     const dice = this.#random.int(100);
@@ -96,7 +96,7 @@ export class ReplicaGroup {
     this.#check();
   }
 
-  /** No more faults: everything that is under way arrives until nothing is left to do. */
+  /** Stops injecting faults and delivers everything in flight until the group is idle. */
   heal(): void {
     for (const { id } of this.#replicas) if (this.#now.fenced.has(id)) this.#unfence(id);
     for (let round = 0; round < 60; round++) {
@@ -175,7 +175,7 @@ export class ReplicaGroup {
     return replica;
   }
 
-  /** Whoever believes that it leads takes writes. */
+  /** Any replica that believes it is the leader accepts writes. */
   #append({ partition }: Replica): void {
     try {
       const { lastOffset } = partition.append(batch(), true);
@@ -250,7 +250,7 @@ export class ReplicaGroup {
     }
   }
 
-  /** Some steps, one by one or all at once. */
+  /** Applies some metadata versions, one by one or all at once. */
   #seeLater(replica: Replica): void {
     const steps = 1 + this.#random.int(4);
     if (this.#random.int(2) === 0) this.#seeMetadata(replica, steps);
@@ -269,7 +269,7 @@ export class ReplicaGroup {
     }
   }
 
-  /** The controller takes a proposal; now and then its answer is lost and the proposal comes again. */
+  /** The controller handles a proposal. Sometimes the response is lost and the proposal is retried. */
   #decide(replica: Replica): void {
     replica.proposals = replica.proposals.filter((proposal) => proposal.isCurrent());
     const proposal = replica.proposals[0];
@@ -301,7 +301,7 @@ export class ReplicaGroup {
     if (heard?.proposal.onResult(heard.answer)) replica.proposals.push(heard.proposal);
   }
 
-  /** A session runs out, or a broker comes back. Its process goes on either way. */
+  /** A session expires or a broker is unfenced. The process keeps running either way. */
   #changeFencing({ id }: Replica): void {
     const leader = this.#now.state.leader;
     if (this.#now.fenced.has(id)) this.#unfence(id);

@@ -1,7 +1,7 @@
 /**
- * Five brokers that come, go, forget, shrink and grow ISRs, are reassigned and unregistered, in any order: partitions
- * stay sound, epochs only rise, a clean election never takes a leader who may lack a record, and once all are back every
- * partition that can have a leader has one.
+ * Five brokers start, stop, lose data, change ISRs, are reassigned and are unregistered in random order. Partitions
+ * must stay valid, epochs must only increase, and a clean election must never pick a leader that may lack a record.
+ * Once all brokers are back, every partition that can have a leader must have one.
  */
 
 import { expect, it } from 'vitest';
@@ -29,7 +29,7 @@ import { fc } from '../support/fast-check.ts';
 import { directoryOf, Harness, settle } from './harness.ts';
 
 const BROKERS = [1, 2, 3, 4, 5];
-/** The replicas of one partition each. */
+/** Each topic has one partition with these replicas. */
 const TOPICS = [[1, 2, 3], [2, 3], [4], [5, 1]];
 
 const KINDS = [
@@ -53,7 +53,7 @@ const KINDS = [
   'loseDirectory',
   'assignDirectory',
 ] as const;
-/** What may lose records, and says so. */
+/** Steps that are explicitly allowed to lose records. */
 const UNCLEAN_KINDS = ['electUnclean', 'uncleanByConfig', 'electUncleanPeriodic', 'changeElr'] as const;
 
 type Kind = (typeof KINDS)[number] | (typeof UNCLEAN_KINDS)[number];
@@ -83,7 +83,7 @@ function submit<T>(harness: Harness, operation: Operation<T>): Promise<T> {
   return harness.controller.submit('step', operation);
 }
 
-/** A leader in good faith: it proposes who is active, with the epochs that are right. */
+/** A well-behaved leader, which proposes active brokers with their current epochs. */
 function proposeIsr(harness: Harness, { topic, brokers, kind }: Step): Promise<unknown> {
   const { image } = harness.controller;
   const partition = partitionsOf(image)[topic] as PartitionImage;
@@ -122,7 +122,7 @@ function proposeIsr(harness: Harness, { topic, brokers, kind }: Step): Promise<u
   );
 }
 
-/** Who has begun to shut down goes through with it. */
+/** A broker that has started shutting down continues to. */
 async function heartbeat(harness: Harness, id: number, fields: Parameters<Harness['heartbeat']>[1]): Promise<void> {
   const broker = harness.controller.image.brokers.get(id);
   if (broker?.inControlledShutdown !== true) await harness.heartbeat(id, fields);
@@ -216,7 +216,7 @@ function run(harness: Harness, step: Step): Promise<unknown> {
   }
 }
 
-/** A step may be refused; a failed assert is a bug. */
+/** A step may be rejected, but a failed assertion is a bug. */
 function onlyRefused(error: unknown): void {
   if (error instanceof AssertionFailure) throw error;
 }
@@ -243,7 +243,7 @@ function checkSound(image: MetadataImage, where: string, isStrict: boolean): voi
       p.removing.every((id) => p.replicas.includes(id)),
       what,
     ).toBe(true);
-    // Without eligible replicas the last one stays; where records may be lost, a replica is put there that is away.
+    // Without ELR the last ISR member stays. With unclean elections, an offline replica may be put in the ISR.
     const mayBeAway = p.leader === -1 && p.isr.length === 1 && !isStrict;
     const areHere = p.isr.every((id) => image.brokers.get(id)?.fenced === false);
     expect(areHere || mayBeAway, what).toBe(true);
@@ -259,10 +259,10 @@ function checkSteps(before: MetadataImage, after: MetadataImage, kind: Kind): vo
     if (is.leader === was.leader) continue;
     expect(is.leaderEpoch, what).toBeGreaterThan(was.leaderEpoch);
     if (is.leader === -1 || is.leaderRecoveryState === RECOVERING) continue;
-    // What came into the ISR in the same step was proposed by the leader of before.
+    // Replicas that joined the ISR in the same step were proposed by the previous leader.
     const mayLead = [...was.isr, ...was.elr, ...(was.leader === -1 ? [] : is.isr)];
-    // Where records may be lost, a cancelled reassignment without an ISR lets the first replica lead, as in Kafka, which does
-    // not mark the partition as recovering.
+    // With unclean elections, cancelling a reassignment that leaves no ISR elects the first replica. As in Kafka, the
+    // partition is not marked as recovering.
     if (kind === 'cancel' && was.isr.every((id) => was.adding.includes(id))) mayLead.push(is.replicas[0] as number);
     expect(mayLead, what).toContain(is.leader);
   }
@@ -283,7 +283,7 @@ function checkHealed(image: MetadataImage): void {
     const safe = p.isr.length > 0 ? p.isr : p.elr;
     const what = JSON.stringify(p);
     expect(safe, what).toEqual([]);
-    // Its last leader was taken from it, or is no replica any more: only an unclean election can help.
+    // The last leader was removed or is no longer a replica, so only an unclean election can help.
     expect(p.lastKnownElr.length !== 1 || !p.replicas.includes(p.lastKnownElr[0] as number), what).toBe(true);
   }
 }
@@ -302,7 +302,7 @@ async function start(elr: number): Promise<Harness> {
   return harness;
 }
 
-it('keeps partitions sound and loses no leader that could be kept', async () => {
+it("keeps partitions valid and never loses a leader unnecessarily", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(stepOf(KINDS), { minLength: 20, maxLength: 80 }), async (steps) => {
       const harness = await start(1);
@@ -322,7 +322,7 @@ it('keeps partitions sound and loses no leader that could be kept', async () => 
   );
 });
 
-it('keeps partitions sound where unclean elections are allowed, with and without eligible replicas', async () => {
+it("keeps partitions valid with unclean elections, with and without ELR", async () => {
   const anySteps = fc.array(stepOf([...KINDS, ...UNCLEAN_KINDS]), { minLength: 20, maxLength: 80 });
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(0, 1), anySteps, async (elr, steps) => {

@@ -23,7 +23,7 @@ const configsIn = (image: Harness['controller']['image']) =>
   [...(image.configs.get('4:')?.keys() ?? [])].filter((name) => name !== 'min.insync.replicas').sort();
 const lastRecords = () => (quorum.records().at(-1) ?? []).map(recordText);
 
-/** Brokers that every controller knows by their epochs. */
+/** Registers brokers and shares their epochs with every controller's harness. */
 async function join(member: Harness, ...ids: number[]): Promise<void> {
   await member.join(...ids);
   for (const other of quorum.members) for (const [id, epoch] of member.epochs) other.epochs.set(id, epoch);
@@ -47,7 +47,7 @@ function expectAllAlike(): void {
 }
 
 describe('a standby controller', () => {
-  it('follows the log, and answers that another one is active', async () => {
+  it("follows the log and reports that another controller is active", async () => {
     await write(quorum.member(1), config('a'));
     expect(configsIn(quorum.member(2).controller.image)).toEqual(['a']);
     expect(await codeOf(write(quorum.member(2), config('b')))).toBe(
@@ -56,7 +56,7 @@ describe('a standby controller', () => {
     expectAllAlike();
   });
 
-  it('that takes over goes on where the log ends, and writes nothing that is not needed', async () => {
+  it("takes over at the log end and writes no unnecessary records", async () => {
     await join(quorum.member(1), 1, 2);
     await createTopic(quorum.member(1), 't', [[1, 2]]);
     const before = quorum.records().length;
@@ -69,7 +69,7 @@ describe('a standby controller', () => {
     expectAllAlike();
   });
 
-  it('begins with a snapshot when it was away for long', async () => {
+  it("starts from a snapshot after a long absence", async () => {
     await join(quorum.member(1), 1, 2);
     quorum.cut(3);
     await createTopic(quorum.member(1), 't', [[1, 2]]);
@@ -81,14 +81,14 @@ describe('a standby controller', () => {
     quorum.elect(3);
     await write(quorum.member(3), config('c'));
     expect(configsIn(quorum.member(1).controller.image)).toEqual(['a', 'b', 'c']);
-    // Registered before the snapshot: caught up is who has applied what the snapshot holds.
+    // The broker registered before the snapshot, so it is caught up once it has applied the snapshot.
     expect(await quorum.member(3).heartbeat(1, { currentMetadataOffset: 3 })).toMatchObject({ isCaughtUp: false });
     expect(await quorum.member(3).heartbeat(1)).toMatchObject({ isCaughtUp: true });
   });
 });
 
-describe('leadership that is lost', () => {
-  it('takes back what was never committed, and says so to who waits', async () => {
+describe("losing leadership", () => {
+  it("reverts uncommitted records and fails pending operations", async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await write(first, config('kept'));
     quorum.autoCommit = false;
@@ -105,7 +105,7 @@ describe('leadership that is lost', () => {
     expectAllAlike();
   });
 
-  it('keeps what the next leader commits, though who asked could not be told', async () => {
+  it("keeps records that the next leader commits, even though the operation failed", async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     const answer = codeOf(write(first, config('survives')));
@@ -117,7 +117,7 @@ describe('leadership that is lost', () => {
     expectAllAlike();
   });
 
-  it('and found again in a later epoch begins from what is committed', async () => {
+  it("and regaining it in a later epoch restarts from the committed state", async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     const answer = codeOf(write(first, config('lost')));
@@ -130,7 +130,7 @@ describe('leadership that is lost', () => {
     expectAllAlike();
   });
 
-  it('amid an operation of several batches keeps the part that is committed, and only that', async () => {
+  it("during a multi-batch operation keeps only the committed batches", async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     quorum.autoCommit = false;
     quorum.maxBatchRecords = 2;
@@ -146,7 +146,7 @@ describe('leadership that is lost', () => {
     expectAllAlike();
   });
 
-  it('with a large operation behind small ones leaves nobody with less than the log', async () => {
+  it("with a large operation queued after small ones leaves no controller behind the log", async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     quorum.maxBatchRecords = 2;
@@ -160,7 +160,7 @@ describe('leadership that is lost', () => {
   });
 });
 
-it('a broker with more partitions than a batch takes is fenced in several', async () => {
+it("fences a broker in several batches when its partitions exceed one", async () => {
   const [first] = quorum.members as [Harness];
   await join(first, 1, 2);
   for (const name of ['a', 'b', 'c'])
@@ -177,8 +177,8 @@ it('a broker with more partitions than a batch takes is fenced in several', asyn
   expectAllAlike();
 });
 
-describe("raft's own records", () => {
-  it('between those of the controller disturb nobody', async () => {
+describe("raft control records", () => {
+  it("can be interleaved with controller records", async () => {
     const [first] = quorum.members as [Harness];
     quorum.appendControl();
     expect(await write(first, config('a'))).toBe('done');
@@ -193,10 +193,10 @@ describe("raft's own records", () => {
   });
 });
 
-describe('a transaction that a former controller left open', () => {
+describe("a transaction left open by a previous controller", () => {
   const begin = metadataRecord('beginTransaction', 0, { name: 'something large' });
 
-  it('is ended by the next one, and leaves no trace', async () => {
+  it("is aborted by the next controller without a trace", async () => {
     const [first, second, third] = quorum.members as [Harness, Harness, Harness];
     quorum.autoCommit = false;
     void write(first, begin, config('half')).catch(() => {});
@@ -208,7 +208,7 @@ describe('a transaction that a former controller left open', () => {
     for (const member of [first, second, third]) expect(configsIn(member.controller.committedImage)).toEqual(['whole']);
   });
 
-  it('is ended again when the first attempt was lost, also by the same controller', async () => {
+  it("is aborted again when the first attempt was lost, even by the same controller", async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     quorum.autoCommit = false;
     void write(first, begin, config('half')).catch(() => {});
@@ -224,7 +224,7 @@ describe('a transaction that a former controller left open', () => {
 });
 
 describe('brokers', () => {
-  it('that were unfenced get a whole session to find the new controller', async () => {
+  it("that were unfenced get a full session to find the new controller", async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await join(first, 1, 2);
     await createTopic(first, 't', [[1, 2]]);
@@ -241,7 +241,7 @@ describe('brokers', () => {
     expectAllAlike();
   });
 
-  it('are not blamed for the time in which the controller itself stood still', async () => {
+  it("are not charged for the time that the controller was stalled", async () => {
     const [first] = quorum.members as [Harness];
     await join(first, 1, 2);
     first.time.advance(2_000);
@@ -258,7 +258,7 @@ describe('brokers', () => {
     expect([...first.controller.image.brokers.values()].map(({ fenced }) => fenced)).toEqual([false, true]);
   });
 
-  it('that are all silent are fenced one after the other without waiting', async () => {
+  it("that are all silent are fenced in sequence without delay", async () => {
     const [first] = quorum.members as [Harness];
     await join(first, 1, 2, 3);
     first.time.advance(SESSION_MS + SESSION_MS / 8 + 30);
@@ -266,7 +266,7 @@ describe('brokers', () => {
     expect([...first.controller.image.brokers.values()].map(({ fenced }) => fenced)).toEqual([true, true, true]);
   });
 
-  it('may go on with a shutdown that the former controller had begun', async () => {
+  it("can continue a shutdown that started under the previous controller", async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await join(first, 1, 2);
     await createTopic(first, 't', [[1, 2]]);

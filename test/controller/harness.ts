@@ -1,4 +1,4 @@
-/** A controller over a raft that commits when the test says so, with brokers that come and go, and its records as text. */
+/** A controller on a fake raft that commits on demand, with helpers to manage brokers and print records. */
 import { assert } from '../../src/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../src/base/logger.ts';
 import { brokerHeartbeat, type HeartbeatReply } from '../../src/controller/brokers/heartbeat.ts';
@@ -17,7 +17,7 @@ import { ManualTime } from '../support/manual-time.ts';
 
 export const CLUSTER_ID = 'Z2m4mKBFQvmNMZ2rQ0aQ3A';
 
-/** A directory id for a broker, readable in traces. */
+/** A broker's directory id, readable in traces. */
 export function directoryOf(brokerId: number, index = 0): string {
   return `DIR${index}broker${brokerId}`.padEnd(21, 'x').concat('A');
 }
@@ -28,10 +28,10 @@ export class ScriptedRaft implements RaftClient {
   epoch = 1;
   isLeader = true;
   level = 0;
-  /** Committed at once unless this is off. */
+  /** Whether appends commit immediately. */
   autoCommit = true;
   failAppend: Error | null = null;
-  /** Why the voters cannot have a higher kraft.version yet. */
+  /** The error for kraft.version upgrades that the voters are not ready for. */
   failUpgrade: KafkaError | null = null;
   resigned = 0;
   readonly log: MetadataRecord[][] = [];
@@ -86,7 +86,7 @@ export class ScriptedRaft implements RaftClient {
     }
   }
 
-  /** What a leader that failed had appended is gone, as after another one took over. */
+  /** Discards uncommitted appends, as after a leader change. */
   lose(): void {
     for (const { values } of this.#pending.splice(0)) this.#next -= values.length;
   }
@@ -140,7 +140,7 @@ export class ScriptedRaft implements RaftClient {
   }
 }
 
-/** Knows three topic configs, one of them a list. */
+/** Supports three topic configs, one of which is a list. */
 export const RULES: TopicConfigValidator = {
   checkTopic(overrides) {
     for (const [name, value] of overrides) {
@@ -175,7 +175,7 @@ export const RULES: TopicConfigValidator = {
   ],
 };
 
-/** Counts up: the same ids in every run. */
+/** A counter, so that every run gets the same ids. */
 class CountingRandom implements Random {
   #count = 0;
 
@@ -306,7 +306,7 @@ export class Harness {
     return this.controller.submit('heartbeat', (context) => brokerHeartbeat(context, request));
   }
 
-  /** Brokers that are registered and unfenced. */
+  /** Registers and unfences the brokers. */
   async join(...ids: number[]): Promise<void> {
     for (const id of ids) {
       await this.register(id);
@@ -331,7 +331,7 @@ const HIDDEN = new Set([
   'directories',
 ]);
 
-/** `PartitionChange{partitionId:0, isr:[1]}`: what differs from the defaults, without ids that vary. */
+/** Formats the non-default fields without random ids, as in `PartitionChange{partitionId:0, isr:[1]}`. */
 export function recordText(record: MetadataRecord): string {
   const name = recordName(record.type).replace(/Record$/, '');
   const defaults: Record<string, unknown> =

@@ -1,6 +1,6 @@
 /**
- * The same requests of five brokers, step by step, to our controller and (recorded, parity/record.ts) to Apache Kafka
- * 4.4.0's: the same answers, the same records in the same order. In clusters of today and of former releases.
+ * Sends the same requests of five brokers to kts and to Apache Kafka 4.4.0 (recorded by parity/record.ts). Responses
+ * and records must match in order, for current and older releases.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { playRandom, RANDOM } from './parity/random.ts';
 import { play } from './parity/script.ts';
 import { RELEASES, type Release, World } from './parity/world.ts';
 
-/** By the name of the step. */
+/** Keyed by step name. */
 function steps(text: string): Map<string, string> {
   return new Map(
     text
@@ -40,7 +40,7 @@ describe.each(games)('$name', async (game) => {
   await game.play(world);
   const actual = steps(world.lines.join('\n'));
 
-  it('has the steps that were recorded', () => {
+  it("has the recorded steps", () => {
     expect([...actual.keys()]).toEqual([...expected.keys()]);
   });
 

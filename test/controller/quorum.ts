@@ -1,7 +1,7 @@
 /**
- * Several controllers over one metadata log. The test says who leads, how far the log is committed, and what of it is
- * lost with a leader; the log itself keeps raft's promise to its listeners: every committed batch once, in order, and
- * leadership told to the new leader only behind all that came before it.
+ * Several controllers on one metadata log. The test controls the leader, the commit point and what is lost on failover.
+ * The log keeps raft's listener contract: each committed batch is delivered once and in order, and a new leader is
+ * notified only after all earlier batches.
  */
 
 import type { MetadataImage } from '../../src/metadata/image.ts';
@@ -14,7 +14,7 @@ interface Batch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
-  /** None in a control batch. */
+  /** Empty for a control batch. */
   readonly values: readonly Uint8Array[];
 }
 
@@ -27,7 +27,7 @@ class Member extends ScriptedRaft {
   override readonly nodeId: number;
   readonly #quorum: Quorum;
   listener: RaftListener | null = null;
-  /** The batches it was given. */
+  /** The number of batches delivered to it. */
   given = 0;
   told = { leaderId: -1, epoch: 0 };
 
@@ -70,7 +70,7 @@ class Member extends ScriptedRaft {
 export class Quorum {
   readonly members: readonly Harness[];
   leader = { leaderId: -1, epoch: 0 };
-  /** Every append is committed at once. */
+  /** Whether appends commit immediately. */
   autoCommit = true;
   maxBatchRecords = Number.POSITIVE_INFINITY;
   #log: Batch[] = [];
@@ -112,24 +112,24 @@ export class Quorum {
     this.#log.push({ baseOffset, lastOffset, epoch: this.leader.epoch, values: values.map((value) => value.slice()) });
   }
 
-  /** What raft writes by itself: a change of voters. */
+  /** Appends a raft control batch, such as a voter change. */
   appendControl(): void {
     this.#push([], 1);
     if (this.autoCommit) this.commit();
   }
 
-  /** All of the log, or so many more batches. */
+  /** Commits this many more batches, or the whole log. */
   commit(batches = Number.POSITIVE_INFINITY): void {
     this.#committed = Math.min(this.#log.length, this.#committed + batches);
     this.deliver();
   }
 
-  /** The uncommitted end goes, as when those who hold a majority never had it. */
+  /** Discards the uncommitted tail, as if it had never reached a majority. */
   lose(): void {
     this.#log = this.#log.slice(0, this.#committed);
   }
 
-  /** A new leader in a new epoch; the log that it has is committed behind its first control batch. */
+  /** Elects a leader in a new epoch. Its log commits along with its first control batch. */
   elect(leaderId: number): void {
     this.leader = { leaderId, epoch: this.leader.epoch + 1 };
     this.#push([], 1);
@@ -137,13 +137,13 @@ export class Quorum {
     this.commit();
   }
 
-  /** Nobody leads: what waits learns it. */
+  /** Leaves the quorum without a leader, which fails pending operations. */
   resign(): void {
     this.leader = { leaderId: -1, epoch: this.leader.epoch + 1 };
     this.#tell();
   }
 
-  /** It is given nothing until it is healed. */
+  /** Delivers nothing to this controller until it is healed. */
   cut(id: number): void {
     this.#cut.add(id);
   }
@@ -153,12 +153,12 @@ export class Quorum {
     this.deliver();
   }
 
-  /** A snapshot of all that is committed; who is behind it starts there. */
+  /** Snapshots the committed state. Controllers that are behind start from it. */
   snapshot(image: MetadataImage): void {
     this.#snapshot = { endOffset: this.committedEnd, values: [...metadataRecordsOf(image)].map(encodeRecord) };
   }
 
-  /** The records of the log, batch by batch, control batches left out. */
+  /** The records of each batch, excluding control batches. */
   records(): MetadataRecord[][] {
     return this.#log.filter(({ values }) => values.length > 0).map(({ values }) => values.map((v) => decodeRecord(v)));
   }

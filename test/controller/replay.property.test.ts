@@ -1,6 +1,6 @@
 /**
- * Whatever operations come, fail, are committed or lost: the controller's committed state is the replay of the committed
- * records, its state is the replay of all of them, and both have sound partitions.
+ * Under any sequence of operations, failures, commits and losses, the committed state must equal a replay of the
+ * committed records, the latest state must equal a replay of all records, and both must have valid partitions.
  */
 
 import { expect, it } from 'vitest';
@@ -48,7 +48,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   n: fc.integer({ min: 1, max: 3 }),
 });
 
-/** Runs one step and forgets its answer. */
+/** Runs one step and ignores its result. */
 function run(harness: Harness, { kind, n }: Step): Promise<unknown> | undefined {
   const { controller } = harness;
   const name = `t${n}`;
@@ -105,7 +105,7 @@ function checkPartitions(image: MetadataImage): void {
       ).toBe(false);
       expect(p.leader === -1 || p.isr.includes(p.leader), where).toBe(true);
       expect(p.directories.length, where).toBe(p.replicas.length);
-      // Who is fenced neither leads nor is in sync.
+      // A fenced broker is neither a leader nor in an ISR.
       for (const id of [...p.isr, ...(p.leader === -1 ? [] : [p.leader])]) {
         expect(image.brokers.get(id)?.fenced, where).toBe(false);
       }

@@ -12,7 +12,7 @@ function setUp() {
 }
 
 describe('deadlines', () => {
-  it('run at their time, in order', async () => {
+  it("fire on time and in order", async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('b'), 2_000);
     queue.schedule(deadline('a'), 500);
@@ -22,7 +22,7 @@ describe('deadlines', () => {
     expect(time.timerCount).toBe(0);
   });
 
-  it('move later without a new entry, and earlier with one', async () => {
+  it("reuse their entry when moved later and add one when moved earlier", async () => {
     const { time, queue, ran, deadline } = setUp();
     const session = deadline('session');
     queue.schedule(session, 3_000);
@@ -36,7 +36,7 @@ describe('deadlines', () => {
     expect(ran).toEqual(['session@100100']);
   });
 
-  it('do not run once cancelled, and leave nothing behind', async () => {
+  it("do not fire once cancelled and leave no entries", async () => {
     const { time, queue, ran, deadline } = setUp();
     for (let i = 0; i < 10_000; i++) {
       const one = deadline('cancelled');
@@ -53,7 +53,7 @@ describe('deadlines', () => {
     expect(time.timerCount).toBe(0);
   });
 
-  it('may be scheduled again by what they run', async () => {
+  it("can be rescheduled by their own callback", async () => {
     const { time, queue, ran } = setUp();
     const again = new Deadline(() => {
       ran.push('again');
@@ -64,12 +64,12 @@ describe('deadlines', () => {
     expect(ran).toHaveLength(3);
   });
 
-  it('are pushed back by an absence of more than a quarter of them, and by no shorter one', async () => {
+  it("are extended only by a stall longer than a quarter of their timeout", async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('session'), 10_000);
     queue.schedule(deadline('long'), 100_000);
     await time.advance(1_000);
-    // The wake-up of the watch was due one second later: away for 19 seconds.
+    // The stall monitor was due after one second, so the stall lasted 19 seconds.
     await time.stallFor(20_000);
     expect(ran).toEqual([]);
     await time.advance(7_900);
@@ -80,7 +80,7 @@ describe('deadlines', () => {
     expect(ran).toEqual(['session@29000', 'long@100000']);
   });
 
-  it('run nothing after close', async () => {
+  it("do not fire after close", async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('a'), 10);
     queue.close();

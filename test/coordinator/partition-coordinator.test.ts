@@ -1,4 +1,4 @@
-/** The runtime of coordinators, with a shard that only keeps what it was told: faults of the log, late and doubled events. */
+/** The coordinator runtime with a trivial shard, under log faults and late or duplicate events. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { AssertionFailure } from '../../src/base/assert.ts';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
@@ -36,7 +36,7 @@ class Names implements CoordinatorShard<Entry> {
 let logs: MemoryLogs;
 let bugs: AssertionFailure[];
 let runtime: CoordinatorRuntime<Names, Entry>;
-/** What becomes of the next appends is told only when this resolves. */
+/** Subsequent appends report their outcome only when this resolves. */
 let late: PromiseWithResolvers<void> | null;
 let time: SimulatedTime;
 
@@ -89,7 +89,7 @@ const set = (value: string) => runtime.write(PARTITION, () => setting(value));
 const committed = () => runtime.read(PARTITION, (shard) => shard.values.get('a', 'committed'));
 
 describe('a coordinator', () => {
-  it('shows what is committed, and returns to it when the log loses the rest', async () => {
+  it("exposes committed state and reverts to it when the log loses the rest", async () => {
     await set('1');
     logs.isHolding = true;
     const lost = [set('2'), set('3')];
@@ -102,7 +102,7 @@ describe('a coordinator', () => {
     expect(runtime.read(PARTITION, (shard) => shard.values.get('a'))).toBe('1');
   });
 
-  it('is not loaded anew for an append of which it hears late that it is lost', async () => {
+  it("is not reloaded when it learns late that an append was lost", async () => {
     await set('1');
     logs.isHolding = true;
     const lost = [set('2')];
@@ -121,7 +121,7 @@ describe('a coordinator', () => {
     expect(committed()).toBe('4');
   });
 
-  it('ignores a notice of an older leader that comes late, and one that comes twice', async () => {
+  it("ignores stale and duplicate leadership notifications", async () => {
     await set('1');
     await elect(5);
     runtime.onResigned(PARTITION, 4);
@@ -130,7 +130,7 @@ describe('a coordinator', () => {
     expect(committed()).toBe('1');
   });
 
-  it('notes how long a partition took to load', async () => {
+  it("records how long a partition took to load", async () => {
     await set('1');
     runtime.onResigned(PARTITION, 2);
     const { count, sumMicros } = runtime.loadTimes;
@@ -144,7 +144,7 @@ describe('a coordinator', () => {
     expect([runtime.loadTimes.count - count, runtime.loadTimes.sumMicros - sumMicros]).toEqual([1, 70_000]);
   });
 
-  it('does not load a log in which a bit has flipped', async () => {
+  it("does not load a log with a flipped bit", async () => {
     await set('12345');
     const [batch] = logs.of(PARTITION) as [Buffer];
     const at = batch.indexOf('12345');
@@ -154,7 +154,7 @@ describe('a coordinator', () => {
     expect(committed).toThrow(expect.objectContaining({ code: ErrorCode.NOT_COORDINATOR }));
   });
 
-  it('stops the node when it cannot replay what it has appended', async () => {
+  it("stops the node when it cannot replay its own append", async () => {
     await expect(set('impossible')).rejects.toBeInstanceOf(AssertionFailure);
     runtime.submitToAll('a timer', () => setting('impossible'));
     await settled();

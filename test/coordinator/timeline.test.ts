@@ -1,9 +1,9 @@
-/** The layer of a coordinator's state that is appended and not committed yet. */
+/** The uncommitted layer of a coordinator's state. */
 import { describe, expect, it } from 'vitest';
 import { PendingWrites } from '../../src/coordinator/timeline.ts';
 
 describe('PendingWrites', () => {
-  it('forgets committed writes although others always follow them', () => {
+  it("releases committed writes even under continuous appends", () => {
     const writes = new PendingWrites<number>();
     const applied: number[] = [];
     for (let offset = 0; offset < 10_000; offset++) {

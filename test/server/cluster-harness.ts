@@ -1,6 +1,6 @@
 /**
- * A cluster of whole nodes in this process, over loopback and real directories. A member can be stopped, or killed: from
- * one moment to the next its sockets are gone and nothing of it runs any more, and it comes back on a copy of its files.
+ * A cluster of full nodes in this process, on loopback and real directories. A member can be stopped or killed. A kill
+ * closes its sockets and stops its callbacks instantly, and it restarts on a copy of its files.
  */
 
 import fs from 'node:fs';
@@ -22,7 +22,7 @@ export type Role = 'broker' | 'controller';
 
 const NEVER = new Promise<never>(() => {});
 
-/** The real runtime of one life, which ends when it is killed. */
+/** The real runtime for one run of a node, which a kill shuts off. */
 class Life {
   readonly runtime: Runtime;
   readonly #connections = new Set<Connection>();
@@ -36,7 +36,7 @@ class Life {
     };
     this.runtime = {
       ...nodeRuntime,
-      // The next life locks the copy, whose lock nobody has.
+      // The next run locks the copy, which is not locked yet.
       files,
       timers: {
         after: (delayMs, run, options) => timers.after(delayMs, alive(run), options),
@@ -58,7 +58,7 @@ class Life {
           const connection = await sockets.connect(options);
           this.#connections.add(connection);
           if (!this.#isOver) return connection;
-          // It was being opened when the node was killed, and would keep a part of it alive.
+          // This connection was opening during the kill and would keep part of the node alive.
           connection.destroy();
           return NEVER;
         },
@@ -78,7 +78,7 @@ export class Member {
   readonly roles: readonly Role[];
   readonly lines: string[] = [];
   readonly fatal: unknown[] = [];
-  /** Of its next life. */
+  /** The file system for its next run. */
   files: Files = nodeRuntime.files;
   running: RunningNode | null = null;
   #life: Life | null = null;
@@ -107,7 +107,7 @@ export class Member {
     return this.roles.includes('broker');
   }
 
-  /** One, or as many as the cluster's nodes have. */
+  /** One directory, or as many as the cluster configures per node. */
   get logDirs(): readonly string[] {
     const { directories } = this.#cluster;
     if (directories === 1) return [this.#directory];
@@ -172,14 +172,14 @@ export class Member {
     this.#life = null;
   }
 
-  /** Nothing of it is left, also when it never came up. */
+  /** Releases everything, even if the node never started. */
   async end(): Promise<void> {
     this.running = null;
     await this.#life?.kill();
     this.#life = null;
   }
 
-  /** As kill -9 would; the next start is on what was in the files by then. */
+  /** Simulates kill -9. The next start uses the files as they were at that moment. */
   async kill(): Promise<void> {
     await this.end();
     const copy = `${this.#directory}x`;
@@ -195,7 +195,7 @@ export class Member {
 export class TestCluster {
   readonly root = fs.mkdtempSync(path.join(tmpdir(), 'kts-cluster-'));
   readonly properties: Readonly<Record<string, string>>;
-  /** Log directories of each node. */
+  /** The number of log directories per node. */
   readonly directories: number;
   readonly members: Member[] = [];
   readonly #clients: Client[] = [];
@@ -207,7 +207,7 @@ export class TestCluster {
     this.directories = directories;
   }
 
-  /** Formatted, not started. The property `dynamic` asks for a quorum of kraft.version 1. */
+  /** Creates a formatted cluster without starting it. The property `dynamic` selects kraft.version 1. */
   static async of(
     roles: Readonly<Record<number, readonly Role[]>>,
     properties: Readonly<Record<string, string>> = {},
@@ -254,7 +254,7 @@ export class TestCluster {
     return client;
   }
 
-  /** Which node's controller is active, by what it has said; null while none is. */
+  /** The active controller according to the logs, or null if there is none. */
   activeController(): Member | null {
     return (
       this.members.find((member) => {

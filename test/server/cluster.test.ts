@@ -1,4 +1,4 @@
-/** Nodes of every role, as clusters: what is created, written and read through a client while nodes come and go. */
+/** Clusters with nodes of every role. A client creates topics, writes and reads while nodes stop and start. */
 import fs from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ActivityWatch } from '../../src/admin/cluster-activity.ts';
@@ -32,7 +32,7 @@ afterEach(async () => {
 const BOTH: readonly Role[] = ['broker', 'controller'];
 const WAIT = { timeout: 30_000, interval: 20 };
 
-/** Each value into its own partition, and all of them read again. */
+/** Writes each value to its own partition and reads them all back. */
 async function writeAndRead(client: Client, topic: string, partitions: number): Promise<void> {
   const producer = client.producer();
   const sent = await Promise.all(
@@ -81,7 +81,7 @@ describe('a cluster', () => {
       { 1: BOTH, 2: BOTH, 3: BOTH, 4: ['broker'] },
       'true',
     ],
-  ])('of %s takes topics, records and groups', async (_what, roles, dynamic = 'false') => {
+  ])("of %s serves topics, records and groups", async (_what, roles, dynamic = 'false') => {
     const cluster = await makeCluster(roles, { dynamic });
     await cluster.start();
     const client = cluster.client();
@@ -93,7 +93,7 @@ describe('a cluster', () => {
   });
 });
 
-it('a broker keeps its place while it lives, also when another machine has a copy of its disk', async () => {
+it("a live broker keeps its registration when another machine has a copy of its disk", async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.start();
   const [disk = ''] = cluster.member(1).logDirs;
@@ -116,7 +116,7 @@ it('a broker keeps its place while it lives, also when another machine has a cop
   expect(errorName(answer.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION');
 });
 
-it('a broker tells what it does while no controller is there', async () => {
+it("a broker logs its progress while there is no controller", async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.start();
   const client = cluster.client();
@@ -128,7 +128,7 @@ it('a broker tells what it does while no controller is there', async () => {
   });
 });
 
-it('a start that is given up behind the registration counts as a clean stop', async () => {
+it("a startup aborted after registration counts as a clean shutdown", async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.member(100).start();
   const { lines, logDirs } = cluster.member(1);
@@ -144,8 +144,8 @@ it('a start that is given up behind the registration counts as a clean stop', as
   expect(JSON.parse(left)).toMatchObject({ brokerEpoch: Number(epoch) });
 });
 
-describe('a broker that is killed', () => {
-  it('is fenced at once, and leads again when it is back, with all that it held', async () => {
+describe("a killed broker", () => {
+  it("is fenced immediately, and leads again with all its records after a restart", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -155,12 +155,12 @@ describe('a broker that is killed', () => {
     await vi.waitFor(async () => expect(await leadersOf(client, 't')).toContain(-1), WAIT);
     expect(cluster.member(100).said(/Fencing broker 2/)).toBe(true);
     await cluster.member(2).start();
-    // The other broker is asked, which may hear of it a moment later.
+    // This queries the other broker, which may learn of it slightly later.
     await vi.waitFor(async () => expect(await leadersOf(client, 't')).not.toContain(-1), WAIT);
     expect(await readAll(client, 't', 4)).toHaveLength(4);
   });
 
-  it('need not wait for its session when it is back at once', async () => {
+  it("does not wait for its session to expire on an immediate restart", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -172,7 +172,7 @@ describe('a broker that is killed', () => {
     await writeAndRead(client, 't', 4);
   });
 
-  it('is not fenced at once where only sessions tell', async () => {
+  it("is not fenced immediately when only sessions detect failures", async () => {
     const properties = { 'kts.fast.failure.detection': 'false', 'broker.session.timeout.ms': '1500' };
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] }, properties);
     await cluster.start();
@@ -185,7 +185,7 @@ describe('a broker that is killed', () => {
 });
 
 describe('a broker without a controller', () => {
-  it('goes on serving, and stops within a bound', async () => {
+  it("keeps serving and stops within a bounded time", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -200,7 +200,7 @@ describe('a broker without a controller', () => {
     expect(cluster.member(1).said(/shut down completed/)).toBe(true);
   });
 
-  it('waits for one to start, says so, and is stopped while it waits', async () => {
+  it("logs that it is waiting for one and can be stopped meanwhile", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     const asked = Promise.withResolvers<void>();
     const starting = cluster.member(1).start({ 'broker.session.timeout.ms': '300' }, asked.promise);
@@ -210,12 +210,12 @@ describe('a broker without a controller', () => {
     expect(cluster.member(1).said(/no controller is known/)).toBe(true);
   });
 
-  it('does not begin to wait when it is stopped before', async () => {
+  it("does not start waiting if it was already stopped", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     await expect(cluster.member(1).start({}, Promise.resolve())).rejects.toThrow(/the node stops/);
   });
 
-  it('gives up when its time to register is over, and names the controllers', async () => {
+  it("gives up after the registration timeout and names the controllers", async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     const starting = cluster.member(1).start({
       'initial.broker.registration.timeout.ms': '10',
@@ -237,7 +237,7 @@ describe('a broker without a controller', () => {
   });
 });
 
-describe('when the active controller goes', () => {
+describe("when the active controller fails", () => {
   const THREE: Readonly<Record<number, readonly Role[]>> = {
     1: ['broker'],
     2: ['broker'],
@@ -247,7 +247,7 @@ describe('when the active controller goes', () => {
   };
 
   it.each(['stop', 'kill'] as const)(
-    'topics that are being created are there once another one leads (%s)',
+    "topics being created exist once another controller leads (%s)",
     async (how) => {
       const cluster = await makeCluster(THREE);
       await cluster.start();
@@ -260,7 +260,7 @@ describe('when the active controller goes', () => {
       const active = cluster.activeController();
       await active?.[how]();
       const outcomes = await creating;
-      // One that was created by a request whose answer was lost is there already the second time.
+      // If the response to a creation was lost, the retry finds that the topic exists.
       const failures = outcomes.flatMap((one) => (one.status === 'rejected' ? [String(one.reason)] : []));
       for (const failure of failures) expect(failure).toContain('already exists');
       expect(cluster.activeController()).not.toBe(active);
@@ -270,7 +270,7 @@ describe('when the active controller goes', () => {
     },
   );
 
-  it('the others are stopped one after the other, the last two without a quorum', async () => {
+  it("the other nodes can be stopped in turn, the last two without a quorum", async () => {
     const cluster = await makeCluster({ 1: BOTH, 2: BOTH, 3: BOTH });
     await cluster.start();
     const client = cluster.client();
@@ -284,7 +284,7 @@ describe('when the active controller goes', () => {
     for (const member of cluster.members) expect(member.lines.filter((line) => / ERROR /.test(line))).toEqual([]);
   });
 
-  it('all that are killed at once come back with all that was acknowledged', async () => {
+  it("killing all nodes at once loses no acknowledged record", async () => {
     const cluster = await makeCluster({ 1: BOTH, 2: BOTH, 3: BOTH });
     await cluster.start();
     const client = cluster.client();

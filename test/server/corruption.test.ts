@@ -1,6 +1,6 @@
 /**
- * Damaged files of a node that has stopped, or was killed: it says which file, and goes on wherever Kafka does. What the
- * damage did not touch is all still there.
+ * Corrupt files of a stopped or killed node. The node names the file and continues wherever Kafka does, and undamaged
+ * data is preserved.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -66,7 +66,7 @@ function damaged(home: Home, name: string, kind: Kind): Home {
   return copy;
 }
 
-/** Reads all of `t` from an offset on; the numbers of the records. */
+/** Reads `t` from an offset to the end and returns the record numbers. */
 async function numbers(node: Awaited<ReturnType<Home['start']>>, from = 0): Promise<number[]> {
   const found: number[] = [];
   for (;;) {
@@ -79,7 +79,7 @@ async function numbers(node: Awaited<ReturnType<Home['start']>>, from = 0): Prom
 const alarms = (lines: readonly string[]) => lines.filter((line) => / (WARN|ERROR|FATAL) /.test(line));
 const upTo = (end: number) => Array.from({ length: end }, (_, n) => n);
 
-describe('after a clean stop', () => {
+describe("after a clean shutdown", () => {
   it.each<[string, Kind, RegExp | null]>([
     [`${FIRST}.index`, 'garbage', null],
     [`${FIRST}.index`, 'flip', null],
@@ -105,7 +105,7 @@ describe('after a clean stop', () => {
       /checkpoint file .*__cluster_metadata-0\/leader-epoch-checkpoint/,
     ],
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'removed', null],
-  ])('%s, %s: all records are there', async (name, kind, line) => {
+  ])("%s, %s: all records are preserved", async (name, kind, line) => {
     const node = await damaged(stopped, name, kind).start();
     expect(await numbers(node)).toEqual(upTo(RECORDS));
     expect(await node.produce('t', ['60 after'])).toBe(0);
@@ -114,7 +114,7 @@ describe('after a clean stop', () => {
     if (line !== null) expect(said.filter((text) => line.test(text)).length, said.join('')).toBeGreaterThan(0);
   });
 
-  it('a segment that became garbage is cut off where it lies last, and named where it does not', async () => {
+  it("truncates a corrupt segment if it is the last one, and reports it otherwise", async () => {
     const last = await damaged(stopped, `${SECOND}.log`, 'garbage').start();
     expect(await numbers(last)).toEqual(upTo(31));
     expect(alarms(last.lines).join('')).toMatch(
@@ -128,7 +128,7 @@ describe('after a clean stop', () => {
     expect(await numbers(first, 31)).toEqual(upTo(RECORDS).slice(31));
   });
 
-  it('a directory whose topic cannot be told apart is offline alone', async () => {
+  it("takes only the directory with an ambiguous topic offline", async () => {
     const node = await damaged(stopped, 't-0/partition.metadata', 'garbage').start();
     expect((await node.read('t')).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     expect(await node.produce('t', ['a'])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -143,7 +143,7 @@ describe('after a kill', () => {
     [`${SECOND}.log`, 'flip', 31],
     [`${FIRST}.log`, 'flip', 30],
     [`${FIRST}.log`, 'garbage', 0],
-  ])('%s, %s: the log ends at the first bad batch, and what is dropped is kept aside', async (name, kind, end) => {
+  ])("%s, %s: the log ends at the first bad batch, and the dropped data is set aside", async (name, kind, end) => {
     const home = damaged(killed, name, kind);
     const node = await home.start();
     expect(await numbers(node)).toEqual(upTo(end));
@@ -162,14 +162,14 @@ describe('after a kill', () => {
     [`${FIRST}.timeindex`, 'cut'],
     [`${SECOND}.snapshot`, 'garbage'],
     ['replication-offset-checkpoint', 'garbage'],
-  ])('%s, %s: all records are there', async (name, kind) => {
+  ])("%s, %s: all records are preserved", async (name, kind) => {
     const node = await damaged(killed, name, kind).start();
     expect(await numbers(node)).toEqual(upTo(RECORDS));
   });
 });
 
 describe('the metadata log', () => {
-  it('ends at its first bad batch, as Kafka\u2019s; logs of topics that it has lost are kept as stray', async () => {
+  it("ends at its first bad batch like Kafka's, and logs of lost topics are kept as stray", async () => {
     const home = damaged(stopped, `${METADATA}/00000000000000000000.log`, 'flip');
     const node = await home.start();
     const said = alarms(node.lines).join('');
@@ -186,7 +186,7 @@ describe('the metadata log', () => {
   });
 });
 
-describe('what a node must not guess', () => {
+describe("unrecoverable corruption", () => {
   it.each<[string, Kind]>([
     ['meta.properties', 'empty'],
     ['meta.properties', 'garbage'],
@@ -196,7 +196,7 @@ describe('what a node must not guess', () => {
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'flip'],
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'empty'],
     [`${METADATA}/partition.metadata`, 'garbage'],
-  ])('%s, %s: it refuses to start and names the file', async (name, kind) => {
+  ])("%s, %s: the node does not start and names the file", async (name, kind) => {
     const home = damaged(stopped, name, kind);
     await expect(home.start()).rejects.toThrow(path.join(home.directories[0] as string, name));
   });

@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
 it.each(['write', 'sync'] as const)(
-  'a node whose metadata log cannot be written any more (%s) says so, and stops without asking its controller',
+  "a node whose metadata log fails (%s) logs it and stops without a controlled shutdown",
   async (operation) => {
     const files = new FaultyFiles();
     const fatal = Promise.withResolvers<unknown>();
@@ -28,7 +28,7 @@ it.each(['write', 'sync'] as const)(
       hostname: 'localhost',
       onFatal: fatal.resolve,
     });
-    // The controller writes something at least every half second.
+    // The controller writes at least every half second.
     files.failWith({ operation, path: /__cluster_metadata-0.*\.log$/, code: 'EIO' });
     await fatal.promise;
     await node.stop();
@@ -38,14 +38,14 @@ it.each(['write', 'sync'] as const)(
 
 const propertiesOf = (directory: string) => fs.readFileSync(join(directory, 'meta.properties'), 'utf8');
 
-describe('meta.properties that cannot be read', () => {
+describe("an unreadable meta.properties", () => {
   let home: Home;
   beforeEach(() => {
     home = new Home({ directories: 2 });
   });
   afterEach(() => home.remove());
 
-  it('stop the start where the metadata log lies: with a new directory.id the node would be another voter', async () => {
+  it("stops startup in the metadata directory, where a new directory.id would mean a different voter", async () => {
     const files = new FaultyFiles();
     const directory = home.directories[0] as string;
     const before = propertiesOf(directory);
@@ -56,7 +56,7 @@ describe('meta.properties that cannot be read', () => {
     expect(propertiesOf(directory)).toBe(before);
   });
 
-  it('leave any other directory offline, and as it is', async () => {
+  it("leaves any other directory offline and untouched", async () => {
     const files = new FaultyFiles();
     const directory = home.directories[1] as string;
     const before = propertiesOf(directory);

@@ -1,4 +1,4 @@
-/** A full disk as the node sees it: nothing is lost, nothing stops, and everything goes on when there is space. */
+/** A node on a full disk loses nothing, keeps running and resumes when space is available. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { RESERVED_BYTES } from '../../src/storage/directories/space-guard.ts';
@@ -18,7 +18,7 @@ class SmallDisk extends FaultyFiles {
     return { totalBytes: 1 << 30, usableBytes: this.usableBytes };
   }
 
-  /** To the last byte, reserve included. */
+  /** Fills the disk completely, including the reserve. */
   fill(): void {
     this.usableBytes = 0;
     for (const operation of ['write', 'replace'] as const) this.failWith({ operation, path: /./, code: 'ENOSPC' });
@@ -43,10 +43,10 @@ async function start() {
 const said = (lines: readonly string[], pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
 
 describe('when only the reserve is left', () => {
-  it('records are refused, and a topic can still be deleted to make space', async () => {
+  it("records are rejected, but a topic can still be deleted to free space", async () => {
     const { disk, node } = await start();
     disk.usableBytes = RESERVED_BYTES;
-    // What the last look at the disk allowed is still taken.
+    // Writes are accepted up to what the last space check allowed.
     await vi.waitUntil(async () => (await node.produce('t', ['x'.repeat(900_000)])) === ErrorCode.KAFKA_STORAGE_ERROR, {
       timeout: 30_000,
       interval: 0,
@@ -61,8 +61,8 @@ describe('when only the reserve is left', () => {
   });
 });
 
-describe('when nothing at all is left', () => {
-  it('changes of metadata wait, and are made in their order once there is space', async () => {
+describe("when the disk is completely full", () => {
+  it("metadata changes wait and are applied in order once space is available", async () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u');
@@ -83,7 +83,7 @@ describe('when nothing at all is left', () => {
     expect((await again.read('u')).values).toEqual(['after']);
   });
 
-  it('a node that is told to stop does, and what was committed is there at the next start', async () => {
+  it("the node can still stop, and committed data survives the restart", async () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u').catch(() => 'not created');

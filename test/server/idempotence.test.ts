@@ -1,4 +1,4 @@
-/** An idempotent producer across clean stops, with five batches in flight: each record is there once, in order. */
+/** An idempotent producer with five batches in flight across clean shutdowns. Each record is written once, in order. */
 
 import { afterEach, expect, it, vi } from 'vitest';
 import { RawProducer } from '../e2e/conformance/support/raw-producer.ts';
@@ -19,7 +19,7 @@ async function numbers(node: TestNode): Promise<number[]> {
   }
 }
 
-it('answers what was appended before it stops, so that nothing is refused or written twice', {
+it("responds to appended batches before stopping, so that none is rejected or duplicated", {
   timeout: 60_000,
 }, async () => {
   const port = await freePort();

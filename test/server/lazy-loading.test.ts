@@ -1,4 +1,4 @@
-/** What a node loads only once it runs, for clients that ask at once. */
+/** Code that a node loads after startup, for clients that send requests immediately. */
 import { afterAll, describe, expect, it } from 'vitest';
 import { advertisedApis } from '../../src/broker/handlers/startup-apis.ts';
 import { CONTROLLER_APIS } from '../../src/controller/handlers/startup-apis.ts';
@@ -17,7 +17,7 @@ afterAll(() => home.remove());
 const advertised = async (node: TestNode) =>
   (await node.call(apiVersionsRequest, apiVersionsResponse, 0, {})).apiKeys.map(({ apiKey }) => apiKey);
 
-/** Until the coordinator of the group has loaded its partition. */
+/** Retries until the group's coordinator has loaded its partition. */
 async function whenCoordinated<T>(ask: () => Promise<T>, codeOf: (answer: T) => number | undefined): Promise<T> {
   const again: readonly unknown[] = [
     ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -37,12 +37,12 @@ const find = (node: TestNode) =>
   );
 
 describe('a node that has just started', () => {
-  it('has named all APIs that it answers once its code is loaded', async () => {
+  it("advertises all the APIs that it serves once its code is loaded", async () => {
     const node = await home.start();
-    // Its row is one of the last.
+    // This row is among the last to load.
     await node.call(findCoordinatorRequest, findCoordinatorResponse, 3, { key: 'g', keyType: 0 });
     const named = (apis: readonly Api[]) => [ApiKey.ApiVersions, ...apis.map(({ key }) => key)].sort((a, b) => a - b);
-    const why = 'UNANSWERED in first-rows.ts names what has no row';
+    const why = 'startup-apis.ts must list the APIs that have no row';
     expect(await advertised(node), why).toEqual(named(advertisedApis(home.config())));
     const controller = await node.connect(node.controllerPort);
     const { apiKeys } = await controller.send(apiVersionsRequest, apiVersionsResponse, 0, {});
@@ -54,7 +54,7 @@ describe('a node that has just started', () => {
     await node.stop();
   });
 
-  it('knows the offsets of its groups', async () => {
+  it("returns the offsets of its groups", async () => {
     const node = await home.start();
     await node.createTopic('t');
     expect((await find(node)).errorCode).toBe(0);

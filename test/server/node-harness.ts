@@ -1,4 +1,6 @@
-/** A whole node in this process: a formatted directory, free ports, and a client that knows nothing of src/client. */
+/**
+ * A full node in this process, with a formatted directory, free ports and a client that is independent of src/client.
+ */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -27,7 +29,7 @@ export const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
 export interface HomeOptions {
   readonly properties?: Readonly<Record<string, string>>;
   readonly directories?: number;
-  /** Default true. */
+  /** Defaults to true. */
   readonly formatted?: boolean;
 }
 
@@ -71,7 +73,7 @@ export class Home {
     return started;
   }
 
-  /** A directory as a kill would leave it now: a copy of the files while the node runs. */
+  /** Copies the running node's files, to simulate the state after a kill. */
   crashed(): Home {
     const copy = new Home({ properties: this.#properties, directories: this.directories.length, formatted: false });
     for (const [i, directory] of this.directories.entries()) {
@@ -106,7 +108,7 @@ export class TestNode {
     return this.node.listeners.find(({ name }) => name === 'CONTROLLER')?.port ?? 0;
   }
 
-  /** The same node over a connection of its own, since answers of one come in order. */
+  /** The same node on a separate connection, because one connection's responses arrive in order. */
   sibling(): TestNode {
     return new TestNode(this.node, this.lines, this.fatal);
   }
@@ -141,7 +143,7 @@ export class TestNode {
     return answer.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === index);
   }
 
-  /** The error code. */
+  /** Returns the error code. */
   async produce(topic: string, values: readonly string[], index = 0): Promise<number> {
     const records = buildBatch(values.map((value) => ({ value: Buffer.from(value), timestamp: Date.now() })));
     const answer = await this.call(produceRequest, produceResponse, 9, {

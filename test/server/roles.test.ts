@@ -1,4 +1,4 @@
-/** What a node of one role loads and opens: run as a process, because a test's own process has loaded everything. */
+/** What a single-role node loads and opens. It runs as a subprocess, because the test process has loaded everything. */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,7 @@ afterEach(async () => {
   for (const cluster of clusters.splice(0)) await cluster.remove();
 });
 
-/** The modules of src that the node has loaded when it says `line`. */
+/** The src modules that the node has loaded when it logs `line`. */
 async function loadedBy(cluster: TestCluster, id: number, line: string): Promise<{ modules: string[]; log: string }> {
   const file = path.join(cluster.root, `${id}.properties`);
   const list = path.join(cluster.root, `${id}.modules`);
@@ -45,10 +45,10 @@ async function loadedBy(cluster: TestCluster, id: number, line: string): Promise
 const BROKER_CODE =
   /^(?:broker|coordinator)\/|^server\/(?:broker-(?!liveness)|assignments-manager|alter-partition-manager)/;
 const CONTROLLER_CODE = /^controller\/|^server\/(?:controller-node|broker-liveness|raft-rows)/;
-/** Of ZooKeeper's era a node of today knows the door alone. */
+/** A KRaft node loads only the entry point of the ZooKeeper compatibility code. */
 const ZOOKEEPER_CODE = /^zookeeper\/(?!era\.ts$)/;
 
-it('a controller loads no code of brokers and opens no listener of theirs', async () => {
+it("a controller loads no broker code and opens no broker listener", async () => {
   const cluster = await TestCluster.of({ 1: ['broker'], 100: ['controller'] });
   clusters.push(cluster);
   const { modules, log } = await loadedBy(cluster, 100, 'Kafka Server started');
@@ -60,7 +60,7 @@ it('a controller loads no code of brokers and opens no listener of theirs', asyn
   expect(fs.existsSync(path.join(cluster.root, 'n100', 'replication-offset-checkpoint'))).toBe(false);
 });
 
-it('a broker loads no code of controllers', async () => {
+it("a broker loads no controller code", async () => {
   const cluster = await TestCluster.of({ 1: ['broker'], 100: ['controller'] });
   clusters.push(cluster);
   await cluster.member(100).start();

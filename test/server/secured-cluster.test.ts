@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { connect as tlsConnect } from 'node:tls';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { formatProperties } from '../../src/config/sources/properties.ts';
-import { AuthenticationError, connect } from '../../src/entry/client.ts';
+import { AuthenticationError } from '../../src/protocol/authentication-error.ts';
+import { connect } from '../../src/console/connection/connect.ts';
 import { certificate, certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
 import { runTool } from '../support/run-tool.ts';
 import { type Member, TestCluster } from './cluster-harness.ts';
@@ -144,7 +145,7 @@ describe('a certificate set as a dynamic config', () => {
     await second.stop();
     await second.start(storeOf('expired'));
     await client.createTopics([{ name: 'orders', partitions: 2, replicationFactor: 2 }]);
-    // Each broker leads a partition, and its record is acknowledged once the other one has fetched it.
+    // Each broker leads a partition, whose record is acknowledged once the other broker has fetched it.
     const producer = client.producer();
     const sent = await Promise.all(
       [0, 1].map((partition) => producer.send({ topic: 'orders', partition, value: 'v' })),
@@ -264,7 +265,7 @@ describe('a certificate set as a dynamic config', () => {
     await vi.waitUntil(() => linesWith(follower, 'has new certificates').length > 0, 30_000);
     await leader.kill();
     await leader.start(storeOf('untrusted'));
-    // The follower has to connect for this: to fetch the change, or for the vote that makes it the leader.
+    // The follower must connect, either to fetch the change or to win an election.
     await alterAtController(leader, leader.id, ['--add-config', 'log.cleaner.threads=2']);
     expect(linesWith(follower, 'cannot connect to the controller')).toEqual([]);
   });

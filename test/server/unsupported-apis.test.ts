@@ -9,12 +9,12 @@ const home = new Home();
 
 afterAll(() => home.remove());
 
-it('docs/reference/differences.md names every API of a broker that is not advertised, and no other', async () => {
+it("docs/reference/differences.md lists exactly the broker APIs that are not advertised", async () => {
   const text = fs.readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
   const rows = text.split('\n').filter((line) => /^\| [A-Z]/.test(line) && !line.startsWith('| APIs'));
   const skipped = rows.flatMap((row) => (row.split('|')[1] as string).split(',').map((name) => name.trim()));
   const node = await home.start();
-  // It comes with the last part of the code, and ApiVersions names by then what is answered.
+  // This row loads last, and by then ApiVersions lists everything that is served.
   await node.call(findCoordinatorRequest, findCoordinatorResponse, 3, { key: 'g', keyType: 0 });
   const { apiKeys } = await node.call(apiVersionsRequest, apiVersionsResponse, 0, {});
   const advertised = new Set(apiKeys.map(({ apiKey }) => apiKey));

@@ -37,7 +37,7 @@ const fetchFrom = (fetchOffset: number, session: { readonly id: number; readonly
 const sizeOf = (answer: { responses: { partitions: { records: Buffer }[] }[] }) =>
   answer.responses[0]?.partitions[0]?.records.length ?? 0;
 
-it('a consumer gets what its quota allows, then nothing and how long to wait, then the rest', async () => {
+it("a consumer gets data up to its quota, then an empty throttled response, then the rest", async () => {
   limit(500);
   const first = await fetchFrom(0, { id: 0, epoch: 0 });
   expect(sizeOf(first)).toBeGreaterThan(3000);
@@ -49,11 +49,11 @@ it('a consumer gets what its quota allows, then nothing and how long to wait, th
   broker.time.advance(11_000);
   const third = await fetchFrom(4, { ...session, epoch: 2 });
   expect(sizeOf(third)).toBeGreaterThan(3000);
-  // From now on it goes at the pace of its quota.
+  // From here on the quota sets the pace.
   expect(third.throttleTimeMs).toBeGreaterThan(6000);
 });
 
-it('a consumer that has to wait with its first fetch begins its session anew', async () => {
+it("a consumer throttled on its first fetch restarts its session", async () => {
   limit(500);
   await fetchFrom(0, { id: 0, epoch: -1 });
   const sessions = broker.services.fetchSessions.size;
@@ -61,7 +61,7 @@ it('a consumer that has to wait with its first fetch begins its session anew', a
   expect(broker.services.fetchSessions.size).toBe(sessions);
 });
 
-it('a batch that is larger than the quota of all windows is delivered all the same', async () => {
+it("a batch larger than the quota of all windows is still delivered", async () => {
   limit(10);
   expect(sizeOf(await fetchFrom(0, { id: 0, epoch: -1 }))).toBeGreaterThan(1000);
   expect(sizeOf(await fetchFrom(1, { id: 0, epoch: -1 }))).toBe(0);
@@ -69,7 +69,7 @@ it('a batch that is larger than the quota of all windows is delivered all the sa
   expect(sizeOf(await fetchFrom(1, { id: 0, epoch: -1 }))).toBeGreaterThan(1000);
 });
 
-it('followers are not held to the quotas of clients', async () => {
+it("followers are exempt from client quotas", async () => {
   limit(10);
   await fetchFrom(0, { id: 0, epoch: -1 });
   const answer = await fetchFrom(0, { id: 0, epoch: -1 }, 2);

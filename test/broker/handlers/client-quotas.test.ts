@@ -1,4 +1,4 @@
-/** DescribeClientQuotas. Filters and errors are those of Apache Kafka 4.4.0. */
+/** DescribeClientQuotas. Filters and errors match Apache Kafka 4.4.0. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { metadataRecord } from '../../../src/metadata/records.ts';
 import { BrokerHarness } from '../harness.ts';
@@ -72,6 +72,6 @@ it.each<[code: number, message: string, ...components: Component[]]>([
     ['user', SPECIFIED, null],
     ['user', DEFAULT, null],
   ],
-])('refuses with %i %s', async (errorCode, errorMessage, ...components) => {
+])("rejects with %i %s", async (errorCode, errorMessage, ...components) => {
   expect(await describe(components, false)).toMatchObject({ errorCode, errorMessage, entries: null });
 });

@@ -1,4 +1,4 @@
-/** Who may ask a broker for delegation tokens, and which ones it shows. */
+/** Which clients may use the delegation token APIs, and which tokens they see. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { metadataRecord } from '../../../src/metadata/records.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -12,7 +12,7 @@ const [CREATE, RENEW, EXPIRE, DESCRIBE] = [38, 39, 40, 41];
 const user = (name: string): Principal => ({ type: 'User', name });
 const ALICE = user('alice');
 
-/** `boss` may create and see the tokens of alice. */
+/** `boss` may create and describe alice's tokens. */
 const authorizer = {
   authorize: ({ principal }: { principal: Principal }, { operation, resource }: Action) =>
     principal.name === 'boss' &&
@@ -43,7 +43,7 @@ describe('without credentials of its own', () => {
   it.each([
     ['nobody', undefined],
     ['a token', { ...ALICE, tokenAuthenticated: true }],
-  ])('a client that logged in with %s gets no answer about tokens', async (_with, principal) => {
+  ])("a client authenticated with %s cannot use the token APIs", async (_with, principal) => {
     const refused = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED };
     const hmac = Buffer.alloc(1);
     expect(await ask(CREATE, { renewers: [], maxLifetimeMs: -1 }, principal)).toMatchObject(refused);
@@ -63,7 +63,7 @@ describe('a token', () => {
     return tokens.map(({ tokenId }: { tokenId: string }) => tokenId);
   };
 
-  it('is shown to its owner, its renewers, and those who may see the tokens of its owner', async () => {
+  it("is visible to its owner, its renewers and users who may describe the owner's tokens", async () => {
     expect(await idsFor(ALICE)).toEqual(['of-alice']);
     expect(await idsFor(user('bob'))).toEqual(['of-alice']);
     expect(await idsFor(user('boss'))).toEqual(['of-alice']);
@@ -71,20 +71,20 @@ describe('a token', () => {
     expect(await idsFor(user('eve'))).toEqual([]);
   });
 
-  it('is shown where one of the owners is asked for, who may be a renewer', async () => {
+  it("matches an owner filter that names its owner or a renewer", async () => {
     expect(await idsFor(ALICE, ['carol'])).toEqual([]);
     expect(await idsFor(ALICE, ['carol', 'bob'])).toEqual(['of-alice']);
     expect(await idsFor(ALICE, [])).toEqual([]);
   });
 
-  it('is shown to the client that asked for it for another user', async () => {
+  it("is visible to the client that requested it for another user", async () => {
     broker.apply(token('of-dave', 'User:dave', [], 'User:agent'));
     expect(await idsFor(user('agent'))).toEqual(['of-dave']);
     expect(await idsFor(user('agent'), ['agent'])).toEqual(['of-dave']);
     expect(await idsFor(user('dave'), ['agent'])).toEqual(['of-dave']);
   });
 
-  it('comes with its HMAC', async () => {
+  it("includes its HMAC", async () => {
     const { tokens } = await ask(DESCRIBE, { owners: null }, ALICE);
     expect(tokens).toMatchObject([
       {
@@ -95,7 +95,7 @@ describe('a token', () => {
     ]);
   });
 
-  it('for another user can only be made by those who may, and for renewers that are users', async () => {
+  it("for another user requires permission, and its renewers must be users", async () => {
     const create = async (principal: Principal, renewer = 'User') => {
       const request = {
         ...{ ownerPrincipalType: 'User', ownerPrincipalName: 'alice', maxLifetimeMs: -1 },
@@ -105,7 +105,7 @@ describe('a token', () => {
     };
     expect(await create(user('eve'))).toBe(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
     expect(await create(ALICE, 'Group')).toBe(ErrorCode.INVALID_PRINCIPAL_TYPE);
-    // Both get as far as the controller, which is not there.
+    // Both requests pass the checks and fail only because there is no controller.
     expect(await create(ALICE)).toBe(ErrorCode.NOT_CONTROLLER);
     expect(await create(user('boss'))).toBe(ErrorCode.NOT_CONTROLLER);
   });

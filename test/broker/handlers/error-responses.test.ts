@@ -1,4 +1,4 @@
-/** Every API of a broker can be refused as a whole, in every version: an answer that cannot be written ends the connection. */
+/** Every broker API can encode an error response in every version. An encoding failure would close the connection. */
 import { expect, it } from 'vitest';
 import { brokerRows } from '../../../src/broker/handlers/broker-rows.ts';
 import { groupHandlers } from '../../../src/broker/handlers/group/group-handlers.ts';
@@ -20,11 +20,11 @@ const EMPTY: Readonly<Record<string, unknown>> = {
 
 function oneOf({ type }: FieldSpec, name: string, version: number): unknown {
   if (typeof type === 'object') return structOf(type.fields, version);
-  // Times of ListOffsets are the only numbers that need 64 bits.
+  // ListOffsets timestamps are the only bigint fields.
   return EMPTY[type] ?? (name === 'timestamp' ? 1n : 1);
 }
 
-/** Each list has one element, so that the answer names something. */
+/** Each array has one element, so that the response is not empty. */
 function structOf(fields: StructSpec['fields'], version: number): Record<string, unknown> {
   const value: Record<string, unknown> = {};
   for (const [name, { spec }] of Object.entries(fields)) {
@@ -45,7 +45,7 @@ function refused(row: ApiRow, apiVersion: number): unknown {
   return row.errorResponse(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'why', context);
 }
 
-it('can be written in every version', () => {
+it("can be encoded in every version", () => {
   const deps = { controller: {}, authorization: {}, config: {} } as never;
   const rows = [
     ...brokerRows(deps),

@@ -38,7 +38,7 @@ interface Shape {
   readonly version?: number;
 }
 
-/** As Kafka 4.3 follows: version 18, by topic id, one session. */
+/** A follower fetch as Kafka 4.3 sends it: version 18, topic ids, one session. */
 function request(wanted: readonly Wanted[], shape: Shape) {
   const { replica = 2, replicaEpoch = 5, session = [0, -1], maxWaitMs = 0, version = 18 } = shape;
   return {
@@ -91,7 +91,7 @@ afterEach(() => broker.remove());
 
 describe('a follower', () => {
   it.each([13, 14, 15, 16, 17, 18])(
-    'reads to the end of the log, and says with it how far it is (v%i)',
+    "reads to the log end offset and thereby reports its position (v%i)",
     async (version) => {
       broker.append('t', 'a', 'b');
       const first = await fetch({}, { version });
@@ -102,7 +102,7 @@ describe('a follower', () => {
     },
   );
 
-  it('wakes when records are written, and is told of none that it waited for', async () => {
+  it("wakes on an append without receiving the new records in that response", async () => {
     const asked = ask([{}, { topic: 1 }], { maxWaitMs: 500 });
     await turn();
     expect(asked.settled()).toBeUndefined();
@@ -116,7 +116,7 @@ describe('a follower', () => {
     expect(broker.partition('u').appended.waiters.size).toBe(0);
   });
 
-  it('gets the records of all partitions while slow consumers fill the memory for answers', async () => {
+  it("gets records of all partitions while slow consumers exhaust the response memory", async () => {
     broker.append('t', 'a', 'b');
     broker.append('u', 'c');
     broker.responseBytesLeft = 0;
@@ -126,7 +126,7 @@ describe('a follower', () => {
     ]);
   });
 
-  it('keeps a session, in which an idle partition costs nothing and still counts', async () => {
+  it("keeps a session in which an idle partition is not read but stays in sync", async () => {
     const full = await ask([{}, { topic: 1 }], { session: [0, 0] }).answer;
     const id = full.sessionId;
     expect(full.responses).toHaveLength(2);
@@ -142,7 +142,7 @@ describe('a follower', () => {
     expect(forgotten.responses).toEqual([]);
   });
 
-  it('is let go when a new partition waits for it, and not held for long until it asks for that', async () => {
+  it("returns early when a new partition needs it, and waits only briefly until it fetches that partition", async () => {
     const both = [{}, { topic: 1 }];
     await ask(both).answer;
     const asked = ask(both, { maxWaitMs: 500 });
@@ -164,7 +164,7 @@ describe('a follower', () => {
     await whole.answer;
   });
 
-  it('is not awaited by a partition whose ISR it has left, or that is led elsewhere', async () => {
+  it("is not awaited by a partition whose ISR it left or whose leader moved", async () => {
     const { awaited } = broker.replicas;
     expect(awaited.has(2)).toBe(true);
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
@@ -177,7 +177,7 @@ describe('a follower', () => {
     expect(awaited.has(2)).toBe(false);
   });
 
-  it('is told where its log and the leader part ways, and is not counted there', async () => {
+  it("receives the diverging epoch, and its offset is not counted", async () => {
     broker.append('t', 'a', 'b');
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     broker.append('t', 'c');
@@ -187,7 +187,7 @@ describe('a follower', () => {
     expect(highWatermark()).toBe(0);
   });
 
-  it('is refused with another idea of the epoch, of the topic, of its own place, or of where the log is', async () => {
+  it("is rejected for a wrong epoch, topic, replica id or offset", async () => {
     broker.append('t', 'a');
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     const codeOf = async (wanted: Wanted, shape: Shape = {}) => (await fetch(wanted, shape)).errorCode;
@@ -208,7 +208,7 @@ describe('a follower', () => {
     expect(moved.nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: null }]);
   });
 
-  it('is proposed for the ISR once it has all that is committed', async () => {
+  it("is proposed for the ISR once it reaches the high watermark", async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
     broker.append('t', 'a');
     await fetch();
@@ -231,7 +231,7 @@ describe('a throttled follower', () => {
     broker.append('t', 'x'.repeat(1000));
   });
 
-  it('outside the ISR gets nothing more once the rate is reached, and more with time', async () => {
+  it("outside the ISR gets nothing above the rate until time passes", async () => {
     expect(values(await fetch())).toHaveLength(1);
     expect(values(await fetch())).toHaveLength(0);
     expect((await fetch()).errorCode).toBe(0);
@@ -239,12 +239,12 @@ describe('a throttled follower', () => {
     expect(values(await fetch())).toHaveLength(1);
   });
 
-  it('in the ISR gets what it asks for', async () => {
+  it("in the ISR is not throttled", async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1, 2] }));
     for (let i = 0; i < 3; i++) expect(values(await fetch())).toHaveLength(1);
   });
 
-  it('gets partitions that are not named', async () => {
+  it("gets partitions that are not listed as throttled", async () => {
     broker.apply(partitionChange(topicId(1), 0, { isr: [1] }));
     broker.append('u', 'x'.repeat(1000));
     await fetch();
@@ -265,7 +265,7 @@ describe('DeleteRecords', () => {
     expect(highWatermark()).toBe(2);
   });
 
-  it('is answered when the follower has followed', async () => {
+  it("completes when the follower's log start offset catches up", async () => {
     const asked = deleteRecords();
     await turn();
     expect(asked.settled()).toBeUndefined();
@@ -276,7 +276,7 @@ describe('DeleteRecords', () => {
     expect((await asked.answer).topics[0].partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 2 });
   });
 
-  it('is answered when its time is over', async () => {
+  it("times out", async () => {
     const asked = deleteRecords();
     await turn();
     broker.time.advance(1000);
@@ -284,7 +284,7 @@ describe('DeleteRecords', () => {
     expect(broker.partition('t').log.logStartOffset).toBe(2);
   });
 
-  it('is refused when the leadership goes', async () => {
+  it("fails when leadership is lost", async () => {
     const asked = deleteRecords();
     await turn();
     broker.apply(partitionChange(topicId(0), 0, { leader: 2 }));
@@ -311,7 +311,7 @@ describe('a consumer in a rack (KIP-392)', () => {
     expect(highWatermark()).toBe(1);
   });
 
-  it('is sent to the replica there that has come furthest, without records', async () => {
+  it("is redirected, without records, to the most caught-up replica in its rack", async () => {
     const answer = await consume('r2');
     expect(answer).toMatchObject({ errorCode: 0, preferredReadReplica: 3, highWatermark: 1 });
     expect(values(answer)).toEqual([]);
@@ -326,13 +326,13 @@ describe('a consumer in a rack (KIP-392)', () => {
     expect(values(await consume(rack))).toEqual(['a']);
   });
 
-  it('is sent to members of the ISR only, that have what it asks for', async () => {
+  it("is redirected only to ISR members that have the requested offset", async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1, 2] }));
     expect((await consume('r2')).preferredReadReplica).toBe(2);
     expect((await consume('r2', { fetchOffset: 2 })).preferredReadReplica).toBe(-1);
   });
 
-  it('may read what is committed from a follower', async () => {
+  it("can read committed records from a follower", async () => {
     broker.partition('t').log.highWatermark = 2;
     broker.apply(partitionChange(topicId(0), 0, { leader: 2 }));
     expect(values(await consume('r1'))).toEqual(['a', 'b']);

@@ -7,7 +7,7 @@ import { BrokerHarness, partitionChange, records, topicId, turn } from '../harne
 let broker: BrokerHarness;
 afterEach(() => broker.remove());
 
-/** Files whose log segments are synced only when the test says so. */
+/** A file system whose segment syncs complete only when the test releases them. */
 function heldSyncs() {
   const waiting: (() => void)[] = [];
   const files: Files = Object.assign(Object.create(nodeFiles) as Files, {
@@ -34,13 +34,13 @@ const produce = (topic: string, acks: number) =>
   });
 
 describe('with flush.messages=1', () => {
-  it.each([1, -1])('acks=%i is answered, and the record shown, only once it is on the disk', async (acks) => {
+  it.each([1, -1])("acks=%i responds and exposes the record only after the fsync", async (acks) => {
     const { files, waiting } = heldSyncs();
     broker = (await BrokerHarness.start({ files })).withTopics({ t: { configs: { 'flush.messages': '1' } } });
     const { log } = broker.partition('t');
     const asked = produce('t', acks);
     while (waiting.length === 0) await turn();
-    // News of the partition in the meantime promise nothing.
+    // A metadata change in the meantime must not commit the record.
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
     await turn();
     expect([asked.settled(), log.logEndOffset, log.highWatermark]).toEqual([undefined, 1, 0]);
@@ -51,7 +51,7 @@ describe('with flush.messages=1', () => {
 });
 
 describe('internal topics', () => {
-  it('are not written by clients', async () => {
+  it("cannot be written by clients", async () => {
     broker = (await BrokerHarness.start()).withTopics({ __consumer_offsets: {}, __mine: {} });
     const codeOf = async (topic: string) =>
       (await produce(topic, 1).answer).responses[0].partitionResponses[0].errorCode;

@@ -1,4 +1,4 @@
-/** What readers see of transactions, and what the markers of a coordinator do. */
+/** Transactional reads and transaction markers. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { appendFetched, followOffsets } from '../../../src/broker/partition/partition-follower.ts';
 import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
@@ -27,7 +27,7 @@ beforeEach(async () => {
 
 afterEach(() => broker.remove());
 
-/** A batch of a transaction whose coordinator has confirmed the partition. */
+/** Appends a transactional batch whose partition the coordinator has verified. */
 function write(producerId: number, value: string, topic = 't', epoch = 0): void {
   const partition = broker.partition(topic);
   const { producers } = partition.log;
@@ -88,14 +88,14 @@ function ask(fetchOffset: number, shape: Shape = {}) {
 const fetch = async (fetchOffset: number, isolationLevel = READ_COMMITTED, topic = 't') =>
   (await ask(fetchOffset, { isolationLevel, topic }).answer).responses[0].partitions[0];
 
-/** The offsets of the records and markers in an answer. */
+/** The offsets of the records and markers in a response. */
 const offsetsIn = (answer: { readonly records: Uint8Array | null }) =>
   RecordBatch.all(Buffer.from(answer.records ?? [])).flatMap((batch) =>
     readRecords(batch.bytes, batch.start).map(({ offset }) => offset),
   );
 
 describe('a read_committed fetch', () => {
-  it('ends where the first open transaction begins', async () => {
+  it("stops at the first open transaction", async () => {
     broker.append('t', 'plain');
     write(7, 'open');
     broker.append('t', 'behind');
@@ -106,7 +106,7 @@ describe('a read_committed fetch', () => {
     expect(await fetch(0, 0)).toMatchObject({ lastStableOffset: 1, abortedTransactions: null });
   });
 
-  it('names the aborted transactions that have records in the answer', async () => {
+  it("lists the aborted transactions that have records in the response", async () => {
     write(7, 'aborted');
     write(8, 'committed');
     write(9, 'open');
@@ -119,7 +119,7 @@ describe('a read_committed fetch', () => {
     expect((await fetch(4)).abortedTransactions).toEqual([]);
   });
 
-  it('that waits is answered as soon as the transaction is over', async () => {
+  it("stops waiting as soon as the transaction ends", async () => {
     write(7, 'a');
     const waiting = ask(0, { maxWaitMs: 500 });
     broker.append('t', 'behind');
@@ -131,7 +131,7 @@ describe('a read_committed fetch', () => {
   });
 });
 
-it('a follower answers as its leader does', async () => {
+it("a follower returns the same result as its leader", async () => {
   write(7, 'aborted');
   write(8, 'open');
   await end({ producerId: 7, commit: false }).answer;
@@ -140,7 +140,7 @@ it('a follower answers as its leader does', async () => {
   const copied = leader.read(0, 1 << 20, { maxOffset: leader.logEndOffset, minOneBatch: true }).toBuffer();
   appendFetched(following.log, copied, 0);
   followOffsets(following, { highWatermark: 2, logStartOffset: 0 });
-  // The marker is there and not known to be replicated.
+  // The marker is appended but not yet known to be replicated.
   expect(await fetch(0, READ_COMMITTED, 'following')).toMatchObject({ highWatermark: 2, lastStableOffset: 0 });
   const waiting = ask(0, { topic: 'following', maxWaitMs: 500 });
   followOffsets(following, { highWatermark: 3, logStartOffset: 0 });
@@ -152,7 +152,7 @@ it('a follower answers as its leader does', async () => {
   });
 });
 
-it('records of an open transaction can be deleted, and readers go on behind them', async () => {
+it("records of an open transaction can be deleted, and readers continue after them", async () => {
   write(7, 'open');
   broker.append('t', 'behind');
   const { log } = broker.partition('t');
@@ -164,7 +164,7 @@ it('records of an open transaction can be deleted, and readers go on behind them
   expect(offsetsIn(await fetch(2))).toEqual([2, 3]);
 });
 
-describe('list offsets', () => {
+describe("ListOffsets", () => {
   const latest = async (isolationLevel: number, timestamp = -1n, replicaId = -1) =>
     (
       await broker.ask(LIST_OFFSETS, 7, {
@@ -174,7 +174,7 @@ describe('list offsets', () => {
       }).answer
     ).topics[0].partitions[0].offset;
 
-  it('ends for read_committed where the fetches end', async () => {
+  it("returns the last stable offset for read_committed", async () => {
     broker.append('t', 'plain');
     write(7, 'open');
     expect([await latest(0), await latest(READ_COMMITTED)]).toEqual([2, 1]);
@@ -185,7 +185,7 @@ describe('list offsets', () => {
 });
 
 describe('markers', () => {
-  it('are answered once they are committed', async () => {
+  it("are acknowledged once committed", async () => {
     write(7, 'a', 'waiting');
     const ending = end({ producerId: 7, topic: 'waiting' });
     await turn();
@@ -203,7 +203,7 @@ describe('markers', () => {
     expect(log.lastStableOffset).toBe(2);
   });
 
-  it('are given up when no follower takes them', async () => {
+  it("time out when no follower replicates them", async () => {
     write(7, 'a', 'waiting');
     const ending = end({ producerId: 7, topic: 'waiting' });
     await turn();
@@ -211,7 +211,7 @@ describe('markers', () => {
     expect(await codesOf(ending)).toEqual([ErrorCode.REQUEST_TIMED_OUT]);
   });
 
-  it('of an older epoch or coordinator are refused', async () => {
+  it("with a stale producer or coordinator epoch are rejected", async () => {
     write(7, 'a', 't', 3);
     expect(await codesOf(end({ producerId: 7, epoch: 2 }))).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH]);
     expect(await codesOf(end({ producerId: 7, epoch: 3, coordinatorEpoch: 5 }))).toEqual([0]);
@@ -222,14 +222,14 @@ describe('markers', () => {
     expect(broker.partition('t').log.lastStableOffset).toBe(2);
   });
 
-  it('carry an epoch of their own from transaction.version 2 on', async () => {
+  it("carry a bumped epoch from transaction.version 2", async () => {
     write(7, 'a', 't', 3);
     expect(await codesOf(end({ producerId: 7, epoch: 3, version: 2 }))).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH]);
     expect(await codesOf(end({ producerId: 7, epoch: 4, version: 2 }))).toEqual([0]);
     expect(await codesOf(end({ producerId: 7, epoch: 4, version: 2 }))).toEqual([0]);
   });
 
-  it('for partitions that this broker does not lead say so', async () => {
+  it("return an error for partitions that this broker does not lead", async () => {
     expect(await codesOf(end({ producerId: 7, topic: 'following' }))).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER]);
     expect(await codesOf(end({ producerId: 7, topic: 'nowhere' }))).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
     expect(await codesOf(end({ producerId: 7, topic: '__consumer_offsets' }))).toEqual([
@@ -237,7 +237,7 @@ describe('markers', () => {
     ]);
   });
 
-  it('carry the time of the append where the topic wants it', async () => {
+  it("carry the log append time if the topic uses it", async () => {
     write(7, 'a', 'stamped');
     await end({ producerId: 7, topic: 'stamped' }).answer;
     const { log } = broker.partition('stamped');
@@ -247,7 +247,7 @@ describe('markers', () => {
   });
 });
 
-it('describes the producers with their open transactions', async () => {
+it("describes producers with their open transactions", async () => {
   write(7, 'a');
   await end({ producerId: 7, coordinatorEpoch: 6 }).answer;
   write(7, 'b');

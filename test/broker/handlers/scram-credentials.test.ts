@@ -1,4 +1,4 @@
-/** DescribeUserScramCredentials, in the words and order of Apache Kafka. */
+/** DescribeUserScramCredentials, with Apache Kafka's messages and ordering. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { metadataRecord } from '../../../src/metadata/records.ts';
 import { BrokerHarness } from '../harness.ts';
@@ -34,7 +34,7 @@ const ALICE = [
   { mechanism: 2, iterations: 8192 },
 ];
 
-it('tells who has a password, and nothing of it', async () => {
+it("lists users with credentials without exposing secrets", async () => {
   const all = [
     ['bob', [{ mechanism: 1, iterations: 4096 }]],
     ['alice', ALICE],
@@ -44,7 +44,7 @@ it('tells who has a password, and nothing of it', async () => {
   expect(await describe(['alice'])).toEqual([['alice', ALICE]]);
 });
 
-it('refuses users that are unknown or named twice', async () => {
+it("rejects unknown and duplicate users", async () => {
   expect(await describe(['carol', 'alice', 'alice'])).toEqual([
     ['carol', 'Attempt to describe a user credential that does not exist: carol'],
     ['alice', 'Cannot describe SCRAM credentials for the same user twice in a single request: alice'],

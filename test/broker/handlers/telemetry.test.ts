@@ -1,4 +1,4 @@
-/** Clients push their metrics: the checks and answers are those of Kafka's ClientMetricsManager. */
+/** Client telemetry. Checks and responses match Kafka's ClientMetricsManager. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { ConfigResourceType } from '../../../src/metadata/image.ts';
@@ -47,14 +47,14 @@ async function push(subscriptionId: number, more: object = {}): Promise<number> 
 const described = async (...clients: string[]) =>
   (await broker.ask(ApiKey.DescribeClientMetrics, 0, { clients }).answer).clients;
 
-describe('metrics of clients', () => {
-  it('are not asked for unless the node is told to receive them', async () => {
+describe("client metrics", () => {
+  it("are not requested unless telemetry is enabled", async () => {
     broker = await BrokerHarness.start();
     expect(broker.table.has(ApiKey.GetTelemetrySubscriptions)).toBe(false);
     expect(broker.table.has(ApiKey.PushTelemetry)).toBe(false);
   });
 
-  it('are asked for as the subscriptions say that concern the client, with the shortest interval', async () => {
+  it("are requested according to the matching subscriptions, at the shortest interval", async () => {
     await start({ 'telemetry.max.bytes': '5000' });
     subscribe('one', { metrics: 'b.,a.', 'interval.ms': '20000' });
     subscribe('two', { metrics: 'c.', 'interval.ms': '30000', match: 'client_id=ci.,client_software_name=test' });
@@ -72,12 +72,12 @@ describe('metrics of clients', () => {
     expect(await get(answer.clientInstanceId)).toMatchObject({ requestedMetrics: ['*'], pushIntervalMs: 20_000 });
   });
 
-  it('are none while nobody has subscribed', async () => {
+  it("are not requested without a subscription", async () => {
     await start();
     expect(await get()).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
   });
 
-  it('are kept as the client has pushed them last', async () => {
+  it("keep the values of the latest push", async () => {
     await start();
     subscribe('all', { metrics: '*', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -98,7 +98,7 @@ describe('metrics of clients', () => {
     expect(await described()).toEqual([]);
   });
 
-  it('are shown to those who may describe the cluster', async () => {
+  it("are visible to principals that may describe the cluster", async () => {
     const asked: unknown[] = [];
     const authorize = (_context: unknown, action: unknown) => asked.push(action) < 0;
     const authorizer = { authorize, authorizeByResourceType: () => false };
@@ -109,7 +109,7 @@ describe('metrics of clients', () => {
     expect(await get()).toMatchObject({ errorCode: ErrorCode.NONE });
   });
 
-  it('come once in an interval, but for the last ones', async () => {
+  it("are accepted once per interval, except for the terminating push", async () => {
     await start();
     subscribe('all', { metrics: '*', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -122,7 +122,7 @@ describe('metrics of clients', () => {
     expect(await described()).toMatchObject([{ terminating: true }]);
   });
 
-  it('are refused under a former subscription, whose successor the client may ask for at once', async () => {
+  it("are rejected for a stale subscription, and the client may immediately get the new one", async () => {
     await start();
     subscribe('all', { metrics: 'a.', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -151,7 +151,7 @@ describe('metrics of clients', () => {
       { metrics: compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024)) },
       ErrorCode.TELEMETRY_TOO_LARGE,
     ],
-  ])('are refused with %s', async (_what, more, code) => {
+  ])("are rejected with %s", async (_what, more, code) => {
     await start({ 'telemetry.max.bytes': '2000' });
     subscribe('all', { metrics: '*' });
     const { subscriptionId } = await get();

@@ -1,4 +1,4 @@
-/** Replicas on a full disk leave the ISR one after the other, and tell of their true directory right after. */
+/** Replicas on a full disk leave the ISR one at a time, then immediately report their real directory again. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { FullDisks } from '../../../src/broker/partition/full-disks.ts';
@@ -18,7 +18,7 @@ const disk = new SmallDisk();
 const OWN = DIRECTORY_IDS[0];
 let broker: BrokerHarness;
 let fullDisks: FullDisks;
-/** How often all partitions were gone through. */
+/** The number of scans over all partitions. */
 let looks: number;
 
 beforeEach(async () => {
@@ -56,7 +56,7 @@ function follow(): void {
   expect(() => log.appendAsFollower(batch)).toThrow('Error while appending records');
 }
 
-it('a leader gives up its partition, and stays a replica in its directory', () => {
+it("a leader resigns and remains a replica in its directory", () => {
   broker.withTopics({ t: { replicas: [1, 2, 3] }, idle: { replicas: [1, 2, 3] } });
   fill();
   expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -69,7 +69,7 @@ it('a leader gives up its partition, and stays a replica in its directory', () =
   expect(told()).toEqual([]);
 });
 
-it('a follower leaves the rest of the disk to metadata, without which it would not hear of its new leader', () => {
+it("a follower leaves the remaining space to the metadata log, which it needs to learn of a new leader", () => {
   broker.withTopics({ t: { replicas: [1, 2], leader: 2 } });
   disk.usableBytes = RESERVED_BYTES;
   const { log } = broker.partition('t');
@@ -77,7 +77,7 @@ it('a follower leaves the rest of the disk to metadata, without which it would n
   expect([log.logEndOffset, log.health.lacksSpace]).toEqual([0, true]);
 });
 
-it('a follower waits for its turn, which each change of the ISR begins anew', () => {
+it("a follower waits for its turn, and each ISR change restarts the wait", () => {
   broker.withTopics({ t: { replicas: [1, 2, 3], leader: 3 } });
   fill();
   follow();
@@ -89,7 +89,7 @@ it('a follower waits for its turn, which each change of the ISR begins anew', ()
   expect(told()).toEqual([LOST_DIR]);
 });
 
-it('a replica that is back at once stays for longer each time, since the other disks are full too', () => {
+it("a replica that rejoins immediately stays longer each time, because the other disks are full too", () => {
   broker.withTopics({ t: { replicas: [1, 2] } });
   fill();
   const refused = () => expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -109,7 +109,7 @@ it('a replica that is back at once stays for longer each time, since the other d
   }
 });
 
-it('the last member of the ISR stays, and so does one that has space again', () => {
+it("the last ISR member stays, as does a replica that has space again", () => {
   broker.withTopics({ t: { replicas: [1, 2], isr: [1] } });
   fill();
   expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -121,7 +121,7 @@ it('the last member of the ISR stays, and so does one that has space again', () 
   expect(told()).toEqual([]);
 });
 
-it('partitions are looked at only while one of them lacks space', () => {
+it("partitions are scanned only while one of them is out of space", () => {
   broker.withTopics({ t: { replicas: [1, 2] } });
   broker.time.advance(60_000);
   expect(looks).toBe(0);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { IsrExpiration } from '../../../src/broker/partition/isr-expiration.ts';
 import { BrokerHarness } from '../harness.ts';
 
-it('proposes lagging members of every ISR out, half the allowed lag apart, until it is stopped', async () => {
+it("proposes removing lagging ISR members at half the maximum lag until stopped", async () => {
   const broker = await BrokerHarness.start();
   try {
     broker.withTopics({ t: { replicas: [1, 2], isr: [1, 2] }, alone: {} });

@@ -1,4 +1,4 @@
-/** A leader where every record is synced before it counts. */
+/** A leader that syncs every record before committing it. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
@@ -15,7 +15,7 @@ afterEach(() => world.end());
 
 const LEADING = { leader: 1, leaderEpoch: 0, replicas: [1], isr: [1], leaderRecoveryState: 0 };
 
-it('what a full disk refuses to sync is not committed, until somebody asks for it again', async () => {
+it("does not commit records whose sync failed on a full disk until the sync is retried", async () => {
   const log = world.ownLog('t', { config: logConfig({ flushMessages: 1 }) });
   const partition = world.partition(log);
   partition.applyState({ ...LEADING, partitionEpoch: 0 });

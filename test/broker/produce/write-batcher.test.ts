@@ -1,6 +1,6 @@
 /**
- * Producers that send within the same turns of the event loop, while disks fail, leaders change, logs move and connections close. What
- * they were told has to agree with the log, and each is told something.
+ * Producers send within the same event loop turns while disks fail, leaders change, logs move and connections close.
+ * Every request must get a response, and the responses must match the log.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -147,7 +147,7 @@ class Storm {
     else event();
   }
 
-  /** Some batches come twice, as after a connection that broke. */
+  /** Some batches are sent twice, as after a broken connection. */
   #send(producer: Producer): void {
     const random = this.#random;
     const frames: Buffer[] = [];
@@ -202,7 +202,7 @@ class Storm {
   }
 }
 
-/** From the files: a log whose disk has failed cannot be read otherwise. */
+/** Reads the files directly, because a log on a failed disk is not readable. */
 function offsetsByText(log: UnifiedLog): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   const names = readdirSync(log.path).filter((name) => name.endsWith('.log'));
@@ -222,11 +222,11 @@ it.each([
   [`${SEED}b`, false],
   [`${SEED}c`, true],
   [`${SEED}d`, true],
-])('producers are told what is in the log (seed %s, with a quota: %s)', async (seed, isThrottled) => {
+])("produce responses match the log (seed %s, with a quota: %s)", async (seed, isThrottled) => {
   await new Storm(seed).run(isThrottled);
 });
 
-it('the time of a joint write is shared among those whose batches it writes', async () => {
+it("the time of a batched write is split among its producers", async () => {
   const broker = await BrokerHarness.start();
   onTestFinished(() => broker.remove());
   broker.withTopics({ plain: {} });
@@ -251,6 +251,6 @@ it('the time of a joint write is shared among those whose batches it writes', as
   await turn();
   expect(others.flatMap(({ link }) => link.frames())).toHaveLength(2);
   const [sensor] = quotas.request.values();
-  // 400 ms in the 10.4 s that the windows span by now.
+  // 400 ms over the 10.4 s that the windows now span.
   expect(sensor?.meter.perSecond(time.monotonicMs())).toBeCloseTo(40 / 10.4);
 });

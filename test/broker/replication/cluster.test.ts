@@ -1,4 +1,4 @@
-/** Three whole nodes, and what their replicas hold while leaders go and come. */
+/** Replica contents on three full nodes as leaders fail and return. */
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Client } from '../../../src/entry/client.ts';
 import {
@@ -56,7 +56,7 @@ async function three(properties: Readonly<Record<string, string>> = {}, director
   await cluster.start();
   return cluster.client();
 }
-it('writes every batch to three replicas, the same bytes in each', async () => {
+it("writes identical bytes to all three replicas", async () => {
   const client = await three();
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -65,7 +65,7 @@ it('writes every batch to three replicas, the same bytes in each', async () => {
   expect(compared.batches).toBe(20);
 });
 
-it('goes on without its leader, and takes it back', async () => {
+it("survives losing the leader and lets it rejoin", async () => {
   const client = await three({ 'min.insync.replicas': '2' });
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -104,7 +104,7 @@ async function valuesOf(client: Client, topic: string, count: number): Promise<s
   return values;
 }
 
-it('takes what an idempotent producer has under way once and in order, over the deaths of its leaders', async () => {
+it("appends an idempotent producer's in-flight batches once and in order across leader failures", async () => {
   const client = await three({ 'min.insync.replicas': '2' });
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer({ lingerMs: 0, batchBytes: 200 });
@@ -124,7 +124,7 @@ it('takes what an idempotent producer has under way once and in order, over the 
   await alike('t-0', 1);
 });
 
-it('keeps the offsets of groups when their coordinators die', async () => {
+it("keeps group offsets when coordinators fail", async () => {
   const client = await three();
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -142,7 +142,7 @@ it('keeps the offsets of groups when their coordinators die', async () => {
   }
 });
 
-it('moves a replica to another broker, and deletes it where it was', async () => {
+it("moves a replica to another broker and deletes the old copy", async () => {
   cluster = await TestCluster.of({ 1: BOTH, 2: ['broker'], 3: ['broker'] });
   await cluster.start();
   const client = cluster.client();
@@ -159,7 +159,7 @@ it('moves a replica to another broker, and deletes it where it was', async () =>
   expect(await valuesOf(client, 't', 11)).toHaveLength(11);
 });
 
-it('throws away what only the dead leader had, after an unclean election', async () => {
+it("discards records that only the dead leader had after an unclean election", async () => {
   cluster = await TestCluster.of({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
   await cluster.start();
   const client = cluster.client();
@@ -201,7 +201,7 @@ it('deletes records in every replica', async () => {
   expect(await valuesOf(client, 't', 4)).toEqual(['v7', 'v8', 'v9', 'v10']);
 });
 
-it('goes on with the directories that are left when one fails, whether it leads there or follows', async () => {
+it("continues on the remaining directories when one fails, as leader or follower", async () => {
   const files = new FaultyFiles();
   cluster = await TestCluster.of({ 1: BOTH, 2: ['broker'], 3: ['broker'] }, {}, 2);
   cluster.member(2).files = files;
@@ -227,7 +227,7 @@ it('goes on with the directories that are left when one fails, whether it leads 
   expect(cluster.member(2).fatal).toEqual([]);
 });
 
-it('moves replicas to another directory while they are written, within the rate that is set meanwhile', async () => {
+it("moves replicas between directories during writes, within a rate limit set mid-move", async () => {
   cluster = await TestCluster.of({ 1: BOTH }, {}, 2);
   await cluster.start();
   const client = cluster.client();

@@ -1,4 +1,4 @@
-/** Replicas that move between the log directories of a broker, over real logs. */
+/** Replica moves between log directories, using real logs. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -49,7 +49,7 @@ async function turns(): Promise<void> {
   }
 }
 
-/** The controller has taken the word of the broker. */
+/** The controller accepts the broker's directory assignment. */
 function assign(path: string): void {
   broker.apply(partitionChange(topicId(0), 0, { directories: [idOf(path)] }));
 }
@@ -58,12 +58,12 @@ function namesIn(path: string): string[] {
   return fs.readdirSync(path).filter((name) => name.startsWith('t-0'));
 }
 
-/** Until the flush before the word to the controller is through. */
+/** Waits for the flush that precedes the assignment request. */
 async function told(count: number): Promise<void> {
   while (broker.assigned.length < count) await turns();
 }
 
-it('copies the log, tells the controller, and switches when the metadata says so', async () => {
+it("copies the log, notifies the controller and switches when the metadata confirms it", async () => {
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
@@ -85,7 +85,7 @@ it('copies the log, tells the controller, and switches when the metadata says so
   expect(namesIn(from)).toEqual([expect.stringMatching(/^t-0\.[0-9a-f]{32}-delete$/)]);
 });
 
-it('shows both logs while it goes on', async () => {
+it("reports both logs during the move", async () => {
   broker.append('t', 'a');
   broker.moveQuota.isExceeded = true;
   await move(other());
@@ -103,7 +103,7 @@ it('shows both logs while it goes on', async () => {
   );
 });
 
-it('lets the broker do other work behind each chunk, however many replicas move', async () => {
+it("yields after each chunk, however many replicas are moving", async () => {
   broker.apply(...topicRecords('many', { id: topicId(3), partitions: 20 }));
   const all = broker.replicas.partitionsOf('many');
   for (const partition of all) partition.append(records({}, 'a'), false);
@@ -116,10 +116,10 @@ it('lets the broker do other work behind each chunk, however many replicas move'
   }
   await turns();
   expect(copied).toHaveBeenCalledTimes(all.length);
-  // One turn for the copy, and one for the word to the controller.
+  // One turn for the copy and one for notifying the controller.
   expect(soon.mock.calls.length).toBeGreaterThanOrEqual(2 * all.length);
   await told(before + all.length);
-  // Nor does each log that changes its place write the epochs of all.
+  // Switching one log must not write the epochs of all logs.
   const writes = vi.spyOn(UnifiedLog.prototype, 'writeEpochs');
   const moved = broker.assigned.slice(before);
   broker.apply(...moved.map(([id, partition, to]) => partitionChange(id, partition, { directories: [to] })));
@@ -129,7 +129,7 @@ it('lets the broker do other work behind each chunk, however many replicas move'
   expect(count).toBe(all.length);
 });
 
-it('waits while the quota is used up', async () => {
+it("waits while the quota is exhausted", async () => {
   broker.append('t', 'a');
   broker.moveQuota.isExceeded = true;
   await move(other());
@@ -153,7 +153,7 @@ it('waits while records may be missing from the log', async () => {
   expect(broker.logs.futures.get('t-0')?.logEndOffset).toBe(1);
 });
 
-it('refuses what is no directory, what is offline, and what is not here', async () => {
+it("rejects unknown directories, offline directories and replicas that are not hosted", async () => {
   expect(await move('/nowhere')).toBe(ErrorCode.LOG_DIR_NOT_FOUND);
   const { answer } = broker.ask(34, 2, { dirs: [{ path: other(), topics: [{ name: 'u', partitions: [0] }] }] });
   expect((await answer).results[0].partitions[0].errorCode).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
@@ -161,7 +161,7 @@ it('refuses what is no directory, what is offline, and what is not here', async 
   expect(await move(other())).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
 });
 
-it('is called off by a move to where the log is, and the controller hears of it', async () => {
+it("is cancelled by a move to the current directory, and the controller is notified", async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
@@ -178,7 +178,7 @@ it('is called off by a move to where the log is, and the controller hears of it'
   }, 30_000);
 });
 
-it('follows a log that is cut and written anew', async () => {
+it("follows a log that is truncated and rewritten", async () => {
   broker.append('t', 'a', 'b', 'c');
   const to = other();
   const before = broker.assigned.length;
@@ -195,7 +195,7 @@ it('follows a log that is cut and written anew', async () => {
   expect(readAll(log()).map((one) => [one.baseOffset, one.partitionLeaderEpoch])).toEqual(shape);
 });
 
-it('begins within a batch where the log does', async () => {
+it("starts mid-batch if the log does", async () => {
   for (let i = 0; i < 4; i++) broker.partition('t').append(records({}, 'a', 'b', 'c'), false);
   log().deleteRecordsBefore(4);
   const to = other();
@@ -206,7 +206,7 @@ it('begins within a batch where the log does', async () => {
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 4, 12]);
 });
 
-it('does not bring back what was deleted after the last record was copied', async () => {
+it("does not restore records deleted after the copy caught up", async () => {
   broker.append('t', 'a', 'b', 'c');
   const to = other();
   const before = broker.assigned.length;
@@ -217,19 +217,19 @@ it('does not bring back what was deleted after the last record was copied', asyn
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 2, 3]);
 });
 
-it('tells the controller again when another word has taken the place of the first', async () => {
+it("notifies the controller again when another assignment superseded the first", async () => {
   broker.append('t', 'a');
   const to = other();
   const before = broker.assigned.length;
   await move(to);
   await told(before + 1);
-  // The disk was full, and the replica has left the ISR.
+  // The disk was full, so the replica left the ISR.
   broker.apply(partitionChange(topicId(0), 0, { directories: [LOST_DIR] }));
   await told(before + 3);
   expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(log().directory), idOf(to)]);
 });
 
-it('copies no whole log at once, when the controller knows of the move from before a kill', async () => {
+it("does not copy a whole log at once when the controller knows of the move from before a kill", async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   broker.moveQuota.isExceeded = true;
@@ -245,7 +245,7 @@ it('copies no whole log at once, when the controller knows of the move from befo
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
 });
 
-it('copies on in its own time, when much has come since the controller was told', async () => {
+it("keeps copying in chunks when much was appended after notifying the controller", async () => {
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
   await move(to);
@@ -255,7 +255,7 @@ it('copies on in its own time, when much has come since the controller was told'
   assign(to);
   expect(log().directory).toBe(from);
   broker.moveQuota.isExceeded = false;
-  // Something else changes before the controller has heard of it.
+  // An unrelated change arrives before the controller is notified.
   broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
   const future = broker.logs.futures.get('t-0') as UnifiedLog;
   const flush = vi.spyOn(future, 'flush');
@@ -270,7 +270,7 @@ it('copies on in its own time, when much has come since the controller was told'
   expect([log().directory, log().logEndOffset]).toEqual([to, 20]);
 });
 
-it('goes with its topic', async () => {
+it("ends when its topic is deleted", async () => {
   broker.append('t', 'a');
   const to = other();
   await move(to);
@@ -282,7 +282,7 @@ it('goes with its topic', async () => {
   }, 30_000);
 });
 
-it('ends when the disk that it goes to fails, and the log stays', async () => {
+it("ends and keeps the log when the destination disk fails", async () => {
   broker.append('t', 'a');
   const from = log().directory;
   await move(other());
@@ -291,7 +291,7 @@ it('ends when the disk that it goes to fails, and the log stays', async () => {
   expect([log().directory, log().logEndOffset, broker.logs.futures.get('t-0')]).toEqual([from, 2, null]);
 });
 
-it('ends when the disk that it goes to fails in the last step, and the log stays', async () => {
+it("ends and keeps the log when the destination disk fails in the last step", async () => {
   const files = new FaultyFiles();
   broker = await BrokerHarness.start({ directories: 2, files });
   brokers.push(broker);
@@ -307,7 +307,7 @@ it('ends when the disk that it goes to fails in the last step, and the log stays
   expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(from)]);
 });
 
-it('leaves the copy when the disk that it comes from fails', async () => {
+it("keeps the copy when the source disk fails", async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
@@ -320,7 +320,7 @@ it('leaves the copy when the disk that it comes from fails', async () => {
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
 });
 
-it('is called off while the copy is being synced', async () => {
+it("can be cancelled while the copy is syncing", async () => {
   broker.apply(configRecord(2, 't', 'flush.messages', '1'));
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
   const from = log().directory;
@@ -335,7 +335,7 @@ it('is called off while the copy is being synced', async () => {
   expect(namesIn(from)).toEqual(['t-0']);
 });
 
-it('goes on when the flush of an attempt that was called off fails', async () => {
+it("continues when the flush of a cancelled attempt fails", async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
   const flushed = Promise.withResolvers<void>();
@@ -352,7 +352,7 @@ it('goes on when the flush of an attempt that was called off fails', async () =>
   expect(broker.logs.futures.get('t-0')?.directory).toBe(to);
 });
 
-it.each(['clean', 'killed'] as const)('begins anew after a stop (%s)', async (how) => {
+it.each(['clean', 'killed'] as const)("restarts after a shutdown (%s)", async (how) => {
   broker.append('t', 'a', 'b');
   const to = other();
   broker.moveQuota.isExceeded = true;
@@ -369,7 +369,7 @@ it.each(['clean', 'killed'] as const)('begins anew after a stop (%s)', async (ho
   }, 30_000);
 });
 
-it('is brought to its end at the start, when the node was killed in the last step', async () => {
+it("is completed at startup if the node was killed in the last step", async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;

@@ -1,6 +1,6 @@
 /**
- * A leading broker for followers under test: real logs, the rules of a leader in their shortest form, fetch sessions,
- * and whatever else a test wants it to answer. Requests and answers go through the codec.
+ * A fake leader for follower tests, with real logs, minimal leader logic, fetch sessions and injectable errors.
+ * Requests and responses go through the codec.
  */
 import type { Api } from '../../../src/network/api.ts';
 import { type Link, LinkError, type LinkOptions } from '../../../src/network/client/link.ts';
@@ -15,9 +15,9 @@ import type { ManualTime } from '../../support/manual-time.ts';
 export interface LedPartition {
   readonly log: UnifiedLog;
   leaderEpoch: number;
-  /** Answered instead of anything else; used up by one fetch when `once` is set. */
+  /** An error to return instead of data. With `once`, it applies to one fetch. */
   refusal: { readonly code: number; readonly once: boolean } | null;
-  /** Changes the records on their way. */
+  /** Alters the records in transit. */
   spoil: ((records: Buffer) => Buffer) | null;
 }
 
@@ -67,10 +67,10 @@ export class FakeLeader {
   readonly address = { host: 'leader', port: 9092 };
   readonly fetches: FetchRequest[] = [];
   readonly listed: ListOffsetsRequest[] = [];
-  /** Connections that were opened, with the name that the follower gave. */
+  /** The client id of each connection that was opened. */
   readonly connections: string[] = [];
   isReachable = true;
-  /** Answered to the next fetch as a whole. */
+  /** A top-level error for the next fetch. */
   wholeRefusal = 0;
   readonly #time: ManualTime;
   readonly #led = new Map<string, LedPartition>();
@@ -91,14 +91,14 @@ export class FakeLeader {
     return led;
   }
 
-  /** Appends as the leader; committed at once unless the test says otherwise. */
+  /** Appends as the leader, committing immediately by default. */
   append(led: LedPartition, bytes: Buffer, isCommitted = true): void {
     led.log.appendAsLeader(bytes, led.leaderEpoch);
     if (isCommitted) led.log.updateHighWatermark(led.log.logEndOffset);
     this.tell();
   }
 
-  /** Whoever waits looks again. */
+  /** Wakes waiting fetches. */
   tell(): void {
     for (const look of this.#news.splice(0)) look();
   }
@@ -124,7 +124,7 @@ export class FakeLeader {
     return link;
   };
 
-  /** The answers to ListOffsets wait until the returned function is called. */
+  /** Holds ListOffsets responses until the returned function is called. */
   holdListOffsets(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#held = promise;
@@ -164,7 +164,7 @@ export class FakeLeader {
     return { throttleTimeMs: 0, errorCode: 0, sessionId: session.id, responses };
   }
 
-  /** KIP-227 in short: epoch 0 begins a session, and ends the one that the request names. */
+  /** Minimal KIP-227: epoch 0 starts a session and closes the one that the request names. */
   #session(request: FetchRequest): FakeSession | number {
     let session = this.#sessions.get(request.sessionId);
     if (request.sessionEpoch === 0) {
@@ -178,7 +178,7 @@ export class FakeLeader {
     return session;
   }
 
-  /** True when the time is over. */
+  /** Resolves with true on timeout. */
   #newsOr(maxWaitMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = this.#time.after(maxWaitMs, () => resolve(true));

@@ -1,4 +1,4 @@
-/** A broker that follows, without the rest of it: real logs and fetchers here, a fake leader (broker 2), time by hand. */
+/** The follower side of a broker: real logs and fetchers, a fake leader (broker 2) and a manual clock. */
 import { Partition } from '../../../src/broker/partition/partition.ts';
 import { ReplicaFetchers } from '../../../src/broker/replication/replica-fetchers.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
@@ -37,9 +37,9 @@ export class FollowerWorld {
   readonly context: TestContext = testContext();
   readonly fetchers: ReplicaFetchers;
   checkpoints = 0;
-  /** Log directories whose disk does not take the checkpoint. */
+  /** Log directories whose checkpoint writes fail because the disk is full. */
   readonly full = new Set<string>();
-  /** A checkpoint ends when this does. */
+  /** Checkpoints complete when this resolves. */
   disk: Promise<void> = Promise.resolve();
   loops = 1;
   throttled: ReadonlySet<number> = new Set();
@@ -83,7 +83,7 @@ export class FollowerWorld {
     for (const directory of this.#directories) removeDirectory(directory);
   }
 
-  /** Of the leader, or with this broker's own context of the follower. */
+  /** Opens a leader log, or a follower log when given this broker's context. */
   log(topic: string, overrides: Parameters<typeof openLog>[2] = {}, context: TestContext = testContext()): UnifiedLog {
     const directory = temporaryDirectory();
     this.#directories.push(directory);
@@ -119,14 +119,14 @@ export class FollowerWorld {
     });
   }
 
-  /** A topic that broker 2 leads, and its empty replica here. */
+  /** Creates a topic led by broker 2 and its empty local replica. */
   pair(topic: string, leaderEpoch = 1): Pair {
     const led = this.leader.lead(this.log(topic), leaderEpoch);
     const own = this.ownLog(topic);
     return { led, own, follower: this.partition(own) };
   }
 
-  /** Time passes in small steps, each with everything that it sets off. */
+  /** Advances time in small steps, running everything that each step triggers. */
   async pass(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= 10) {
       this.time.advance(Math.min(left, 10));

@@ -12,7 +12,7 @@ describe('a replication quota', () => {
     return { time, quota: new ReplicationQuota({ clock: time, limit: () => limit, windows: 3, windowMs: 1000 }) };
   };
 
-  it('goes by the rate of the last windows, over one whole window at the least', () => {
+  it("uses the rate of the recent windows, over at least one full window", () => {
     const { time, quota } = quotaOf(100);
     quota.record(100);
     expect(quota.bytesPerSecond).toBe(100);
@@ -36,7 +36,7 @@ describe('a replication quota', () => {
   });
 });
 
-describe('the replicas that a topic throttles', () => {
+describe("a topic's throttled replicas", () => {
   it.each([
     [undefined, [false, false]],
     ['', [false, false]],

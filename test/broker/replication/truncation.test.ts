@@ -14,7 +14,7 @@ beforeEach(() => {
 
 afterEach(() => world.end());
 
-/** Batches of two records each, in the epochs given. */
+/** Writes two-record batches in the given epochs. */
 function write(log: UnifiedLog, ...epochs: number[]): void {
   for (const epoch of epochs) {
     log.assignEpochStartOffset(epoch);
@@ -22,13 +22,13 @@ function write(log: UnifiedLog, ...epochs: number[]): void {
   }
 }
 
-/** What both have, as the follower got it. */
+/** Copies the common prefix as a follower would receive it. */
 function share(from: UnifiedLog, to: UnifiedLog): void {
   to.appendAsFollower(bytesOf(from));
 }
 
 describe('truncation', () => {
-  /** A leader in epoch 9 and a follower, whose logs begin alike and then go on in these epochs. */
+  /** A leader in epoch 9 and a follower, whose logs share a prefix and then diverge with these epochs. */
   async function diverge(common: number[], leaders: number[], followers: number[], highWatermark = 0): Promise<Pair> {
     const log = world.log('t');
     const own = world.ownLog('t');
@@ -46,7 +46,10 @@ describe('truncation', () => {
     return { led, own, follower };
   }
 
-  /** A leader in epoch 2 with so many batches of it, and a follower's log that it does not follow yet, with two of its own on the disk. */
+  /**
+   * A leader with `batches` batches in epoch 2, and a follower log, not yet following, with two batches of its own on
+   * disk.
+   */
   async function ownBeyond(batches: number): Promise<Omit<Pair, 'follower'>> {
     const log = world.log('t');
     const own = world.ownLog('t');
@@ -66,18 +69,18 @@ describe('truncation', () => {
     expect(own.highWatermark).toBe(led.log.highWatermark);
   }
 
-  it('cuts what the leader never had, and takes its records', async () => {
+  it("truncates records that the leader never had, then fetches the leader's", async () => {
     const found = await diverge([1, 1], [], [1, 1], 3);
     expectAlike(found);
     expect(shape(found.own)).toBe('0-1@1 2-3@1 4-4@9');
     expect(world.context.logger.matching(/Truncating t-0 to offset 4/)).toEqual(['INFO Truncating t-0 to offset 4']);
   });
 
-  it('cuts epochs that the leader does not know', async () => {
+  it("truncates epochs unknown to the leader", async () => {
     expectAlike(await diverge([1, 1], [3, 3], [2, 2, 2]));
   });
 
-  it('cuts before damage that hides the place, and takes the records again', async () => {
+  it("truncates before corruption that hides the target offset, then refetches", async () => {
     const log = world.log('t');
     write(log, 1, 1, 1);
     const bytes = bytesOf(log);
@@ -85,7 +88,7 @@ describe('truncation', () => {
     const own = world.ownLog('t', { config: logConfig({ segmentBytes: 2 * size }) });
     for (let at = 0; at < bytes.length; at += size) own.appendAsFollower(bytes.subarray(at, at + size));
     write(own, 2);
-    // The batch of offset 4 calls itself 1.
+    // Change the base offset of the batch at offset 4 to 1.
     own.segments[1]?.log.get().writeSync(Buffer.of(1), 0, 1, 7);
     const led = world.leader.lead(log, 9);
     world.leader.append(led, batch());
@@ -95,7 +98,7 @@ describe('truncation', () => {
     world.fetchers.follow(follower, 2, 9);
     await settled();
     await world.pass(510);
-    // It might be the next leader.
+    // This replica might be the next leader.
     expect(own.logEndOffset).toBe(8);
     follower.applyState({ ...state, partitionEpoch: 2, isr: [2] });
     await world.pass(2_000);
@@ -103,7 +106,7 @@ describe('truncation', () => {
     expect(own.leaderEpochCache.entries).toEqual(log.leaderEpochCache.entries);
   });
 
-  it('keeps what lies behind a gap until the leader has answered', async () => {
+  it("keeps records after a gap until the leader responds", async () => {
     const log = world.log('t');
     write(log, 1, 1, 1, 1);
     const segmentBytes = bytesOf(log).length / 2;
@@ -112,19 +115,19 @@ describe('truncation', () => {
     for (let at = 0; at < 2; at++)
       torn.appendAsFollower(bytesOf(log).subarray(at * segmentBytes, (at + 1) * segmentBytes));
     torn.abandon();
-    // Retention took the first segment after the last checkpoint; then the process was killed.
+    // Retention deleted the first segment after the last checkpoint, and then the process was killed.
     fs.rmSync(join(torn.path, '00000000000000000000.log'));
     const own = world.ownLog('t', { path: torn.path, clean: false, config, highWatermark: 8 });
-    // Broker 3 is not there.
+    // Broker 3 does not exist.
     world.fetchers.follow(world.partition(own), 3, 9);
     await world.pass(510);
     expect([own.logStartOffset, own.logEndOffset]).toEqual([4, 8]);
   });
 
-  it('cuts nothing at a gap where retention has left the leader no records either', async () => {
+  it("does not truncate at a gap that retention also left on the leader", async () => {
     const [log, own] = [world.log('t'), world.ownLog('t')];
     write(log, 1, 1, 1, 1);
-    // The replica began where its leader did, and was killed before a first flush.
+    // The replica started at its leader's start offset and was killed before its first flush.
     own.truncateFullyAndStartAt(4);
     own.appendAsFollower(log.read(4, 1 << 20, { maxOffset: 8, minOneBatch: true }).toBuffer());
     own.abandon();
@@ -141,13 +144,13 @@ describe('truncation', () => {
     expect(world.context.logger.matching(/Truncating|Reset/)).toEqual([]);
   });
 
-  it('cuts nothing at a gap where the cleaner has left the leader no records either', async () => {
+  it("does not truncate at a gap that compaction also left on the leader", async () => {
     const [log, own] = [world.log('t'), world.ownLog('t')];
     const sent = [0, 4].map((baseOffset) => batch({ baseOffset, records: 2, partitionLeaderEpoch: 1 }));
     for (const bytes of sent) log.appendAsFollower(bytes);
     own.appendAsFollower(sent[0] as Buffer);
     own.abandon();
-    // Apache Kafka names a follower's new segment by its first batch.
+    // Apache Kafka names a follower's new segment after its first batch.
     fs.writeFileSync(join(own.path, '00000000000000000004.log'), sent[1] as Buffer);
     const torn = world.ownLog('t', { path: own.path, clean: false, highWatermark: 6 });
     expect(torn.gapAt).toBe(2);
@@ -160,13 +163,13 @@ describe('truncation', () => {
     expect(world.context.logger.matching(/Truncating/)).toEqual([]);
   });
 
-  it('goes back in several rounds where epochs alternate', async () => {
+  it("takes several rounds when epochs alternate", async () => {
     const found = await diverge([1, 1], [3, 5, 5], [2, 4, 4, 6]);
     expectAlike(found);
     expect(world.context.logger.matching(/Truncating t-0 to offset/).length).toBeGreaterThan(1);
   });
 
-  it('takes out an epoch that began here and got no record', async () => {
+  it("removes a local epoch that has no records", async () => {
     const log = world.log('t');
     const own = world.ownLog('t');
     write(log, 1);
@@ -184,7 +187,7 @@ describe('truncation', () => {
     expect(own.logEndOffset).toBe(3);
   });
 
-  it('goes below its high watermark when the leader was elected uncleanly, and says so', async () => {
+  it("truncates below the high watermark after an unclean election, with a warning", async () => {
     const found = await diverge([1], [], [1, 1, 1], 8);
     expectAlike(found);
     expect(world.context.logger.matching(/below high watermark/)).toEqual([
@@ -192,7 +195,7 @@ describe('truncation', () => {
     ]);
   });
 
-  it('writes the recovery point before it appends again, when it was cut', async () => {
+  it("checkpoints the recovery point after truncating and before appending", async () => {
     const { own, led } = await ownBeyond(1);
     world.fetchers.follow(world.partition(own), 2, 2);
     await settled();
@@ -200,7 +203,7 @@ describe('truncation', () => {
     expectAlike({ led, own, follower: world.partition(own) });
   });
 
-  it('goes on with all other partitions while a slow disk takes the recovery point', async () => {
+  it("keeps fetching other partitions while a slow disk writes the recovery point", async () => {
     const disk = Promise.withResolvers<void>();
     world.disk = disk.promise;
     const { own, led } = await ownBeyond(2);
@@ -212,13 +215,13 @@ describe('truncation', () => {
     world.leader.append(other.led, batch());
     await world.pass(1260);
     expect([own.logEndOffset, other.own.logEndOffset]).toEqual([2, 1]);
-    // Writes to it wait for this follower, and not for the end of a fetch that does not name it.
+    // Writes to this partition must not wait for the end of a fetch that omits it.
     disk.resolve();
     await world.pass(50);
     expectAlike({ led, own, follower });
   });
 
-  it('lets nothing be appended before a full disk has the lower recovery point, by whatever loop, and others go on', async () => {
+  it("blocks appends from any fetcher until a full disk stores the lower recovery point, while other partitions continue", async () => {
     const { own, led } = await ownBeyond(2);
     world.full.add(own.directory);
     const follower = world.partition(own);
@@ -227,13 +230,13 @@ describe('truncation', () => {
     world.fetchers.follow(follower, 2, 2);
     world.fetchers.follow(other.follower, 2, 1);
     await settled();
-    // Of the segment that was cut, the cut included, nothing counts as being on the disk.
+    // Nothing in the truncated segment counts as flushed, including the truncation.
     expect([own.logEndOffset, own.recoveryPoint]).toEqual([2, 0]);
     world.leader.append(other.led, batch());
     await world.pass(1500);
     expect([own.logEndOffset, other.own.logEndOffset]).toEqual([2, 2]);
     expect(world.checkpoints, 'it is tried again').toBeGreaterThan(1);
-    // In another loop, and in the same one.
+    // Try a different fetcher and the same one.
     world.fetchers.unfollow(follower);
     world.loops = 2;
     world.fetchers.resize();
@@ -248,7 +251,7 @@ describe('truncation', () => {
     expectAlike({ led, own, follower });
   });
 
-  describe('where a power cut took the end of a segment and left the next one', () => {
+  describe("when a power failure lost the end of a segment but kept the next one", () => {
     function tear(log: UnifiedLog): UnifiedLog {
       write(log, 1, 1, 1, 1);
       const segmentBytes = bytesOf(log).length / 2;
@@ -260,7 +263,7 @@ describe('truncation', () => {
       return world.ownLog('t', { path: torn.path, clean: false, config, highWatermark: 8 });
     }
 
-    it('fetches again from there', async () => {
+    it("refetches from the gap", async () => {
       const log = world.log('t');
       const own = tear(log);
       expect(shape(own)).toBe('0-1@1 4-5@1 6-7@1');
@@ -288,7 +291,7 @@ describe('truncation', () => {
     });
   });
 
-  it('leaves no producer behind of which the records are gone', async () => {
+  it("drops producers whose records were lost", async () => {
     const log = world.log('t');
     const own = world.ownLog('t');
     write(log, 1);
@@ -302,14 +305,14 @@ describe('truncation', () => {
   });
 });
 
-describe('an offset out of the range', () => {
-  it('begins anew where the leader begins, when the leader has deleted what comes next', async () => {
+describe("an out-of-range offset", () => {
+  it("restarts at the leader's log start offset when the next records were deleted", async () => {
     const { led, own, follower } = world.pair('t');
     for (let i = 0; i < 5; i++) world.leader.append(led, batch({ records: 2 }));
     share(led.log, own);
     own.truncateTo(2);
     led.log.deleteRecordsBefore(6);
-    // Without an epoch to compare, the offset alone decides.
+    // With no epoch to compare, only the offset matters.
     own.truncateFullyAndStartAt(2);
     world.fetchers.follow(follower, 2, 1);
     await world.pass(510);
@@ -320,7 +323,7 @@ describe('an offset out of the range', () => {
     ]);
   });
 
-  it('takes a whole batch when the leader begins within it', async () => {
+  it("accepts a whole batch when the leader's log starts within it", async () => {
     const { led, own, follower } = world.pair('t');
     for (let i = 0; i < 3; i++) world.leader.append(led, batch({ records: 4 }));
     led.log.deleteRecordsBefore(6);
@@ -331,12 +334,12 @@ describe('an offset out of the range', () => {
     expect(shape(own)).toBe('4-7@1 8-11@1');
   });
 
-  it('is cut to the leader, when the leader ends before it', async () => {
+  it("truncates to the leader's log end offset when that is lower", async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch({ records: 2 }));
     own.truncateFullyAndStartAt(1);
     own.appendAsFollower(Buffer.concat([offsetBatch(1, 1), offsetBatch(4, 1)]));
-    // Nothing is known of its epochs, as after damage to their file.
+    // No epochs are known, as after corruption of the epoch checkpoint.
     own.leaderEpochCache.clear();
     world.fetchers.follow(follower, 2, 1);
     await world.pass(510);
@@ -344,7 +347,7 @@ describe('an offset out of the range', () => {
     expect(world.context.logger.matching(/Reset fetch offset.* latest offset 2/).length).toBe(1);
   });
 
-  it('is left alone when the leader has moved meanwhile', async () => {
+  it("is ignored when the leader has changed meanwhile", async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch());
     led.refusal = { code: ErrorCode.OFFSET_OUT_OF_RANGE, once: true };

@@ -1,4 +1,7 @@
-/** Requests that fit every version, and answers as a line of text that has only what two brokers must have in common. */
+/**
+ * Adapts requests to each version, and formats responses as one line with only the fields that both brokers must agree
+ * on.
+ */
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { ApiName } from '../../../src/protocol/apis.ts';
 import { errorName } from '../../../src/protocol/error-codes.ts';
@@ -30,7 +33,7 @@ export function fitted(struct: StructSpec, version: number, body: object): objec
   return Object.fromEntries(entries);
 }
 
-/** Fields that differ from run to run. Of a number only its sign is shown, of a text only whether it is there. */
+/** Fields that vary between runs. Only the sign of a number or the presence of a string is shown. */
 const VARYING = new Set(
   (
     'host port clusterId producerId producerEpoch logDir totalBytes usableBytes partitionSize offset timestamp ' +
@@ -61,7 +64,7 @@ export class AnswerText {
     return `{${shown.join(', ')}}`;
   }
 
-  /** Null for what says nothing: no error, or the default. */
+  /** Returns null for uninformative values: no error, or the default. */
   #field(name: string, { type, array, hasDefault, default: standard }: FieldSpec, value: unknown): string | null {
     if (value === null) return hasDefault && standard === null ? null : 'null';
     if (array) {
@@ -90,7 +93,10 @@ function notEmpty(text: string): string | null {
   return text === '{}' ? null : text;
 }
 
-/** Kafka names a request in a message by how Java prints it, with ports and buffers; here it is named by its API and user. */
+/**
+ * Kafka's messages include Java's rendering of the request, with ports and buffers. This replaces it with the API and
+ * user.
+ */
 function steady(text: string): string {
   return text.replace(/^Request .* needs (\w+) permission( on the cluster)?\.$/s, 'Request … needs $1 permission.');
 }

@@ -1,4 +1,4 @@
-/** Puts the questions to a broker, as every user that may tell something, and writes down the answers. */
+/** Sends each question to a broker as every relevant user and records the responses. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -16,7 +16,7 @@ export type Send = (userName: string, api: Api, version: number, body: object) =
 const TOPICS = ['mine', 'theirs'];
 const PATIENCE_MS = 30_000;
 
-/** Topics with a record each, groups with an offset, transactional ids, and all the users' rights. */
+/** Creates topics with one record each, groups with an offset, transactional ids and all users' ACLs. */
 export async function prepareWorld(send: Send): Promise<World> {
   const root = async (name: Parameters<typeof apiNamed>[0], version: number, body: object) =>
     send(ROOT, await apiNamed(name), version, body);
@@ -84,8 +84,8 @@ async function until(ask: () => Promise<Answer>, isGood: (answer: Answer) => boo
 }
 
 /**
- * The section of one question: its distinct answers, then who gets which in which versions. In the newest version every right
- * is tried, and only those that make a difference are listed.
+ * Builds one question's section: its distinct responses, then which user gets which in each version. The newest version
+ * tries every permission and lists only those that change the response.
  */
 export async function askAll(send: Send, world: World, question: Question): Promise<string> {
   const api = await apiNamed(question.api);

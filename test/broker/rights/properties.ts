@@ -1,12 +1,12 @@
-/** What a node needs for the questions, of kts and of Apache Kafka. */
+/** The node configuration for the questions, shared by kts and Apache Kafka. */
 import { jaasText, ROOT } from './users.ts';
 
 export const USERS_LISTENER = 'USERS';
 
-/** Listeners and directories are the node's own. */
+/** Excludes listeners and directories, which each node sets itself. */
 export const RIGHTS_PROPERTIES: Readonly<Record<string, string>> = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  // The node itself comes over a listener without log-ins.
+  // The node itself connects over an unauthenticated listener.
   'super.users': `User:${ROOT};User:ANONYMOUS`,
   'sasl.enabled.mechanisms': 'PLAIN',
   [`listener.name.${USERS_LISTENER.toLowerCase()}.plain.sasl.jaas.config`]: jaasText(),

@@ -1,7 +1,8 @@
 /**
- * Writes the answers of Apache Kafka, with its StandardAuthorizer, to the questions: one file for each of them, or those that are
- * named. It starts a node of its own, and wants java, and mvn once.
- *   node test/broker/rights/record.ts [records|topics|groups|transactions|cluster|tokens|new-groups]...
+ * Records the responses of Apache Kafka with its StandardAuthorizer, for all question files or the named ones. Starts
+ * its own node. Needs java, and mvn on the first run.
+ *
+ * node test/broker/rights/record.ts [records|topics|groups|transactions|cluster|tokens|new-groups]...
  */
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';

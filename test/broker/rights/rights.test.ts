@@ -1,4 +1,4 @@
-/** What every API of a broker answers to clients with and without each right: word for word what Apache Kafka does. */
+/** Every broker API, with and without each permission, must respond exactly like Apache Kafka. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -37,7 +37,7 @@ afterAll(async () => {
   await home.remove();
 });
 
-/** False for APIs that are missing, and for those that are there only to say so. */
+/** False for missing APIs and for those that only return an unsupported error. */
 async function isServed(question: Question): Promise<boolean> {
   const api = await apiNamed(question.api);
   if (!served.has(api.request.apiKey)) return false;
@@ -50,7 +50,7 @@ function withoutMessages(text: string): string {
   return text.replace(/(, )?errorMessage: (null|"(?:[^"\\]|\\.)*")/g, '').replaceAll('{, ', '{');
 }
 
-it('has a question for every API of a broker that needs a right', () => {
+it("has a question for every broker API that requires a permission", () => {
   const asked = new Set(
     Object.values(QUESTIONS)
       .flat()

@@ -1,6 +1,6 @@
 /**
- * Rights as text: `Read Topic` is the operation and the kind of resource. On topics, groups, transactional ids and users a right
- * is for the names that begin with `mine`; nothing is ever allowed on those that begin with `theirs`.
+ * Permissions as text: `Read Topic` is the operation and the resource type. For topics, groups, transactional ids and
+ * users, a permission covers names starting with `mine`. Names starting with `theirs` are always denied.
  */
 
 const OPERATION_CODES: Readonly<Record<string, number>> = {
@@ -38,7 +38,7 @@ export const ALL_RIGHTS: readonly string[] = Object.entries(RESOURCES).flatMap((
   operations.split(' ').map((operation) => `${operation} ${resource}`),
 );
 
-/** What one user may do. */
+/** One user's permissions. */
 export type Rights = readonly string[];
 
 export function rightsText(rights: Rights): string {
@@ -60,12 +60,12 @@ export function bindingOf(right: string, userName: string) {
   };
 }
 
-/** What a request is asked with in every version: nothing, all that it needs, and each time one less. */
+/** The permission sets tried in every version: none, all that are needed, and all but one. */
 export function decidingRights(needs: Rights): Rights[] {
   return [...basesOf(needs), needs];
 }
 
-/** To each of these every right is added in turn: nothing, and what is needed without one of them. */
+/** The sets to which each permission is added in turn: none, and all needed but one. */
 export function basesOf(needs: Rights): Rights[] {
   return needs.length < 2 ? [[]] : [[], ...needs.map((_, i) => needs.toSpliced(i, 1))];
 }

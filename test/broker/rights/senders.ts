@@ -1,4 +1,4 @@
-/** A connection for each user, opened with its first request. */
+/** One connection per user, opened on the first request. */
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../../src/protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
 import { RawConnection } from '../../support/raw-connection.ts';

@@ -1,4 +1,4 @@
-/** One user for each set of rights, and the JAAS text that lets all of them in. */
+/** One user per permission set, and the JAAS config that authenticates them all. */
 
 import type { ApiName } from '../../../src/protocol/apis.ts';
 import { ApiKey, advertisedVersions, apiOf } from '../../../src/protocol/apis.ts';
@@ -6,17 +6,17 @@ import { QUESTIONS } from './questions/all.ts';
 import type { Question } from './questions/question.ts';
 import { ALL_RIGHTS, basesOf, decidingRights, type Rights, rightsText } from './rights.ts';
 
-/** May do everything (`super.users`). */
+/** Listed in `super.users`. */
 export const ROOT = 'root';
 
 export interface Asking {
   readonly version: number;
   readonly rights: Rights;
-  /** The rights without the last one, where it is asked whether that one makes a difference. */
+  /** The permissions without the last one, to test whether that one matters. */
   readonly base?: Rights;
 }
 
-/** Every version with the rights that decide, and the newest one with every right. */
+/** Every version with the deciding permissions, and the newest version with every permission. */
 export function askingsOf(question: Question): Asking[] {
   const { min, max } = versionsOf(question.api);
   const first = Math.max(min, question.since ?? 0);

@@ -1,4 +1,4 @@
-/** Where the records go that a share group gives up (KIP-1191). */
+/** Dead-letter queues of share groups (KIP-1191). */
 import { afterEach, expect, it, vi } from 'vitest';
 import { ATTRIBUTES_AT, forEachBatch } from '../../../src/protocol/batch/batch.ts';
 import { type RecordData, readRecords } from '../../../src/protocol/batch/record.ts';
@@ -45,7 +45,7 @@ async function settled(): Promise<void> {
   for (let turns = 0; turns < 10; turns++) await turn();
 }
 
-it('names the rejected record, and copies it where the group asks for that', async () => {
+it("references the rejected record, and copies it if the group is configured to", async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   await loadGroup(harness);
   await member.fetch();
@@ -57,7 +57,7 @@ it('names the rejected record, and copies it where the group asks for that', asy
   ]);
 });
 
-it('gets records that were delivered too often, also where only their lock has ended', async () => {
+it("receives records that exceed the delivery limit, including by lock expiry", async () => {
   const member = await start({ 'share.delivery.count.limit': '2' });
   await loadGroup(harness);
   await member.fetch();
@@ -69,7 +69,7 @@ it('gets records that were delivered too often, also where only their lock has e
   expect(first?.slice(4)).toEqual(['delivery.count=2', 'message=Offset delivery count exceeded the threshold.', null]);
 });
 
-it('is written before the records count as archived, by the next leader if need be', async () => {
+it("is written before the records are archived, by the next leader if necessary", async () => {
   const member = await start();
   const stateBatches = [{ firstOffset: 0, lastOffset: 1, deliveryState: 3, deliveryCount: 1 }];
   await harness.persister.initialize(KEY, { stateEpoch: 0, startOffset: 0 });
@@ -82,7 +82,7 @@ it('is written before the records count as archived, by the next leader if need 
   expect(await member.fetch()).toEqual(['2-2 x1']);
 });
 
-it('names the records of a damaged batch, of which there is no copy', async () => {
+it("references the records of a corrupt batch without copying them", async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   const damaged = records({}, 'four');
   damaged[ATTRIBUTES_AT + 1] = CODEC.gzip;
@@ -105,7 +105,7 @@ it('names the records of a damaged batch, of which there is no copy', async () =
   expect(await harness.persister.read(KEY, 0)).toMatchObject({ startOffset: 4 });
 });
 
-it('gets the records of one request together, for which the log is read once', async () => {
+it("receives the records of one request together, with one log read", async () => {
   const copies = { 'errors.deadletterqueue.copy.record.enable': 'true' };
   const member = await start({ ...copies, 'share.delivery.count.limit': '2' });
   harness.partition('t').append(records({}, 'four', 'five', 'six'), false);
@@ -129,7 +129,7 @@ it('gets the records of one request together, for which the log is read once', a
   ]);
 });
 
-it('names records that the log has lost meanwhile', async () => {
+it("references records that were deleted from the log meanwhile", async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   await loadGroup(harness);
   await member.fetch();
@@ -141,7 +141,7 @@ it('names records that the log has lost meanwhile', async () => {
   expect(written().flat()).toMatchObject([{ value: null }, { value: null }, { value: null }]);
 });
 
-it('gets no batch that is larger than it permits', async () => {
+it("receives no batch above its size limit", async () => {
   const member = await start({}, { ...OPEN, 'max.message.bytes': '400' });
   await loadGroup(harness);
   await member.fetch();
@@ -150,7 +150,7 @@ it('gets no batch that is larger than it permits', async () => {
   expect(written().map((batch) => batch.length)).toEqual([1, 1, 1]);
 });
 
-it('holds up nobody while its followers do not have the records', async () => {
+it("does not block members while its followers lag", async () => {
   const member = await start();
   harness.apply(partitionChange(topicId(1), 0, { replicas: [0, 1], isr: [0, 1] }));
   await loadGroup(harness);
@@ -165,7 +165,7 @@ it('holds up nobody while its followers do not have the records', async () => {
   expect(await harness.persister.read(KEY, 0)).toMatchObject({ startOffset: 3 });
 });
 
-it('holds up nobody when it does not permit share groups', async () => {
+it("does not block members when it is not enabled as a dead-letter queue", async () => {
   const member = await start({}, {});
   await loadGroup(harness);
   await member.fetch();

@@ -1,6 +1,6 @@
 /**
- * Whatever members do, in any order, with locks that end, connections that close, leaders that change and a share coordinator
- * that fails: no record belongs to two members, none is delivered more often than the limit, none is lost.
+ * Members act in random order while locks expire, connections close, leaders change and the share coordinator fails. No
+ * record may be held by two members, exceed the delivery limit or be lost.
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -23,7 +23,7 @@ interface Held {
   untilMs: number;
 }
 
-/** What the members know of the records: enough to tell that the broker is wrong. */
+/** Tracks what the members have seen, to detect broker errors. */
 class Ledger {
   readonly held = new Map<number, Held>();
   readonly deliveries = new Map<number, number>();
@@ -70,7 +70,7 @@ class Game {
 
   async play(): Promise<void> {
     for (let step = 0; step < STEPS; step++) await this.#step();
-    // In the end everything works, and one member takes what is left.
+    // Finally stop the faults and let one member consume the rest.
     this.#harness.persister.failNext = ErrorCode.NONE;
     this.#harness.time.advance(LOCK_MS);
     for (const member of this.#members) if (member.epoch > 0) await this.#leave(member);
@@ -118,7 +118,7 @@ class Game {
     return count;
   }
 
-  /** The member says the same of some neighbours that it holds. */
+  /** Acknowledges a range of held records with one type. */
   async #say(member: ShareMember, type: number): Promise<void> {
     const held = this.#ledger.heldBy(member.memberId, this.#nowMs).sort((one, other) => one - other);
     if (held.length === 0 || member.epoch === 0) return;
@@ -153,7 +153,7 @@ describe('the records of a share group', () => {
   let harness: BrokerHarness | undefined;
   afterEach(() => harness?.remove());
 
-  it(`belong to one member at a time, are delivered so often at most, and are never lost (KTS_TEST_SEED=${SEED})`, async () => {
+  it(`are held by one member at a time, respect the delivery limit and are never lost (KTS_TEST_SEED=${SEED})`, async () => {
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       harness = await startShareHarness();
       try {

@@ -1,4 +1,4 @@
-/** A broker with one topic, whose share groups read it from the beginning. */
+/** A broker with one topic, which share groups read from the earliest offset. */
 import { metadataRecord } from '../../../src/metadata/records.ts';
 import { BrokerHarness, configRecord, type HarnessOptions, turn } from '../harness.ts';
 import { ShareMember } from './share-member.ts';
@@ -18,7 +18,7 @@ export async function startShareHarness(
   return harness;
 }
 
-/** A first member keeps the state of group `g` here, so that others that do not wait get records at once. */
+/** Loads the state of group `g` with a first member, so that later fetches get records without waiting. */
 export async function loadGroup(harness: BrokerHarness): Promise<void> {
   await new ShareMember(harness, 'first').fetch({ maxRecords: 1, maxBytes: 1 });
   await turn();

@@ -1,4 +1,4 @@
-/** A member of a share group that speaks to a harness: it keeps its session, and says what it is told to say. */
+/** A scripted share group member that maintains its session against a harness. */
 import { type Asked, type BrokerHarness, topicId } from '../harness.ts';
 
 export const SHARE_FETCH = 78;
@@ -21,7 +21,7 @@ export class ShareMember {
   readonly memberId: string;
   readonly groupId: string;
   epoch = 0;
-  /** The request that began the session: the session ends with its connection. */
+  /** The request that opened the session, which ends with that request's connection. */
   #first: Asked | null = null;
   readonly #harness: BrokerHarness;
 
@@ -31,7 +31,7 @@ export class ShareMember {
     this.groupId = groupId;
   }
 
-  /** Of partition 0 of the first topic. */
+  /** Fetches partition 0 of the first topic. */
   ask({ acknowledgements = [], ...fields }: FetchOptions = {}): Asked {
     const { memberId, groupId } = this;
     const topics = [
@@ -52,7 +52,7 @@ export class ShareMember {
     return asked;
   }
 
-  /** What was acquired, as `first-last xdeliveries`. */
+  /** Returns the acquired ranges as `first-last xdeliveries`. */
   async fetch(options: FetchOptions = {}): Promise<string[]> {
     const answer = await this.ask(options).answer;
     return answer.responses.flatMap(({ partitions }: { partitions: PartitionResponse[] }) =>
@@ -64,7 +64,7 @@ export class ShareMember {
     );
   }
 
-  /** The error code of the partition. */
+  /** Returns the partition's error code. */
   async acknowledge(firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]): Promise<number> {
     const answer = await this.say([{ firstOffset, lastOffset, acknowledgeTypes }]).answer;
     return answer.errorCode === 0 ? answer.responses[0].partitions[0].errorCode : answer.errorCode;
@@ -82,7 +82,7 @@ export class ShareMember {
     this.epoch = 0;
   }
 
-  /** The connection ends, without a word. */
+  /** Closes the connection without leaving the group. */
   vanish(): void {
     this.#first?.closeConnection();
     this.epoch = 0;

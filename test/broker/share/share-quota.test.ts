@@ -6,7 +6,7 @@ import { ShareMember } from './share-member.ts';
 let harness: BrokerHarness;
 afterEach(() => harness.remove());
 
-it('a member gets what its quota allows, then nothing and how long to wait, then the rest', async () => {
+it("a member gets data up to its quota, then an empty throttled response, then the rest", async () => {
   harness = await startShareHarness();
   for (let i = 0; i < 10; i++) harness.append('t', 'x'.repeat(1000));
   await loadGroup(harness);
@@ -21,14 +21,14 @@ it('a member gets what its quota allows, then nothing and how long to wait, then
   expect(await member.fetch()).toEqual(['4-7 x1']);
 });
 
-it('a member gets less at a time while slow consumers fill the memory for answers', async () => {
+it("a member gets smaller responses while slow consumers exhaust the response memory", async () => {
   harness = await startShareHarness();
   for (let i = 0; i < 10; i++) harness.append('t', 'x'.repeat(20_000));
   await loadGroup(harness);
   harness.responseBytesLeft = 0;
   const member = new ShareMember(harness, 'a');
   expect(await member.fetch()).toEqual(['0-2 x1']);
-  // The memory may fill up while a member waits.
+  // The budget may run out while a member waits.
   harness.responseBytesLeft = 1_000_000;
   expect(await member.fetch()).toEqual(['3-9 x1']);
   const waiting = member.fetch({ maxWaitMs: 500 });

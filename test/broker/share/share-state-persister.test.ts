@@ -1,4 +1,4 @@
-/** The persister of broker 1 with coordinators here and on broker 2, whose requests and answers go through the codec. */
+/** Broker 1's persister with coordinators on brokers 1 and 2. Remote requests and responses go through the codec. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/broker-requests.ts';
 import { shareStateRows } from '../../../src/broker/handlers/share/share-state-rows.ts';
@@ -19,9 +19,9 @@ let leader: number | undefined;
 /** Whether broker 1 coordinates the group. */
 let coordinates: boolean;
 let missed: number;
-/** The requests to broker 2, as the numbers of their partitions. */
+/** The partition numbers of each request sent to broker 2. */
 let sent: string[];
-/** What the next requests to broker 2 fail with. */
+/** Error codes for the next requests to broker 2. */
 let failures: number[];
 
 beforeEach(async () => {
@@ -61,7 +61,7 @@ beforeEach(async () => {
 });
 
 describe.each([1, 2])('with the coordinator on broker %i', (broker) => {
-  it('keeps the state of share partitions', async () => {
+  it("persists share partition state", async () => {
     leader = broker;
     await persister.initialize(KEY, { stateEpoch: 1, startOffset: 5 });
     const stateBatches = [batch(6, 9, 2, 4)];
@@ -82,7 +82,7 @@ describe('the persister', () => {
   const keys = [0, 1, 2].map((partition) => ({ ...KEY, partition }));
   const initial = { stateEpoch: 0, startOffset: 0 };
 
-  it('asks for all partitions of a turn at once, and for what comes meanwhile afterwards', async () => {
+  it("batches the partitions of one turn, and sends later ones in the next request", async () => {
     const first = keys.slice(0, 2).map((key) => persister.initialize(key, initial));
     await null;
     await null;
@@ -91,7 +91,7 @@ describe('the persister', () => {
     expect(sent).toEqual(['InitializeShareGroupStateRequest 0,1', 'InitializeShareGroupStateRequest 2']);
   });
 
-  it('tries again while the coordinator moves', async () => {
+  it("retries while the coordinator moves", async () => {
     leader = undefined;
     const initialized = persister.initialize(KEY, initial);
     await here.time.advance(100);
@@ -105,7 +105,7 @@ describe('the persister', () => {
     expect(records(there)).toHaveLength(1);
   });
 
-  it('makes no state any more once another broker coordinates the group', async () => {
+  it("stops initializing state once another broker coordinates the group", async () => {
     failures = [ErrorCode.NETWORK_EXCEPTION];
     const refused = expect(persister.initialize(KEY, initial)).rejects.toMatchObject({
       code: ErrorCode.NOT_COORDINATOR,
@@ -116,7 +116,7 @@ describe('the persister', () => {
     expect(records(there)).toHaveLength(0);
   });
 
-  it('gives up after half a minute, and at once when the broker stops', async () => {
+  it("gives up after 30 seconds, or immediately on shutdown", async () => {
     leader = undefined;
     const refused = expect(persister.read(KEY, 0)).rejects.toMatchObject({ code: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     await here.time.advance(30_000);

@@ -1,4 +1,4 @@
-/** What clients push stays within bounds: the client that was quiet for the longest time makes room. */
+/** Client telemetry is bounded by evicting the least recently active client. */
 import { expect, it } from 'vitest';
 import { uuidFromBytes } from '../../../src/base/uuid.ts';
 import { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
@@ -34,7 +34,7 @@ function manager(configs: Readonly<Record<string, string>>) {
   return { time, clients: new ClientMetricsManager(options) };
 }
 
-it('bounds the bytes of all pushes', () => {
+it("bounds the total bytes of all pushes", () => {
   const { clients } = manager({ metrics: '*' });
   const metrics = metricsData([{ name: 'x'.repeat(1_000_000), value: 1 }]);
   for (let i = 0; i < 50; i++) {
@@ -46,13 +46,13 @@ it('bounds the bytes of all pushes', () => {
   expect(kept).toEqual(Array.from({ length: 33 }, (_, i) => idOf(49 - i)));
 });
 
-it('bounds the bytes of the names that clients give themselves', () => {
+it("bounds the bytes of client-supplied names", () => {
   const { clients } = manager({ metrics: '*' });
   for (let i = 0; i < 2000; i++) clients.subscribe(idOf(i), { ...context, clientId: 'x'.repeat(32_000) });
   expect(clients.instanceCount).toBe(1048);
 });
 
-it('bounds the number of clients, and forgets those that are gone', () => {
+it("bounds the number of clients and expires inactive ones", () => {
   const { clients, time } = manager({ metrics: '*', 'interval.ms': '1000' });
   for (let i = 0; i < 20_000; i++) clients.subscribe(idOf(i), context);
   expect(clients.instanceCount).toBe(16_384);
@@ -61,7 +61,7 @@ it('bounds the number of clients, and forgets those that are gone', () => {
   expect(clients.instanceCount).toBe(1);
 });
 
-it('asks only clients that a subscription means, by all that is known of them', () => {
+it("matches subscriptions against all client attributes", () => {
   const wanted = (match: string) =>
     manager({ metrics: 'a.', match }).clients.subscribe(idOf(1), context)?.wanted.metrics;
   expect(wanted('client_source_port=47..,client_source_address=10\\.0\\.0\\.1,client_software_version=1')).toEqual([
@@ -69,6 +69,6 @@ it('asks only clients that a subscription means, by all that is known of them', 
   ]);
   expect(wanted('client_source_port=471')).toEqual([]);
   expect(wanted(`client_instance_id=${idOf(1)}`)).toEqual(['a.']);
-  // Nothing runs that could take longer than the text is long.
+  // Only patterns that match in linear time are run.
   expect(wanted('client_id=(?=c)c')).toEqual([]);
 });

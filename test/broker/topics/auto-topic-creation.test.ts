@@ -49,8 +49,8 @@ beforeEach(() => {
 const answer = (n: number, errorCode: number, errorMessage: string | null = null) =>
   asked[n]?.answer.resolve({ errorCode, errorMessage });
 
-describe('a topic that somebody uses', () => {
-  it('is asked for once, however many want it, and again when it failed', async () => {
+describe("an automatically created topic", () => {
+  it("is requested once for concurrent clients, and again after a failure", async () => {
     const both = [creation.create(['a', 'b']), creation.create(['a'])];
     expect(asked.map(({ topic }) => topic.name)).toEqual(['a', 'b']);
     answer(0, ErrorCode.NONE);
@@ -66,25 +66,25 @@ describe('a topic that somebody uses', () => {
     expect(asked).toHaveLength(3);
   });
 
-  it('is asked for with the rights of the client where its context is given', async () => {
+  it("is requested as the client's principal when a context is given", async () => {
     const client = { principal: { type: 'User', name: 'alice' }, correlationId: 1, clientId: 'c' } as RequestContext;
     expect((await creation.create(['a'], client)).get('a')).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     expect([forwarded, asked]).toEqual([['alice'], []]);
   });
 
-  it('stays unknown while its client is over its quota for new partitions', async () => {
+  it("stays unknown while the client exceeds its controller mutation quota", async () => {
     const created = creation.create(['a']);
     answer(0, ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'The throttling quota has been exceeded.');
     expect((await created).get('a')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it('that somebody else has just made is there', async () => {
+  it("counts as created if another client just created it", async () => {
     const created = creation.create(['a']);
     answer(0, ErrorCode.TOPIC_ALREADY_EXISTS);
     expect((await created).get('a')).toBe(ErrorCode.NONE);
   });
 
-  it('is unknown to the first client that asks after its deletion, and there for the next', async () => {
+  it("is unknown on the first request after its deletion and exists on the next", async () => {
     const deletedTopics = new Map([['id', { name: 'a' }]]);
     creation.onMetadataUpdate({ deletedTopics } as unknown as MetadataDelta);
     const first = creation.create(['a', 'b']);
@@ -107,7 +107,7 @@ describe('a topic that somebody uses', () => {
     expect((await created).get('a')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it('is unknown to a client after half a second, while it is still being made', async () => {
+  it("is reported unknown after half a second if creation is still pending", async () => {
     const created = creation.create(['slow', 'quick']);
     const quick = creation.create(['quick']);
     answer(1, ErrorCode.NONE);
@@ -128,7 +128,7 @@ describe('a topic that somebody uses', () => {
     expect(time.timerCount).toBe(0);
   });
 
-  it('has the partitions and replicas that the broker is given, else those of the controller', () => {
+  it("uses the broker's partition and replica defaults if set, otherwise the controller's", () => {
     void creation.create(['a']);
     given.set('num.partitions', '7').set('default.replication.factor', '2');
     void creation.create(['b']);
@@ -163,7 +163,7 @@ describe('a topic that somebody uses', () => {
         'retention.ms': '-1',
       },
     ],
-  ])('is made as its coordinator needs it: %s', (name, configs) => {
+  ])("gets the settings that its coordinator needs: %s", (name, configs) => {
     void creation.create([name]);
     expect(asked[0]?.topic).toEqual({
       name,
@@ -175,8 +175,8 @@ describe('a topic that somebody uses', () => {
   });
 });
 
-describe('a topic that cannot be made', () => {
-  it('is said once, and for the offsets topic with a way out', async () => {
+describe("a topic that cannot be created", () => {
+  it("is logged once, with a hint for the offsets topic", async () => {
     for (let i = 0; i < 3; i++) {
       const created = creation.create(['__consumer_offsets']);
       answer(i, ErrorCode.INVALID_REPLICATION_FACTOR, 'replication factor: 3');
@@ -189,7 +189,7 @@ describe('a topic that cannot be made', () => {
     ]);
   });
 
-  it('because of its name is not said at all', async () => {
+  it("is not logged if its name is invalid", async () => {
     const created = creation.create(['a\nFATAL all is lost']);
     answer(0, ErrorCode.INVALID_TOPIC_EXCEPTION, 'Topic name is invalid');
     expect((await created).get('a\nFATAL all is lost')).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);

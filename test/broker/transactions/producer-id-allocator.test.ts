@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ProducerIdAllocator, type ProducerIdBlock } from '../../../src/broker/transactions/producer-id-allocator.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
-/** A controller that answers when it is told to. */
+/** A fake controller that responds when the test tells it to. */
 class Blocks {
   readonly open: PromiseWithResolvers<ProducerIdBlock>[] = [];
   readonly allocator = new ProducerIdAllocator(() => {
@@ -27,7 +27,7 @@ const take = (blocks: Blocks, count: number) =>
   Promise.all(Array.from({ length: count }, () => blocks.allocator.next()));
 
 describe('producer ids', () => {
-  it('come from blocks, each id once, and one question serves all who wait', async () => {
+  it("are unique, and one block request serves all waiters", async () => {
     const blocks = new Blocks();
     const ids = take(blocks, 15);
     await settled();
@@ -39,7 +39,7 @@ describe('producer ids', () => {
     expect((await ids).sort((a, b) => a - b)).toEqual(Array.from({ length: 15 }, (_, i) => i));
   });
 
-  it('ask for the next block when nine tenths are used, and wait for nobody then', async () => {
+  it("prefetch the next block at 90% without blocking", async () => {
     const blocks = new Blocks();
     const first = take(blocks, 8);
     blocks.grant();
@@ -53,7 +53,7 @@ describe('producer ids', () => {
     expect(blocks.open).toHaveLength(0);
   });
 
-  it('are told to come later while no block can be had, and the next who asks tries again', async () => {
+  it("return a retriable error while no block is available, and the next request retries", async () => {
     const blocks = new Blocks();
     const refused = expect(blocks.allocator.next()).rejects.toMatchObject({
       code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -65,7 +65,7 @@ describe('producer ids', () => {
     expect(await id).toBe(0);
   });
 
-  it('are given to the end of a block although the next cannot be had', async () => {
+  it("use up the current block even if the next is unavailable", async () => {
     const blocks = new Blocks();
     const first = take(blocks, 9);
     blocks.grant();

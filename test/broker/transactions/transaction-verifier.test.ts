@@ -25,7 +25,7 @@ const transaction = (transactionalId: string, partition = 0): TransactionPartiti
   partitions: new Map([['t', new Set([partition])]]),
 });
 
-/** Answers every partition of every transaction with one code. */
+/** Responds with the same code for every partition of every transaction. */
 const answer = (request: AddPartitionsToTxnRequest, code: number): AddPartitionsToTxnResponse => ({
   throttleTimeMs: 0,
   errorCode: 0,
@@ -39,7 +39,7 @@ const answer = (request: AddPartitionsToTxnRequest, code: number): AddPartitions
   })),
 });
 
-/** Ids that begin with `here` have their coordinator in this broker, with `lost` nowhere. */
+/** Ids starting with `here` have a local coordinator, and those starting with `lost` have none. */
 function verifier(overrides: Partial<TransactionVerifierOptions> = {}) {
   const asked: AddPartitionsToTxnRequest[] = [];
   const answers: PromiseWithResolvers<AddPartitionsToTxnResponse>[] = [];
@@ -70,8 +70,8 @@ function verifier(overrides: Partial<TransactionVerifierOptions> = {}) {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-describe('a transaction whose coordinator is this broker', () => {
-  it('is verified or added without a request, with the errors that the client knows', async () => {
+describe("a transaction with a local coordinator", () => {
+  it("is verified or added without a request, with errors that the client supports", async () => {
     const { verifier: local, asked, added } = verifier();
     expect((await local.verifyOrAdd(transaction('here'), OLD))('t', 0)).toBe(ErrorCode.NONE);
     expect((await local.verifyOrAdd(transaction('here', 1), OLD))('t', 1)).toBe(ErrorCode.INVALID_TXN_STATE);
@@ -83,8 +83,8 @@ describe('a transaction whose coordinator is this broker', () => {
   });
 });
 
-describe('a transaction whose coordinator is another broker', () => {
-  it('is asked for there, and what comes meanwhile goes together into the next request', async () => {
+describe("a transaction with a remote coordinator", () => {
+  it("is verified remotely, and later transactions are batched into the next request", async () => {
     const { verifier: remote, asked, answers } = verifier();
     const first = remote.verifyOrAdd(transaction('a'), OLD);
     const rest = [transaction('a', 1), transaction('b'), transaction('a', 2)].map((t) => remote.verifyOrAdd(t, NEW));
@@ -125,13 +125,13 @@ describe('a transaction whose coordinator is another broker', () => {
     expect((await remote.verifyOrAdd(transaction('b'), NEW))('t', 0)).toBe(told);
   });
 
-  it('that refuses this broker is no error for the client to try again', async () => {
+  it("that rejects this broker gives the client a non-retriable error", async () => {
     const refused = { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
     const { verifier: remote } = verifier({ requests: { send: async () => refused as never } });
     expect((await remote.verifyOrAdd(transaction('a'), NEW))('t', 0)).toBe(ErrorCode.INVALID_TXN_STATE);
   });
 
-  it('that does not exist is told', async () => {
+  it("that does not exist is reported", async () => {
     const { verifier: remote } = verifier();
     expect((await remote.verifyOrAdd(transaction('lost'), NEW))('t', 0)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });

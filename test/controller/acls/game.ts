@@ -1,7 +1,8 @@
 /**
- * Requests about ACLs, some wrong in each way, others drawn from a seed. Kafka has played them (expected.txt); to record them
- * anew it wants a broker with the StandardAuthorizer, no ACLs, and `super.users=User:ANONYMOUS`:
- *   node test/controller/acls/record.ts HOST:PORT
+ * ACL requests: some invalid in each possible way, others drawn from a seed. Kafka's responses are in expected.txt.
+ * Recording them needs a broker with the StandardAuthorizer, no ACLs and `super.users=User:ANONYMOUS`:
+ *
+ * node test/controller/acls/record.ts HOST:PORT
  */
 import { createAclsRequest, createAclsResponse } from '../../../src/protocol/messages/create-acls.ts';
 import { deleteAclsRequest, deleteAclsResponse } from '../../../src/protocol/messages/delete-acls.ts';
@@ -28,7 +29,7 @@ const ACL = {
 };
 type Creation = typeof ACL;
 
-/** ANY and MATCH are left out: Kafka falls over them, and answers with an unknown error. */
+/** ANY and MATCH are omitted, because Kafka fails on them with an unknown error. */
 const WRONG: readonly Partial<Creation>[] = [
   { resourceType: 4 },
   { resourceName: '' },
@@ -40,7 +41,7 @@ const WRONG: readonly Partial<Creation>[] = [
   { host: '2001:db8::/x' },
   { host: 'a/b', principal: 'bob' },
 ];
-/** Odd, and taken all the same. */
+/** Unusual but accepted. */
 const TAKEN: readonly Partial<Creation>[] = [
   { resourceType: 4, resourceName: 'kafka-cluster', operation: 12 },
   { resourceName: 'n'.repeat(300) },
@@ -92,7 +93,7 @@ function aclText(acl: Omit<Creation, 'resourcePatternType'> & { readonly pattern
   return [resourceType, resourceName, patternType, principal, host, operation, permissionType].join(' ');
 }
 
-/** Returns what was asked and answered, a line for each part. */
+/** Returns the requests and responses, one line per entry. */
 export async function playAcls(send: Send): Promise<string[]> {
   const lines: string[] = [];
   const create = async (creations: readonly Creation[]): Promise<void> => {

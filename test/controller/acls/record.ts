@@ -1,4 +1,4 @@
-/** Writes expected.txt: what Apache Kafka answers in the game of game.ts, which says how. */
+/** Records Apache Kafka's responses in expected.txt. See game.ts for the setup. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';

@@ -27,8 +27,8 @@ async function createTopic(harness: Harness, name: string, assignments: number[]
 
 const partition = (harness: Harness, name = 't', id = 0) => harness.controller.image.topics.partition(name, id);
 
-describe('a single broker, as Kafka 4.3.1 was recorded', () => {
-  it('registers, is unfenced, stops in a controlled way and comes back clean', async () => {
+describe("a single broker, as recorded from Kafka 4.3.1", () => {
+  it("registers, is unfenced, shuts down in a controlled way and restarts clean", async () => {
     const harness = await Harness.started();
     const epoch = await harness.register(1);
     expect(harness.take()).toEqual([
@@ -61,7 +61,7 @@ describe('a single broker, as Kafka 4.3.1 was recorded', () => {
     ]);
   });
 
-  it('expires, comes back unclean and is elected through the last known leader', async () => {
+  it("expires, restarts unclean and is elected as the last known leader", async () => {
     const harness = await Harness.started();
     await harness.join(1);
     await createTopic(harness, 't', [[1]]);
@@ -83,7 +83,7 @@ describe('a single broker, as Kafka 4.3.1 was recorded', () => {
 });
 
 describe('a second incarnation', () => {
-  it('waits for the session of the first, unless that one has gone', async () => {
+  it("waits for the first one's session unless it has expired", async () => {
     const harness = await Harness.started();
     await harness.join(1);
     expect(await codeOf(harness.register(1))).toMatch(/^DUPLICATE_BROKER_REGISTRATION/);
@@ -92,7 +92,7 @@ describe('a second incarnation', () => {
     expect(await codeOf(harness.register(1))).toBe('no error');
   });
 
-  it.each([false, true])('need not wait once the first is known to be gone (fenced: %s)', async (wantFence) => {
+  it.each([false, true])("does not wait once the first is known to be dead (fenced: %s)", async (wantFence) => {
     const harness = await Harness.started();
     await harness.register(1);
     await harness.heartbeat(1, { wantFence });
@@ -102,7 +102,7 @@ describe('a second incarnation', () => {
     expect(await codeOf(harness.register(1))).toBe('no error');
   });
 
-  it('of this very process replaces the first at once, and only that one', async () => {
+  it("in the same process immediately replaces the first, and no other", async () => {
     const incarnationId = 'JEXY6aqzQY-32P5TStzaFg';
     const harness = await Harness.started({ config: { localBroker: { id: 1, incarnationId } } });
     await harness.join(1);
@@ -129,7 +129,7 @@ describe('a second incarnation', () => {
   });
 });
 
-describe('a registration is refused', () => {
+describe("a registration is rejected", () => {
   it.each([
     [
       'of another cluster',
@@ -174,7 +174,7 @@ describe('a registration is refused', () => {
 });
 
 describe('heartbeats', () => {
-  it('of a stale epoch or an unknown broker are refused', async () => {
+  it("with a stale epoch or from an unknown broker are rejected", async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const epoch = harness.epochs.get(1) as number;
@@ -194,7 +194,7 @@ describe('heartbeats', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it('that could not arrive because the loop was away do not count against a broker', async () => {
+  it("missed during an event loop stall do not count against a broker", async () => {
     const harness = await Harness.started();
     await harness.join(1);
     harness.time.advance(2_000);
@@ -207,7 +207,7 @@ describe('heartbeats', () => {
     expect(harness.controller.image.brokers.get(1)?.fenced).toBe(true);
   });
 
-  it('end a controlled shutdown only when all brokers that stay have seen it', async () => {
+  it("complete a controlled shutdown only when all remaining brokers have seen it", async () => {
     const harness = await Harness.started();
     await harness.join(1, 2);
     await createTopic(harness, 't', [[1, 2]]);
@@ -221,7 +221,7 @@ describe('heartbeats', () => {
     expect(await harness.heartbeat(1, { wantShutDown: true })).toMatchObject({ shouldShutDown: true });
   });
 
-  it('take offline directories out of the registration and the ISRs', async () => {
+  it("remove offline directories from the registration and the ISRs", async () => {
     const harness = await Harness.started();
     const dirs = [directoryOf(1, 0), directoryOf(1, 1)];
     await harness.register(1, { logDirs: dirs });
@@ -236,7 +236,7 @@ describe('heartbeats', () => {
     expect(partition(harness)?.isr).toEqual([1, 2]);
   });
 
-  it('do not lead from a directory that has failed while they were away', async () => {
+  it("do not restore leadership in a directory that failed while the broker was down", async () => {
     const harness = await Harness.started({ config: { staticMinInsyncReplicas: 2 } });
     for (const id of [1, 2]) {
       await harness.register(id, { logDirs: [directoryOf(id, 0), directoryOf(id, 1)] });
@@ -255,7 +255,7 @@ describe('heartbeats', () => {
     expect(partition(harness)).toMatchObject({ leader: 2, isr: [2] });
   });
 
-  it('leave replicas in directories that are gone without a leader until they are found elsewhere', async () => {
+  it("leave replicas in lost directories leaderless until they are found elsewhere", async () => {
     const harness = await Harness.started();
     const dirs = [directoryOf(1, 0), directoryOf(1, 1)] as const;
     await harness.register(1, { logDirs: [...dirs] });
@@ -274,7 +274,7 @@ describe('heartbeats', () => {
     await assign(dirs[1]);
     expect(partition(harness)).toMatchObject({ leader: 1, directories: [dirs[1]] });
 
-    // The broker comes back without the directory.
+    // The broker restarts without the directory.
     const before = harness.epochs.get(1) as number;
     await harness.heartbeat(1, { wantShutDown: true });
     await harness.register(1, { logDirs: [dirs[0]], previousBrokerEpoch: before });
@@ -288,7 +288,7 @@ describe('heartbeats', () => {
   });
 });
 
-describe('after a change of controllers', () => {
+describe("after a controller failover", () => {
   it('every unfenced broker gets a fresh session', async () => {
     const harness = await Harness.started();
     await harness.join(1);
@@ -305,7 +305,7 @@ describe('after a change of controllers', () => {
 });
 
 describe('unregistering', () => {
-  it('takes the broker out of every ISR', async () => {
+  it("removes the broker from every ISR", async () => {
     const harness = await Harness.started();
     await harness.join(1, 2);
     await createTopic(harness, 't', [[1, 2]]);

@@ -1,4 +1,4 @@
-/** The rows of the controller listener, through the codec as a client meets them. */
+/** The controller listener's API rows, tested through the codec. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createLogger, type Logger } from '../../../src/base/logger.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
@@ -75,7 +75,7 @@ async function ask<M extends Message>(
 const topic = (name: string) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] });
 
 describe('every row', () => {
-  it('can say an error in every version it has', async () => {
+  it("can encode an error in every version", async () => {
     const { rows } = await started();
     for (const row of rows.values()) {
       for (let version = row.minVersion; version <= row.maxVersion; version++) {
@@ -93,7 +93,7 @@ describe('every row', () => {
     }
   });
 
-  it('advertises versions that its schema has', async () => {
+  it("advertises only versions that its schema has", async () => {
     const { rows } = await started();
     for (const row of rows.values()) {
       expect(row.request.apiKey).toBe(row.apiKey);
@@ -119,7 +119,7 @@ function minimalValue(message: Message): Record<string, unknown> {
 }
 
 describe('CreateTopics', () => {
-  it('creates, and refuses duplicates and the metadata topic by themselves', async () => {
+  it("creates topics, and individually rejects duplicates and the metadata topic", async () => {
     const { rows } = await started();
     const topics = [topic('a'), topic('b'), topic('b'), topic('__cluster_metadata')];
     const answer = await ask(rows, createTopicsRequest, 7, { topics });
@@ -133,7 +133,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it('answers without configs where a client may not describe them, and logs no denial', async () => {
+  it("omits configs that the client may not describe, without logging a denial", async () => {
     const denials: Action[] = [];
     const authorize = (_: unknown, action: Action) => {
       const isAllowed = action.operation !== Operation.DESCRIBE_CONFIGS;
@@ -148,7 +148,7 @@ describe('CreateTopics', () => {
 });
 
 describe('DeleteTopics', () => {
-  it('takes names and ids, and says what is wrong with each', async () => {
+  it("accepts names and ids, and reports an error for each invalid entry", async () => {
     const { harness, rows } = await started();
     await ask(rows, createTopicsRequest, 7, { topics: [topic('a'), topic('b')] });
     const topicId = harness.controller.image.topics.byName('a')?.id as string;
@@ -180,7 +180,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it('can be forbidden', async () => {
+  it("can be disabled", async () => {
     const harness = await Harness.started({ config: { deleteTopicEnable: false } });
     const rows = new Map(
       controllerHandlers({
@@ -195,7 +195,7 @@ describe('DeleteTopics', () => {
   });
 });
 
-describe('configs of a controller', () => {
+describe("controller configs", () => {
   const [TOPIC, BROKER, BROKER_LOGGER, GROUP] = [2, 4, 8, 32];
   let logger: Logger;
   let rows: Map<number, ApiRow>;
@@ -225,13 +225,13 @@ describe('configs of a controller', () => {
     [BROKER, 'x', 42, 'Broker id must be an integer, but it is: x'],
     [TOPIC, 'nobody', 3, ''],
     [GROUP, '', 42, 'Group name must not be empty'],
-  ])('are refused as on a broker (%i, %j)', async (resourceType, resourceName, errorCode, errorMessage) => {
+  ])("are rejected as on a broker (%i, %j)", async (resourceType, resourceName, errorCode, errorMessage) => {
     const resources = [{ resourceType, resourceName, configurationKeys: null }];
     const answer = await ask(rows, describeConfigsRequest, 4, { resources });
     expect(answer['results']).toMatchObject([{ errorCode, errorMessage, configs: [] }]);
   });
 
-  it('that a client may not see come last in the answer', async () => {
+  it("that a client may not describe come last in the response", async () => {
     isDenied = ({ resource }) => resource.name === 'secret';
     const resources = [
       { resourceType: TOPIC, resourceName: 'secret', configurationKeys: null },
@@ -247,7 +247,7 @@ describe('configs of a controller', () => {
     ['CLUSTER_ACTION', { errorCode: 31, errorMessage: 'Cluster authorization failed.' }, 'INFO'],
     ['ALTER_CONFIGS', { errorCode: 0 }, 'DEBUG'],
   ] as const)(
-    'have log levels for which the right is ClusterAction, as in Kafka: without %s',
+    "require ClusterAction for log levels, as in Kafka: without %s",
     async (right, answer, level) => {
       isDenied = ({ operation }) => operation === Operation[right];
       const configs = [{ name: 'x', configOperation: 0, value: 'DEBUG' }];
@@ -258,7 +258,7 @@ describe('configs of a controller', () => {
     },
   );
 
-  it('have its log levels, which can be altered', async () => {
+  it("include log levels, which can be altered", async () => {
     const alter = (resourceName: string, value: string) => {
       const configs = [{ name: 'x', configOperation: 0, value }];
       const resources = [{ resourceType: BROKER_LOGGER, resourceName, configs }];
@@ -275,7 +275,7 @@ describe('configs of a controller', () => {
 });
 
 describe('UpdateFeatures', () => {
-  it('says one error for all, at the top or at each feature as the version has it', async () => {
+  it("reports one error for all, at the top level or per feature depending on the version", async () => {
     const { rows } = await started();
     const featureUpdates = [{ feature: 'no.such', maxVersionLevel: 1, upgradeType: 1 }];
     const text =
@@ -303,7 +303,7 @@ describe('UpdateFeatures', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it('raises kraft.version once for two clients that ask at the same time', async () => {
+  it("raises kraft.version once for two concurrent requests", async () => {
     const { harness, rows } = await started();
     const answers = await Promise.all(
       ['a', 'b'].map(() => ask(rows, updateFeaturesRequest, 2, { featureUpdates: [kraftVersion] })),
@@ -329,7 +329,7 @@ describe('DescribeQuorum', () => {
 });
 
 describe('DescribeCluster', () => {
-  it('knows controllers only', async () => {
+  it("supports only the controller endpoint type", async () => {
     const { rows } = await started();
     const ofBrokers = await ask(rows, describeClusterRequest, 1, { includeClusterAuthorizedOperations: false });
     expect(ofBrokers['errorCode']).toBe(ErrorCode.MISMATCHED_ENDPOINT_TYPE);
@@ -360,7 +360,7 @@ describe('Envelope', () => {
   const frame = <M extends Message>(message: M, version: number, value: Encodable<M>) =>
     encodeRequestFrame(message, version, { correlationId: 99, clientId: 'inner' }, value as never).subarray(4);
 
-  it('carries a request in and its whole response out', async () => {
+  it("unwraps a request and returns its whole response", async () => {
     const { harness, answer } = await forward(frame(createTopicsRequest, 7, { topics: [topic('a')] }));
     expect(answer.errorCode).toBe(0);
     const response = decodeResponseFrame(createTopicsResponse, 7, answer.responseData as Buffer);
@@ -369,7 +369,7 @@ describe('Envelope', () => {
     expect(harness.controller.image.topics.byName('a')).toBeDefined();
   });
 
-  it('refuses what may not be forwarded, what has no principal, and what is no request', async () => {
+  it("rejects non-forwardable APIs, a missing principal and malformed requests", async () => {
     const envelope = frame(envelopeRequest, 0, {
       requestData: Buffer.alloc(0),
       requestPrincipal: null,
@@ -385,7 +385,7 @@ describe('Envelope', () => {
     expect((await forward(Buffer.from([0, 19]))).answer.errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it('says NOT_CONTROLLER outside, so that the broker looks for the new one', async () => {
+  it("returns NOT_CONTROLLER on the envelope, so that the broker finds the new controller", async () => {
     const { harness, rows } = await started();
     harness.raft.follow(2, 2);
     const answer = await ask(rows, envelopeRequest, 0, {

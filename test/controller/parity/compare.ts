@@ -1,7 +1,8 @@
 /**
- * Plays random steps to Apache Kafka's controller (prepared as for record.ts, of release 4.3) and to ours, and shows where
- * they part.
- *   node test/controller/parity/compare.ts SEED STEPS PORT LOG_DIR
+ * Runs random steps against kts and Apache Kafka's controller (set up as for record.ts, release 4.3), and prints where
+ * they diverge.
+ *
+ * node test/controller/parity/compare.ts SEED STEPS PORT LOG_DIR
  */
 import process from 'node:process';
 import { KafkaTarget } from './kafka-target.ts';

@@ -1,4 +1,4 @@
-/** Apache Kafka's controller, over its listener; what it writes is read from its metadata log. */
+/** Apache Kafka's controller, reached through its listener. Its records are read from its metadata log. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

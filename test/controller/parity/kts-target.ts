@@ -1,4 +1,4 @@
-/** Our controller over a log in memory and a clock that the script moves. */
+/** The kts controller with an in-memory log and a clock that the script advances. */
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { ConfigRules } from '../../../src/config/rules/config-rules.ts';
 import { controllerHandlers } from '../../../src/controller/handlers/controller-handlers.ts';
@@ -24,7 +24,7 @@ export class KtsTarget implements Target {
     this.#channel = new LocalControllerChannel({ table, listenerName: 'CONTROLLER', nodeId: 1 });
   }
 
-  /** A cluster formatted for that release. */
+  /** Starts a cluster formatted for the release. */
   static async started({ levels, kraftVersion }: Release): Promise<KtsTarget> {
     const properties = new Map([
       ['process.roles', 'controller'],

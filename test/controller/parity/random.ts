@@ -1,16 +1,16 @@
 /**
- * What brokers might ask, drawn from a seed: topics, ISRs, fencing and unfencing, reassignments, elections, directories,
- * brokers that are unregistered or forget. What is drawn depends on the answers so far, so that two controllers stay
- * together only while they do the same.
+ * Seeded random broker requests: topics, ISR changes, fencing, reassignments, elections, directories, unregistration
+ * and data loss. Each draw depends on the previous responses, so two controllers stay in step only while they behave
+ * the same.
  *
- * Left out is what makes Kafka 4.3.1 lose its way: it does not take topics that are deleted, and replicas that ClearElr
- * clears, out of all its indexes, and then writes changes twice or answers UNKNOWN_SERVER_ERROR. Left out as well are
- * the exceptions that docs/internals/implementation-notes.md names.
+ * Cases that break Kafka 4.3.1 are omitted: it leaves deleted topics and replicas cleared by ClearElr in some indexes,
+ * and then writes changes twice or returns UNKNOWN_SERVER_ERROR. The exceptions listed in
+ * docs/internals/implementation-notes.md are omitted too.
  */
 import type { PartitionImage } from '../../../src/metadata/image.ts';
 import { dir, type World } from './world.ts';
 
-/** What is recorded and played by the test. */
+/** The run that is recorded and replayed by the test. */
 export const RANDOM = { name: 'random', seed: 21, steps: 300 } as const;
 
 const BROKERS = [1, 2, 3, 4, 5];
@@ -67,7 +67,7 @@ class Play {
   readonly #draw: Draw;
   readonly #registered = new Set(BROKERS);
   readonly #topics: string[] = [];
-  /** Those whose minimum ISR is the cluster's 1. */
+  /** Topics that use the cluster's min.insync.replicas of 1. */
   readonly #plain = new Set<string>();
   #made = 0;
 
@@ -191,7 +191,7 @@ class Play {
     if (leader >= 0) await this.#world.assignDir(id, directory, topic, [partition]);
   }
 
-  /** Kafka takes the replication factor of some partition; they must have the same. */
+  /** Kafka takes the replication factor from an arbitrary partition, so all must have the same. */
   async #addPartitions(topic: string): Promise<void> {
     const draw = this.#draw;
     const count = this.#world.partitionCount(topic);

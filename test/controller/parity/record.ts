@@ -1,10 +1,13 @@
 /**
- * Writes expected-WHAT.txt: what Apache Kafka's controller answers and writes. WHAT is a release, or `random` for steps
- * from a seed. It wants a fresh one, alone in its quorum and without a broker, formatted with the cluster id of world.ts
- * (before 3.9: with controller.quorum.voters in the place of --standalone):
- *   process.roles=controller, node.id=1, broker.session.timeout.ms=4000, default.replication.factor=1
- *   kafka-storage format --release-version RELEASE --standalone --cluster-id Z2m4mKBFQvmNMZ2rQ0aQ3A
- *   node test/controller/parity/record.ts WHAT PORT LOG_DIR
+ * Records the responses and records of Apache Kafka's controller in expected-WHAT.txt. WHAT is a release, or `random`
+ * for seeded steps. Needs a fresh single controller without a broker, formatted with the cluster id in world.ts. Before
+ * 3.9, use controller.quorum.voters instead of --standalone.
+ *
+ * process.roles=controller, node.id=1, broker.session.timeout.ms=4000, default.replication.factor=1
+ *
+ * kafka-storage format --release-version RELEASE --standalone --cluster-id Z2m4mKBFQvmNMZ2rQ0aQ3A
+ *
+ * node test/controller/parity/record.ts WHAT PORT LOG_DIR
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What the brokers ask. Assignments are given by hand: where Kafka places replicas is random. */
+/** The scripted broker requests. Assignments are manual, because Kafka's placement is random. */
 import { LOST_DIR, UNASSIGNED_DIR, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { APIS, CONTROLLER, dir, FEATURES, type World } from './world.ts';
 

@@ -1,7 +1,6 @@
 /**
- * A cluster of brokers that are nothing but their requests to the controller, and what that controller answers and
- * writes, as text. Ids that are drawn at random and offsets are replaced by what they stand for, so that two controllers
- * that do the same give the same text.
+ * Simulates brokers by their requests to the controller, and prints the responses and records. Random ids and offsets
+ * are replaced with symbolic names, so that controllers that behave the same produce the same text.
  */
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from '../../../src/metadata/image.ts';
@@ -54,7 +53,7 @@ import { updateFeaturesRequest, updateFeaturesResponse } from '../../../src/prot
 import type { Encodable } from '../../../src/protocol/schema.ts';
 
 export const CLUSTER_ID = 'Z2m4mKBFQvmNMZ2rQ0aQ3A';
-/** The one that is asked. */
+/** The controller under test. */
 export const CONTROLLER = 1;
 export const SESSION_TIMEOUT_MS = 4_000;
 
@@ -79,11 +78,11 @@ export const APIS = {
   assignReplicasToDirs: api(assignReplicasToDirsRequest, assignReplicasToDirsResponse),
 } as const;
 
-/** What a cluster is formatted for, and the levels that Kafka's format command gives it. */
+/** A release to format a cluster for, with the feature levels that Kafka's format command sets. */
 export interface Release {
   readonly name: string;
   readonly levels: Readonly<Record<string, number>>;
-  /** 0 in a static quorum, which is what there was before 3.9. */
+  /** 0 for a static quorum, the only kind before 3.9. */
   readonly kraftVersion: number;
 }
 
@@ -105,16 +104,16 @@ export const RELEASES: readonly Release[] = [
   { name: '3.5', levels: { ...OFF, 'metadata.version': 11 }, kraftVersion: 0 },
 ];
 
-/** A controller: Apache Kafka's over the wire, or ours in this process. */
+/** Apache Kafka's controller over the network, or kts in this process. */
 export interface Target {
   send<In, Out>(which: Api<In, Out>, version: number, value: In): Promise<Out>;
-  /** What was written since the last call, in order. */
+  /** The records written since the last call, in order. */
   takeRecords(): Promise<readonly MetadataRecord[]>;
-  /** Lets time pass until the sessions of those are over. `heartbeat` keeps the others alive. */
+  /** Waits until these brokers' sessions expire. `heartbeat` keeps the others alive. */
   silence(ids: readonly number[], heartbeat: () => Promise<void>): Promise<void>;
 }
 
-/** A directory id for a broker, readable in traces. */
+/** A broker's directory id, readable in traces. */
 export function dir(brokerId: number, index = 0): string {
   return `DIR${index}broker${brokerId}`.padEnd(21, 'x').concat('A');
 }
@@ -135,7 +134,7 @@ export const FEATURES = RANGES.map(([name, minSupportedVersion, maxSupportedVers
   maxSupportedVersion,
 }));
 
-/** Far ahead of any log: the broker has applied all there is. */
+/** An offset beyond any log, so that the broker counts as caught up. */
 const CAUGHT_UP = 1_000_000_000;
 
 type HeartbeatFields = Partial<Encodable<typeof brokerHeartbeatRequest>>;
@@ -145,7 +144,7 @@ type ConfigChange = readonly [name: string, operation: number, value: string | n
 
 interface IsrChange {
   readonly partition?: number;
-  /** Members, with the broker epoch where it is not the current one. */
+  /** The members, with an explicit broker epoch if it is not the current one. */
   readonly isr: readonly (number | readonly [id: number, epoch: number])[];
   readonly leader?: number;
   readonly leaderEpoch?: number;
@@ -156,7 +155,7 @@ interface IsrChange {
   readonly topicId?: string;
 }
 
-/** Left out of the text: drawn at random, or said by the request. */
+/** Fields omitted from the text because they are random or repeat the request. */
 const HIDDEN = new Set(['throttleTimeMs', 'features', 'endPoints', 'incarnationId', 'isMigratingZkBroker', 'configs']);
 
 const UNKNOWN_TOPIC_ID = 'UNKNOWNxxxxxxxxxxxxxxA';
@@ -165,7 +164,7 @@ export class World {
   readonly #target: Target;
   readonly lines: string[] = [];
   readonly epochs = new Map<number, number>();
-  /** How each broker that lives sends its heartbeats. */
+  /** The heartbeat fields of each live broker. */
   readonly #beats = new Map<number, HeartbeatFields>();
   #image: MetadataImage = EMPTY_IMAGE;
   #incarnations = 0;
@@ -174,7 +173,7 @@ export class World {
     this.#target = target;
   }
 
-  /** What the controller wrote to begin with. */
+  /** Records the controller's initial records. */
   async begin(): Promise<void> {
     this.step('the first records of the log');
     await this.#note('nothing', undefined);
@@ -198,7 +197,7 @@ export class World {
     return this.#image.topics.byName(name)?.id ?? UNKNOWN_TOPIC_ID;
   }
 
-  /** Sends, and writes down answer and records under `what`. */
+  /** Sends a request and records the response and records under `what`. */
   async send<In, Out>(what: string, which: Api<In, Out>, version: number, value: In): Promise<Out> {
     const answer = await this.#target.send(which, version, value);
     await this.#note(what, answer);
@@ -238,10 +237,10 @@ export class World {
       if (key === 'errorCode') return inner === 0 ? undefined : errorName(Number(inner));
       if (key === 'topicConfigErrorCode') return inner === 0 ? undefined : errorName(Number(inner));
       if (key === 'brokerEpoch') return undefined;
-      // The one that answers is known by where it listens.
+      // The responding controller is identified by its listener.
       if (key === 'brokers') return (inner as { brokerId: number }[]).filter(({ brokerId }) => brokerId !== CONTROLLER);
       if (key === 'errorMessage' && inner === null) return undefined;
-      // All topics and partitions, in no order.
+      // All topics and partitions, in arbitrary order.
       if (key === 'replicaElectionResults') return sortedBy(inner as { topic: string }[], ({ topic }) => topic);
       if (key === 'partitionResult') return sortedBy(inner as { partitionId: number }[], (one) => one.partitionId);
       return inner;
@@ -289,13 +288,13 @@ export class World {
     };
   }
 
-  /** Registers and unfences; the first heartbeat after that tells the cordoned directories. */
+  /** Registers and unfences a broker. The next heartbeat reports the cordoned directories. */
   async join(id: number, more: RegistrationFields = {}): Promise<void> {
     await this.register(id, more);
     await this.heartbeat(id);
   }
 
-  /** Those are not heard of any more, until they are fenced. */
+  /** Stops these brokers' heartbeats until they are fenced. */
   async silence(...ids: number[]): Promise<void> {
     for (const id of ids) this.#beats.delete(id);
     await this.#target.silence(ids, async () => {
@@ -348,7 +347,7 @@ export class World {
 
   // Partitions.
 
-  /** The leader proposes an ISR, with the epochs that are right unless others are given. */
+  /** Proposes an ISR as the leader, with the current epochs by default. */
   async alterIsr(topic: string, change: IsrChange): Promise<void> {
     const { partition: partitionIndex = 0, isr, version = 3, recovery = 0, topicId = this.topicId(topic) } = change;
     const known = this.#image.topics.partition(topic, partitionIndex);
@@ -422,8 +421,8 @@ function shown(more: object): string {
 }
 
 /**
- * What time alone makes: the registration of a controller by itself, and the second fencing of a broker, which Kafka
- * writes when a session ends that was granted its shutdown before.
+ * Records that depend only on timing: the controller's own registration, and the second fencing that Kafka writes when
+ * a session expires after a completed shutdown.
  */
 function isMeaningless(record: MetadataRecord, before: MetadataImage): boolean {
   if (record.type === 'noOp') return true;
@@ -432,7 +431,7 @@ function isMeaningless(record: MetadataRecord, before: MetadataImage): boolean {
   return before.brokers.get(record.value.brokerId)?.fenced === true;
 }
 
-/** Defaults say nothing; in a change neither do the fields that it leaves. */
+/** Omits defaults, and the unchanged fields of a change record. */
 function isUnset(record: MetadataRecord, key: string, value: unknown): boolean {
   if (value === null) return record.type !== 'config';
   if (record.type === 'partitionChange')
@@ -442,7 +441,7 @@ function isUnset(record: MetadataRecord, key: string, value: unknown): boolean {
   return false;
 }
 
-/** Changes of different partitions follow no order that could be known: Kafka walks through a hash of their random ids. */
+/** Sorts changes to different partitions, because Kafka iterates over a hash table of random ids. */
 function inKnownOrder(
   records: readonly MetadataRecord[],
   nameOf: (record: MetadataRecord) => string,

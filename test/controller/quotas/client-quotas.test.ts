@@ -1,4 +1,4 @@
-/** AlterClientQuotas. Errors, their words and the order of records are those of Apache Kafka 4.4.0. */
+/** AlterClientQuotas. Errors, messages and record order match Apache Kafka 4.4.0. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { alterClientQuotas } from '../../../src/controller/quotas/alter-client-quotas.ts';
 import { clientQuotaChanges, clientQuotasByEntity } from '../../../src/metadata/client-quotas.ts';
@@ -6,7 +6,7 @@ import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { Harness } from '../harness.ts';
 
 type Entity = Readonly<Record<string, string | null>>;
-/** Null removes. */
+/** A null value removes the quota. */
 type Quotas = readonly (readonly [key: string, value: number | null])[];
 
 const PRODUCER = 'producer_byte_rate';
@@ -35,7 +35,7 @@ function alter(entries: readonly (readonly [Entity, Quotas])[], validateOnly = f
 const errorOf = async (entity: Entity, quotas: Quotas) => (await alter([[entity, quotas]]))[0]?.errorMessage;
 
 describe('a quota', () => {
-  it('is written when it is news, and forgotten by its entity, however that is ordered', async () => {
+  it("is written only when changed, and removed regardless of the order of its entity's parts", async () => {
     const both = { user: 'alice', 'client-id': 'c' };
     await alter([[both, [[PRODUCER, 7]]]]);
     expect(harness.take()).toEqual([
@@ -51,13 +51,13 @@ describe('a quota', () => {
     expect(harness.controller.image.clientQuotas.size).toBe(0);
   });
 
-  it('is only checked with validateOnly', async () => {
+  it("is only validated with validateOnly", async () => {
     expect(await alter([[{ user: 'a' }, [[PRODUCER, 7]]]], true)).toMatchObject([{ errorCode: 0 }]);
     expect(await alter([[{ user: 'a' }, [[PRODUCER, 0]]]], true)).toMatchObject([{ errorCode: 42 }]);
     expect(harness.take()).toEqual([]);
   });
 
-  it('of one entity fails for itself, and an entity that is named twice fails', async () => {
+  it("fails independently per entity, and a duplicate entity fails", async () => {
     const twice = { 'client-id': 'twice' };
     const answers = await alter([
       [twice, [[PRODUCER, 7]]],
@@ -103,13 +103,13 @@ describe('a quota', () => {
         [PRODUCER, 8],
       ],
     ],
-  ])('is answered with %j for %j: %j', async (message, entity, quotas) => {
+  ])("returns %j for %j: %j", async (message, entity, quotas) => {
     expect(await errorOf(entity, quotas)).toBe(message);
   });
 });
 
-describe('what an image and a delta tell of quotas', () => {
-  it('is each entity with its values, and each change with its entity', async () => {
+describe("quotas in an image and a delta", () => {
+  it("list each entity with its values and each change with its entity", async () => {
     await alter([
       [
         { user: 'a' },

@@ -1,4 +1,4 @@
-/** Topics that clients create and delete, held against their quota (KIP-599). */
+/** The quota on creating and deleting topics (KIP-599). */
 import { beforeEach, expect, it } from 'vitest';
 import { controllerHandlers } from '../../../src/controller/handlers/controller-handlers.ts';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
@@ -34,7 +34,7 @@ interface Answer {
   readonly responses?: Results;
 }
 
-/** What the answer says of each topic, and how long the client has to wait. */
+/** Returns each topic's result and the throttle time. */
 async function ask(apiKey: number, apiVersion: number, request: object): Promise<[number, ...(string | null)[]]> {
   const context = { apiKey, apiVersion, clientId: 'c', principal: ANONYMOUS, onConnectionClosed: () => () => {} };
   const answer = (await rows.get(apiKey)?.handle(request as never, context as never)) as Answer;
@@ -52,7 +52,7 @@ const addPartition = (version: number, name: string, count: number) =>
   ask(CREATE_PARTITIONS, version, { topics: [{ name, count, assignments: null }], timeoutMs: 1, validateOnly: false });
 const deleteTopic = (name: string) => ask(DELETE_TOPICS, 5, { topicNames: [name], topics: [], timeoutMs: 1 });
 
-it('one request may overdraw the quota, and later ones are refused until it has recovered', async () => {
+it("lets one request overdraw the quota and rejects later ones until it recovers", async () => {
   expect(await create(7, 'a', 5)).toEqual([0, null]);
   expect(await create(7, 'b', 1)).toEqual([3000, THROTTLED]);
   expect(await addPartition(3, 'a', 6)).toEqual([3000, THROTTLED]);
@@ -62,7 +62,7 @@ it('one request may overdraw the quota, and later ones are refused until it has 
   expect(await deleteTopic('a')).toEqual([0, null]);
 });
 
-it('clients that do not know the error are served, and told to wait', async () => {
+it("serves and throttles clients that do not support the error", async () => {
   expect(await create(5, 'a', 5)).toEqual([3000, null]);
   expect(await addPartition(2, 'a', 6)).toEqual([4000, null]);
   expect(harness.controller.image.topics.byName('a')?.partitions).toHaveLength(6);

@@ -1,4 +1,4 @@
-/** AlterUserScramCredentials. Errors, their words and the order of records are Kafka's. */
+/** AlterUserScramCredentials. Errors, messages and record order match Kafka. */
 import { beforeEach, expect, it, vi } from 'vitest';
 import { createLogger } from '../../../src/base/logger.ts';
 import { alterScramCredentials } from '../../../src/controller/users/scram-credentials.ts';
@@ -34,7 +34,7 @@ async function alter(deletions: readonly Change[], upsertions: readonly Change[]
 
 const kept = (name: string, mechanism = SHA_256) => scramCredential(harness.controller.image.scram, mechanism, name);
 
-it('keeps the keys of a password, one for each mechanism, until they are deleted', async () => {
+it("stores one credential per mechanism until it is deleted", async () => {
   expect(await alter([], [['alice', SHA_256]])).toEqual([['alice', 0, null]]);
   expect(await alter([], [['alice', SHA_512, 16384]])).toEqual([['alice', 0, null]]);
   const keys = scramKeys(SCRAM_MECHANISMS[0]!, salted);
@@ -47,7 +47,7 @@ it('keeps the keys of a password, one for each mechanism, until they are deleted
   expect([kept('alice'), kept('alice', SHA_512)?.iterations, kept('bob')?.name]).toEqual([undefined, 16384, 'bob']);
 });
 
-it('refuses users one by one', async () => {
+it("rejects users individually", async () => {
   await alter(
     [],
     [
@@ -88,12 +88,12 @@ it('refuses users one by one', async () => {
   expect(kept('alice')).toBeDefined();
 });
 
-it("tells the log of every password in Kafka's words, for which scripts wait", async () => {
+it("logs each credential change with Kafka's message, which scripts wait for", async () => {
   const lines: string[] = [];
   const write = (line: string) => lines.push(line.replace(/^.*? INFO /, '').trimEnd());
   harness = await Harness.started({ logger: createLogger({ name: 'test', nowMs: () => 0, write }) });
   lines.length = 0;
-  // A cluster may have many thousands of users, each of whom came with a record of its own.
+  // A cluster may have many thousands of users, each created by its own record.
   const looks = vi.spyOn(PersistentMap.prototype, 'values');
   await alter([], [['alice', SHA_256]]);
   await alter([], [['alice', SHA_256, 8192]]);

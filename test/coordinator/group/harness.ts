@@ -1,6 +1,6 @@
 /**
- * A coordinator over logs in memory, under a clock that the test moves. Commits can be held back, appends refused, and
- * the leadership taken away and given back.
+ * A coordinator with in-memory logs and a manual clock. Tests can hold commits, reject appends, and revoke and restore
+ * leadership.
  */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
@@ -54,7 +54,7 @@ export class SimulatedTime implements Clock, Timers {
     return this.#timers.size;
   }
 
-  /** Moves on, timer by timer, with everything between them done. */
+  /** Advances timer by timer, settling in between. */
   async advance(ms: number): Promise<void> {
     const endMs = this.now + ms;
     for (;;) {
@@ -74,14 +74,14 @@ export class SimulatedTime implements Clock, Timers {
     await settled();
   }
 
-  /** The process was stopped: time passes, and nothing runs. */
+  /** Advances time without running anything, as if the process were suspended. */
   async stallFor(ms: number): Promise<void> {
     this.now += ms;
     await this.advance(0);
   }
 }
 
-/** Everything that can happen without time passing has happened. */
+/** Resolves when everything that does not need time to pass has run. */
 export function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
@@ -107,14 +107,14 @@ export class MemoryLogs implements PartitionWriter {
   readonly batches = new Map<number, Buffer[]>();
   /** Commits wait for `release`. */
   isHolding = false;
-  /** What the next appends are refused with. */
+  /** The error code for subsequent appends. */
   refusal: number | null = null;
   maxBytes = 1_048_588;
   #held: HeldCommit[] = [];
   /** Batches before this index are committed, by partition. */
   readonly #committed = new Map<number, number>();
 
-  /** The guards with which batches were appended, by partition and offset. */
+  /** The verification guard of each appended batch, by partition and offset. */
   readonly guards = new Map<string, VerificationGuard | null>();
 
   append(
@@ -153,7 +153,7 @@ export class MemoryLogs implements PartitionWriter {
     return this.maxBytes;
   }
 
-  /** Where each partition begins. The batches before it stay readable. */
+  /** The start offset of each partition. Earlier batches stay readable. */
   readonly starts = new Map<number, number>();
 
   deleteRecordsBefore(partition: number, offset: number): void {
@@ -164,13 +164,13 @@ export class MemoryLogs implements PartitionWriter {
     return this.#held.length;
   }
 
-  /** Lets the oldest commits (all without a count) happen. */
+  /** Completes the oldest `count` commits, or all of them. */
   async release(count = this.#held.length): Promise<void> {
     for (const { resolve } of this.#held.splice(0, count)) resolve();
     await settled();
   }
 
-  /** What is not committed is cut off; those who wait for it are told so. */
+  /** Truncates uncommitted batches and fails their waiters. */
   async lose(code: number): Promise<void> {
     for (const [partition, log] of this.batches) log.length = this.#committed.get(partition) ?? 0;
     for (const { reject } of this.#held.splice(0)) reject(new KafkaError(code, 'lost by the test'));
@@ -230,7 +230,7 @@ export interface Harness {
   readonly logs: MemoryLogs;
   readonly coordinator: GroupCoordinator;
   readonly persister: MemoryPersister;
-  /** The end of every partition. */
+  /** The end offset of every partition. */
   endOffset: number;
   config: GroupCoordinatorConfig;
 }
@@ -310,7 +310,7 @@ export function joinRequest(overrides: Partial<JoinRequest> = {}): JoinRequest {
   };
 }
 
-/** A request that may wait: what it was answered, if it was. */
+/** A request that may be pending, with its result once it completes. */
 export class Pending<Result> {
   result: Result | undefined;
   readonly done: Promise<Result>;
@@ -332,7 +332,7 @@ export class Pending<Result> {
   }
 }
 
-/** Joins; a member that is told its id joins again with it. */
+/** Joins, and rejoins with the assigned id if one is required. */
 export function join(
   { coordinator }: Harness,
   request: Partial<JoinRequest> = {},
@@ -367,7 +367,7 @@ export function sync(
   );
 }
 
-/** A stable group with this many dynamic members; the leader first. */
+/** A stable group of `size` dynamic members, leader first. */
 export async function stableGroup(harness: Harness, size: number, groupId = 'g'): Promise<JoinResult[]> {
   const joins = Array.from({ length: size }, () => join(harness, { groupId }));
   await harness.time.advance(harness.config.initialRebalanceDelayMs * 2 + 1);
@@ -390,7 +390,7 @@ export function stateOf({ coordinator }: Harness, groupId = 'g'): string {
   return coordinator.describeGroups(5, [groupId])[0]?.groupState ?? '';
 }
 
-/** The broker tells the coordinator of a topic, which is the only one then. */
+/** Notifies the coordinator of a topic, which replaces all others. */
 export function createTopic({ coordinator }: Harness, name: string, topicId: string): MetadataImage {
   const created = new MetadataDelta(EMPTY_IMAGE);
   created.replay(metadataRecord('topic', 0, { name, topicId }), 0);
@@ -399,7 +399,7 @@ export function createTopic({ coordinator }: Harness, name: string, topicId: str
   return image;
 }
 
-/** The broker tells the coordinator that a topic is gone. */
+/** Notifies the coordinator that a topic was deleted. */
 export function deleteTopic(harness: Harness, name: string, topicId: string): void {
   const { coordinator } = harness;
   const deleted = new MetadataDelta(createTopic(harness, name, topicId));

@@ -1,4 +1,4 @@
-/** Partitions of `__consumer_offsets` that Apache Kafka 4.3.1 wrote: see fixtures/README.md. */
+/** `__consumer_offsets` partitions written by Apache Kafka 4.3.1. See fixtures/README.md. */
 import { readFileSync } from 'node:fs';
 import { batchSizeAt, forEachBatch } from '../../../src/protocol/batch/batch.ts';
 

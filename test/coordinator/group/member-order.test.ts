@@ -1,8 +1,8 @@
-/** Members in the order of Kafka's hash tables. The one here is what its own classes answer. */
+/** Member order in Kafka's hash tables. The expected order comes from Kafka's own classes. */
 import { expect, it } from 'vitest';
 import { inMemberOrder, MemberTable } from '../../../src/coordinator/group/member-order.ts';
 
-it('has members that share a bucket in the order in which Kafka takes them out of the group', () => {
+it("orders members in the same bucket as Kafka iterates them", () => {
   const ids = Array.from({ length: 12 }, (_, i) => String(i * 7919));
   const known = new MemberTable<{ memberId: string }>();
   for (const memberId of ids.map((id) => `member-${id}`)) known.set(memberId, { memberId }).set(memberId, { memberId });

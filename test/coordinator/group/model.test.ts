@@ -1,7 +1,7 @@
 /**
- * Clients that behave as consumers do, over a coordinator to which everything happens: members crash, restart, leave and
- * stall, appends are refused, commits come late, leadership moves. What must hold all the time is checked at each answer;
- * when the storm is over, everybody must be in one generation, and the log must say the same as the memory.
+ * Simulated consumers run while members crash, restart, leave and stall, appends fail, commits are delayed and
+ * leadership moves. Invariants are checked at each response. After the faults stop, all members must be in one
+ * generation and the log must match memory.
  */
 import { describe, expect, it } from 'vitest';
 import type { JoinResult } from '../../../src/coordinator/group/classic/classic-member.ts';
@@ -25,12 +25,12 @@ const TOPIC_PARTITIONS = 6;
 const SESSION_MS = 6_000;
 const TOPIC_ID = '70GhYGlKSs-8W0IMJkO5EQ';
 
-/** What has been promised so far, over all clients. */
+/** What the coordinator has guaranteed so far, across all clients. */
 class Promises {
-  /** Leader epoch and generation to the owner of each partition. */
+  /** The owner of each partition, by leader epoch and generation. */
   readonly #owners = new Map<string, Map<number, string>>();
   readonly committed = new Map<number, number>();
-  /** Counts leaderships: a generation that was never written may be used again by the next leader. */
+  /** Counts leader changes, because the next leader may reuse a generation that was never written. */
   epoch = 0;
   readonly failures: string[] = [];
 
@@ -125,7 +125,7 @@ class Client {
     }
     this.generationId = joined.generationId;
     this.owned = [...synced.assignment];
-    // An instance that restarts takes over the partitions of its former self.
+    // A restarted instance takes over its previous partitions.
     if (epoch === this.#promises.epoch) {
       this.#promises.assigned(this.generationId, this.instance ?? this.memberId, this.owned);
     }
@@ -156,7 +156,7 @@ class Client {
       });
       if (topic?.partitions[0]?.errorCode === 0) this.#promises.acknowledged(partitionIndex, committedOffset);
     } catch {
-      // Whether it is there is not known; the next heartbeat tells what to do.
+      // The outcome is unknown. The next heartbeat decides what to do.
     }
   }
 
@@ -164,7 +164,7 @@ class Client {
     this.owned = [];
     this.generationId = -1;
     if (code === ErrorCode.UNKNOWN_MEMBER_ID || code === ErrorCode.ILLEGAL_GENERATION) this.memberId = '';
-    // A fenced instance has been replaced by a younger one.
+    // A fenced instance has been replaced by a newer one.
     if (code === ErrorCode.FENCED_INSTANCE_ID) this.isAlive = false;
     await this.#sleep(50);
   }
@@ -268,8 +268,8 @@ function described(harness: Harness) {
   return { ...group, members: members?.sort((a, b) => (a.memberId < b.memberId ? -1 : 1)) };
 }
 
-describe('a group under a storm', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('keeps its promises and comes to rest (seed %i)', async (seed) => {
+describe("a group under random faults", () => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])("keeps its invariants and stabilizes (seed %i)", async (seed) => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 500 }, { seed });
     const storm = new Storm(harness, seededRandom(seed * 7919));
     for (let i = 0; i < 3; i++) storm.start(i === 0 ? 'i' : null);

@@ -1,4 +1,7 @@
-/** Kafka's coordinator, recorded: members of both protocols and an administrator, every answer and record (parity/record.ts). */
+/**
+ * Compares responses and records for members of both protocols and an administrator with Kafka's, recorded by
+ * parity/record.ts.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -75,15 +78,17 @@ function targetOf({ coordinator, time }: Harness): Target {
   return { topicId: TOPIC.id, ask, comes };
 }
 
-/** Games that end in another way here; see "Groups of the consumer protocol" in docs/internals/implementation-notes.md. */
+/**
+ * Games that end differently in kts. See "Groups of the consumer protocol" in docs/internals/implementation-notes.md.
+ */
 const DIFFERENT = [
-  // Kafka refuses the last commits of a member that does not know yet that its group is classic again.
+  // Kafka rejects the final commits of a member that is unaware of the downgrade.
   11,
-  // Kafka deletes an empty consumer group that a classic member joins with an unknown id, and its epochs begin again.
+  // Kafka deletes an empty consumer group when a classic member joins with an unknown id, which resets its epochs.
   29,
 ];
 
-it('answers members and administrators as Kafka does, and keeps the same records', async () => {
+it("responds to members and administrators like Kafka and writes the same records", async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'members.txt'), 'utf8');
   const games = recorded.split(/^== \d+\n/m).slice(1);
   expect(games).toHaveLength(GAME_COUNT);
@@ -98,7 +103,7 @@ it('answers members and administrators as Kafka does, and keeps the same records
     expect([`game ${i}`, ...game.lines]).toEqual([`game ${i}`, ...answers.trimEnd().split('\n')]);
     const kept = recordLines(harness.logs.records(game.groupId), game);
     const wanted = records.trimEnd().split('\n');
-    // Kafka writes the members of both protocols in the order of a hash table.
+    // Kafka writes the members of mixed groups in hash table order.
     if (game.isMixed) expect(kept.sort()).toEqual(wanted.sort());
     else expect(kept).toEqual(wanted);
   }

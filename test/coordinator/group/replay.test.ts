@@ -48,14 +48,14 @@ async function offsetOf({ coordinator }: Harness, groupId = 'g', topic = 't', re
 
 const filters = { states: new Set<string>(), types: new Set<string>() };
 
-describe('a log that Kafka wrote', () => {
+describe("a log written by Kafka", () => {
   async function fromKafka(): Promise<Harness> {
     const logs = new MemoryLogs();
     for (const partition of [18, 26, 27, 47]) logs.batches.set(partition, kafkaBatches(partition));
     return startCoordinator({}, { logs });
   }
 
-  it('gives its groups and offsets', async () => {
+  it("loads its groups and offsets", async () => {
     const harness = await fromKafka();
     const listed = harness.coordinator
       .listGroups(filters)
@@ -72,14 +72,14 @@ describe('a log that Kafka wrote', () => {
     expect(await harness.coordinator.fetchOffsets('two', null, false)).toMatchObject([{ name: 'g2' }]);
   });
 
-  it('goes on where it ended: the next generation follows', async () => {
+  it("continues with the next generation", async () => {
     const harness = await fromKafka();
     const joined = join(harness, { groupId: 'two' });
     await harness.time.advance(10_000);
     expect(joined.value.generationId).toBe(3);
   });
 
-  it('with a group of the new protocol lets classic members take it over, its records deleted', async () => {
+  it("lets classic members take over a consumer group and deletes its records", async () => {
     const harness = await fromKafka();
     expect(harness.coordinator.describeGroups(6, ['newproto'])).toMatchObject([
       { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: 'Group newproto is not a classic group.' },
@@ -101,7 +101,7 @@ describe('a log that Kafka wrote', () => {
     expect(harness.coordinator.listGroups({ ...filters, types: new Set(['consumer']) })).toEqual([]);
   });
 
-  it('with a group of the new protocol can be rid of it', async () => {
+  it("allows deleting a consumer group", async () => {
     const harness = await fromKafka();
     expect(await harness.coordinator.deleteGroups(['newproto'])).toEqual(new Map([['newproto', 0]]));
     expect(await offsetOf(harness, 'newproto', 'g1')).toMatchObject({ committedOffset: -1 });
@@ -109,8 +109,8 @@ describe('a log that Kafka wrote', () => {
   });
 });
 
-describe('the same session as Kafka’s', () => {
-  it('writes Kafka’s records, byte for byte', async () => {
+describe("a session recorded from Kafka", () => {
+  it("writes the same records byte for byte", async () => {
     const expected = kafkaBatches(47);
     const time = new SimulatedTime();
     const harness = await startCoordinator({ initialRebalanceDelayMs: 100 }, { time });
@@ -175,7 +175,7 @@ describe('the same session as Kafka’s', () => {
   });
 });
 
-/** One batch, to be read like a log. */
+/** Presents one batch as a log. */
 class MemoryLogsOf {
   readonly #logs = new MemoryLogs();
   constructor(batch: Buffer) {
@@ -219,7 +219,7 @@ describe('open transactions in a log', () => {
       isTransactional: true,
     });
 
-  it('count when committed, are dropped when aborted, and are unstable until then', async () => {
+  it("apply on commit, are dropped on abort and are unstable until then", async () => {
     const logs = new MemoryLogs();
     logs.batches.set(partitionFor('g', PARTITIONS), [
       txn(0, 7, 0, 70),
@@ -239,7 +239,7 @@ describe('open transactions in a log', () => {
     expect(await of(1)).toEqual([-1, 0]);
     expect(await of(2)).toEqual([-1, 0]);
     expect(await of(2, true)).toEqual([-1, ErrorCode.UNSTABLE_OFFSET_COMMIT]);
-    // Committed plainly after the transaction wrote it: the younger record stands.
+    // A plain commit followed the transactional one, so the newer record wins.
     expect(await of(3)).toEqual([100, 0]);
     await harness.time.advance(30 * 86_400_000);
     expect(stateOf(harness)).toBe('Empty');
@@ -249,7 +249,7 @@ describe('open transactions in a log', () => {
 });
 
 describe('leadership', () => {
-  it('that is elsewhere, or not loaded yet, is told', async () => {
+  it("is reported when it is elsewhere or still loading", async () => {
     const harness = await startCoordinator();
     const partition = partitionFor('g', PARTITIONS);
     harness.coordinator.onResigned(partition, 1);
@@ -269,7 +269,7 @@ describe('leadership', () => {
     expect(await harness.coordinator.heartbeat(unknown)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it('that goes sends on those who wait; a late notice of an older one is ignored', async () => {
+  it("fails pending requests when lost, and ignores a late notification of an older epoch", async () => {
     const harness = await startCoordinator();
     elect(harness, 5);
     await loaded(harness);
@@ -285,7 +285,7 @@ describe('leadership', () => {
     expect(harness.logs.records('g')).toHaveLength(1);
   });
 
-  it('comes back with the members that the log knows, and a session for each', async () => {
+  it("restores the logged members with a session each when regained", async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await stableGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -303,7 +303,7 @@ describe('leadership', () => {
     expect(stateOf(harness)).toBe('PreparingRebalance');
   });
 
-  it('that stays through a new epoch keeps what is loaded', async () => {
+  it("keeps the loaded state across a new epoch", async () => {
     const harness = await startCoordinator();
     await harness.coordinator.joinGroup(NEWEST, joinRequest());
     const waiting = join(harness);
@@ -313,7 +313,7 @@ describe('leadership', () => {
     expect(waiting.value.errorCode).toBe(0);
   });
 
-  it('over a group that is larger than allowed by now makes it rebalance', async () => {
+  it("rebalances a loaded group that exceeds the current size limit", async () => {
     const harness = await startCoordinator();
     await stableGroup(harness, 3);
     const again = await startCoordinator({ maxSize: 2 }, { logs: harness.logs });
@@ -321,7 +321,7 @@ describe('leadership', () => {
     expect(stateOf(again)).toBe('PreparingRebalance');
   });
 
-  it('ends with the shutdown', async () => {
+  it("ends on shutdown", async () => {
     const harness = await startCoordinator();
     const waiting = join(harness);
     await settled();
@@ -333,8 +333,8 @@ describe('leadership', () => {
   });
 });
 
-describe('commits that take their time, or fail', () => {
-  it('hold answers back, and what clients see', async () => {
+describe("slow or failed commits", () => {
+  it("delay responses and visible state", async () => {
     const harness = await startCoordinator();
     harness.logs.isHolding = true;
     const told = harness.coordinator.joinGroup(NEWEST, joinRequest());
@@ -352,7 +352,7 @@ describe('commits that take their time, or fail', () => {
     expect(stateOf(harness)).toBe('Dead');
   });
 
-  it('make a group Stable only then', async () => {
+  it("make a group Stable only on completion", async () => {
     const harness = await startCoordinator();
     const joined = join(harness);
     await harness.time.advance(10_000);
@@ -366,7 +366,7 @@ describe('commits that take their time, or fail', () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it('do nothing to the generation that has begun in the meantime', async () => {
+  it("do not affect a generation that started meanwhile", async () => {
     const harness = await startCoordinator();
     const first = join(harness);
     await harness.time.advance(10_000);
@@ -383,7 +383,7 @@ describe('commits that take their time, or fail', () => {
     expect(members?.[0]?.memberAssignment).toHaveLength(0);
   });
 
-  it('are answered after offsets.commit.timeout.ms, and count when they come later', async () => {
+  it("time out after offsets.commit.timeout.ms but still apply if they complete later", async () => {
     const harness = await startCoordinator({ offsetCommitTimeoutMs: 5_000 });
     harness.logs.isHolding = true;
     const committing = harness.coordinator.commitOffsets(9, commitOf(4)).catch((error: { code: number }) => error.code);
@@ -399,14 +399,14 @@ describe('commits that take their time, or fail', () => {
     [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_COORDINATOR],
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
-  ])('refused by the log with %i are %i for the client, and change nothing', async (refusal, told) => {
+  ])("rejected by the log with %i return %i and change nothing", async (refusal, told) => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     harness.logs.refusal = refusal;
     await expect(harness.coordinator.commitOffsets(9, commitOf(2))).rejects.toMatchObject({ code: told });
     expect(await harness.coordinator.deleteGroups(['g'])).toEqual(new Map([['g', told]]));
     expect((await offsetOf(harness, 'g', 't', true))?.committedOffset).toBe(1);
-    // An old client joins a new group, whose record cannot be written: no group is left behind.
+    // An old client joins a new group whose record cannot be written. No group may remain.
     const joining = join(harness, { groupId: 'new' }, { ...NEWEST, apiVersion: 1 });
     expect((await joining.done).errorCode).toBe(told);
     harness.logs.refusal = null;
@@ -415,7 +415,7 @@ describe('commits that take their time, or fail', () => {
     expect(harness.logs.records('new').filter((record) => 'group' in record && record.group === 'new')).toEqual([]);
   });
 
-  it('of an assignment that is refused make the group join again', async () => {
+  it("of a rejected assignment make the group rejoin", async () => {
     const harness = await startCoordinator();
     const joins = [join(harness), join(harness)];
     await harness.time.advance(10_000);
@@ -429,7 +429,7 @@ describe('commits that take their time, or fail', () => {
     expect(stateOf(harness)).toBe('PreparingRebalance');
   });
 
-  it('that are lost take everything since with them: the state is that of the log again', async () => {
+  it("that are lost revert all later changes to the state of the log", async () => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     const [member] = await stableGroup(harness, 1, 'other');
@@ -451,7 +451,7 @@ describe('commits that take their time, or fail', () => {
     expect((await offsetOf(harness))?.committedOffset).toBe(7);
   });
 
-  it('are committed in order even when their notices are not', async () => {
+  it("apply in order even when notified out of order", async () => {
     const harness = await startCoordinator();
     harness.logs.isHolding = true;
     const order: number[] = [];
@@ -465,7 +465,7 @@ describe('commits that take their time, or fail', () => {
 });
 
 describe('deleting groups', () => {
-  it('needs them to be there and empty, and takes their offsets', async () => {
+  it("requires them to exist and be empty, and deletes their offsets", async () => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     await stableGroup(harness, 1, 'used');
@@ -482,7 +482,7 @@ describe('deleting groups', () => {
   });
 });
 
-it('groups with more offsets than fit into a batch can be deleted', async () => {
+it("works for groups with more offsets than fit in a batch", async () => {
   const harness = await startCoordinator();
   const [topic] = commitOf(1).topics;
   const partitionOf = (partitionIndex: number) => ({ ...topic?.partitions[0], partitionIndex }) as never;
@@ -499,7 +499,7 @@ it('groups with more offsets than fit into a batch can be deleted', async () => 
 });
 
 describe('describing and listing', () => {
-  it('tell state, protocol and members', async () => {
+  it("return state, protocol and members", async () => {
     const harness = await startCoordinator();
     const [leader] = await stableGroup(harness, 1);
     if (!leader) throw new Error('a leader');
@@ -542,8 +542,8 @@ describe('describing and listing', () => {
   });
 });
 
-describe('a log that cannot be read', () => {
-  it('leaves its groups without a coordinator, and the others with theirs', async () => {
+describe("an unreadable log", () => {
+  it("makes only its own groups unavailable", async () => {
     const logs = new MemoryLogs();
     const damaged = buildBatch([{ key: Buffer.from([0, 1, 0, 9, 1]), value: null }]);
     logs.batches.set(partitionFor('g', PARTITIONS), [damaged]);
@@ -554,7 +554,7 @@ describe('a log that cannot be read', () => {
     expect(other.value.errorCode).toBe(0);
   });
 
-  it('passes over records of unknown types', async () => {
+  it("skips records of unknown types", async () => {
     const logs = new MemoryLogs();
     const unknown = buildBatch([{ key: Buffer.from([0, 99, 0]), value: Buffer.alloc(3) }]);
     logs.batches.set(partitionFor('g', PARTITIONS), [unknown]);

@@ -1,4 +1,4 @@
-/** Batches that overlap, against the state of each record by itself. */
+/** Checks overlapping batches against a per-record model. */
 import { expect, it } from 'vitest';
 import { combineBatches } from '../../../src/coordinator/share/combine-batches.ts';
 import type { ShareStateBatch } from '../../../src/coordinator/share/persister.ts';
@@ -7,7 +7,7 @@ import { batch } from './harness.ts';
 
 const OFFSETS = 30;
 
-it('keeps the newest state of each record, in as few batches as possible', () => {
+it("keeps the newest state of each record in as few batches as possible", () => {
   const random = new Seeded('batches');
   const drawn = () =>
     Array.from({ length: random.int(8) }, () => {
@@ -45,6 +45,6 @@ function touch(last: ShareStateBatch, next: ShareStateBatch): boolean {
   return isSame && next.firstOffset === last.lastOffset + 1;
 }
 
-it('leaves out batches that end before they begin', () => {
+it("drops batches that end before they start", () => {
   expect(combineBatches([batch(5, 10)], [batch(7, 3, 2), batch(11, 12)], -1)).toEqual([batch(5, 12)]);
 });

@@ -1,4 +1,4 @@
-/** A share coordinator that leads every partition of logs in memory, and knows the topics `t`, of three partitions, and `u`. */
+/** A share coordinator that leads all partitions of in-memory logs, with the topics `t` (three partitions) and `u`. */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import {
@@ -31,7 +31,7 @@ export interface Harness {
   readonly time: SimulatedTime;
   readonly logs: MemoryLogs;
   readonly coordinator: ShareCoordinator;
-  /** How many partitions the coordinator's topic has. */
+  /** The partition count of the coordinator's topic. */
   readonly partitions: number;
   image: MetadataImage;
 }
@@ -103,12 +103,12 @@ export function change(overrides: Partial<ShareStateChange> = {}): ShareStateCha
   return { stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 0, stateBatches: [], ...overrides };
 }
 
-/** A batch from offset to offset that was delivered so often, and its state. */
+/** A state batch with an offset range, a delivery count and a state. */
 export function batch(firstOffset: number, lastOffset: number, deliveryCount = 1, deliveryState = 0) {
   return { firstOffset, lastOffset, deliveryCount, deliveryState };
 }
 
-/** What the log has of a share partition, oldest first. */
+/** The logged records of a share partition, oldest first. */
 export function records(harness: Harness, key = KEY): ShareRecord[] {
   const name = sharePartitionName(key);
   const all = allRecords(harness, partitionFor(name, harness.partitions));

@@ -1,4 +1,4 @@
-/** A persister that keeps the states in a map, for tests of those who use one. `failNext` makes the next call fail. */
+/** A persister backed by a map. `failNext` makes the next call fail. */
 import { mergeChanges } from '../../../src/broker/share/state-writer.ts';
 import type {
   SharePartitionKey,

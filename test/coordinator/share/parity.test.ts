@@ -1,4 +1,4 @@
-/** Kafka's share coordinator, recorded: thousands of requests, every answer, and every record that it wrote. */
+/** Compares the responses and records for thousands of requests with those recorded from Kafka's share coordinator. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ const recorded = (name: string) =>
     .trimEnd()
     .split('\n');
 
-it('gives the answers of Kafka and writes its records', async () => {
+it("responds and writes records like Kafka", async () => {
   const config = { updatesPerSnapshot: UPDATES_PER_SNAPSHOT };
   const harness = await startCoordinator({ config, partitions: 1 });
   const rows = shareStateRows({ coordinator: harness.coordinator, authorization: ALLOW_ALL });

@@ -1,4 +1,4 @@
-/** The state of share partitions as brokers see it, and what stands in the log afterwards. */
+/** Share partition state as brokers see it, and the resulting log. */
 import { describe, expect, it } from 'vitest';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE } from '../../../src/metadata/image.ts';
@@ -10,7 +10,7 @@ const LOST = 'AAAAAAAAAAAAAAAAAAAAdg';
 const refused = (code: number) => ({ name: 'KafkaError', code });
 
 describe('a share partition', () => {
-  it('remembers what was written, also after a restart', async () => {
+  it("keeps its state across a restart", async () => {
     const harness = await startCoordinator();
     const { coordinator } = harness;
     await coordinator.initialize(KEY, { stateEpoch: 2, startOffset: 10 });
@@ -28,7 +28,7 @@ describe('a share partition', () => {
     });
   });
 
-  it('is written whole after so many updates', async () => {
+  it("is snapshotted after the configured number of updates", async () => {
     const harness = await startCoordinator();
     await harness.coordinator.initialize(KEY, { stateEpoch: 0, startOffset: 0 });
     for (let offset = 0; offset < 9; offset++) {
@@ -44,7 +44,7 @@ describe('a share partition', () => {
     ]);
   });
 
-  it('fences former leaders from the first read of a new one on', async () => {
+  it("fences previous leaders from a new leader's first read", async () => {
     const { coordinator } = await startCoordinator();
     await coordinator.initialize(KEY, { stateEpoch: 1, startOffset: 0 });
     await coordinator.read(KEY, 3);
@@ -58,7 +58,7 @@ describe('a share partition', () => {
     await expect(coordinator.initialize(KEY, initial)).rejects.toMatchObject(refused(ErrorCode.FENCED_STATE_EPOCH));
   });
 
-  it('is refused while it is not initialized, or its topic is unknown', async () => {
+  it("is rejected while uninitialized or when its topic is unknown", async () => {
     const { coordinator } = await startCoordinator();
     await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
     await expect(coordinator.write(KEY, change())).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
@@ -72,7 +72,7 @@ describe('a share partition', () => {
     }
   });
 
-  it('is gone once it is deleted, or its topic is', async () => {
+  it("is removed when it or its topic is deleted", async () => {
     const harness = await startCoordinator();
     const { coordinator } = harness;
     const other = { ...KEY, topicId: U };
@@ -89,7 +89,7 @@ describe('a share partition', () => {
 });
 
 describe('the log', () => {
-  it('loses what later snapshots have made redundant, and cold partitions get new ones', async () => {
+  it("is pruned of redundant records, and cold partitions get new snapshots", async () => {
     const harness = await startCoordinator();
     const { coordinator, time, logs } = harness;
     const keys = [0, 1, 2].map((partition) => ({ groupId: 'g', topicId: T, partition }));
@@ -97,12 +97,12 @@ describe('the log', () => {
     await time.advance(300_000);
     for (const key of keys) expect(records(harness, key)).toHaveLength(2);
     await time.advance(300_000);
-    // Nothing was written since, so that no more snapshots are.
+    // Nothing was written since, so no more snapshots are taken.
     for (const key of keys) expect(records(harness, key)).toHaveLength(2);
     expect([...logs.starts.values()].reduce((sum, start) => sum + start, 0)).toBe(3);
   });
 
-  it('forgets share partitions whose topic was deleted while nobody coordinated them', async () => {
+  it("drops share partitions whose topic was deleted while they had no coordinator", async () => {
     const harness = await startCoordinator();
     const other = { ...KEY, topicId: U };
     for (const key of [KEY, other]) await harness.coordinator.initialize(key, { stateEpoch: 0, startOffset: 0 });
@@ -112,7 +112,7 @@ describe('the log', () => {
     for (const key of [KEY, other]) expect(records(next, key).at(-1)).toEqual({ key, snapshot: null });
   });
 
-  it('needs no timer while this broker leads nothing', async () => {
+  it("runs no timer while this broker leads no partition", async () => {
     const { coordinator, time } = await startCoordinator();
     for (let p = 0; p < 3; p++) coordinator.onResigned(p);
     expect(time.timerCount).toBe(0);

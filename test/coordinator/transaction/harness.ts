@@ -1,7 +1,4 @@
-/**
- * A transaction coordinator over logs in memory, under a clock that the test moves. Markers go to partitions that the
- * test can make refuse them.
- */
+/** A transaction coordinator with in-memory logs and a manual clock. Tests can make partitions reject markers. */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { buildRecordBatch } from '../../../src/coordinator/record-batches.ts';
@@ -42,12 +39,12 @@ export interface WrittenMarker extends EndMarker {
   readonly partition: string;
 }
 
-/** The partitions of topics, which get the markers. */
+/** The topic partitions that receive markers. */
 export class FakePartitions implements MarkerSender {
   readonly written: WrittenMarker[] = [];
-  /** What a partition answers instead of taking the marker, by `topic-partition`. */
+  /** The error that a partition returns for a marker, by `topic-partition`. */
   readonly refusals = new Map<string, number>();
-  /** Answers wait for `release`. */
+  /** Responses wait for `release`. */
   isHolding = false;
   #held: (() => void)[] = [];
 
@@ -134,7 +131,7 @@ export async function elect({ coordinator, logs, leaderEpoch }: Harness): Promis
   await settled();
 }
 
-/** The broker stops, and another one leads the same logs. */
+/** Stops the broker and lets another one lead the same logs. */
 export function restart(harness: Harness, options: StartOptions = {}): Promise<Harness> {
   harness.coordinator.shutdown();
   const { time, logs, partitions, nextProducerId } = harness;
@@ -187,7 +184,7 @@ export function end(
   });
 }
 
-/** A log that ends with this state of the id. */
+/** Logs that end with this state for the id. */
 export function logsWith(change: Partial<TransactionMetadata>, id = ID): MemoryLogs {
   const logs = new MemoryLogs();
   const metadata = { ...newTransactionalId(1000), producerEpoch: 0, timeoutMs: 60_000, ...change };
@@ -209,7 +206,7 @@ export function records({ logs }: Harness, id = ID): TransactionRecord[] {
   return found;
 }
 
-/** The states that the log holds, oldest first. */
+/** The logged states, oldest first. */
 export function states(harness: Harness, id = ID): string[] {
   return records(harness, id).map(({ metadata }) => metadata?.state ?? 'gone');
 }

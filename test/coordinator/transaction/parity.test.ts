@@ -1,4 +1,4 @@
-/** Kafka's coordinator, recorded: requests of current and former producers, and every answer, at two levels of the feature. */
+/** Compares responses to current and stale producers with those recorded from Kafka, at two feature levels. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -43,7 +43,7 @@ function targetOf(harness: Harness): Target {
 
 function recorded(level: number): Map<string, string[]> {
   const text = readFileSync(path.join(import.meta.dirname, 'parity', `expected-${level}.txt`), 'utf8');
-  // Kafka fails at a producer that continues from an old epoch when the epochs of its id are used up. It is fenced here.
+  // Kafka fails on a producer that continues from an old epoch after its epochs are exhausted. kts fences it.
   const games = text
     .replaceAll(/^(init .*): -1$/gm, '$1: 90')
     .split(/^== /m)
@@ -54,7 +54,7 @@ function recorded(level: number): Map<string, string[]> {
 describe.each([0, 2])('at transaction.version %i', (level) => {
   const expected = recorded(level);
 
-  it.each(gamesOf(level))('$name has the answers of Kafka', async (game) => {
+  it.each(gamesOf(level))("$name matches Kafka's responses", async (game) => {
     const logs = game.isNearlyExhausted ? logsWith({ producerEpoch: NEARLY_EXHAUSTED }, 'tx') : undefined;
     const harness = await startCoordinator({ level, nextProducerId: 2000, ...(logs && { logs }) });
     expect(await playGame(targetOf(harness), { ...game, transactionalId: 'tx' })).toEqual(expected.get(game.name));

@@ -1,7 +1,7 @@
 /**
- * Producers that take a transactional id from each other, while the coordinator's log loses and refuses records, partitions refuse
- * markers, and the coordinator moves. The model is one sentence: a transaction ends once, the same way in all its partitions, and
- * the way that its producer was told.
+ * Producers compete for a transactional id while the coordinator's log loses and rejects records, partitions reject
+ * markers and the coordinator moves. Each transaction must end once, the same way in all partitions, and as reported to
+ * its producer.
  */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -26,7 +26,7 @@ const MARKER_REFUSALS = [
 
 interface Told {
   readonly producerId: number;
-  /** That of the transaction's records. Its markers have the next one. */
+  /** The epoch of the transaction's records. Its markers use the next one. */
   readonly producerEpoch: number;
   readonly partitions: readonly number[];
   readonly isCommit: boolean;
@@ -42,7 +42,10 @@ class Storm {
     this.random = new Seeded(seed);
   }
 
-  /** One transaction, repeated request by request until it is answered for good. Ends early when another producer takes over. */
+  /**
+   * Runs one transaction, retrying each request until it gets a final response. Ends early if another producer takes
+   * over.
+   */
   async transaction(): Promise<void> {
     const producer = await this.#patiently(
       () => init(this.harness),
@@ -99,7 +102,7 @@ class Storm {
 }
 
 it.each(Array.from({ length: 20 }, (_, n) => `${SEED}.${n}`))(
-  'a transaction ends once and whole (seed %s)',
+  "a transaction ends once and atomically (seed %s)",
   async (seed) => {
     const storm = new Storm(await startCoordinator(), seed);
     let isOver = false;

@@ -1,4 +1,4 @@
-/** What a broker tells of its directories, against a controller that answers what the test says. */
+/** Directory assignments that a broker sends to a scripted controller. */
 import { beforeEach, expect, it } from 'vitest';
 import type { ControllerChannel } from '../../../src/broker/services.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -14,11 +14,11 @@ let time: ManualTime;
 let logger: LineLogger;
 let asked: number[][];
 let assignments: AssignmentsManager;
-/** By partition. */
+/** Error codes by partition. */
 let codes: Map<number, number>;
-/** Partitions that the answer does not speak of. */
+/** Partitions that the response omits. */
 let leftOut: Set<number>;
-/** The answers wait for it. */
+/** Responses wait for this promise. */
 let delay: Promise<void>;
 
 beforeEach(() => {
@@ -56,7 +56,7 @@ async function pass(ms: number): Promise<void> {
   for (let i = 0; i < 10; i++) await Promise.resolve();
 }
 
-it('what came together is told together, once', async () => {
+it("batches pending assignments into one request", async () => {
   assignments.assign(TOPIC, 0, DIRECTORY);
   assignments.assign(TOPIC, 1, DIRECTORY);
   await pass(0);
@@ -64,7 +64,7 @@ it('what came together is told together, once', async () => {
   expect(asked).toEqual([[0, 1]]);
 });
 
-it('a request waits for the one before it, which may be sent again', async () => {
+it("waits for the previous request, which may be retried", async () => {
   const answered = Promise.withResolvers<void>();
   delay = answered.promise;
   assignments.assign(TOPIC, 0, DIRECTORY);
@@ -78,7 +78,7 @@ it('a request waits for the one before it, which may be sent again', async () =>
   expect(asked).toEqual([[0], [0]]);
 });
 
-it('a partition that is refused, or that the answer leaves out, is told of again, until it is accepted', async () => {
+it("retries a rejected or omitted partition until it is accepted", async () => {
   for (const id of [0, 1, 2]) assignments.assign(TOPIC, id, DIRECTORY);
   codes.set(1, ErrorCode.NOT_CONTROLLER);
   leftOut.add(2);
@@ -89,7 +89,7 @@ it('a partition that is refused, or that the answer leaves out, is told of again
   codes.clear();
   leftOut.clear();
   await pass(100);
-  // Each refusal in a row waits longer.
+  // Each consecutive rejection backs off longer.
   expect(asked).toHaveLength(2);
   await pass(100);
   await pass(60_000);
@@ -97,7 +97,7 @@ it('a partition that is refused, or that the answer leaves out, is told of again
 });
 
 it.each(['UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER'] as const)(
-  'a partition that the controller does not know here (%s) is told of no more',
+  "drops a partition that the controller does not have on this broker (%s)",
   async (name) => {
     assignments.assign(TOPIC, 0, DIRECTORY);
     codes.set(0, ErrorCode[name]);

@@ -1,4 +1,4 @@
-/** A broker's life against a controller that answers what the test says. */
+/** The broker lifecycle against a scripted controller. */
 import { describe, expect, it } from 'vitest';
 import { createLogger } from '../../../src/base/logger.ts';
 import type { ControllerChannel } from '../../../src/broker/services.ts';
@@ -23,14 +23,14 @@ const UNFENCED = { ...CAUGHT_UP, isFenced: false };
 class World {
   readonly time = new ManualTime();
   readonly heartbeats: Heartbeat[] = [];
-  /** Whether each of them is still to be sent. */
+  /** Whether each request is still wanted. */
   readonly wanted: (() => boolean)[] = [];
   readonly lines: string[] = [];
   registrations = 0;
   appliedOffset = 5;
   metadataVersion = 30;
   isQuorumGone = false;
-  /** What the controller answers; an error is thrown, and nothing never comes. */
+  /** The controller's response. An error is thrown, and no value means that it never responds. */
   register: () => unknown = () => ({ errorCode: 0, brokerEpoch: 10 + this.registrations });
   heartbeat: (request: Heartbeat) => unknown = () => UNFENCED;
   readonly lifecycle: BrokerLifecycle;
@@ -93,8 +93,8 @@ class World {
   }
 }
 
-describe('a start', () => {
-  it('registers, asks at short intervals until it has caught up, and then to be unfenced', async () => {
+describe("startup", () => {
+  it("registers, heartbeats quickly until caught up, then asks to be unfenced", async () => {
     const world = new World();
     const answers = [FENCED, FENCED, CAUGHT_UP, { ...CAUGHT_UP }, UNFENCED];
     world.heartbeat = () => answers.shift() ?? UNFENCED;
@@ -109,7 +109,7 @@ describe('a start', () => {
     expect(world.heartbeats.at(-1)).toMatchObject({ brokerEpoch: 11, currentMetadataOffset: 5 });
   });
 
-  it('tries again while the registration is refused, and says each reason once', async () => {
+  it("retries a rejected registration and logs each reason once", async () => {
     const world = new World();
     world.register = () => {
       if (world.registrations < 4) return { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION, brokerEpoch: -1 };
@@ -128,7 +128,7 @@ describe('a start', () => {
     ]);
   });
 
-  it('tells at intervals what it waits for', async () => {
+  it("periodically logs what it is waiting for", async () => {
     const world = new World();
     world.register = () => new Promise(() => {});
     void world.lifecycle.start();
@@ -154,7 +154,7 @@ describe('a start', () => {
     expect(String(((await failure) as Error).message)).toContain(text);
   });
 
-  it('waits for nothing any more once it has failed', async () => {
+  it("stops waiting once it has failed", async () => {
     const world = new World();
     world.register = () => ({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, brokerEpoch: -1 });
     await expect(world.lifecycle.start()).rejects.toThrow(/INCONSISTENT_CLUSTER_ID/);
@@ -172,8 +172,8 @@ describe('a start', () => {
   });
 });
 
-describe('while it runs', () => {
-  it('heartbeats at its interval, sooner after a failure, and at once when something has changed', async () => {
+describe("a running broker", () => {
+  it("heartbeats at its interval, sooner after a failure and immediately after a change", async () => {
     const world = new World();
     await world.running();
     await world.pass(4000);
@@ -187,7 +187,7 @@ describe('while it runs', () => {
     world.lifecycle.stop();
   });
 
-  it('tells of cordoned directories once all controllers know them', async () => {
+  it("reports cordoned directories once all controllers support them", async () => {
     const world = new World();
     world.metadataVersion = 29;
     await world.running();
@@ -198,7 +198,7 @@ describe('while it runs', () => {
     expect(world.heartbeats.at(-1)?.cordonedLogDirs).toHaveLength(1);
   });
 
-  it('registers again when the controller knows it no more', async () => {
+  it("registers again when the controller no longer knows it", async () => {
     const world = new World();
     await world.running();
     world.heartbeat = ({ brokerEpoch }) =>
@@ -212,7 +212,7 @@ describe('while it runs', () => {
 });
 
 describe('a controlled shutdown', () => {
-  it('asks until it is released', async () => {
+  it("heartbeats until the controller allows it", async () => {
     const world = new World();
     await world.running();
     let asked = 0;
@@ -223,7 +223,7 @@ describe('a controlled shutdown', () => {
     expect(world.heartbeats.map(({ wantShutDown }) => wantShutDown)).toEqual([true, true, true]);
   });
 
-  it('sends nothing else meanwhile and after it: a released broker would be unfenced again', async () => {
+  it("sends no other heartbeats during or after it, which would unfence the broker", async () => {
     const world = new World();
     await world.running();
     const answers = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
@@ -231,7 +231,7 @@ describe('a controlled shutdown', () => {
     world.heartbeat = () => answers[asked++]?.promise ?? { ...UNFENCED, shouldShutDown: asked > 3 };
     world.lifecycle.sendHeartbeatNow();
     const released = world.lifecycle.controlledShutdown();
-    // What was under way ends, and the metadata has news, of this broker's shutdown among them.
+    // The request in flight completes, and new metadata arrives that includes this broker's shutdown.
     world.lifecycle.sendHeartbeatNow();
     answers[0]?.resolve(UNFENCED);
     await world.pass(2500);
@@ -244,7 +244,7 @@ describe('a controlled shutdown', () => {
     expect(world.heartbeats.map(({ wantShutDown }) => wantShutDown)).toEqual([false, true, true, true]);
   });
 
-  it('takes back the heartbeat before it, which may wait for another controller', async () => {
+  it("cancels the previous heartbeat, which may be waiting for another controller", async () => {
     const world = new World();
     await world.running();
     world.heartbeat = ({ wantShutDown }) =>
@@ -259,7 +259,7 @@ describe('a controlled shutdown', () => {
     await released;
   });
 
-  it('begins while the broker still asks to be unfenced, and ends that', async () => {
+  it("cancels a pending request to be unfenced", async () => {
     const world = new World();
     world.heartbeat = ({ wantShutDown }) => (wantShutDown ? FENCED : CAUGHT_UP);
     const starting = world.lifecycle.start();
@@ -279,7 +279,7 @@ describe('a controlled shutdown', () => {
     await Promise.all([released, unfenced]);
   });
 
-  it('does not register anew for a heartbeat before it', async () => {
+  it("does not register again because of an earlier heartbeat", async () => {
     const world = new World();
     await world.running();
     const before = Promise.withResolvers<unknown>();
@@ -295,7 +295,7 @@ describe('a controlled shutdown', () => {
     await released;
   });
 
-  it('ends when no controller answers for some seconds', async () => {
+  it("ends when no controller responds for a few seconds", async () => {
     const world = new World();
     await world.running();
     world.heartbeat = () => {
@@ -307,7 +307,7 @@ describe('a controlled shutdown', () => {
     expect(world.lines.some((line) => line.includes('Skipping the controlled shutdown'))).toBe(true);
   });
 
-  it('ends at once when so many controllers are gone that none can lead', async () => {
+  it("ends immediately when too many controllers are down to elect a leader", async () => {
     const world = new World();
     await world.running();
     world.isQuorumGone = true;

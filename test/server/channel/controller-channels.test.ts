@@ -1,4 +1,4 @@
-/** Which requests a broker sends again when its controller comes back in a new epoch. */
+/** Which requests a broker resends when its controller returns in a new epoch. */
 import { expect, test } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { BrokerConfig } from '../../../src/config/broker-config.ts';
@@ -12,7 +12,7 @@ import { ControllerChannels } from '../../../src/server/channel/controller-chann
 import type { RemoteControllerChannel } from '../../../src/server/channel/remote-controller-channel.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
-/** How often the channel connects to a controller that says nothing, before and after its new epoch. */
+/** Counts the channel's connections to a silent controller before and after its new epoch. */
 async function connectionsOf(channelOf: (channels: ControllerChannels) => RemoteControllerChannel): Promise<number> {
   const time = new ManualTime();
   let connections = 0;
@@ -46,7 +46,7 @@ async function connectionsOf(channelOf: (channels: ControllerChannels) => Remote
   return connections;
 }
 
-test('changes of the ISR and of directories are told again, requests of clients are not', async () => {
+test("resends ISR changes and directory assignments, but not client requests", async () => {
   expect(await connectionsOf(({ alterPartition }) => alterPartition)).toBe(2);
   expect(await connectionsOf(({ directoryAssignments }) => directoryAssignments)).toBe(2);
   expect(await connectionsOf(({ forwarding }) => forwarding)).toBe(1);

@@ -1,4 +1,4 @@
-/** The way to the active controller over links that the test opens, loses and answers. */
+/** The channel to the active controller, over links that the test controls. */
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { describe, expect, it } from 'vitest';
@@ -31,16 +31,16 @@ const GONE = new LinkError('the broker closed the connection');
 const OK = { throttleTimeMs: 0, errorCode: 0, producerIdStart: 1000, producerIdLen: 1000 };
 const NOT_ME = { ...OK, errorCode: ErrorCode.NOT_CONTROLLER };
 
-/** Nodes by port: each answers, refuses connections (absent), or says nothing until its links are closed. */
+/** Nodes by port. Each one responds, refuses connections (if absent) or stays silent until its links are closed. */
 class World {
   readonly time = new ManualTime();
   readonly nodes = new Map<number, Answer>();
-  /** They take connections and say nothing. */
+  /** Nodes that accept connections and never respond. */
   readonly hung = new Set<number>();
   readonly opened: number[] = [];
   readonly closed: number[] = [];
   readonly asked: string[] = [];
-  /** What the nodes speak. */
+  /** The highest API version that the nodes support. */
   maxVersion = Number.POSITIVE_INFINITY;
   active: ControllerAddress | null = null;
   readonly channel: RemoteControllerChannel;
@@ -106,7 +106,7 @@ class World {
     return this.channel.send(allocateProducerIdsRequest, allocateProducerIdsResponse, 0, value, isWanted);
   }
 
-  /** Lets promises run, then time pass, step by step. */
+  /** Runs pending promises and advances time in steps. */
   async pass(ms: number): Promise<void> {
     for (let left = ms; left >= 0; left -= 10) {
       await new Promise<void>((resolve) => setImmediate(resolve));
@@ -116,7 +116,7 @@ class World {
 }
 
 describe('a request', () => {
-  it('goes to the node that leads, over one connection', async () => {
+  it("goes to the leader over a single connection", async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     world.leads(1);
@@ -126,7 +126,7 @@ describe('a request', () => {
     expect(world.asked).toEqual(['1 AllocateProducerIdsRequest', '1 AllocateProducerIdsRequest']);
   });
 
-  it('waits until somebody leads, and is off as soon as that is known', async () => {
+  it("waits for a leader and is sent as soon as one is known", async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     const answer = world.allocate();
@@ -136,7 +136,7 @@ describe('a request', () => {
     expect(await answer).toEqual(OK);
   });
 
-  it('is sent no more once nobody wants it, wherever it stands', async () => {
+  it("can be cancelled at any stage", async () => {
     for (const stage of ['between two tries', 'while the connection opens']) {
       const world = new World();
       world.nodes.set(1, () => NOT_ME).set(2, () => OK);
@@ -154,7 +154,7 @@ describe('a request', () => {
     }
   });
 
-  it('is sent again where the controller is by then, when the one that was asked is none any more', async () => {
+  it("is resent to the new controller after NOT_CONTROLLER", async () => {
     const world = new World();
     world.nodes.set(1, () => NOT_ME).set(2, () => OK);
     world.leads(1);
@@ -165,7 +165,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([1, 2]);
   });
 
-  it('is sent again when the connection is lost, and when none is to be had', async () => {
+  it("is resent when the connection is lost or cannot be opened", async () => {
     const world = new World();
     let left = 2;
     world.nodes.set(1, () => (left-- > 0 ? Promise.reject(GONE) : OK));
@@ -181,7 +181,7 @@ describe('a request', () => {
     expect(world.asked).toHaveLength(3);
   });
 
-  it('does not wait for a node that has stopped to lead, though its connection stands', async () => {
+  it("does not wait for a previous leader whose connection is still open", async () => {
     const world = new World();
     world.nodes.set(1, () => new Promise(() => {})).set(2, () => OK);
     world.leads(1);
@@ -193,7 +193,7 @@ describe('a request', () => {
     expect(world.closed).toEqual([1]);
   });
 
-  it('that tells a state does not wait for an answer from before the power cut of a controller that leads again', async () => {
+  it("that reports state does not wait on a stale connection to a re-elected controller", async () => {
     for (const repeatsInEachEpoch of [true, false]) {
       const world = new World(null, repeatsInEachEpoch);
       world.nodes.set(1, () => new Promise(() => {}));
@@ -209,7 +209,7 @@ describe('a request', () => {
     }
   });
 
-  it('does not wait for such a node to answer its first question either', async () => {
+  it("does not wait for such a node's ApiVersions response either", async () => {
     const world = new World();
     world.nodes.set(1, () => OK).set(2, () => OK);
     world.hung.add(1);
@@ -222,7 +222,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([1, 2]);
   });
 
-  it('fails with REQUEST_TIMED_OUT when its time is over, and says why', async () => {
+  it("fails with REQUEST_TIMED_OUT and the reason when it times out", async () => {
     const world = new World();
     world.leads(1);
     const failure = world.allocate().catch((error: unknown) => error);
@@ -233,7 +233,7 @@ describe('a request', () => {
     });
   });
 
-  it('is refused at once when the node stops', async () => {
+  it("fails immediately when the node stops", async () => {
     const world = new World();
     const failure = world.allocate().catch((error: unknown) => error);
     await world.pass(0);
@@ -242,7 +242,7 @@ describe('a request', () => {
     await expect(world.allocate()).rejects.toMatchObject({ code: ErrorCode.NOT_CONTROLLER });
   });
 
-  it('that the controller does not know is refused', async () => {
+  it("is rejected if the controller does not support it", async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     world.maxVersion = -1;
@@ -250,7 +250,7 @@ describe('a request', () => {
     await expect(world.allocate()).rejects.toMatchObject({ code: ErrorCode.UNSUPPORTED_VERSION });
   });
 
-  it('stays in the process while its own controller leads, and leaves it when another one does', async () => {
+  it("stays in process while the local controller leads, and uses the network otherwise", async () => {
     let answers = 0;
     const row = {
       apiKey: 67,
@@ -278,7 +278,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([2]);
   });
 
-  it('keeps nothing in memory of what its own controller has answered: a broker asks it every two seconds for months', async () => {
+  it("does not leak responses from the local controller, which is called every two seconds", async () => {
     const world = new World({ send: async () => OK } as never);
     world.leads(7);
     const heapAfter = async (requests: number): Promise<number> => {
@@ -290,7 +290,7 @@ describe('a request', () => {
     expect((await heapAfter(20_000)) - before).toBeLessThan(2_000_000);
   });
 
-  it('ends what waits for its own controller when the node stops', async () => {
+  it("to the local controller is aborted when the node stops", async () => {
     const world = new World({ send: () => new Promise(() => {}) } as never);
     world.leads(7);
     const answer = world.allocate();
@@ -299,8 +299,8 @@ describe('a request', () => {
   });
 });
 
-describe('what the controller can take', () => {
-  it('is known once it has been asked, and not any more when another one leads', async () => {
+describe("the controller's supported versions", () => {
+  it("are known after the first request and reset when the leader changes", async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     expect(world.channel.versionsOf(19)).toBe(null);
@@ -323,7 +323,7 @@ describe('a forwarded request', () => {
     clientAddress: '10.0.0.9',
   } as unknown as RequestContext;
 
-  it('goes as it came, with principal and address, and brings the answer of the controller', async () => {
+  it("is sent unchanged with principal and address, and returns the controller's response", async () => {
     const world = new World();
     const seen: EnvelopeRequest[] = [];
     const topics = [{ name: 't', errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: 'there', configs: [] }];
@@ -340,7 +340,7 @@ describe('a forwarded request', () => {
     expect(String(seen[0]?.requestPrincipal)).toContain('alice');
   });
 
-  it('finds the next controller when the envelope says that this is none', async () => {
+  it("finds the next controller when the envelope returns NOT_CONTROLLER", async () => {
     const world = new World();
     const inner = encodeResponseFrame(createTopicsResponse, 7, 12, { throttleTimeMs: 0, topics: [] });
     world.nodes.set(1, () => ({ responseData: null, errorCode: ErrorCode.NOT_CONTROLLER }));
@@ -352,7 +352,7 @@ describe('a forwarded request', () => {
     expect(await answer).toMatchObject({ topics: [] });
   });
 
-  it('keeps errors between the nodes from the client', async () => {
+  it("hides inter-node errors from the client", async () => {
     const world = new World();
     world.nodes.set(1, () => ({ responseData: null, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }));
     world.leads(1);

@@ -1,4 +1,4 @@
-/** Which ends of connections fence a broker, and which prove nothing. */
+/** Which closed connections fence a broker, and which prove nothing. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { BrokerRegistration } from '../../../src/metadata/image.ts';
@@ -15,9 +15,9 @@ class World {
   readonly dialled: number[] = [];
   readonly brokers = new Map<number, BrokerRegistration>();
   isActive = true;
-  /** What the rows answer, when they refuse. */
+  /** The rejection that the rows return, if any. */
   refusal: Promise<never> | null = null;
-  /** Of each dial; the last one stays. */
+  /** The outcome of each probe. The last one repeats. */
   outcomes: Outcome[] = ['refused'];
   readonly #closers = new Map<string, (() => void)[]>();
   readonly liveness: BrokerLiveness;
@@ -77,7 +77,7 @@ class World {
     await this.#rows[0]?.handle({ brokerId } as never, this.#context(connectionId));
   }
 
-  /** Another process asks to be this broker. */
+  /** Another process registers as this broker. */
   async comesBack(brokerId: number, connectionId: string, changes: object = {}): Promise<void> {
     const listeners = [{ name: 'INTERNAL', host: 'x', port: 9000 + brokerId, securityProtocol: 0 }];
     const request = { brokerId, incarnationId: 'new', logDirs: [`dir${brokerId}`, 'added'], listeners, ...changes };
@@ -97,7 +97,7 @@ class World {
   }
 }
 
-describe('the end of the connection that carried heartbeats', () => {
+describe("a closed heartbeat connection", () => {
   let world: World;
 
   beforeEach(async () => {
@@ -106,13 +106,13 @@ describe('the end of the connection that carried heartbeats', () => {
     await world.heartbeat(2, 'a');
   });
 
-  it('fences the broker when its inter-broker listener refuses another one', async () => {
+  it("fences the broker when its inter-broker listener refuses connections", async () => {
     await world.close('a');
     expect(world.dialled).toEqual([9002]);
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it('fences it also when the listener goes a moment after the connection', async () => {
+  it("also fences it when the listener closes shortly after the connection", async () => {
     world.outcomes = ['connected', 'connected', 'refused'];
     await world.close('a');
     expect(world.fenced).toEqual([]);
@@ -120,7 +120,7 @@ describe('the end of the connection that carried heartbeats', () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it('fences a broker without such a listener when all of its listeners refuse, and not for one alone', async () => {
+  it("fences a broker without that listener only when all its listeners refuse connections", async () => {
     const rename = (names: readonly string[]): void => {
       const endpoints = names.map((name, i) => ({ name, host: 'x', port: 100 + i, securityProtocol: 0 }));
       world.brokers.set(2, { ...world.brokers.get(2), endpoints } as unknown as BrokerRegistration);
@@ -136,7 +136,7 @@ describe('the end of the connection that carried heartbeats', () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it('proves nothing while the listener answers', async () => {
+  it("proves nothing while the listener accepts connections", async () => {
     world.outcomes = ['connected'];
     await world.close('a');
     await world.pass(5000);
@@ -144,7 +144,7 @@ describe('the end of the connection that carried heartbeats', () => {
     expect(world.dialled).toHaveLength(5);
   });
 
-  it('proves nothing when the broker cannot be reached at all', async () => {
+  it("proves nothing when the broker is unreachable", async () => {
     world.outcomes = ['silent'];
     await world.close('a');
     await world.pass(5000);
@@ -152,13 +152,13 @@ describe('the end of the connection that carried heartbeats', () => {
     expect(world.dialled).toHaveLength(1);
   });
 
-  it('means nothing when the broker has come back over another connection', async () => {
+  it("is ignored when the broker has reconnected", async () => {
     await world.heartbeat(2, 'b');
     await world.close('a');
     expect(world.dialled).toEqual([]);
   });
 
-  it('is forgotten when the broker comes back while it is looked for', async () => {
+  it("is ignored when the broker reconnects during the probe", async () => {
     world.outcomes = ['connected', 'refused'];
     await world.close('a');
     await world.heartbeat(2, 'b');
@@ -179,22 +179,22 @@ describe('the end of the connection that carried heartbeats', () => {
   });
 });
 
-describe('a broker that comes back before anybody has missed it', () => {
-  it('takes the place of its predecessor, whose directories and address it has', async () => {
+describe("a broker that restarts before it is fenced", () => {
+  it("replaces its predecessor if it has the same directories and address", async () => {
     const world = new World();
     await world.comesBack(2, 'n');
     expect(world.fenced).toEqual(['fenceLostBroker']);
     expect(world.dialled).toEqual([]);
   });
 
-  it('does so also where the predecessor was never unfenced', async () => {
+  it("also replaces a predecessor that was never unfenced", async () => {
     const world = new World();
     world.register(2, 12, true);
     await world.comesBack(2, 'n');
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it('waits while the predecessor is connected, and takes its place when that ends', async () => {
+  it("waits while the predecessor is connected and replaces it on disconnect", async () => {
     const world = new World();
     world.outcomes = ['connected'];
     await world.heartbeat(2, 'a');
@@ -210,15 +210,15 @@ describe('a broker that comes back before anybody has missed it', () => {
     ['with other directories', { logDirs: ['elsewhere'] }],
     ['at another address', { listeners: [{ name: 'INTERNAL', host: 'y', port: 9002, securityProtocol: 0 }] }],
     ['as the incarnation that is registered', { incarnationId: 'old' }],
-  ])('waits for the session like any other when it is there %s', async (_what, changes) => {
+  ])("waits for the session to expire when it returns %s", async (_what, changes) => {
     const world = new World();
     await world.comesBack(2, 'n', changes);
     expect(world.fenced).toEqual([]);
   });
 });
 
-describe('a controller that becomes active', () => {
-  it('dials every unfenced broker that it has not heard of, but not its own', async () => {
+describe("a newly active controller", () => {
+  it("probes every unfenced broker that it has not heard from, except its own", async () => {
     const world = new World();
     world.register(4, 14, true);
     await world.heartbeat(3, 'c');
@@ -228,7 +228,7 @@ describe('a controller that becomes active', () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it('dials nobody once it stops', async () => {
+  it("stops probing on shutdown", async () => {
     const world = new World();
     world.liveness.stop();
     world.liveness.becameActive();

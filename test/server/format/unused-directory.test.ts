@@ -1,4 +1,4 @@
-/** What a killed start of a cluster leaves, and what must not be taken for that. */
+/** Distinguishes the leftovers of a killed cluster startup from directories that were used. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { formatDirectories } from '../../../src/server/format/format-directories
 import { NO_FORMAT_OPTIONS } from '../../../src/server/format/format-options.ts';
 import { forgetUnusedFormat } from '../../../src/server/format/unused-directory.ts';
 
-it('forgets the format of a directory only where no node has run', () => {
+it("removes a directory's format only if no node has run on it", () => {
   const home = mkdtempSync(join(tmpdir(), 'kts-unused-'));
   const data = join(home, 'data');
   const config = BrokerConfig.from(

@@ -1,4 +1,4 @@
-/** What clients push is shown within bounds, whatever they push. */
+/** Client telemetry is exposed within bounds, whatever clients push. */
 import { expect, it } from 'vitest';
 import type { ClientInstance } from '../../../src/broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
@@ -19,21 +19,21 @@ async function shown(pushes: readonly Buffer[]) {
   return { series, metrics: [...series.metrics()] };
 }
 
-it('reads no more than it can in a reasonable time, however small the metrics were compressed', async () => {
+it("bounds the decoding work, however well the metrics were compressed", async () => {
   const { series } = await shown(
     Array.from({ length: 20 }, () => metricsData([{ name: 'x'.repeat(4_000_000), value: 1 }])),
   );
   expect([series.clients.length, series.leftOut]).toEqual([17, 3]);
 });
 
-it('names of each metric a bounded number of labels, and always whose it is', async () => {
+it("bounds the labels per metric and always identifies the client", async () => {
   const names = Array.from({ length: 100 }, (_, i) => ({ name: 'a', value: i, attributes: { [`label${i}`]: 'x' } }));
   const { metrics } = await shown([metricsData(names)]);
   expect(metrics[0]?.labels).toHaveLength(32);
   expect(metrics[0]?.labels).toEqual(expect.arrayContaining(['client_id', 'client_instance_id', 'label0']));
 });
 
-it('leaves the names of labels to Prometheus that are its own', async () => {
+it("does not use label names that Prometheus reserves", async () => {
   const { metrics } = await shown([
     metricsData([{ name: 'a', value: 1, attributes: { __name__: 'x', 'client.id': 'y' } }]),
   ]);

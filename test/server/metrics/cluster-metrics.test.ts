@@ -1,4 +1,4 @@
-/** What the nodes of a cluster tell of each other. */
+/** Metrics that a cluster's nodes report about each other. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { TestCluster } from '../cluster-harness.ts';
 import { scrape } from './scrape.ts';
@@ -11,8 +11,8 @@ afterEach(async () => {
 
 const WAIT = { timeout: 30_000, interval: 50 };
 
-describe('the metrics of a cluster', () => {
-  it('have the lag of a group for partitions wherever they are, and say when replicas are missing', async () => {
+describe("cluster metrics", () => {
+  it("include group lag for partitions on any broker and report missing replicas", async () => {
     const properties = { 'kts.metrics.port': '0', 'offsets.topic.num.partitions': '1' };
     cluster = await TestCluster.of({ 1: ['broker'], 2: ['broker'], 3: ['broker'], 100: ['controller'] }, properties);
     await cluster.start();

@@ -1,10 +1,10 @@
-/** The boards that people have for Kafka find what they read. */
+/** Common Kafka dashboards find the metrics that they query. */
 import { describe, expect, it } from 'vitest';
 import type { Metric } from '../../../src/server/metrics/metric.ts';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 import { BOARDS } from './facts/dashboards.ts';
 
-/** What a board reads and no node here has, with the reason. */
+/** Metrics that a dashboard queries but kts does not have, with the reason. */
 const ABSENT: Readonly<Record<string, string>> = {
   kafka_log_log_tiersize: 'a part of Confluent Server',
   kafka_tier_tasks_archive_tierarchiver_bytespersec: 'a part of Confluent Server',
@@ -35,7 +35,7 @@ for (const metric of NODE_METRICS.flatMap(({ metrics }) => metrics as readonly M
   for (const name of metric.names) served.set(name, labels);
 }
 
-it('has no name twice, and no line break in what it says of a metric', () => {
+it("has no duplicate names and no line breaks in help texts", () => {
   const rows = NODE_METRICS.flatMap(({ metrics }) => metrics);
   const names = rows.flatMap((row) => row.names);
   expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);

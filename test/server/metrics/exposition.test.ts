@@ -1,4 +1,4 @@
-/** The text that Prometheus reads: its form is that of the exposition format 0.0.4. */
+/** The Prometheus text exposition format, version 0.0.4. */
 import { describe, expect, it } from 'vitest';
 import { Histogram } from '../../../src/base/histogram.ts';
 import { createLogger } from '../../../src/base/logger.ts';
@@ -24,7 +24,7 @@ async function textOf(metrics: readonly Metric<object>[], time = new ManualTime(
 }
 
 describe('the exposition', () => {
-  it('names a metric once, with what it tells and its type, and every series below it', async () => {
+  it("writes HELP and TYPE once per metric, followed by all its series", async () => {
     const size = gauge('kafka.log:type=Log,name=Size,topic=*,partition=*', 'Bytes.', () => [
       [10, 'a', 0],
       [20, 'b', 1],
@@ -35,12 +35,12 @@ describe('the exposition', () => {
     );
   });
 
-  it('escapes what stands in a label', async () => {
+  it("escapes label values", async () => {
     const clients = gauge('clients{name}', 'Clients.', () => [[1, 'a"b\\c\nd']]);
     expect(await textOf([clients])).toContain('clients{name="a\\"b\\\\c\\nd"} 1\n');
   });
 
-  it('keeps the lines of each name together where a metric has several', async () => {
+  it("groups lines by name when a metric has several names", async () => {
     const bytes = counter('kafka.server:type=T,name=BytesInPerSec,topic=*', 'Bytes.', function* () {
       for (let i = 0; i < 2500; i++) yield [i, `t${i}`];
     });
@@ -55,7 +55,7 @@ describe('the exposition', () => {
     ]);
   });
 
-  it('calls only those names counters that end as such', async () => {
+  it("types a metric as a counter only if its name has a counter suffix", async () => {
     const text = await textOf([counter('kafka.server:type=T,name=BytesInPerSec', 'Bytes.', () => 1)]);
     expect(text.match(/^# TYPE .*/gm)).toEqual([
       '# TYPE kafka_server_t_bytesin_total counter',
@@ -64,7 +64,7 @@ describe('the exposition', () => {
     ]);
   });
 
-  it('leaves in pieces, and gives the node its turn after some milliseconds', async () => {
+  it("writes in chunks and yields every few milliseconds", async () => {
     const time = new ManualTime();
     let slicer = 0;
     const timers = { ...time, soon: (run: () => void) => ++slicer && queueMicrotask(run) };
@@ -80,7 +80,7 @@ describe('the exposition', () => {
     expect(pieces.join('').match(/^many\{/gm)).toHaveLength(10_000);
   });
 
-  it('says nothing of a metric that has no value, and goes on behind one that fails', async () => {
+  it("omits a metric without values and continues after one that throws", async () => {
     const none = gauge('none', 'None.', () => null);
     const loading = gauge('loading', 'Loading.', () => {
       throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'later');
@@ -97,7 +97,7 @@ describe('the exposition', () => {
     expect(lines).toEqual([expect.stringContaining('The metric broken could not be read: a bug')]);
   });
 
-  it('makes summaries and maxima of histograms', async () => {
+  it("derives summaries and maxima from histograms", async () => {
     const times = new Histogram();
     for (let ms = 1; ms <= 100; ms++) times.record(ms * 1000);
     const name = 'kafka.network:type=R,name=TotalTimeMs,request=*';
@@ -112,7 +112,7 @@ describe('the exposition', () => {
     expect(value('slowest') / 100).toBeCloseTo(1, 1);
   });
 
-  it('makes rates and shares of totals', async () => {
+  it("derives rates and ratios from totals", async () => {
     const time = new ManualTime();
     const { shown } = exposition([rate('made', 'Made.', () => 30), share('idle', 'Idle.', () => 10.1)], time);
     time.advance(10_000);
@@ -122,7 +122,7 @@ describe('the exposition', () => {
   });
 });
 
-describe('the names of a metric', () => {
+describe("metric names", () => {
   it.each([
     [
       'kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=*',
@@ -140,7 +140,7 @@ describe('the names of a metric', () => {
       ['kafka_server_raft_metrics_log_end_offset', 'kafka_server_raftmetrics_log_end_offset'],
     ],
     ['kafka_brokers', 'gauge', ['kafka_brokers']],
-  ] as const)('of %s are those of the shared rules', (name, kind, names) => {
+  ] as const)("of %s match the common exporter rules", (name, kind, names) => {
     expect(exposedNames(name, kind)).toEqual(names);
   });
 });

@@ -1,4 +1,4 @@
-/** What a node tells of itself over HTTP, read as Prometheus reads it. */
+/** The HTTP metrics endpoint, scraped as Prometheus does. */
 import net from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Home } from '../node-harness.ts';
@@ -15,7 +15,7 @@ afterEach(async () => {
 });
 
 describe('GET /metrics', () => {
-  it('tells what clients have written and read, and how often they have asked', async () => {
+  it("reports client traffic and request counts", async () => {
     const node = await home.start();
     await node.createTopic('orders', {}, 2);
     await node.produce('orders', ['a', 'b', 'c'], 1);
@@ -34,16 +34,16 @@ describe('GET /metrics', () => {
     expect(value('kafka_server_replicamanager_leadercount')).toBe(2);
   });
 
-  it('is served on loopback alone where no host is set', async () => {
+  it("is served only on loopback when no host is set", async () => {
     expect(metricsAddress((await home.start()).lines)).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/metrics$/);
   });
 
-  it('is not there unless a port is set', async () => {
+  it("is disabled unless a port is set", async () => {
     const node = await home.start({ 'kts.metrics.port': '-1' });
     expect(node.lines.join('\n')).not.toMatch(/metrics are served/i);
   });
 
-  it('leaves the node running where its port is taken, and names the key', async () => {
+  it("keeps the node running and names the config key when its port is in use", async () => {
     const other = net.createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as net.AddressInfo;
@@ -53,11 +53,11 @@ describe('GET /metrics', () => {
     expect(node.lines.join('\n')).toContain('Set another kts.metrics.port');
   });
 
-  it('refuses a port that is none when the node is configured', () => {
+  it("rejects an invalid port at configuration time", () => {
     expect(() => home.config({ 'kts.metrics.port': '70000' })).toThrow(/kts\.metrics\.port/);
   });
 
-  it('says what there is at any other path, and that it takes only questions', async () => {
+  it("points to /metrics on other paths and rejects other methods", async () => {
     const address = metricsAddress((await home.start()).lines);
     const root = await fetch(address.replace(/metrics$/, ''));
     expect([root.status, await root.text()]).toEqual([404, 'Not found. Metrics are at /metrics.\n']);

@@ -1,8 +1,8 @@
-/** docs/reference/metrics.md is written from the rows. `-u` writes it anew. */
+/** docs/reference/metrics.md is generated from the metric rows. Run with `-u` to regenerate it. */
 import { expect, it } from 'vitest';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 
-it('docs/reference/metrics.md shows the rows', async () => {
+it("docs/reference/metrics.md is up to date", async () => {
   const head = [
     '# Metrics',
     '',

@@ -1,13 +1,13 @@
-/** Reads the metrics of a node as Prometheus does. */
+/** Scrapes a node's metrics as Prometheus does. */
 import { expect } from 'vitest';
 
-/** Where a node says that it serves them. */
+/** The metrics URL from the node's log. */
 export function metricsAddress(lines: readonly string[]): string {
   const [, address] = /Metrics are served at (\S+)/.exec(lines.join('\n')) ?? [];
   return address ?? expect.fail('the node does not say where its metrics are');
 }
 
-/** Each series with its value. */
+/** Returns the value of each series. */
 export async function scrape(lines: readonly string[]): Promise<Map<string, number>> {
   const text = await (await fetch(metricsAddress(lines))).text();
   const series = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));

@@ -1,4 +1,4 @@
-/** Which of a directory's files tells what a new cluster starts with; as Apache Kafka 4.4.0 was seen to choose. */
+/** Which file provides a new cluster's bootstrap metadata, as observed in Apache Kafka 4.4.0. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -27,19 +27,19 @@ function found(): [string, number, number] {
   return [source.replace(directory, 'DIR'), first.featureLevel, records.length];
 }
 
-it('4.4 has it in the first snapshot of the metadata log', () => {
+it("reads the first metadata snapshot, as written by 4.4", () => {
   put('kafka-4.4.0-format-static.checkpoint', SNAPSHOT);
   expect(found()).toEqual(['bootstrap', 33, 6]);
   put('kafka-4.3.1-bootstrap.checkpoint', 'bootstrap.checkpoint');
   expect(found()).toEqual(['bootstrap', 33, 6]);
 });
 
-it('4.3 has it in bootstrap.checkpoint, beside a snapshot that holds voters alone', () => {
+it("reads bootstrap.checkpoint when the snapshot has only voters, as written by 4.3", () => {
   put('kafka-4.3.1-bootstrap.checkpoint', 'bootstrap.checkpoint');
   put('kafka-4.3.1-voters.checkpoint', SNAPSHOT);
   expect(found()).toEqual(['the binary bootstrap metadata file: DIR/bootstrap.checkpoint', 30, 6]);
 });
 
-it('without either it is the latest metadata.version alone', () => {
+it("defaults to the latest metadata.version without either", () => {
   expect(found()).toEqual(['the default bootstrap', 33, 1]);
 });

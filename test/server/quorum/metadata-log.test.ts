@@ -22,7 +22,7 @@ function openSnapshots(): SnapshotFiles {
   return snapshots;
 }
 
-it('a log that was cut at a snapshot within a segment is opened again', async () => {
+it("reopens a log that was trimmed at a snapshot within a segment", async () => {
   const log = MetadataLog.open(context, settings());
   for (let offset = 0; offset < 20; offset++) log.append(batch({ baseOffset: offset, partitionLeaderEpoch: 1 }));
   const snapshots = openSnapshots();
@@ -33,7 +33,7 @@ it('a log that was cut at a snapshot within a segment is opened again', async ()
   expect(log.startOffset()).toBe(13);
   await log.close();
 
-  // No checkpoint tells where the log began: it begins with its first segment again.
+  // No checkpoint stores the log start offset, so the log starts at its first segment again.
   const again = MetadataLog.open(context, settings());
   expect(again.startOffset()).toBeGreaterThan(0);
   expect(again.startOffset()).toBeLessThan(13);
@@ -42,7 +42,7 @@ it('a log that was cut at a snapshot within a segment is opened again', async ()
   await again.close();
 });
 
-it('a batch of which a power cut has left the first bytes alone is cut off, and not taken for an old message', async () => {
+it("truncates a batch torn by a power failure instead of reading it as a legacy message", async () => {
   const log = MetadataLog.open(context, settings());
   for (let offset = 0; offset < 3; offset++) log.append(batch({ baseOffset: offset, partitionLeaderEpoch: 1 }));
   await log.close();
@@ -56,7 +56,7 @@ it('a batch of which a power cut has left the first bytes alone is cut off, and 
   await again.close();
 });
 
-describe('a segment whose end a power cut took, while the next one stayed', () => {
+describe("a segment that lost its end in a power failure while the next one survived", () => {
   const torn = '00000000000000000003.log';
   const write = async (snapshot: SnapshotId | null) => {
     const log = MetadataLog.open(context, { ...settings(), segmentBytes: 3 * batch().length });
@@ -73,7 +73,7 @@ describe('a segment whose end a power cut took, while the next one stayed', () =
     return log;
   };
 
-  it('ends the log there: a voter must not say that it has what is missing', async () => {
+  it("ends the log at the gap, so that the voter does not claim missing records", async () => {
     await write(null);
     const log = reopen();
     expect([log.startOffset(), log.endOffset()]).toEqual([0, 4]);
@@ -81,14 +81,14 @@ describe('a segment whose end a power cut took, while the next one stayed', () =
     await log.close();
   });
 
-  it('goes where a snapshot has what is missing, and what comes behind it stays', async () => {
+  it("is deleted if a snapshot covers the gap, keeping the later segments", async () => {
     await write({ endOffset: 8, epoch: 1 });
     const log = reopen();
     expect([log.startOffset(), log.endOffset()]).toEqual([6, 12]);
     await log.close();
   });
 
-  it('ends the log where the snapshot has only a part of it', async () => {
+  it("ends the log if the snapshot covers only part of the gap", async () => {
     await write({ endOffset: 5, epoch: 1 });
     const log = reopen();
     expect([log.startOffset(), log.endOffset(), log.lastEpoch()]).toEqual([5, 5, 1]);
@@ -96,7 +96,7 @@ describe('a segment whose end a power cut took, while the next one stayed', () =
   });
 });
 
-it('a log that goes on behind a snapshot knows the epoch before its start, also when it is opened again', async () => {
+it("a log that continues after a snapshot knows the epoch before its start, even after reopening", async () => {
   const log = MetadataLog.open(context, settings());
   const snapshots = openSnapshots();
   const snapshot = { endOffset: 200, epoch: 5 };
@@ -114,7 +114,7 @@ it('a log that goes on behind a snapshot knows the epoch before its start, also 
   await again.close();
 });
 
-it('what waits for space on a full disk is part of the log, for whoever compares epochs with it', () => {
+it("records buffered on a full disk count as part of the log in epoch lookups", () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   log.append(batch({ baseOffset: 0, partitionLeaderEpoch: 1 }));
@@ -133,7 +133,7 @@ it('what waits for space on a full disk is part of the log, for whoever compares
   ]);
 });
 
-it('what waits for space can be read: a topic whose deletion is committed makes that space', () => {
+it("records buffered on a full disk are readable, so that a committed topic deletion can free space", () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   const batches = [0, 1, 2, 3].map((baseOffset) => batch({ baseOffset, partitionLeaderEpoch: 1 }));
@@ -144,12 +144,12 @@ it('what waits for space can be read: a topic whose deletion is committed makes 
   expect(log.waitsForSpace()).toBe(true);
   const found = [0, 1, 2, 3, 4].map((offset) => Buffer.from(log.read(offset, 1)));
   expect(found).toEqual([batches[0], Buffer.concat(batches.slice(1, 3)), batches[2], batches[3], Buffer.alloc(0)]);
-  // A snapshot may reach further than the file.
+  // A snapshot may extend beyond the file.
   log.deleteBefore({ endOffset: 3, epoch: 1 });
   expect([log.startOffset(), log.endOffset()]).toEqual([0, 4]);
 });
 
-it('is stalled as well where only its epochs lack space, so that a node can be stopped', async () => {
+it("is also stalled when only the epoch checkpoint lacks space, so that the node can stop", async () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), settings());
   files.failWith({ operation: 'replace', path: /leader-epoch-checkpoint/, code: 'ENOSPC' });
@@ -158,7 +158,7 @@ it('is stalled as well where only its epochs lack space, so that a node can be s
   await log.whenStalled();
 });
 
-it('stays stalled when changes come to wait while its epochs are written at last', async () => {
+it("stays stalled when changes are buffered while the epoch checkpoint is finally written", async () => {
   const files = new FaultyFiles();
   const context = testContext({ files });
   const log = MetadataLog.open(context, settings());
@@ -167,7 +167,7 @@ it('stays stalled when changes come to wait while its epochs are written at last
   const synced = log.sync();
   await log.whenStalled();
   context.timers.advance(500);
-  // The next attempt is under way now.
+  // The next attempt is now in progress.
   await Promise.resolve();
   files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC' });
   log.append(batch({ baseOffset: 1, partitionLeaderEpoch: 1 }));
@@ -178,7 +178,7 @@ it('stays stalled when changes come to wait while its epochs are written at last
 it.each([
   ['the leader of a later epoch does not have it', (log: MetadataLog) => log.truncateTo(1)],
   ['a snapshot has it', (log: MetadataLog) => log.truncateFully({ endOffset: 9, epoch: 1 })],
-])('nothing waits for space any more once %s', async (_why, cut) => {
+])("nothing is waiting for space once %s", async (_why, cut) => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   log.append(batch({ baseOffset: 0, partitionLeaderEpoch: 1 }));
@@ -189,6 +189,6 @@ it.each([
   const stalled = vi.fn();
   void log.whenStalled().then(stalled);
   await new Promise(setImmediate);
-  // A node that stops hands its partitions over, unless its metadata is stalled.
+  // A stopping node hands over its partitions unless its metadata is stalled.
   expect(stalled).not.toHaveBeenCalled();
 });

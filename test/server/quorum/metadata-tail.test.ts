@@ -36,7 +36,7 @@ function batch(baseOffset: number): Buffer {
 }
 
 describe('the metadata log in a directory that a second process writes to', () => {
-  it('puts back what was overwritten and cuts off what was added', async () => {
+  it("restores overwritten bytes and truncates appended ones", async () => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tail-'));
     directories.push(directory);
     const errors: string[] = [];
@@ -57,7 +57,7 @@ describe('the metadata log in a directory that a second process writes to', () =
     expect(fs.readFileSync(file)).toEqual(Buffer.concat([...own, batch(3)]));
   });
 
-  it('is looked at once for all followers that are answered together', async () => {
+  it("is checked once for all followers served together", async () => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tail-'));
     directories.push(directory);
     const log = openLog(directory, []);

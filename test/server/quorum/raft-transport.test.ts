@@ -1,4 +1,4 @@
-/** Raft's messages through requests and responses of Kafka, from one node's transport to another one's listener. */
+/** Raft messages sent as Kafka requests and responses, from one node's transport to another's listener. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
@@ -167,13 +167,13 @@ beforeEach(() => {
 });
 
 describe('raft on the wire', () => {
-  it.each(EXCHANGES)('carries %s there and the answer back', async (_name, message, answer) => {
+  it.each(EXCHANGES)("round-trips %s and its response", async (_name, message, answer) => {
     await world.listen();
     world.answer = answer;
     const came = await world.send(message);
     expect(world.asked).toEqual([message]);
     const { granted, fetched, slice: part, ...head } = came as RaftResponse;
-    // Only the answer to a change of the voters has a text.
+    // Only the response to a voter change has an error message.
     expect({
       ...head,
       errorMessage: message.kind === 'addVoter' || message.kind === 'removeVoter' ? head.errorMessage : null,
@@ -194,7 +194,7 @@ describe('raft on the wire', () => {
       expect({ ...part, bytes: text(part?.bytes) }).toEqual({ ...answer.slice, bytes: 'parts' });
   });
 
-  it('says as a whole that the cluster is another one', async () => {
+  it("reports a cluster id mismatch as a top-level error", async () => {
     await world.listen();
     world.answer = { ...HEAD, errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID };
     for (const message of [vote, begin, end, fetch, snapshot]) {
@@ -206,7 +206,7 @@ describe('raft on the wire', () => {
     }
   });
 
-  it('takes nobody for a voter that is too old for pre-votes who has no votes at all', async () => {
+  it("does not mistake a peer without the Vote API for a voter that predates pre-votes", async () => {
     await world.listen((raft) => raftRows(raft).filter(({ apiKey }) => apiKey !== 52));
     expect(await world.send({ ...vote, preVote: true })).toBeInstanceOf(Error);
   });
@@ -217,21 +217,21 @@ describe('raft on the wire', () => {
     [54, 0, end],
     [1, 12, fetch],
     [59, 0, snapshot],
-  ] as const)('answers API %i in version %i, which has no addresses of leaders', async (apiKey, version, message) => {
+  ] as const)("responds to API %i in version %i, which has no leader endpoints", async (apiKey, version, message) => {
     await world.listen((raft) =>
       raftRows(raft).map((row) => (row.apiKey === apiKey ? { ...row, maxVersion: version } : row)),
     );
     expect(await world.send(message)).toMatchObject({ leaderId: 2, epoch: 7, nodes: [] });
   });
 
-  it('tells what a node supports of kraft.version', async () => {
+  it("reports a node's supported kraft.version range", async () => {
     await world.listen();
     expect(await world.links.kraftVersionsOf(world.to, 1_000)).toEqual({ min: 0, max: 1 });
   });
 });
 
-describe('a node that is gone', () => {
-  it('is noticed when its connection ends and the next one is refused', async () => {
+describe("a dead node", () => {
+  it("is detected when its connection closes and the next one is refused", async () => {
     await world.listen();
     await world.send(begin);
     await world.stop();
@@ -252,7 +252,7 @@ describe('a node that is gone', () => {
     expect(world.refused).toEqual([]);
   });
 
-  it('is dialled again when its connection ended in the very turn in which it opened', async () => {
+  it("is redialled when its connection closed in the same turn that it opened", async () => {
     await world.listen();
     const { sockets } = world;
     const connect = sockets.connect.bind(sockets);
@@ -272,7 +272,7 @@ describe('a node that is gone', () => {
     expect(await world.send(begin)).toMatchObject({ errorCode: 0 });
   });
 
-  it('is dialled less and less often', async () => {
+  it("is redialled with backoff", async () => {
     const times: number[] = [];
     const began = world.time.nowMs();
     for (let count = 0; count < 6; count++) {

@@ -14,7 +14,7 @@ import { ALLOW_ALL } from '../../../../src/security/authorizer/authorization.ts'
 const ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const LEADER = { host: 'host1', port: 9092 };
 
-/** The metadata once the topic is there, as far as the handler reads it. */
+/** The parts of the metadata image that the handler reads, once the topic exists. */
 function imageWith(name: string): MetadataImage {
   const endpoints = [{ ...LEADER, name: 'PLAINTEXT', securityProtocol: 0 }];
   const broker: Partial<BrokerRegistration> = { id: 1, endpoints, fenced: false, logDirs: [] };
@@ -27,7 +27,7 @@ function imageWith(name: string): MetadataImage {
 it.each([
   [0, '__consumer_offsets'],
   [1, '__transaction_state'],
-])('the answer about keys of type %i waits until %s is created, once for all keys', async (keyType, topic) => {
+])("for keys of type %i, waits for %s to be created, once for all keys", async (keyType, topic) => {
   const created: string[] = [];
   let image: MetadataImage = EMPTY_IMAGE;
   const deps: Partial<GroupHandlerDeps> = {

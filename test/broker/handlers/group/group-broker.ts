@@ -1,4 +1,4 @@
-/** A broker that has only the handlers of the group APIs, over a coordinator in memory. Requests go through the codec. */
+/** A broker with only the group API handlers and an in-memory coordinator. Requests go through the codec. */
 import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
 import { groupHandlers } from '../../../../src/broker/handlers/group/group-handlers.ts';
 import {
@@ -54,11 +54,11 @@ export class GroupBroker {
   readonly rows: ReadonlyMap<number, ApiRow>;
   image = imageWith(topic('t', T_ID, 2), topic('__consumer_offsets', 'AAAAAAAAAAAAAAAAAAAAAQ', 50));
   topicCreations = 0;
-  /** Topics of streams groups that could not be created, with the reason. */
+  /** Streams topics that could not be created, with the reason. */
   uncreatable: ReadonlyMap<string, string> = new Map();
   rebalanceProtocols = ['classic', 'consumer', 'streams'];
   warnings: string[] = [];
-  /** The transactions of committed offsets, with the partition and version. */
+  /** Transactions that offset commits joined, with partition and version. */
   readonly joined: unknown[] = [];
   joinError: number | null = null;
   closeConnection: () => void = () => {};
@@ -104,7 +104,7 @@ export class GroupBroker {
     };
   }
 
-  /** As the dispatcher does it: decode, handle, encode; and what a client makes of that. */
+  /** Decodes, handles and encodes like the dispatcher, then decodes the response like a client. */
   // biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
   async ask(apiKey: number, apiVersion: number, request: object): Promise<any> {
     const row = this.rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;

@@ -1,4 +1,4 @@
-/** Every version of the group APIs through the codec, over a coordinator in memory. */
+/** Every version of the group APIs, through the codec and against an in-memory coordinator. */
 
 import { describe, expect, it } from 'vitest';
 import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
@@ -21,7 +21,7 @@ const joining = (version: number, memberId = '') => ({
   protocols: [{ name: 'range', metadata: subscription('t') }],
 });
 
-/** A stable group of one, made by requests of these versions. */
+/** Creates a stable single-member group with the given request versions. */
 async function member(broker: GroupBroker, joinVersion = 9, syncVersion = 5) {
   let joined = broker.ask(11, joinVersion, joining(joinVersion));
   if (joinVersion >= 4) joined = broker.ask(11, joinVersion, joining(joinVersion, (await joined).memberId));
@@ -38,7 +38,7 @@ async function member(broker: GroupBroker, joinVersion = 9, syncVersion = 5) {
   return { joined: await joined, synced, memberId, generationId };
 }
 
-it('rows advertise exactly what Kafka 4.4.0 does', async () => {
+it("the rows advertise the same versions as Kafka 4.4.0", async () => {
   const { rows } = await start();
   const advertised = Array.from(
     rows.values(),
@@ -71,7 +71,7 @@ it('rows advertise exactly what Kafka 4.4.0 does', async () => {
 });
 
 describe('FindCoordinator', () => {
-  it.each(versions(0, 6))('v%i names the leader of the group’s partition', async (version) => {
+  it.each(versions(0, 6))("v%i returns the leader of the group's partition", async (version) => {
     const broker = await start();
     const asked = version >= 4 ? { coordinatorKeys: ['g', 'h'] } : { key: 'g' };
     const answer = await broker.ask(10, version, asked);
@@ -80,7 +80,7 @@ describe('FindCoordinator', () => {
     for (const each of found) expect(each).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9092 });
   });
 
-  it('lets the client come again when the topic could not be created', async () => {
+  it("returns a retriable error when the topic could not be created", async () => {
     const broker = await start();
     broker.image = imageWith();
     const answer = await broker.ask(10, 6, { coordinatorKeys: ['g'] });
@@ -90,7 +90,7 @@ describe('FindCoordinator', () => {
     expect((await broker.ask(10, 2, { key: 'g' })).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });
 
-  it('finds the coordinator of a transactional id; share groups have none', async () => {
+  it("finds the coordinator of a transactional id, but none for share groups", async () => {
     const broker = await start();
     expect((await broker.ask(10, 1, { key: 'x', keyType: 1 })).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     expect(broker.topicCreations).toBe(1);
@@ -107,7 +107,7 @@ describe('FindCoordinator', () => {
 });
 
 describe('consumer groups', () => {
-  it('are refused where the cluster or the node has them switched off', async () => {
+  it("are rejected when disabled on the cluster or the node", async () => {
     const broker = await start();
     const expectRefused = async (keys: {
       readonly beats: readonly number[];
@@ -124,7 +124,7 @@ describe('consumer groups', () => {
     await expectRefused({ beats: [68], describes: [69] });
   });
 
-  it.each([0, 1])('heartbeats and descriptions v%i', async (version) => {
+  it.each([0, 1])("heartbeat and describe v%i", async (version) => {
     const broker = await start();
     broker.image = { ...broker.image, features: new Map([['group.version', 1]]) };
     const first = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [], memberEpoch: 0 };
@@ -145,7 +145,7 @@ describe('consumer groups', () => {
 });
 
 describe('streams groups', () => {
-  it('ask seldom for topics that cannot be created, since members log each answer', async () => {
+  it("rarely retry topics that cannot be created, because members log every response", async () => {
     const broker = await start();
     broker.image = { ...broker.image, features: new Map([['streams.version', 1]]) };
     new Topics(broker.harness).grow('t', T_ID, 0, 2);
@@ -169,7 +169,7 @@ describe('streams groups', () => {
   });
 });
 
-describe('the life of a member', () => {
+describe("member lifecycle", () => {
   it.each(versions(0, 9))('JoinGroup v%i', async (version) => {
     const broker = await start();
     const { joined } = await member(broker, version, Math.min(version, 5));
@@ -215,7 +215,7 @@ describe('the life of a member', () => {
     expect((await broker.ask(13, version, { groupId: '', ...of('x') })).errorCode).toBe(ErrorCode.INVALID_GROUP_ID);
   });
 
-  it('a request that waits is dropped with its connection; the member may come back on another', async () => {
+  it("drops a waiting request with its connection, and lets the member return on another", async () => {
     const broker = await start({ initialRebalanceDelayMs: 3_000 });
     const told = await broker.ask(11, 9, joining(9));
     const waiting = broker.ask(11, 9, joining(9, told.memberId));
@@ -227,7 +227,7 @@ describe('the life of a member', () => {
     expect(await again).toMatchObject({ errorCode: 0, generationId: 1 });
   });
 
-  it('keeps nothing of a request’s frame', async () => {
+  it("retains no reference to a request's frame", async () => {
     const broker = await start();
     const row = broker.rows.get(11) as ApiRow;
     const frame = encodeMessage(row.request, 3, joining(3));
@@ -268,7 +268,7 @@ interface CommittedTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
 }
 
-/** What the coordinator says of the only partition that exists. */
+/** The coordinator's error code for the only partition that exists. */
 function codeOfKnown(topics: readonly CommittedTopic[]): number | undefined {
   return topics.flatMap(({ partitions }) => partitions).find(({ partitionIndex }) => partitionIndex === 1)?.errorCode;
 }
@@ -277,7 +277,7 @@ describe('offsets', () => {
   it.each(versions(0, 6))('TxnOffsetCommit v%i', async (version) => {
     const broker = await start();
     const transaction = { transactionalId: 'tx', producerId: 7, producerEpoch: 1 };
-    // Topics go by id four versions earlier than in OffsetCommit.
+    // Topic ids start four versions earlier than in OffsetCommit.
     const { topics: asked } = committing(version === 6 ? 10 : version >= 2 ? 6 : 2);
     const { topics } = await broker.ask(28, version, { ...transaction, groupId: 'g', topics: asked });
     const codes = topics.flatMap((each: { partitions: { partitionIndex: number; errorCode: number }[] }) =>
@@ -346,7 +346,7 @@ describe('offsets', () => {
     });
   });
 
-  it.each([1, 2, 7, 8, 10])('OffsetFetch v%i tells an error where the version has it', async (version) => {
+  it.each([1, 2, 7, 8, 10])("OffsetFetch v%i reports an error in the field that the version has", async (version) => {
     const broker = await start();
     broker.harness.coordinator.shutdown();
     const topics = [{ ...(version >= 10 ? { topicId: T_ID } : { name: 't' }), partitionIndexes: [0] }];
@@ -360,7 +360,7 @@ describe('offsets', () => {
     else expect(answer.topics).toMatchObject([{ partitions: [{ partitionIndex: 0, errorCode: 15 }] }]);
   });
 
-  it('OffsetFetch of several groups answers each', async () => {
+  it("OffsetFetch returns a result for each of several groups", async () => {
     const broker = await start();
     await broker.ask(8, 8, committing(8));
     const { groups } = await broker.ask(9, 9, {
@@ -374,7 +374,7 @@ describe('offsets', () => {
     expect(groups[1].topics[0].partitions[0].committedOffset).toBe(-1);
   });
 
-  it('of a topic that is gone are not told by id', async () => {
+  it("of a deleted topic are not returned by id", async () => {
     const broker = await start();
     await broker.ask(8, 8, committing(8));
     broker.image = imageWith();
@@ -457,7 +457,7 @@ describe('groups', () => {
     ]);
   });
 
-  it('answer an error of each API in its own form', async () => {
+  it("return each API's own error response", async () => {
     const broker = await start();
     for (const row of broker.rows.values()) {
       for (let version = row.minVersion; version <= row.maxVersion; version++) {

@@ -7,7 +7,7 @@ import { TOKEN_QUESTIONS } from './tokens.ts';
 import { TOPIC_QUESTIONS } from './topics.ts';
 import { TRANSACTION_QUESTIONS } from './transactions.ts';
 
-/** By the file that keeps the answers. */
+/** Keyed by the file that holds the recorded responses. */
 export const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
   records: RECORD_QUESTIONS,
   topics: TOPIC_QUESTIONS,

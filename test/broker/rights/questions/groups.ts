@@ -1,4 +1,4 @@
-/** Classic groups and their offsets. The members that ask are unknown to the coordinator, so that nothing changes. */
+/** Classic groups and their offsets. The members are unknown to the coordinator, so no state changes. */
 import { FOUR, fourTopics, type Question, threeIds, type World } from './question.ts';
 
 const BY_ID = 10;

@@ -1,4 +1,4 @@
-/** Consumer, share and streams groups. The members that ask are unknown to the coordinator, so that nothing changes. */
+/** Consumer, share and streams groups. The members are unknown to the coordinator, so no state changes. */
 import { type Question, UNKNOWN_ID } from './question.ts';
 
 const MEMBER = { groupId: 'mine-missing', memberId: UNKNOWN_ID, memberEpoch: 5 };

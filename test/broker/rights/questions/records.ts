@@ -1,4 +1,4 @@
-/** Writing, reading and deleting records, and where they are. */
+/** Producing, fetching and deleting records, and listing offsets. */
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
 import { fourTopics, type Question, threeIds, type World } from './question.ts';
 

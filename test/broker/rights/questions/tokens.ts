@@ -1,10 +1,10 @@
-/** Delegation tokens. The user `mine` has one; no user who asks has any. */
+/** Delegation tokens. User `mine` has one, and the requesting users have none. */
 import type { Question } from './question.ts';
 
 const NO_TOKEN = Buffer.from('nothing');
 const OF_THE_TOKEN = ['tokenRequesterPrincipalName', 'issueTimestamp', 'expiryTimestamp', 'maxTimestamp', 'tokenId'];
 
-/** The renewer cannot be one, so that no token is made. */
+/** The renewer is invalid, so no token is created. */
 function create(owner: string) {
   return {
     ownerPrincipalType: 'User',

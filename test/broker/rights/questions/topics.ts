@@ -1,4 +1,4 @@
-/** Topics: to see them, to make, alter and delete them. */
+/** Describing, creating, altering and deleting topics. */
 import { fourTopics, type Question, threeIds } from './question.ts';
 
 const OPERATIONS = { includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
@@ -20,7 +20,7 @@ export const TOPIC_QUESTIONS: readonly Question[] = [
     api: 'Metadata',
     title: 'topics by name',
     needs: ['Describe Topic'],
-    // Before version 4 a client cannot forbid that topics are created.
+    // Before version 4 a client cannot disable automatic topic creation.
     since: 4,
     ask: () => ({ topics: fourTopics((name) => ({ name })), allowAutoTopicCreation: false, ...OPERATIONS }),
     hidden: ['controllerId', 'brokers'],

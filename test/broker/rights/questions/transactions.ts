@@ -1,4 +1,4 @@
-/** Producer ids and transactions. The producers that ask are unknown to the coordinator, so that nothing changes. */
+/** Producer ids and transactions. The producers are unknown to the coordinator, so no state changes. */
 import { fourTopics, type Question, threeIds, type World } from './question.ts';
 
 const NOBODY = { producerId: 4_000_000, producerEpoch: 0 };

@@ -1,6 +1,6 @@
 /**
- * A share group of three members that fetch and acknowledge what a seed draws, right and wrong. The same game is played to
- * Apache Kafka (record.ts) and to kts, and what the members are told has to be the same.
+ * Three share group members send seeded random fetches and acknowledgements, valid and invalid. The same game runs
+ * against Apache Kafka (record.ts) and kts, and the responses must match.
  */
 import { SeededRandom } from '../../../storage/support.ts';
 
@@ -18,7 +18,7 @@ type Answer = any;
 export interface Target {
   readonly groupId: string;
   readonly topicId: string;
-  /** In one batch. */
+  /** Produces the records in one batch. */
   produce(count: number): Promise<void>;
   ask(memberId: string, apiKey: number, body: object): Promise<Answer>;
   pause(ms: number): Promise<void>;
@@ -111,7 +111,7 @@ class Game {
     return { firstOffset, lastOffset: firstOffset + this.#random.int(5) };
   }
 
-  /** Neighbours that the member was given once, whether or not it still has them. */
+  /** A range of offsets that the member acquired at some point, whether or not it still holds them. */
   #heldRange({ held }: Member): Range {
     if (held.length === 0) return this.#anyRange();
     const from = this.#random.int(held.length);
@@ -128,7 +128,7 @@ class Game {
   }
 }
 
-/** Neighbours that were delivered equally often are one range, however many the answer names. */
+/** Merges adjacent ranges with the same delivery count, however the response splits them. */
 function told(acquired: readonly (Range & { readonly deliveryCount: number })[]): string {
   const ranges: { firstOffset: number; lastOffset: number; deliveryCount: number }[] = [];
   for (const range of acquired) {

@@ -1,7 +1,8 @@
 /**
- * Writes expected.txt: what Apache Kafka tells the members of share groups in the games of game.ts. It wants a broker that
- * runs with `group.share.min.record.lock.duration.ms=1000`:
- *   node test/broker/share/parity/record.ts HOST:PORT [FIRST_SEED GAMES]
+ * Records Apache Kafka's responses to the games of game.ts in expected.txt. Needs a broker running with
+ * `group.share.min.record.lock.duration.ms=1000`:
+ *
+ * node test/broker/share/parity/record.ts HOST:PORT [FIRST_SEED GAMES]
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -52,7 +53,7 @@ async function configure(name: string): Promise<void> {
   );
 }
 
-/** The group coordinator prepares a partition for the group when a member is given it. */
+/** The group coordinator initializes a partition when it first assigns it to a member. */
 async function join(connection: RawConnection, name: string): Promise<string> {
   const wanted = { keyType: 0, coordinatorKeys: [name] };
   while (
@@ -94,7 +95,7 @@ async function play(seed: number): Promise<string[]> {
     },
     pause: (ms) => sleep(ms),
   };
-  // The first fetch of a group loads its state, and the member that asks for it gets nothing.
+  // A group's first fetch loads its state and returns no records.
   const loading = {
     groupId: name,
     memberId: 'first',
@@ -109,7 +110,7 @@ async function play(seed: number): Promise<string[]> {
 
 const all = Array.from({ length: Number(games) }, (_, at) => Number(firstSeed) + at);
 const played: string[][] = [];
-// Locks must not end while a busy machine is slow, so that a few games are played at a time.
+// Play only a few games at a time, so that locks do not expire on a busy machine.
 while (all.length > 0) {
   const now = all.splice(0, AT_A_TIME);
   played.push(...(await Promise.all(now.map(async (seed) => [`== ${seed}`, ...(await play(seed))]))));

@@ -1,10 +1,10 @@
-/** The assignors against Kafka's own, on groups drawn from a seed; parity/record-assignors.ts has asked Kafka's classes. */
+/** Compares the assignors with Kafka's on seeded random groups, recorded by parity/record-assignors.ts. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { answerOf, digest, drawGroup, GROUP_COUNT, textOf } from './parity/drawn-groups.ts';
 
-it('assigns what Kafka assigns, in thousands of groups', () => {
+it("matches Kafka's assignments in thousands of groups", () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'assignors.txt'), 'utf8').replaceAll('\n', '');
   expect(recorded).toHaveLength(8 * GROUP_COUNT);
   for (let index = 0; index < GROUP_COUNT; index++) {

@@ -1,4 +1,4 @@
-/** Members of consumer groups against a coordinator in memory, and the topics that they read. */
+/** Consumer group members and their topics, for an in-memory coordinator. */
 import type { ConsumerHeartbeatResponse } from '../../../../src/coordinator/group/consumer/consumer-heartbeat.ts';
 import { MetadataDelta } from '../../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../../src/metadata/image.ts';
@@ -51,7 +51,7 @@ export class Topics {
   }
 }
 
-/** As the leader of a classic group sends it. */
+/** An assignment as a classic group's leader sends it. */
 export function assignmentOf(topic: string, partitions: number[]): Buffer {
   const assignment = { assignedPartitions: [{ topic, partitions }], userData: null };
   return Buffer.concat([Buffer.from([0, 1]), encodeMessage(consumerProtocolAssignment, 1, assignment)]);
@@ -76,7 +76,7 @@ export function send({ coordinator }: Harness, request: Heartbeat, apiVersion = 
   return coordinator.consumers.heartbeat({ ...NEWEST, apiVersion }, { ...NOTHING_NEW, ...request });
 }
 
-/** A member that behaves like Kafka's: it gives up what it no longer has, and tells so with the next heartbeat. */
+/** Behaves like Kafka's consumer: it revokes unassigned partitions and reports that in its next heartbeat. */
 export class TestConsumer {
   readonly #harness: Harness;
   readonly #identity: Heartbeat;
@@ -121,7 +121,7 @@ export class TestConsumer {
   }
 }
 
-/** Heartbeats of all until nothing changes. */
+/** Sends heartbeats for all members until nothing changes. */
 export async function settle(harness: Harness, ...members: TestConsumer[]): Promise<void> {
   for (let round = 0; round < 5; round++) {
     for (const member of members) await member.beat();

@@ -1,4 +1,4 @@
-/** Groups of the consumer protocol: joining, moving partitions, leaving, and what happens to members that do not keep to it. */
+/** Consumer protocol groups: joining, reconciliation, leaving and fencing. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { elect, type Harness, loaded, SimulatedTime, startCoordinator } from '../harness.ts';
@@ -15,7 +15,7 @@ beforeEach(async () => {
 
 const described = () => harness.coordinator.consumers.describe(['g'])[0];
 
-/** Another coordinator loads the group, whose clock is an hour behind. */
+/** Moves the group to a coordinator whose clock is an hour behind. */
 async function moveToClockBehind(): Promise<void> {
   const time = new SimulatedTime();
   time.now = harness.time.now - 3_600_000;
@@ -26,7 +26,7 @@ async function moveToClockBehind(): Promise<void> {
 }
 
 describe('a consumer group', () => {
-  it('gives its first member everything with the first heartbeat', async () => {
+  it("assigns all partitions to the first member in its first heartbeat", async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     expect([a.epoch, a.partitions]).toEqual([2, 't0 t1 t2 t3']);
@@ -43,7 +43,7 @@ describe('a consumer group', () => {
     ]);
   });
 
-  it('gives an id to each member that joins without one, as those of version 0 do', async () => {
+  it("generates an id for members that join without one, as in version 0", async () => {
     const first = { memberId: '', subscribedTopicNames: ['t'], rebalanceTimeoutMs: 60_000, topicPartitions: [] };
     const a = await send(harness, first, 0);
     const b = await send(harness, first, 0);
@@ -54,7 +54,7 @@ describe('a consumer group', () => {
     expect([memberId, memberEpoch]).toEqual([b.memberId, b.memberEpoch]);
   });
 
-  it('passes partitions on only after their owner has given them up', async () => {
+  it("reassigns partitions only after their owner has revoked them", async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await a.beat();
     await harness.time.advance(1_000);
@@ -74,7 +74,7 @@ describe('a consumer group', () => {
   it.each([
     { names: ['a', 'b'], moved: { a: [0], b: [3] } },
     { names: ['o', 'p'], moved: { p: [2, 3] } },
-  ])('takes the same partitions as Kafka where $names share a bucket of its hash tables', async ({ names, moved }) => {
+  ])("assigns the same partitions as Kafka when $names share a hash bucket", async ({ names, moved }) => {
     const [first = '', second = ''] = names;
     const ids = { [first]: 'GJ9q84s8KEqrRwBzYyEWMQ', [second]: 'Oi33i7prZm6bZsvqu7Yl5w' };
     topics.grow(first, ids[first] as string, 0, 1);
@@ -87,7 +87,7 @@ describe('a consumer group', () => {
     expect(m0?.owned).toEqual(new Map(expected as [string, number[]][]));
   });
 
-  it('waits a while between two assignments, so that many can join with few', async () => {
+  it("spaces out assignments, so that many joins need few of them", async () => {
     const members = ['a', 'b', 'c', 'd'].map((memberId) => new TestConsumer(harness, memberId));
     for (const member of members) await member.beat();
     expect(described()).toMatchObject({ groupState: 'Assigning', groupEpoch: 5, assignmentEpoch: 2 });
@@ -97,7 +97,7 @@ describe('a consumer group', () => {
     expect(described()).toMatchObject({ groupState: 'Stable', groupEpoch: 5, assignmentEpoch: 5 });
   });
 
-  it('hears of new partitions and topics, and of deleted ones', async () => {
+  it("picks up new partitions, new topics and deleted topics", async () => {
     const a = new TestConsumer(harness, 'a', { topics: ['t', 'u'] });
     await a.beat();
     topics.grow('t', T, 4, 6);
@@ -116,7 +116,7 @@ describe('a consumer group', () => {
     expect(a.partitions).toBe('t0');
   });
 
-  it('takes the partitions of members that leave, or whose session ends', async () => {
+  it("reassigns the partitions of members that leave or expire", async () => {
     const [a, b, c] = ['a', 'b', 'c'].map((memberId) => new TestConsumer(harness, memberId)) as [
       TestConsumer,
       TestConsumer,
@@ -139,7 +139,7 @@ describe('a consumer group', () => {
     expect(described()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
   });
 
-  it('loses members that are gone also when the log has refused to say so', async () => {
+  it("removes dead members even if the first write failed", async () => {
     const [a, b, c] = ['a', 'b', 'c'].map((memberId) => new TestConsumer(harness, memberId)) as [
       TestConsumer,
       TestConsumer,
@@ -155,7 +155,7 @@ describe('a consumer group', () => {
     expect([described()?.members.length, c.partitions]).toEqual([1, 't0 t1 t2 t3']);
   });
 
-  it('fences a member that does not give up its partitions in time', async () => {
+  it("fences a member that does not revoke its partitions in time", async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await a.beat();
     await harness.time.advance(1_000);
@@ -169,7 +169,7 @@ describe('a consumer group', () => {
     expect(b.partitions).toBe('t0 t1 t2 t3');
   });
 
-  it('keeps the place of a static member that comes back under another member id', async () => {
+  it("keeps the assignment of a static member that returns with a new member id", async () => {
     const a = new TestConsumer(harness, 'a', { instanceId: 'one' });
     const b = new TestConsumer(harness, 'b', { instanceId: 'two' });
     await settle(harness, a, b);
@@ -185,7 +185,7 @@ describe('a consumer group', () => {
     });
   });
 
-  it('lets a static member join again that has not heard the answer, and one that was told to begin anew', async () => {
+  it("lets a static member rejoin after a lost response or after being fenced", async () => {
     const a = new TestConsumer(harness, 'a', { instanceId: 'one' });
     const first = { subscribedTopicNames: ['t'], rebalanceTimeoutMs: 60_000, topicPartitions: [] };
     const lost = await send(harness, { memberId: 'a', instanceId: 'one', ...first });
@@ -198,7 +198,7 @@ describe('a consumer group', () => {
     expect([a.epoch, a.partitions]).toEqual([lost.memberEpoch, 't0 t1 t2 t3']);
   });
 
-  it('accepts a former epoch only from a member that may not have heard of the next', async () => {
+  it("accepts the previous epoch only from a member that may have missed the current one", async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     topics.grow('t', T, 4, 5);
@@ -215,19 +215,19 @@ describe('a consumer group', () => {
     }
   });
 
-  it('keeps to the settings of the group', async () => {
+  it("applies per-group configs", async () => {
     topics.configure('g', 'consumer.heartbeat.interval.ms', '7000');
     topics.configure('g', 'consumer.session.timeout.ms', '1');
     const first = { memberId: 'a', rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] };
     expect(await send(harness, first)).toMatchObject({ heartbeatIntervalMs: 7_000 });
-    // The broker's bounds hold for a session that was set before them.
+    // The broker's bounds also apply to a session timeout that was set earlier.
     await harness.time.advance(44_000);
     expect(described()?.members).toHaveLength(1);
     await harness.time.advance(2_000);
     expect(described()?.members).toHaveLength(0);
   });
 
-  it('is loaded from its log, with all members and their partitions', async () => {
+  it("is loaded from the log with all members and assignments", async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await settle(harness, a, b);
     const before = described();
@@ -239,7 +239,7 @@ describe('a consumer group', () => {
     expect(described()).toEqual(before);
   });
 
-  it('goes on at once with a coordinator whose clock is an hour behind that of the former one', async () => {
+  it("continues immediately on a new coordinator whose clock is an hour behind", async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await settle(harness, a, b);
     await moveToClockBehind();
@@ -250,7 +250,7 @@ describe('a consumer group', () => {
     expect(next.partitions).toBe('t0 t1 t2 t3');
   });
 
-  it('commits offsets for members in their epoch, and for partitions that they have had since', async () => {
+  it("accepts commits in the current epoch, or in an older one for partitions held since then", async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     topics.grow('t', T, 4, 5);
@@ -286,7 +286,7 @@ describe('a regular expression', () => {
   const beat = async (memberEpoch: number, request = {}) => send(harness, { memberId: 'a', memberEpoch, ...request });
   const resolved = () => vi.waitFor(() => expect(described()?.groupState).toBe('Assigning'), 30_000);
 
-  it('is resolved by the broker, again for new topics, and forgotten with its last member', async () => {
+  it("is resolved by the broker, refreshed for new topics and removed with its last member", async () => {
     const first = await send(harness, joining);
     expect(first).toMatchObject({ memberEpoch: 1, assignment: { topicPartitions: [] }, heartbeatIntervalMs: 500 });
     // Without topics there is nothing to assign.
@@ -308,7 +308,7 @@ describe('a regular expression', () => {
     expect(harness.logs.records('g').findLast(({ kind }) => kind === 'consumer-regex')).toMatchObject({ value: null });
   });
 
-  it('finds new topics at once with a coordinator whose clock is an hour behind that of the former one', async () => {
+  it("finds new topics immediately on a new coordinator whose clock is an hour behind", async () => {
     await send(harness, joining);
     await resolved();
     await harness.time.advance(1_000);
@@ -321,7 +321,7 @@ describe('a regular expression', () => {
     expect(assignment?.topicPartitions.map(({ topicId }) => topicId).sort()).toEqual([T, U].sort());
   });
 
-  it('that RE2 cannot read is refused, and one that is slow elsewhere holds nobody up', async () => {
+  it("is rejected if RE2 cannot parse it, and does not block if it would backtrack", async () => {
     await expect(send(harness, { ...joining, subscribedTopicRegex: '(t' })).rejects.toMatchObject({
       code: ErrorCode.INVALID_REGULAR_EXPRESSION,
       message: 'SubscribedTopicRegex `(t` is not a valid regular expression: missing closing ).',
@@ -332,7 +332,7 @@ describe('a regular expression', () => {
   });
 });
 
-it('the offsets of quiet partitions are kept from when the last member has left, whichever coordinator there is', async () => {
+it("offsets of idle partitions are retained from when the last member left, across coordinators", async () => {
   const day = 86_400_000;
   const a = new TestConsumer(harness, 'a');
   await a.beat();

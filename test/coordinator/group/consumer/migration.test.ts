@@ -1,4 +1,4 @@
-/** Groups that change their protocol while they run, with members of both. */
+/** Online migration between the classic and consumer protocols. */
 import { beforeEach, expect, it } from 'vitest';
 import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../../../../src/coordinator/group/consumer/consumer-config.ts';
 import { decodeMessage } from '../../../../src/protocol/codec.ts';
@@ -16,7 +16,7 @@ beforeEach(async () => {
   topics.grow('t', T, 0, 4);
 });
 
-/** A consumer of the classic protocol that gives up everything whenever it joins. */
+/** A classic consumer that revokes all partitions whenever it joins. */
 class ClassicConsumer {
   memberId = '';
   generationId = -1;
@@ -63,14 +63,14 @@ async function settled(classic: ClassicConsumer, ...members: TestConsumer[]): Pr
   }
 }
 
-it('go from classic to consumer with the first member, and back with the last', async () => {
+it("upgrade with the first consumer member and downgrade when the last leaves", async () => {
   const classic = new ClassicConsumer();
   await classic.join([0, 1, 2, 3]);
   expect([typeOf(), classic.partitions]).toEqual(['classic', [0, 1, 2, 3]]);
 
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
-  // Nothing is taken from the classic member before it has given it up.
+  // The classic member keeps its partitions until it revokes them.
   expect([typeOf(), consumer.partitions]).toEqual(['consumer', '']);
   expect(await classic.beat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   await settled(classic, consumer);
@@ -84,7 +84,7 @@ it('go from classic to consumer with the first member, and back with the last', 
   expect(classic.partitions).toEqual([0, 1, 2, 3]);
 });
 
-it('take the last commits of members that do not know yet that their group is classic again', async () => {
+it("accept final commits from members that are unaware of the downgrade", async () => {
   const [classic, consumer] = await mixed();
   const { memberId, generationId } = classic;
   const commit = async () => {
@@ -94,7 +94,7 @@ it('take the last commits of members that do not know yet that their group is cl
     const [answer] = await harness.coordinator.commitOffsets(9, { ...member, retentionTimeMs: -1, topics: [topic] });
     return answer?.partitions[0]?.errorCode;
   };
-  // The group goes on to another assignment, and is classic before this member has joined for it.
+  // The group gets a new assignment and is downgraded before this member rejoins.
   topics.grow('t', T, 4, 6);
   await consumer.beat();
   await consumer.leave();
@@ -107,7 +107,7 @@ it('take the last commits of members that do not know yet that their group is cl
   await expect(commit()).rejects.toMatchObject({ code: ErrorCode.ILLEGAL_GENERATION });
 });
 
-it('lose a classic member that was told of a failure while it was joining, and has not come again', async () => {
+it("remove a classic member that does not return after a failed join", async () => {
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -123,7 +123,7 @@ it('lose a classic member that was told of a failure while it was joining, and h
   expect([size(), consumer.partitions]).toEqual([1, 't0 t1 t2 t3']);
 });
 
-it('take classic members into a consumer group, and let them leave', async () => {
+it("let classic members join and leave a consumer group", async () => {
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -139,7 +139,7 @@ it('take classic members into a consumer group, and let them leave', async () =>
   expect(await classic.beat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-it('assign to classic members also when no other is left and the group may not go back', async () => {
+it("assign to classic members when only they remain and downgrade is disabled", async () => {
   harness.config = { ...harness.config, consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, canDowngrade: false } };
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
@@ -157,7 +157,7 @@ it('assign to classic members also when no other is left and the group may not g
   expect(await classic.beat()).toBe(ErrorCode.NONE);
 });
 
-it('stay as they are where that is switched off', async () => {
+it("keep their protocol when migration is disabled", async () => {
   harness.config = {
     ...harness.config,
     consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, canUpgrade: false, canDowngrade: false },
@@ -167,12 +167,12 @@ it('stay as they are where that is switched off', async () => {
   const other = new TestConsumer(harness, 'new', { groupId: 'h' });
   await other.beat();
   expect((await join(harness, { groupId: 'h' }).done).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  // Whether there is room for one more member does not matter then.
+  // The group size limit is irrelevant in this case.
   harness.config = { ...harness.config, consumer: { ...harness.config.consumer, maxSize: 1 } };
   expect((await join(harness, { groupId: 'h' }).done).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
 });
 
-it('stay classic where a member has not said what it is subscribed to as consumers do', async () => {
+it("stay classic when a member does not use the consumer embedded protocol", async () => {
   const joining = join(harness, { protocols: [{ name: 'range', metadata: Buffer.of(0, 0, 0) }] });
   await harness.time.advance(1);
   await joining.done;
@@ -183,7 +183,7 @@ it('stay classic where a member has not said what it is subscribed to as consume
   expect(typeOf()).toBe('classic');
 });
 
-it('remember all protocols of a classic member on the way back and forth', async () => {
+it("preserve all protocols of a classic member across upgrade and downgrade", async () => {
   const protocols = ['range', 'sticky'].map((name) => ({ name, metadata: subscription('t') }));
   const first = join(harness, { protocols });
   await harness.time.advance(1);
@@ -194,11 +194,11 @@ it('remember all protocols of a classic member on the way back and forth', async
   expect(typeOf()).toBe('classic');
   await consumer.beat();
   expect(typeOf()).toBe('consumer');
-  // The member chooses anew only now, and both are still common to all.
+  // The member changes its protocols only now, and all members still support both.
   expect((await join(harness, { memberId, protocols: protocols.slice(1) }).done).errorCode).toBe(ErrorCode.NONE);
 });
 
-it('go back without a rebalance when their last consumer comes back with the classic protocol', async () => {
+it("downgrade without a rebalance when the last consumer returns with the classic protocol", async () => {
   const consumer = new TestConsumer(harness, 'new', { instanceId: 'i' });
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -217,13 +217,13 @@ it('go back without a rebalance when their last consumer comes back with the cla
   ]);
 });
 
-it('go back with a rebalance while a member still waits for partitions of their last consumer', async () => {
+it("downgrade with a rebalance while a member is waiting for the last consumer's partitions", async () => {
   const consumer = new TestConsumer(harness, 'new', { instanceId: 'i' });
   await settle(harness, consumer);
   const classic = new ClassicConsumer();
   await classic.join();
   await harness.time.advance(1_000);
-  // The consumer is asked for two of its partitions, and ends before it has given them up.
+  // The consumer must revoke two partitions, but leaves before doing so.
   await consumer.beat();
   await classic.follow();
   expect([classic.partitions, consumer.partitions.length]).toEqual([[], 5]);
@@ -232,7 +232,7 @@ it('go back with a rebalance while a member still waits for partitions of their 
   expect([typeOf(), await classic.beat()]).toEqual(['classic', ErrorCode.REBALANCE_IN_PROGRESS]);
 });
 
-it('lose a static member of either protocol to an administrator who knows its instance id alone', async () => {
+it("let an administrator remove a static member of either protocol by instance id", async () => {
   await new TestConsumer(harness, 'new', { instanceId: 'i' }).beat();
   const member = { groupId: 'g', memberId: '', groupInstanceId: 'i', generationId: -1 };
   expect(await harness.coordinator.heartbeat(member)).toBe(ErrorCode.FENCED_INSTANCE_ID);
@@ -252,12 +252,12 @@ async function mixed(): Promise<[ClassicConsumer, TestConsumer]> {
   return [classic, consumer];
 }
 
-it('name their classic members as Kafka does, without the client', async () => {
+it("generate classic member ids without the client id, like Kafka", async () => {
   const [{ memberId }] = await mixed();
   expect(memberId).toMatch(/^[\w-]{22}$/);
 });
 
-it('let classic members be while a consumer can bring the next assignment', async () => {
+it("do not disturb classic members while a consumer can trigger the next assignment", async () => {
   const [classic, consumer] = await mixed();
   topics.grow('t', T, 4, 6);
   expect(await classic.beat()).toBe(ErrorCode.NONE);
@@ -265,7 +265,7 @@ it('let classic members be while a consumer can bring the next assignment', asyn
   expect(await classic.beat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-it('have a classic member bring the next assignment while the only consumer is away', async () => {
+it("make a classic member trigger the next assignment while the only consumer is away", async () => {
   const consumer = new TestConsumer(harness, 'new', { instanceId: 'i' });
   await settle(harness, consumer);
   const classic = new ClassicConsumer();
@@ -276,7 +276,7 @@ it('have a classic member bring the next assignment while the only consumer is a
   expect(await classic.beat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-it('give classic members the session timeout of the group to find another coordinator', async () => {
+it("give classic members the group's session timeout to find a new coordinator", async () => {
   const [classic, consumer] = await mixed();
   harness.coordinator.shutdown();
   harness = await startCoordinator({}, { time: harness.time, logs: harness.logs });
@@ -284,7 +284,7 @@ it('give classic members the session timeout of the group to find another coordi
   topics.grow('t', T, 0, 4);
   const again = new TestConsumer(harness, 'new');
   again.epoch = consumer.epoch;
-  // Their own session would end after 10 seconds.
+  // Their own session would expire after 10 seconds.
   await harness.time.advance(44_000);
   await again.beat();
   expect(harness.coordinator.consumers.describe(['g'])[0]?.members).toHaveLength(2);

@@ -1,4 +1,4 @@
-/** Regular expressions in a thread of their own: what one client asks for must not harm another. */
+/** Regular expressions run in a worker thread, so that one client's pattern cannot harm another client. */
 import { expect, it } from 'vitest';
 import {
   type Comparison,
@@ -11,7 +11,7 @@ import { ManualTime } from '../../../support/manual-time.ts';
 
 const SLOW = 'slow';
 
-/** Works on one comparison after the other, and never ends with that of the slow pattern. */
+/** Handles comparisons in order and never finishes the slow pattern. */
 class FakeThread implements Thread {
   isStopped = false;
   #receive: (message: unknown) => void = () => {};
@@ -37,7 +37,7 @@ class FakeThread implements Thread {
   }
 }
 
-it('a pattern that takes too long is refused, and those behind it are compared all the same', async () => {
+it("rejects a pattern that times out and still matches the ones queued after it", async () => {
   const time = new ManualTime();
   const threads: FakeThread[] = [];
   const patterns = new TopicPatterns(time, async () => {
@@ -59,7 +59,7 @@ it('a pattern that takes too long is refused, and those behind it are compared a
   expect(time.timerCount).toBe(0);
 });
 
-it('patterns are compared again after a thread could not start', async () => {
+it("matches patterns again after a thread failed to start", async () => {
   const starts = [Promise.reject(new Error('no memory')), Promise.resolve(new FakeThread())];
   const patterns = new TopicPatterns(new ManualTime(), () => starts.shift() as Promise<Thread>);
   await expect(patterns.match(['t'], ['t'])).rejects.toThrow('no memory');

@@ -1,4 +1,4 @@
-/** A member of the classic protocol in a drawn game. */
+/** A classic protocol member in a random game. */
 import { decodePrefix, encodeMessage } from '../../../../src/protocol/codec.ts';
 import {
   type ConsumerProtocolAssignment,
@@ -25,7 +25,7 @@ export class ClassicPlayer implements Player {
   #memberId = '';
   #generation = -1;
   #protocolName = 'range';
-  /** The members that this one is to give partitions, as their leader. */
+  /** The members that this one must assign partitions to as leader. */
   #led: readonly string[] = [];
   #owned: Owned = [];
   #topics: readonly string[];
@@ -41,7 +41,7 @@ export class ClassicPlayer implements Player {
     this.#topics = random.pick([['t'], ['t', 'u'], ['u', 'v']]);
     this.#strategies = random.pick(STRATEGIES);
     this.#timeouts = {
-      // Two sessions that end in the same moment would end in the order of a hash table.
+      // Sessions that expired at the same time would expire in hash table order.
       sessionTimeoutMs: random.pick([6_000, 10_000, 44_000]) + random.int(900),
       rebalanceTimeoutMs: random.pick([5_000, 60_000, 300_000]),
     };
@@ -65,7 +65,7 @@ export class ClassicPlayer implements Player {
     return this.#beat(game);
   }
 
-  /** Mostly the member as it is. */
+  /** Usually the member's real identity. */
   #near(random: Seeded): Player['identity'] {
     const epoch = this.#generation + random.pick([0, 0, 0, 0, 1, -1]);
     return { memberId: this.#memberId, epoch };
@@ -134,7 +134,7 @@ export class ClassicPlayer implements Player {
     );
   }
 
-  /** Every so many partitions of each topic. */
+  /** Every nth partition of each topic. */
   #share({ metadata }: GroupGame, from: number): Owned {
     const step = this.#led.length;
     return Array.from(metadata.topics, ([topic, { partitions }]) => ({
@@ -168,7 +168,7 @@ export class ClassicPlayer implements Player {
     await game.ask(this.clientId, API.leaveGroup, 5, { groupId: GROUP_ID, members });
   }
 
-  /** After a rebalance has begun the member joins again; after any other error it begins anew. */
+  /** The member rejoins after a rebalance starts, and starts over after any other error. */
   #lose(errorCode: number): void {
     if (errorCode === REBALANCE_IN_PROGRESS) this.#next = 'join';
     else if (errorCode !== 0) this.isOver = true;

@@ -1,7 +1,8 @@
 /**
- * Plays drawn games to the group coordinator of this repository and to Kafka's own classes, and prints the first difference
- * of each game that has one, with the fewest steps that lead to it. It wants Java and the directory with the jars of a Kafka:
- *   node test/coordinator/group/games/compare.ts DIRECTORY [FIRST_GAME [COUNT]]
+ * Runs random games against the kts group coordinator and Kafka's classes. Prints each game's first difference with a
+ * minimal list of steps. Needs Java and a directory with Kafka's jars:
+ *
+ * node test/coordinator/group/games/compare.ts DIRECTORY [FIRST_GAME [COUNT]]
  */
 import process from 'node:process';
 import { differenceOf } from './differences.ts';

@@ -1,4 +1,4 @@
-/** A member of the consumer protocol in a drawn game. */
+/** A consumer protocol member in a random game. */
 import type { Uuid } from '../../../../src/base/uuid.ts';
 import type { Seeded } from '../../../support/sim/seeded.ts';
 import { type Answer, GROUP_ID, type GroupGame, type Player } from './group-game.ts';
@@ -18,7 +18,7 @@ export class ConsumerPlayer implements Player {
   isOver = false;
   readonly #memberId: string;
   #epoch = 0;
-  /** What the member has, and what it was told to have: it takes a while to give partitions up. */
+  /** Owned and assigned partitions differ, because revoking takes time. */
   #owned: readonly Topic[] = [];
   #given: readonly Topic[] = [];
   readonly #rackId: string | null;
@@ -77,7 +77,7 @@ export class ConsumerPlayer implements Player {
     if (kind === 14 && this.instanceId !== null) return { memberEpoch: -2 };
     if (kind === 15) return { memberEpoch: this.#epoch + 1 - random.int(3), topicPartitions };
     if (kind === 16) return { topicPartitions, ...this.#subscription(random) };
-    // With as many votes for both, Kafka begins a new epoch with every heartbeat: only one member votes.
+    // Only one member votes, because on a tie Kafka bumps the epoch with every heartbeat.
     if (kind === 17 && this.clientId === 'c0') return { serverAssignor: random.pick(['range', 'uniform']) };
     if (kind === 18) return { ...this.#first(random), topicPartitions };
     return {};

@@ -1,4 +1,4 @@
-/** Where two coordinators part ways in a drawn game, and the fewest steps that lead there. */
+/** Finds where two coordinators diverge in a random game, and minimizes the steps. */
 import { decodeRecord, type MetadataRecord } from '../../../../src/metadata/records.ts';
 import { decodeMessage } from '../../../../src/protocol/codec.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
@@ -16,7 +16,7 @@ interface Difference {
   readonly kafkas: readonly string[];
 }
 
-/** A text for people; null when both have done the same. */
+/** Returns a readable report, or null if both behaved the same. */
 export async function differenceOf(
   kafka: KafkaCoordinator,
   seed: number,
@@ -42,27 +42,27 @@ export async function differenceOf(
 }
 
 /**
- * What Kafka 4.4.0 does by mistake, or what depends on its hash tables; docs/internals/implementation-notes.md has the reasons. A game ends there,
- * since all that follows may differ.
+ * Kafka 4.4.0 bugs and hash-order effects, explained in docs/internals/implementation-notes.md. A game ends at these,
+ * because everything afterwards may differ.
  */
 const ODDITIES: readonly { readonly after: RegExp; readonly only: RegExp }[] = [
-  // A group whose first generation has not begun cannot change its protocol.
+  // A group cannot change its protocol before its first generation.
   { after: /^/, only: /^answer to \d+: \{errorCode:-1 / },
-  // The request of a member that leaves is never answered.
+  // The pending request of a leaving member never gets a response.
   { after: /LeaveGroup/, only: /^answer to \d+: \{errorCode:25 protocolType:null protocolName:null assignment:\}/ },
-  // At a tie of the members' assignors each heartbeat begins a new epoch.
+  // On a tie between assignors, each heartbeat bumps the epoch.
   { after: /serverAssignor:"/, only: /^record \{kind:"consumer-epoch" / },
-  // When expressions are resolved again, and for which members their topics count until then.
+  // When regular expressions are re-resolved, and which members their topics apply to until then.
   { after: /subscribedTopicRegex:"/, only: /^record \{kind:"consumer-(target|regex|epoch)" / },
-  // A member without topics gets a record that says nothing new.
+  // A member without topics gets a redundant record.
   { after: /subscribedTopicRegex:"/, only: /assignedPartitions:\[\] partitionsPendingRevocation:\[\]/ },
-  // Another coordinator begins all sessions of a group in the same moment, and so they end.
+  // A new coordinator starts all of a group's sessions together, so they also expire together.
   { after: /^move/, only: /^record \{kind:"(consumer-epoch|group-metadata)" / },
 ];
-/** An empty consumer group is forgotten when a classic member comes that it does not know. */
+/** An empty consumer group is deleted when an unknown classic member joins. */
 const FORGOTTEN = /^answer to \d+: \{errorCode:25 generationId:-1 /;
 
-/** A consumer group has only members of the classic protocol, and Kafka tells none of them that a new assignment is due. */
+/** A consumer group has only classic members, and Kafka tells none of them that a new assignment is due. */
 function isUntold({ own, kafkas }: Difference, before: readonly string[]): boolean {
   const answers = (lines: readonly string[], errorCode: number) =>
     lines.some((line) => line.startsWith('answer') && line.endsWith(` {errorCode:${errorCode}}`));
@@ -70,13 +70,13 @@ function isUntold({ own, kafkas }: Difference, before: readonly string[]): boole
   return latest?.includes('"consumer-epoch"') === true && answers(own, 27) && answers(kafkas, 0);
 }
 
-/** Kafka tells a member of a share group once more what it has, when a topic without partitions has gone. */
+/** Kafka resends a share group member's assignment when a topic without partitions is deleted. */
 function isToldAgain({ own, kafkas }: Difference): boolean {
   const shape = (lines: readonly string[]) => lines.map((line) => line.replace(/ assignment:.*/, '')).join('\n');
   return own.some((line) => line.endsWith(' assignment:null}')) && shape(own) === shape(kafkas);
 }
 
-/** A classic member of a group that was a consumer group: Kafka refuses the generation that it knows. */
+/** Kafka rejects the known generation of a classic member after its group was downgraded. */
 function isOutOfDate({ own, kafkas }: Difference, before: readonly string[]): boolean {
   const isRefused = kafkas.some((line) => /errorCode:22\b/.test(line));
   const wasConsumerGroup = before.some((line) => line.startsWith('record {kind:"consumer-epoch"'));
@@ -87,7 +87,7 @@ function isOddity(difference: Difference, steps: readonly Step[], before: readon
   const { at, own, kafkas } = difference;
   if (before.some((line) => FORGOTTEN.test(line)) || isUntold(difference, before) || isOutOfDate(difference, before))
     return true;
-  // Who leads a group that has become classic.
+  // The leader of a downgraded group may differ.
   const shape = (lines: readonly string[]) => lines.map((line) => line.replaceAll(/leader:"[^"]*"/g, '')).join('\n');
   if (shape(own) === shape(kafkas) && own.some((line) => line.includes('"group-metadata"'))) return true;
   const happened = steps.slice(0, at + 1).map(describe);
@@ -107,7 +107,7 @@ function firstDifference(
   const before: string[] = [];
   for (const [at, outcome] of own.entries()) {
     const [ours, theirs] = [linesOf(outcome, asks), linesOf(kafkas[at] as Outcome, asks)];
-    // Of members whose time is over at once either may be the first to go, and the epochs between tell of the others.
+    // Members that expire together may be removed in either order, which affects the intermediate epochs.
     const isPassing = steps[at]?.kind === 'pass';
     const shape = (lines: string[]) => lines.join('\n').replaceAll(isPassing ? /metadataHash:-?\d+/g : /$^/g, '');
     if (shape(ours) === shape(theirs)) {
@@ -132,12 +132,12 @@ async function played(
   return firstDifference(steps, outcomes, await kafka.play(properties, steps));
 }
 
-/** Leaves out what the difference does not need, in ever smaller pieces. */
+/** Removes unnecessary steps in ever smaller chunks. */
 async function fewest(kafka: KafkaCoordinator, properties: Properties, all: readonly Step[]): Promise<readonly Step[]> {
   let steps = all;
   for (let size = Math.ceil(steps.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let from = 0; from < steps.length; ) {
-      // Later steps name topics and partitions that the metadata has to have.
+      // Keep the metadata steps, because later steps refer to their topics and partitions.
       const fewer = steps.filter(({ kind }, at) => at < from || at >= from + size || kind === 'metadata');
       const difference = fewer.length === steps.length ? null : await played(kafka, properties, fewer);
       if (difference === null) from += size;
@@ -163,7 +163,7 @@ function metadataText({ type, value }: MetadataRecord): string {
   return ` ${type} ${textOf(value)}`;
 }
 
-/** Games part ways for the same reason again and again. */
+/** Classifies a difference, because many games diverge for the same reason. */
 function kindOf({ at, own, kafkas }: Difference, steps: readonly Step[]): string {
   const step = steps[at] as Step;
   const shape = (line: string | undefined) =>

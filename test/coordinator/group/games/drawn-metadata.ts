@@ -1,4 +1,4 @@
-/** The topics of a drawn game: they grow, vanish and come back under another id, on brokers of three racks. */
+/** The topics of a random game. They grow, are deleted and are recreated with new ids, on brokers in three racks. */
 import type { Uuid } from '../../../../src/base/uuid.ts';
 import { uuidFromBytes } from '../../../../src/base/uuid.ts';
 import { encodeRecord, type MetadataRecord, metadataRecord } from '../../../../src/metadata/records.ts';
@@ -28,7 +28,7 @@ export class DrawnMetadata {
     return [...brokers, ...this.#create('t'), ...this.#create('u')].map(encodeRecord);
   }
 
-  /** One topic is created, deleted or grows. */
+  /** Creates, deletes or grows one topic. */
   change(): Uint8Array[] {
     const name = this.#random.pick(NAMES);
     const topic = this.topics.get(name);
@@ -41,7 +41,7 @@ export class DrawnMetadata {
     return [encodeRecord(metadataRecord('removeTopic', 0, { topicId: topic.id }))];
   }
 
-  /** A setting of the group; null takes it away. */
+  /** Sets a group config, or removes it if null. */
   configure(resourceName: string, name: string, value: string | null): Uint8Array[] {
     return [encodeRecord(metadataRecord('config', 0, { resourceType: GROUP, resourceName, name, value }))];
   }

@@ -1,7 +1,7 @@
 /**
- * A drawn game: members, an administrator, topics and time do to one group what they can. Most of the time
- * a member does what a client would do next, so that groups get somewhere; else anything. Every step is played to the
- * coordinator of this repository, whose answers decide how the game goes on, and is kept for Kafka's.
+ * A random game in which members, an administrator, topics and time act on one group. A member usually does what a real
+ * client would do next, so that the group makes progress, and otherwise acts randomly. Each step runs against the kts
+ * coordinator, whose responses drive the game, and is saved for Kafka's.
  */
 import { javaHashCode } from '../../../../src/base/java/order.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
@@ -28,9 +28,9 @@ export interface Player {
   readonly clientId: string;
   readonly instanceId: string | null;
   act(game: GroupGame): Promise<void>;
-  /** A member id and an epoch, with which the member asks for offsets and commits them. */
+  /** The member id and epoch used to fetch and commit offsets. */
   readonly identity: { readonly memberId: string; readonly epoch: number };
-  /** The client has lost its place, and comes back with this or the other protocol. */
+  /** The client has lost its membership and returns with either protocol. */
   readonly isOver: boolean;
 }
 
@@ -44,7 +44,7 @@ export class GroupGame {
   readonly #players: Player[] = [];
   readonly #waiting = new Map<number, { readonly ask: Ask; readonly take: Take }>();
   readonly #protocols: readonly boolean[];
-  /** The members of groups that are neither of the classic nor of the consumer protocol. */
+  /** The player class for share and streams groups. */
   readonly #others: typeof SharePlayer | typeof StreamsPlayer | null;
   #lives = 0;
 
@@ -79,7 +79,7 @@ export class GroupGame {
     else await this.#administer();
   }
 
-  /** Resolves when the answer has come, or when nothing more happens. */
+  /** Resolves when the response arrives or the coordinator is idle. */
   async ask(clientId: string, apiKey: number, apiVersion: number, body: object, take: Take = () => {}): Promise<void> {
     const [request] = MESSAGES.get(apiKey) as readonly [Message, Message];
     const id = this.steps.length;
@@ -115,7 +115,7 @@ export class GroupGame {
       : new ConsumerPlayer(clientId, instanceId, this.#newMemberId(), this.random);
   }
 
-  /** All of them share two buckets of Java's hash tables, where the order of members depends on how they came. */
+  /** All ids fall into two Java hash buckets, where member order depends on insertion order. */
   #newMemberId(): string {
     for (;;) {
       const memberId = `m${Math.imul(++this.#lives, 0x9e3779b1) >>> 0}`;
@@ -158,7 +158,7 @@ export class GroupGame {
     return this.ask('admin', API.offsetFetch, 9, { groups, requireStable: this.random.int(2) === 0 });
   }
 
-  /** Commits an offset of a topic that exists, as of this epoch. */
+  /** Commits an offset for an existing topic with this epoch. */
   async commit(clientId: string, groupInstanceId: string | null, member: Player['identity']): Promise<void> {
     const { random } = this;
     if (this.metadata.topics.size === 0) return;

@@ -1,4 +1,4 @@
-/** Apache Kafka's own classes in a drawn game (Coordinator.java): the same steps, without a broker around them. */
+/** Runs a game's steps against Apache Kafka's classes (Coordinator.java), without a broker. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -10,7 +10,7 @@ export class KafkaCoordinator {
   readonly #process: ChildProcess;
   readonly #lines: AsyncIterator<string>;
 
-  /** `jars`: the directory with the jars of a Kafka. */
+  /** `jars` is the directory with Kafka's jars. */
   constructor(jars: string) {
     const program = path.join(import.meta.dirname, 'Coordinator.java');
     const options = ['-Xmx512m', '-XX:+UseSerialGC', '-cp', `${jars}/*`, program];
@@ -36,7 +36,7 @@ export class KafkaCoordinator {
       if (done) throw new Error("Kafka's coordinator has ended");
       const [what, ...words] = value.split(' ') as [string, ...string[]];
       if (what === 'done') return { answers, batches };
-      // What else comes is Kafka's log.
+      // Other lines are Kafka's log output.
       if (what === 'answer') answers.set(Number(words[0]), Buffer.from(words[1] ?? '', 'hex'));
       else if (what === 'batch') batches.push(Buffer.from(words[0] ?? '', 'hex'));
     }

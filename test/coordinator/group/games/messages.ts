@@ -1,4 +1,4 @@
-/** The requests of groups that drawn games ask with, by the key of their API. */
+/** The group requests that random games send, by API key. */
 import {
   consumerGroupDescribeRequest,
   consumerGroupDescribeResponse,

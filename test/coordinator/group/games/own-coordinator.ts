@@ -1,4 +1,4 @@
-/** The group coordinator of this repository in a drawn game: over a log in memory, under a clock that the game moves. */
+/** The kts group coordinator in a random game, with an in-memory log and a manual clock. */
 import { createHash } from 'node:crypto';
 import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
 import { groupHandlers } from '../../../../src/broker/handlers/group/group-handlers.ts';
@@ -17,7 +17,7 @@ import { MemoryPersister } from '../../share/memory-persister.ts';
 import { MemoryLogs, SimulatedTime, settled } from '../harness.ts';
 import type { Ask, Outcome, Step } from './steps.ts';
 
-/** So many turns of the loop later nothing more comes of a step. Regular expressions take the most. */
+/** A step settles within this many event loop turns. Regular expressions take the longest. */
 const TURNS = 4;
 
 export class OwnCoordinator {
@@ -42,7 +42,7 @@ export class OwnCoordinator {
 
   constructor(properties: ReadonlyMap<string, string>) {
     const config = groupCoordinatorConfig(BrokerConfig.from(new Map([...NODE, ...properties])));
-    // Kafka does not wait for members that come one after the other.
+    // Kafka does not wait for members that join in quick succession.
     this.#config = { ...config, gatheringMs: 0 };
     this.#coordinator = this.#start();
     this.#rows = this.#handlers();
@@ -141,7 +141,7 @@ export class OwnCoordinator {
   }
 }
 
-/** What the coordinator draws while it answers a request. Coordinator.java draws the same. */
+/** The random bytes that the coordinator gets while handling a request. Coordinator.java uses the same. */
 function drawnBytes(asked: number, size: number): Uint8Array {
   const digest = createHash('sha256').update(String(asked)).digest();
   return digest.subarray(0, size).map((byte) => byte & 0xdb);

@@ -1,4 +1,4 @@
-/** A member of a share group in a drawn game. */
+/** A share group member in a random game. */
 import type { Seeded } from '../../../support/sim/seeded.ts';
 import { type Answer, GROUP_ID, type GroupGame, type Player } from './group-game.ts';
 import { API } from './messages.ts';
@@ -31,7 +31,7 @@ export class SharePlayer implements Player {
       if (errorCode !== 0 || isLeaving) this.isOver = true;
       else this.#epoch = memberEpoch;
     });
-    // Kafka writes only now that the partitions have a state.
+    // Only now does Kafka record that the partitions are initialized.
     await game.pass(1);
   }
 

@@ -1,7 +1,6 @@
 /**
- * What happens to a group coordinator in a drawn game, and what comes of it: the answers and the records of each step, as
- * lines in which two coordinators should agree. Left out are messages for people and heartbeat intervals, and the order of
- * what Kafka keeps in hash tables.
+ * The steps of a random game, and their responses and records as lines on which two coordinators should agree. Error
+ * messages, heartbeat intervals and hash table order are ignored.
  */
 import { decodeRecord } from '../../../../src/coordinator/group/group-records.ts';
 import { batchSizeAt, isControlAt } from '../../../../src/protocol/batch/batch.ts';
@@ -14,7 +13,7 @@ import { MESSAGES } from './messages.ts';
 
 export interface Ask {
   readonly kind: 'ask';
-  /** Names the answer, which may come with a later step, and the member id that the coordinator may draw for it. */
+  /** Identifies the response, which may arrive in a later step, and seeds any generated member id. */
   readonly id: number;
   readonly apiKey: number;
   readonly apiVersion: number;
@@ -27,23 +26,23 @@ export type Step =
   | { readonly kind: 'pass'; readonly ms: number }
   /** Records of the metadata log. */
   | { readonly kind: 'metadata'; readonly records: readonly Uint8Array[] }
-  /** Another broker takes over, with nothing but the log. */
+  /** Another broker takes over with only the log. */
   | { readonly kind: 'move' };
 
 export interface Outcome {
-  /** By the id of the step that asked. */
+  /** Keyed by the id of the requesting step. */
   readonly answers: ReadonlyMap<number, Buffer>;
-  /** What was appended to the log. */
+  /** The batches appended to the log. */
   readonly batches: readonly Buffer[];
 }
 
 const LEFT_OUT = new Set(['errorMessage', 'heartbeatIntervalMs', 'throttleTimeMs', 'authorizedOperations']);
 /**
- * Kafka writes a step later that partitions have a state, and a target once more when a topic without partitions comes or goes.
- * What the members get tells of both.
+ * Kafka records initialized partitions one step later, and rewrites a target when a topic without partitions is added
+ * or removed. The members' assignments cover both.
  */
 const PASSED_OVER = /^record \{kind:"share-(partitions|target)"/;
-/** The first protocol of a member is the one that it prefers. */
+/** Order matters here: a member's first protocol is its preferred one. */
 const ORDERED = new Set(['supportedProtocols', 'protocols']);
 
 export function linesOf({ answers, batches }: Outcome, asks: ReadonlyMap<number, Ask>): string[] {
@@ -52,7 +51,7 @@ export function linesOf({ answers, batches }: Outcome, asks: ReadonlyMap<number,
     const [, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
     return `answer to ${id}: ${textOf(decodeMessage(response, apiVersion, bytes))}`;
   });
-  // A tombstone may come twice.
+  // A tombstone may be written twice.
   return [...new Set([...lines, ...batches.flatMap(recordsOf)])].filter((line) => !PASSED_OVER.test(line)).sort();
 }
 
@@ -71,7 +70,7 @@ function recordsOf(batches: Buffer): string[] {
   return lines;
 }
 
-/** One text for values that mean the same. */
+/** Formats equivalent values identically. */
 export function textOf(value: unknown, key = ''): string {
   if (typeof value === 'bigint') return String(value);
   if (value instanceof Uint8Array)
@@ -85,12 +84,12 @@ export function textOf(value: unknown, key = ''): string {
   return `{${fields.map(([name, each]) => `${name}:${textOf(each, name)}`).join(' ')}}`;
 }
 
-/** In Kafka the members of share groups keep topics of which they have no partition any more. */
+/** In Kafka, share group members keep topics in which they have no partitions left. */
 function isEmptyTopic(value: { readonly topicId?: string; readonly partitions?: readonly number[] } | null): boolean {
   return value?.topicId !== undefined && value.partitions?.length === 0;
 }
 
-/** The assignment of a member of the classic protocol. */
+/** Formats a classic member's assignment. */
 function assignmentText(bytes: Uint8Array): string {
   try {
     const version = Buffer.from(bytes).readInt16BE();

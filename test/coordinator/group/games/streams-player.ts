@@ -1,4 +1,4 @@
-/** A member of a streams group in a drawn game: each partition of two topics is a task. */
+/** A streams group member in a random game. Each partition of two topics is a task. */
 import type { Seeded } from '../../../support/sim/seeded.ts';
 import { type Answer, GROUP_ID, type GroupGame, type Player } from './group-game.ts';
 import { API } from './messages.ts';

@@ -1,9 +1,9 @@
 /**
- * Members of one group and its administrator, drawn from a seed: JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit,
- * OffsetFetch, OffsetDelete and DeleteGroups, rightly and wrongly, beside members of the consumer protocol in some of the games.
- * Each request becomes a line with its answer, so that two coordinators can be compared.
+ * Seeded random members of one group and its administrator send valid and invalid JoinGroup, SyncGroup, Heartbeat,
+ * LeaveGroup, OffsetCommit, OffsetFetch, OffsetDelete and DeleteGroups requests. Some games add consumer protocol
+ * members. Each request and its response become one line, to compare two coordinators.
  *
- * Two members of the classic protocol at most: who leads after others have left depends on ids that the coordinator draws.
+ * There are at most two classic members, because the leader after others leave depends on generated ids.
  */
 import { Seeded } from '../../../support/sim/seeded.ts';
 
@@ -11,7 +11,7 @@ export const GAME_COUNT = 45;
 const STEPS = 40;
 const PARTITIONS = 4;
 const TIMEOUT_MS = 600_000;
-/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH: the member begins anew. */
+/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH make the member rejoin. */
 const FATAL = [25, 82, 110];
 const MEMBER_ID_REQUIRED = 79;
 
@@ -32,16 +32,16 @@ export const API = {
 export type Answer = any;
 
 export interface Target {
-  /** Each client has a connection of its own. */
+  /** Each client has its own connection. */
   ask(client: number, apiKey: number, version: number, body: object): Promise<Answer>;
-  /** Whether the answer comes without anything else happening. */
+  /** Whether the response arrives without any other event. */
   comes(answer: Promise<Answer>): Promise<boolean>;
   /** The id of the topic `t`. */
   readonly topicId: string;
 }
 
 interface Waiting {
-  /** The state of the group in which the answer may be long in coming. */
+  /** The group state in which the response may be delayed. */
   readonly state: string;
   readonly answer: Promise<Answer>;
   readonly take: (answer: Answer) => string;
@@ -59,7 +59,7 @@ class Player {
   members: readonly string[] = [];
   owned: Answer[] = [];
   waiting: Waiting | null = null;
-  /** The answer came at once. */
+  /** The response arrived immediately. */
   isAnswered = false;
 
   constructor(index: number, isClassic: boolean, instanceId: string | null) {
@@ -77,7 +77,7 @@ class Player {
 
 export class MemberGame {
   readonly #lines: string[] = [];
-  /** There are members of both protocols. Which partitions they get depends on ids that the coordinator draws, but not how many. */
+  /** The group has members of both protocols. Generated ids decide which partitions they get, but not how many. */
   readonly isMixed: boolean;
   readonly #target: Target;
   readonly groupId: string;
@@ -111,7 +111,7 @@ export class MemberGame {
     }
   }
 
-  /** Ids that the coordinator draws are named in the order in which they come. */
+  /** Names generated ids in order of appearance. */
   nameOf(memberId: string): string {
     if (memberId === '') return '-';
     if (!this.#names.includes(memberId)) this.#names.push(memberId);
@@ -132,7 +132,7 @@ export class MemberGame {
     }
   }
 
-  // ---- the classic protocol ----
+  // The classic protocol.
 
   #classic(player: Player): Promise<void> {
     const kind = this.#random.int(12);
@@ -169,7 +169,7 @@ export class MemberGame {
       player.generation = generationId;
       player.protocolName = protocolName;
       player.isLeader = leader === memberId;
-      // Their order is that of a hash table.
+      // They arrive in hash table order.
       player.members = members
         .map((member: Answer) => member.memberId)
         .sort((a: string, b: string) => this.nameOf(a).localeCompare(this.nameOf(b)));
@@ -220,7 +220,7 @@ export class MemberGame {
     player.restart();
   }
 
-  // ---- the consumer protocol ----
+  // The consumer protocol.
 
   async #beat(player: Player): Promise<void> {
     const { index, memberId, instanceId, generation } = player;
@@ -246,7 +246,7 @@ export class MemberGame {
     if (leaves || FATAL.includes(errorCode)) player.restart();
   }
 
-  // ---- offsets, and the administrator ----
+  // Offsets and the administrator.
 
   async #commit({ index, memberId, instanceId, generation }: Player): Promise<void> {
     const epoch = generation - this.#random.pick([0, 0, 0, 1, -1]);
@@ -307,7 +307,7 @@ function subscription(topic: string): Buffer {
   return Buffer.concat([Buffer.from([0, 0, 0, 0, 0, 1, 0, topic.length]), Buffer.from(topic), Buffer.alloc(4, 0xff)]);
 }
 
-/** ConsumerProtocolAssignment, version 0: every so many partitions. */
+/** ConsumerProtocolAssignment, version 0, with every nth partition. */
 function assignment(topic: string, from: number, step: number): Buffer {
   const partitions = Array.from({ length: PARTITIONS }, (_, i) => i).filter((i) => i % step === from);
   const numbers = partitions.flatMap((partition) => [0, 0, 0, partition]);

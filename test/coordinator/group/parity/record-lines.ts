@@ -1,4 +1,4 @@
-/** The records of a group as lines, without what no two coordinators have in common: times, ids that are drawn, hosts. */
+/** Formats a group's records as lines, without timestamps, generated ids and hosts. */
 import type { GroupRecord } from '../../../../src/coordinator/group/group-records.ts';
 import type { MemberGame } from './member-game.ts';
 
@@ -32,7 +32,7 @@ function lineOf(record: GroupRecord, nameOf: (memberId: string) => string, isMix
   const text = JSON.stringify(record, (key, value) => {
     if (LEFT_OUT.has(key)) return undefined;
     if ((key === 'memberId' || key === 'leader') && value !== null) return nameOf(value);
-    // Kafka keeps the members of a group in the order of a hash table.
+    // Kafka keeps a group's members in hash table order.
     if (isMixed && (PARTITION_LISTS.has(key) || key === 'assignment')) return lengthOf(value);
     if (key === 'members') return value.toSorted(byName);
     if (value?.type === 'Buffer') return Buffer.from(value.data).toString('hex');

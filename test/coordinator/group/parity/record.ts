@@ -1,9 +1,9 @@
 /**
- * Writes members.txt: what Apache Kafka answers in the games of member-game.ts, and the records that it keeps. It wants a
- * broker with a topic `t` of four partitions, and in its properties
- *   offsets.topic.num.partitions=1
- *   group.initial.rebalance.delay.ms=0
- *   group.consumer.assignment.interval.ms=0
+ * Records Apache Kafka's responses and records for the games of member-game.ts in members.txt. Needs a broker with a
+ * topic `t` of four partitions and these properties:
+ *
+ * offsets.topic.num.partitions=1 group.initial.rebalance.delay.ms=0 group.consumer.assignment.interval.ms=0
+ *
  * Run: npx node test/coordinator/group/parity/record.ts HOST:PORT [FILE]
  */
 import { writeFileSync } from 'node:fs';
@@ -46,16 +46,16 @@ const MESSAGES = new Map<number, readonly [Message, Message]>([
   [API.offsetDelete, [offsetDeleteRequest, offsetDeleteResponse]],
   [API.consumerHeartbeat, [consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse]],
 ] as const as never);
-/** An answer that has not come by then waits for something else to happen. */
+/** A response that takes longer than this is waiting for another event. */
 const PATIENCE_MS = 250;
 const SETTLED_MS = 10;
 
 const [address, file = path.join(import.meta.dirname, 'members.txt')] = process.argv.slice(2) as [string, string?];
 
-/** Where the records of the next game begin. */
+/** The offset at which the next game's records start. */
 let nextOffset = 0;
 
-/** The records of `__consumer_offsets` since the last call: sessions of members that say nothing more end later. */
+/** The `__consumer_offsets` records since the last call. Sessions of silent members expire later. */
 async function newRecords(connection: RawConnection): Promise<GroupRecord[]> {
   const found: GroupRecord[] = [];
   for (;;) {
@@ -76,7 +76,7 @@ async function newRecords(connection: RawConnection): Promise<GroupRecord[]> {
 }
 
 const admin = await RawConnection.open(address);
-/** GROUP_ID_NOT_FOUND: the coordinator is there. */
+/** GROUP_ID_NOT_FOUND shows that the coordinator is ready. */
 const READY = 69;
 for (const keys = { keyType: 0, coordinatorKeys: ['g'] }; ; await sleep(100)) {
   await admin.send(findCoordinatorRequest, findCoordinatorResponse, 4, keys);
@@ -92,7 +92,7 @@ for (let i = 0; i < GAME_COUNT; i++) {
     ask: async (client, apiKey, version, body): Promise<Answer> => {
       const [request, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
       const answer = await (clients[client] ?? admin).send(request, response, version, body as never);
-      // What follows from it has happened by then, and can be seen.
+      // Wait for the request's effects to become visible.
       await sleep(SETTLED_MS);
       return answer;
     },

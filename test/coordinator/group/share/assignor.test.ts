@@ -1,11 +1,11 @@
-/** The assignor against Kafka's own, on groups drawn from a seed; parity/record-assignor.ts has asked Kafka's class. */
+/** Compares the assignor with Kafka's on seeded random groups, recorded by parity/record-assignor.ts. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { digest } from '../consumer/parity/drawn-groups.ts';
 import { answerOf, drawGroup, GROUP_COUNT, textOf } from './parity/drawn-shares.ts';
 
-it('shares partitions as Kafka does, in thousands of groups', () => {
+it("matches Kafka's assignments in thousands of groups", () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'assignor.txt'), 'utf8').replaceAll('\n', '');
   expect(recorded).toHaveLength(8 * GROUP_COUNT);
   for (let index = 0; index < GROUP_COUNT; index++) {

@@ -1,4 +1,4 @@
-/** Kafka's coordinator, recorded: heartbeats of all kinds, every answer, and every record (parity/record-game.ts). */
+/** Compares heartbeat responses and records with Kafka's, recorded by parity/record-game.ts. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -9,7 +9,7 @@ import { startCoordinator } from '../harness.ts';
 import { GAME_COUNT, playShareGame, type Target, textOfRecord, withoutRepeats } from './parity/share-game.ts';
 import { send } from './shares.ts';
 
-it('answers heartbeats and writes records as Kafka does', async () => {
+it("responds to heartbeats and writes records like Kafka", async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'games.txt'), 'utf8');
   const [head = '', ...games] = recorded.trimEnd().split(/\n== \d+\n/);
   const ids = new Map(head.split('\n').map((line) => line.split(' ') as [string, string]));

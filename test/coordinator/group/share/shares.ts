@@ -1,4 +1,4 @@
-/** Members of share groups against a coordinator in memory. */
+/** Share group members for an in-memory coordinator. */
 import type { ShareHeartbeatResponse } from '../../../../src/coordinator/group/share/share-heartbeat.ts';
 import type { ShareGroupHeartbeatRequest } from '../../../../src/protocol/messages/share-group-heartbeat.ts';
 import { type Harness, NEWEST } from '../harness.ts';
@@ -54,7 +54,7 @@ export class ShareMember {
   }
 }
 
-/** Heartbeats of all until nothing changes. */
+/** Sends heartbeats for all members until nothing changes. */
 export async function settle(harness: Harness, ...members: ShareMember[]): Promise<void> {
   for (let round = 0; round < 4; round++) {
     for (const member of members) await member.beat();

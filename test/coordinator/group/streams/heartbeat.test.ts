@@ -23,8 +23,8 @@ beforeEach(async () => {
   topics = new Topics(harness);
 });
 
-describe('the topics of an application', () => {
-  it('are told while they are missing, and the internal ones are to be created', async () => {
+describe("an application's topics", () => {
+  it("are reported while missing, and internal ones are requested for creation", async () => {
     const member = new TestStream(harness, 'a');
     expect(await member.beat()).toEqual([Status.MISSING_SOURCE_TOPICS]);
     expect(describeGroup()?.groupState).toBe('NotReady');
@@ -41,7 +41,7 @@ describe('the topics of an application', () => {
     expect(describeGroup()).toMatchObject({ groupState: 'Stable', topology: { epoch: 0 } });
   });
 
-  it('are refused where nothing writes them, or one that the first member did not know comes later', async () => {
+  it("are rejected when nothing writes them, or when a later member adds an unknown one", async () => {
     const [, second] = WORD_COUNT.subtopologies;
     const topology = { epoch: 0, subtopologies: second === undefined ? [] : [second] };
     const unwritten = new TestStream(harness, 'a', { topology });
@@ -65,11 +65,11 @@ describe('members', () => {
     expect([a.active, b.active]).toEqual(['0_1 1_1', '0_0 1_0']);
   });
 
-  it('hear of the first assignment when it is made, without heartbeats that only tell them to wait', async () => {
+  it("receive the first assignment when it is computed, without idle heartbeats", async () => {
     harness.config = { ...harness.config, streams: DEFAULT_STREAMS_GROUP_CONFIG };
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
-    // The time of a process has fractions, and no message can carry them.
+    // Process time is fractional, but messages carry only integers.
     await harness.time.advance(1_000.25);
     await b.beat();
     expect([a.intervalMs, b.intervalMs]).toEqual([3_000, 2_000]);
@@ -78,7 +78,7 @@ describe('members', () => {
     expect([a.intervalMs, b.intervalMs]).toEqual([5_000, 5_000]);
   });
 
-  it('are told their tasks again when the answer was lost', async () => {
+  it("receive their tasks again after a lost response", async () => {
     harness.config = { ...harness.config, streams: DEFAULT_STREAMS_GROUP_CONFIG };
     const a = new TestStream(harness, 'a');
     await a.beat();
@@ -88,7 +88,7 @@ describe('members', () => {
     expect(a.active).toBe('0_0 0_1 1_0 1_1');
   });
 
-  it('are gone when their session is over, and leave their tasks to others', async () => {
+  it("are removed on session expiry, and their tasks are reassigned", async () => {
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
     await b.beat();
@@ -101,7 +101,7 @@ describe('members', () => {
     expect(describeGroup()?.members.map(({ memberId }) => memberId)).toEqual(['b']);
   });
 
-  it('are gone when they do not give up tasks in time', async () => {
+  it("are removed when they do not revoke tasks in time", async () => {
     const a = new TestStream(harness, 'a');
     await a.beat();
     await new TestStream(harness, 'b').beat();
@@ -112,7 +112,7 @@ describe('members', () => {
     expect(describeGroup()?.members.map(({ memberId }) => memberId)).not.toContain('a');
   });
 
-  it('end together when one of them asks for it, until all have left', async () => {
+  it("are all told to shut down when one requests it, until all have left", async () => {
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
     await b.beat();
@@ -122,7 +122,7 @@ describe('members', () => {
     expect(await new TestStream(harness, 'c').beat()).toEqual([]);
   });
 
-  it('are told where the tasks of others can be asked', async () => {
+  it("receive the endpoints of other members' tasks", async () => {
     const a = new TestStream(harness, 'a', { userEndpoint: { host: 'h', port: 1 } });
     await a.beat();
     const { response } = await send(harness, { memberId: 'a', memberEpoch: a.epoch });
@@ -135,7 +135,7 @@ describe('members', () => {
     ]);
   });
 
-  it('commit with an epoch of before only for tasks that they have had since then', async () => {
+  it("can commit with an older epoch only for tasks held since then", async () => {
     const a = new TestStream(harness, 'a');
     await a.beat();
     const b = new TestStream(harness, 'b');
@@ -158,7 +158,7 @@ describe('members', () => {
     await expect(commit('c', before, 0)).rejects.toMatchObject({ code: ErrorCode.UNKNOWN_MEMBER_ID });
   });
 
-  it('go on with another coordinator that has loaded the group', async () => {
+  it("continue on another coordinator that has loaded the group", async () => {
     const [a, b] = [new TestStream(harness, 'a', { instanceId: 'i' }), new TestStream(harness, 'b')];
     for (const member of [a, b, a, a, b]) await member.beat();
     const told = describeGroup();
@@ -175,7 +175,7 @@ describe('members', () => {
     });
   });
 
-  it('let a static member join again that has not heard the answer to its first heartbeat', async () => {
+  it("let a static member rejoin after losing the response to its first heartbeat", async () => {
     const [lost, again] = [0, 1].map(() => new TestStream(harness, 'a', { instanceId: 'i' }));
     await lost?.beat();
     await again?.beat();

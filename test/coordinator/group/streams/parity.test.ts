@@ -1,6 +1,6 @@
 /**
- * Kafka's coordinator, recorded: the task assignor in 1,000 drawn groups, and heartbeats of all kinds with every answer and
- * record (parity/record-assignor.ts, parity/record-heartbeats.ts).
+ * Compares with Kafka's coordinator: the task assignor on 1,000 random groups (parity/record-assignor.ts), and
+ * heartbeat responses and records (parity/record-heartbeats.ts).
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ import { send } from './streams-members.ts';
 
 const recorded = (name: string) => readFileSync(path.join(import.meta.dirname, 'parity', name), 'utf8').trimEnd();
 
-it('assigns tasks as Kafka does, in a thousand groups', () => {
+it("matches Kafka's task assignments in a thousand groups", () => {
   const answers = recorded('assignor.txt').replaceAll('\n', '');
   expect(answers).toHaveLength(8 * GROUP_COUNT);
   for (let index = 0; index < GROUP_COUNT; index++) {
@@ -26,7 +26,7 @@ it('assigns tasks as Kafka does, in a thousand groups', () => {
   }
 });
 
-it('answers heartbeats as Kafka does, and writes its records', async () => {
+it("responds to heartbeats and writes records like Kafka", async () => {
   const [head = '', ...games] = recorded('heartbeats.txt').split(/\n== \d+\n/);
   const streams = { ...DEFAULT_STREAMS_GROUP_CONFIG, initialRebalanceDelayMs: 0, assignmentIntervalMs: 0 };
   const harness = await startCoordinator({ streams });

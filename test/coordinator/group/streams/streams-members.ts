@@ -1,4 +1,4 @@
-/** Members of streams groups against a coordinator in memory. */
+/** Streams group members for an in-memory coordinator. */
 import type { StreamsHeartbeatResult } from '../../../../src/coordinator/group/streams/streams-heartbeat.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../../src/protocol/messages/streams-group-heartbeat.ts';
 import { type Harness, NEWEST } from '../harness.ts';
@@ -22,7 +22,7 @@ type Topology = NonNullable<StreamsGroupHeartbeatRequest['topology']>;
 
 const topic = (name: string, partitions = 0) => ({ name, partitions, replicationFactor: 0, topicConfigs: [] });
 
-/** One subtopology repartitions the topic `t`, the other one counts what comes out. */
+/** One subtopology repartitions topic `t`, and the other counts the result. */
 export const WORD_COUNT: Topology = {
   epoch: 0,
   subtopologies: [
@@ -39,13 +39,13 @@ export const WORD_COUNT: Topology = {
 
 const NO_TASKS = { activeTasks: [] as TaskIds, standbyTasks: [] as TaskIds, warmupTasks: [] as TaskIds };
 
-/** A member that behaves like Kafka's: it gives up what it no longer has, and tells so with the next heartbeat. */
+/** Behaves like Kafka's client: it revokes unassigned tasks and reports that in its next heartbeat. */
 export class TestStream {
   readonly #harness: Harness;
   readonly #identity: Heartbeat;
   epoch = 0;
   owned = NO_TASKS;
-  /** When it is to send its next heartbeat. */
+  /** The heartbeat interval from the last response. */
   intervalMs = 0;
 
   constructor(harness: Harness, memberId: string, identity: Heartbeat = {}) {
@@ -59,7 +59,7 @@ export class TestStream {
       .join(' ');
   }
 
-  /** The status codes of the answer. */
+  /** Returns the response's status codes. */
   async beat(news: Heartbeat = {}): Promise<number[]> {
     const { memberId, instanceId, processId, userEndpoint, topology = WORD_COUNT } = this.#identity;
     const first = { processId, userEndpoint, topology, rebalanceTimeoutMs: 60_000, clientTags: [] };

@@ -1,4 +1,4 @@
-/** What applications of Kafka Streams tell of their topologies is kept where the broker is configured so. */
+/** Kafka Streams topology descriptions are stored if the broker is configured to. */
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_STREAMS_GROUP_CONFIG } from '../../../../src/coordinator/group/streams/streams-config.ts';
 import type { TopologyDescription } from '../../../../src/coordinator/group/streams/topology-descriptions.ts';
@@ -39,8 +39,8 @@ async function start(streams = KEPT) {
   return { harness, isAsked, store, described, groups };
 }
 
-describe('the description of a topology', () => {
-  it('is asked for with the first heartbeat, of one member at a time, and shown to those who want it', async () => {
+describe("a topology description", () => {
+  it("is requested in the first heartbeat, from one member at a time, and returned on request", async () => {
     const { harness, isAsked, store, described, groups } = await start();
     expect(await isAsked()).toBe(false);
     expect(described()).toEqual([1, null]);
@@ -53,7 +53,7 @@ describe('the description of a topology', () => {
     expect(await isAsked()).toBe(false);
   });
 
-  it('is taken from members of the group alone, for the topology that it has', async () => {
+  it("is accepted only from group members and for the current topology", async () => {
     const { store } = await start();
     const refused = (more: Parameters<typeof store>[0], code: number) =>
       expect(() => store(more)).toThrow(expect.objectContaining({ code }));
@@ -63,7 +63,7 @@ describe('the description of a topology', () => {
     refused({ topologyEpoch: 1 }, ErrorCode.INVALID_REQUEST);
   });
 
-  it('is refused when it is too large, and not asked for again', async () => {
+  it("is rejected when too large and not requested again", async () => {
     const { harness, isAsked, store, described } = await start();
     const nodes = [{ ...NODE, name: 'x'.repeat(1 << 20) }];
     const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }], globalStores: [] };
@@ -74,7 +74,7 @@ describe('the description of a topology', () => {
     expect(described()).toEqual([1, null]);
   });
 
-  it('is neither asked for nor taken by default, as in Kafka without a plugin', async () => {
+  it("is neither requested nor accepted by default, like Kafka without a plugin", async () => {
     const { isAsked, store, described } = await start(DEFAULT_STREAMS_GROUP_CONFIG);
     expect(await isAsked()).toBe(false);
     expect(() => store()).toThrow('The broker has no streams group topology description plugin configured.');

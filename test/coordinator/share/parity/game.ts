@@ -1,7 +1,6 @@
 /**
- * Requests of brokers to a share coordinator, drawn from a seed: leaders that change, states that are initialized anew,
- * overlapping batches, wrong numbers. Each answer becomes a line, and so does each record that stands in the log afterwards,
- * so that two coordinators can be compared.
+ * Seeded random broker requests to a share coordinator: leader changes, reinitialized states, overlapping batches and
+ * invalid numbers. Each response and each resulting record becomes one line, to compare two coordinators.
  */
 
 import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts';
@@ -30,7 +29,7 @@ import type { Message } from '../../../../src/protocol/schema.ts';
 import { Seeded } from '../../../support/sim/seeded.ts';
 
 export const REQUESTS = 4000;
-/** Small, so that snapshots come often. */
+/** Small, so that snapshots are frequent. */
 export const UPDATES_PER_SNAPSHOT = 5;
 
 interface Answer {
@@ -50,12 +49,12 @@ interface State {
 }
 
 export interface Target {
-  /** The ids of the topics `t`, with three partitions, and `u`, with one, and of one that does not exist. */
+  /** The ids of `t` (three partitions), `u` (one partition) and an unknown topic. */
   readonly topicIds: readonly string[];
   ask(request: Message, response: Message, version: number, body: object): Promise<Answer>;
 }
 
-/** Epochs rise in the course of the game. */
+/** Epochs increase as the game proceeds. */
 type Draw = (random: Seeded, step: number) => object;
 
 const startOffset = (random: Seeded) => random.int(40) - (random.chance(0.1) ? 41 : 0);
@@ -73,7 +72,7 @@ const batches = (random: Seeded) =>
     return { firstOffset, lastOffset: firstOffset + random.int(12), deliveryState, deliveryCount };
   });
 
-/** Often enough for most draws to find something to do, and to change it. */
+/** Weighted so that most draws find a state to change. */
 const KINDS: readonly [share: number, Message, Message, version: number, Draw][] = [
   [
     0.04,
@@ -119,7 +118,7 @@ export async function play({ topicIds, ask }: Target): Promise<string[]> {
   return lines;
 }
 
-/** A message is written out once, and later stands for its number. */
+/** A message is printed once and referenced by number afterwards. */
 function answerText({ results }: Answer, messages: string[]): string {
   const partitions = results.flatMap((topic) => topic.partitions).sort((a, b) => a.partition - b.partition);
   const texts = partitions.map((one) => {
@@ -141,7 +140,7 @@ function stateText(state: Partial<State>): string {
   return [...numbers, ...ranges].join(' ');
 }
 
-/** Without the times. */
+/** Omits timestamps. */
 export function recordText(record: ShareRecord, topicIds: readonly string[]): string {
   const { groupId, topicId, partition } = record.key;
   const name = `${groupId} ${'tu'[topicIds.indexOf(topicId)]}-${partition}`;

@@ -1,7 +1,8 @@
 /**
- * Writes answers.txt and records.txt: what Apache Kafka answers in the game of game.ts, and what it writes. It starts a node of
- * its own, and wants java, and mvn once.
- *   node test/coordinator/share/parity/record.ts
+ * Records Apache Kafka's responses and records for the game of game.ts in answers.txt and records.txt. Starts its own
+ * node. Needs java, and mvn on the first run.
+ *
+ * node test/coordinator/share/parity/record.ts
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

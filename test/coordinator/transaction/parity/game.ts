@@ -1,6 +1,6 @@
 /**
- * Requests about one transactional id, drawn from a seed: of current producers, of former ones, and of some that never were. Each
- * becomes a line with its answer, so that two coordinators can be compared.
+ * Seeded random requests for one transactional id, from current, stale and invalid producers. Each request and its
+ * response become one line, to compare two coordinators.
  */
 import { Seeded } from '../../../support/sim/seeded.ts';
 
@@ -18,7 +18,7 @@ export type Answer = any;
 
 export interface Target {
   ask(apiKey: number, version: number, body: object): Promise<Answer>;
-  /** What is under way gets time to end. */
+  /** Lets pending work finish. */
   pause(): Promise<void>;
 }
 
@@ -27,7 +27,7 @@ export interface Game {
   readonly transactionalId: string;
   readonly seed: string;
   readonly steps: number;
-  /** The level of `transaction.version`. Below 2 nobody asks what came with it: Kafka fails at such a request. */
+  /** The level of `transaction.version`. Below 2 the game avoids level 2 requests, because Kafka fails on them. */
   readonly level: number;
 }
 
@@ -131,7 +131,7 @@ class Player {
     this.#say(`${committed ? 'commit' : 'abort'} v${version} by ${this.#name(identity)}`, answer);
   }
 
-  /** What the id has come to once its markers are written. */
+  /** Describes the id once its markers are written. */
   async #describe(): Promise<void> {
     for (;;) {
       const { transactionStates } = await this.#target.ask(DESCRIBE, 0, { transactionalIds: [this.#id] });
@@ -161,7 +161,7 @@ class Player {
     if (producerId >= 0) this.#identities.push({ producerId, producerEpoch });
   }
 
-  /** Mostly the newest one. */
+  /** Usually the newest one. */
   #identity(): Identity {
     const newest = this.#identities.at(-1) ?? { producerId: 4_000_000, producerEpoch: 0 };
     const kind = this.#random.int(8);
@@ -177,7 +177,7 @@ class Player {
     this.lines.push(`${what}: ${answer.errorCode}${identity}`);
   }
 
-  /** Producer ids are named in the order in which they come. */
+  /** Names producer ids in order of appearance. */
   #name({ producerId, producerEpoch }: Identity): string {
     if (!this.#producerIds.includes(producerId)) this.#producerIds.push(producerId);
     return `P${this.#producerIds.indexOf(producerId)}/${producerEpoch}`;

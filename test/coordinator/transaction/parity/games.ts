@@ -1,7 +1,7 @@
-/** The games that were recorded. */
+/** The recorded games. */
 import type { Game } from './game.ts';
 
-/** The epoch with which a game begins whose producer ids are used up soon. */
+/** The starting epoch of games that soon exhaust their epochs. */
 export const NEARLY_EXHAUSTED = 32_762;
 
 export interface RecordedGame extends Omit<Game, 'transactionalId'> {

@@ -1,7 +1,8 @@
 /**
- * Writes expected-LEVEL.txt: what Apache Kafka answers in the games of games.ts. It wants a broker that runs with this level of
- * `transaction.version` and a topic `t` with three partitions:
- *   node test/coordinator/transaction/parity/record.ts LEVEL HOST:PORT
+ * Records Apache Kafka's responses to the games of games.ts in expected-LEVEL.txt. Needs a broker with this
+ * `transaction.version` level and a topic `t` with three partitions:
+ *
+ * node test/coordinator/transaction/parity/record.ts LEVEL HOST:PORT
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,11 +1,11 @@
 /**
- * What the Grafana boards and alert rules for Kafka read that people share: the names, and the labels by which they select and
- * group. Those that a scrape configuration or Kubernetes adds are left out. All of these boards stand under Apache-2.0.
+ * The metric names and labels that public Grafana dashboards and alert rules for Kafka query. Labels added by scrape
+ * configs or Kubernetes are omitted. All these dashboards are licensed under Apache-2.0.
  */
 
 export interface Board {
   readonly title: string;
-  /** The repository on GitHub that it comes from. */
+  /** The source repository on GitHub. */
   readonly from: string;
   /** `name` or `name{label,label}`. */
   readonly reads: readonly string[];

@@ -1,6 +1,7 @@
 /**
- * Groups drawn from a seed, for the assignors: topics, subscriptions, static members, and what an earlier assignment with
- * other members and fewer partitions has left. As text, so that Kafka's classes can be asked about the same groups.
+ * Seeded random groups for the assignors: topics, subscriptions, static members and an earlier assignment with
+ * different members and fewer partitions. They are serialized as text, so that Kafka's classes can run on the same
+ * groups.
  */
 import { createHash } from 'node:crypto';
 import type { Uuid } from '../../../../../src/base/uuid.ts';
@@ -62,7 +63,7 @@ export function textOf({ assignor, isHomogeneous, partitions, members }: DrawnGr
   return [assignor, isHomogeneous, topics, ...each].join(' ');
 }
 
-/** What is kept of an answer. */
+/** The digest of a result that is stored. */
 export function digest(answer: string): string {
   return createHash('sha1').update(answer).digest('hex').slice(0, 8);
 }

@@ -1,14 +1,14 @@
 /**
- * Members of one consumer group, drawn from a seed: they join, tell what they have or nothing, come with wrong epochs,
- * change their topics and assignor, leave for a while or for good. Each heartbeat becomes a line with its answer, so that
- * two coordinators can be compared.
+ * Seeded random members of one consumer group. They join, report or omit their partitions, send wrong epochs, change
+ * topics and assignor, and leave temporarily or permanently. Each heartbeat and its response become one line, to
+ * compare two coordinators.
  */
 import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const GAME_COUNT = 40;
 const STEPS = 30;
 const SUBSCRIPTIONS = [['t'], ['t', 'u'], ['u'], ['t']];
-/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH: the member begins anew. */
+/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH make the member rejoin. */
 const FATAL = [25, 82, 110];
 
 interface Topic {
@@ -24,14 +24,14 @@ interface Answer {
 
 export interface Target {
   heartbeat(request: object): Promise<Answer>;
-  /** The names of topics by their ids. */
+  /** Topic names by id. */
   readonly topics: ReadonlyMap<string, string>;
 }
 
 interface Player {
   readonly instanceId: string | null;
   epoch: number;
-  /** Members that have left come back under another id. */
+  /** A member that has left returns with a new id. */
   life: number;
   owned: readonly Topic[];
 }
@@ -61,14 +61,14 @@ export async function playHeartbeats({ heartbeat, topics }: Target, game: number
     if (assignment !== null) player.owned = assignment.topicPartitions;
     if (errorCode === 0) player.epoch = Math.max(memberEpoch, 0);
     if (errorCode === 0 && memberEpoch < 0) player.life++;
-    // Kafka keeps a static member out that begins anew under its own id, and kts lets it in.
+    // Kafka rejects a static member that rejoins with its own id, while kts accepts it.
     if (FATAL.includes(errorCode) && player.instanceId !== null) player.life++;
     if (memberEpoch < 0 || FATAL.includes(errorCode)) Object.assign(player, { epoch: 0, owned: [] });
   }
   return lines;
 }
 
-/** Only one member names an assignor: with as many votes for both, Kafka begins a new epoch with every heartbeat. */
+/** Only one member names an assignor, because on a tie Kafka bumps the epoch with every heartbeat. */
 function newsOf({ epoch, instanceId, owned: topicPartitions }: Player, random: Seeded, votes: boolean): object {
   const subscribedTopicNames = SUBSCRIPTIONS[random.int(SUBSCRIPTIONS.length)];
   const kind = random.int(20);

@@ -1,7 +1,8 @@
 /**
- * Writes assignors.txt: what Kafka's own assignors answer about the groups of drawn-groups.ts. It wants Java and the
- * directory with the jars of a Kafka:
- *   node test/coordinator/group/consumer/parity/record-assignors.ts DIRECTORY
+ * Records the results of Kafka's assignors for the groups of drawn-groups.ts in assignors.txt. Needs Java and a
+ * directory with Kafka's jars:
+ *
+ * node test/coordinator/group/consumer/parity/record-assignors.ts DIRECTORY
  */
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

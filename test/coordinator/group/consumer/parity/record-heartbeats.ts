@@ -1,7 +1,8 @@
 /**
- * Writes heartbeats.txt: what Apache Kafka answers in the games of heartbeat-game.ts. It wants a broker with the topics `t`,
- * of four partitions, and `u`, of three:
- *   node test/coordinator/group/consumer/parity/record-heartbeats.ts HOST:PORT
+ * Records Apache Kafka's responses to the games of heartbeat-game.ts in heartbeats.txt. Needs a broker with the topics
+ * `t` (four partitions) and `u` (three):
+ *
+ * node test/coordinator/group/consumer/parity/record-heartbeats.ts HOST:PORT
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -31,7 +32,7 @@ const target: Target = {
 const lines = ids.map((id) => id.join(' '));
 for (let game = 0; game < GAME_COUNT; game++) {
   const resourceName = `game ${game} ${process.pid}`;
-  // Without a least time between assignments no answer depends on the clock.
+  // With no minimum interval between assignments, no response depends on timing.
   const configs = [{ name: 'consumer.assignment.interval.ms', configOperation: 0, value: '0' }];
   const request = { resources: [{ resourceType: GROUP, resourceName, configs }], validateOnly: false };
   await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);

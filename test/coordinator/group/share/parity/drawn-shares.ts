@@ -1,6 +1,6 @@
 /**
- * Share groups drawn from a seed, for their assignor: topics, subscriptions, and what an earlier assignment with other members
- * and fewer partitions has left. As text, so that Kafka's class can be asked about the same groups.
+ * Seeded random share groups for the assignor: topics, subscriptions and an earlier assignment with different members
+ * and fewer partitions. They are serialized as text, so that Kafka's class can run on the same groups.
  */
 import type { Uuid } from '../../../../../src/base/uuid.ts';
 import type { Assignment } from '../../../../../src/coordinator/group/consumer/assignment.ts';
@@ -40,7 +40,7 @@ export function drawGroup(index: number): DrawnGroup {
   });
   const before = names.filter(() => random.int(3) > 0).map((name) => member(name, new Map()));
   const former = assign({ isHomogeneous, assignable: upTo(true), members: before });
-  // As Kafka's class gets them: the order within a set may decide.
+  // Sorted as Kafka's class receives them, because the order within a set can matter.
   const sorted = (assignment: Assignment) =>
     new Map(Array.from(assignment, ([id, numbers]) => [id, new Set([...numbers].sort((a, b) => a - b))]));
   const members = names.map((name) => member(name, sorted(former.get(name) ?? new Map())));

@@ -1,7 +1,8 @@
 /**
- * Writes assignor.txt: what Kafka's own assignor answers about the groups of drawn-shares.ts. It wants Java and the directory
- * with the jars of a Kafka:
- *   node test/coordinator/group/share/parity/record-assignor.ts DIRECTORY
+ * Records the results of Kafka's assignor for the groups of drawn-shares.ts in assignor.txt. Needs Java and a directory
+ * with Kafka's jars:
+ *
+ * node test/coordinator/group/share/parity/record-assignor.ts DIRECTORY
  */
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,8 +1,9 @@
 /**
- * Writes games.txt: what Apache Kafka answers in the games of share-game.ts, and the records that it writes. It wants a broker
- * with `group.share.assignment.interval.ms=0`, `offsets.topic.num.partitions=1`, the topics `t`, of four partitions, and `u`, of
- * three, and the log file of `__consumer_offsets`:
- *   node test/coordinator/group/share/parity/record-game.ts HOST:PORT FILE
+ * Records Apache Kafka's responses and records for the games of share-game.ts in games.txt. Needs a broker with
+ * `group.share.assignment.interval.ms=0`, `offsets.topic.num.partitions=1` and the topics `t` (four partitions) and `u`
+ * (three), plus the log file of `__consumer_offsets`:
+ *
+ * node test/coordinator/group/share/parity/record-game.ts HOST:PORT FILE
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -28,7 +29,7 @@ const connection = await RawConnection.open(address);
 const known = await connection.send(metadataRequest, metadataResponse, 12, { topics: null });
 const ids = known.topics.filter(({ name }) => name === 't' || name === 'u').map(({ topicId, name }) => [topicId, name]);
 const topics = new Map(ids as [string, string][]);
-// The first question about a group makes `__consumer_offsets`.
+// The first coordinator lookup creates `__consumer_offsets`.
 const question = { keyType: 0, coordinatorKeys: ['game'] };
 for (let code = -1; code !== 0; await sleep(500)) {
   const { coordinators } = await connection.send(findCoordinatorRequest, findCoordinatorResponse, 4, question);
@@ -52,12 +53,12 @@ const target: Target = {
   topics,
   heartbeat: async (request) => {
     const answer = await connection.send(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, 1, request as never);
-    // The state of new partitions is made behind the answer.
+    // New partitions are initialized after the response.
     await sleep(150);
     return answer;
   },
 };
-// The first share group makes `__share_group_state`, which takes longer.
+// The first share group creates `__share_group_state`, which takes longer.
 await playShareGame(target, 0, `first ${process.pid}`);
 const lines = ids.map((id) => id.join(' '));
 for (let game = 0; game < GAME_COUNT; game++) {

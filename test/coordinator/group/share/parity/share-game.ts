@@ -1,14 +1,14 @@
 /**
- * Members of one share group, drawn from a seed: they join, are silent about their topics or change them, come with wrong
- * epochs and leave. Each heartbeat becomes a line with its answer, so that two coordinators can be compared.
+ * Seeded random members of one share group. They join, omit or change their topics, send wrong epochs and leave. Each
+ * heartbeat and its response become one line, to compare two coordinators.
  */
 import { Seeded } from '../../../../support/sim/seeded.ts';
 
-/** In the next game Kafka's assignor keeps a topic that no member is subscribed to any more. */
+/** In the next game, Kafka's assignor keeps a topic that has no subscribers left. */
 export const GAME_COUNT = 27;
 const STEPS = 25;
 const SUBSCRIPTIONS = [['t'], ['t', 'u'], ['u'], ['t'], ['u', 'missing']];
-/** UNKNOWN_MEMBER_ID and FENCED_MEMBER_EPOCH: the member begins anew. */
+/** UNKNOWN_MEMBER_ID and FENCED_MEMBER_EPOCH make the member rejoin. */
 const FATAL = [25, 110];
 
 interface Topic {
@@ -23,15 +23,15 @@ interface Answer {
 }
 
 export interface Target {
-  /** Resolves once the partitions of new topics have their state too. */
+  /** Resolves once the partitions of new topics are initialized too. */
   heartbeat(request: object): Promise<Answer>;
-  /** The names of topics by their ids. */
+  /** Topic names by id. */
   readonly topics: ReadonlyMap<string, string>;
 }
 
 interface Player {
   epoch: number;
-  /** Members that have left come back under another id. */
+  /** A member that has left returns with a new id. */
   life: number;
 }
 
@@ -66,7 +66,7 @@ export async function playShareGame({ heartbeat, topics }: Target, game: number,
   return lines;
 }
 
-/** One letter, so that no two members share a bucket of Kafka's hash sets: the order within one would decide. */
+/** One letter, so that no two members share a bucket in Kafka's hash sets, where order would matter. */
 function nameOf(number: number): string {
   return String.fromCharCode('α'.charCodeAt(0) + number);
 }
@@ -81,7 +81,7 @@ function newsOf({ epoch }: Player, random: Seeded): object {
   return kind === 5 ? { rackId: `r${random.int(3)}` } : {};
 }
 
-/** A record as text, without times, and with sorted lists, since Kafka's order is that of hash sets. */
+/** Formats a record without timestamps and with sorted lists, because Kafka uses hash set order. */
 export function textOfRecord(record: object, topics: ReadonlyMap<string, string>): string {
   return JSON.stringify(record, (key, value) => {
     if (typeof value === 'bigint') return String(value);
@@ -89,13 +89,13 @@ export function textOfRecord(record: object, topics: ReadonlyMap<string, string>
     if (key === 'topicId') return topics.get(value) ?? value;
     if (!Array.isArray(value)) return value;
     if (typeof value[0] === 'number') return [...value].sort((a, b) => a - b);
-    // A target of Kafka may name topics without any partition.
+    // Kafka's targets may list topics without partitions.
     const filled = value.filter((each) => each.partitions?.length !== 0);
     return filled.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
   });
 }
 
-/** Leaves out targets that are written again as they were: for Kafka a topic without partitions makes a difference. */
+/** Drops unchanged targets, which Kafka rewrites because of topics without partitions. */
 export function withoutRepeats(lines: readonly string[]): string[] {
   const targets = new Map<string, string>();
   return lines.filter((line) => {

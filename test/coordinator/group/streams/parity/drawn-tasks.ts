@@ -1,6 +1,7 @@
 /**
- * Streams groups drawn from a seed, for the task assignor: subtopologies, processes with several members, and what an earlier
- * assignment with other members and fewer tasks has left. As text, so that Kafka's class can be asked about the same groups.
+ * Seeded random streams groups for the task assignor: subtopologies, processes with several members, and an earlier
+ * assignment with different members and fewer tasks. They are serialized as text, so that Kafka's class can run on the
+ * same groups.
  */
 import {
   type AssignorGroup,
@@ -42,7 +43,7 @@ export function drawTasks(index: number): AssignorGroup {
     const offsets = new Map(
       told.map((each) => [each.subtopologyId, new Map([[random.int(each.taskCount), random.int(9)]])]),
     );
-    // Some have come back, and only the state on their disks tells what they had.
+    // Some members have restarted, and only their local state shows which tasks they had.
     if (random.int(6) === 0) return { ...one, offsets };
     return { ...one, active: numbered(tasks?.active), standby: numbered(tasks?.standby), offsets };
   });

@@ -1,17 +1,17 @@
 /**
- * Members of one streams group, drawn from a seed: they join with a topology, tell what they have or nothing, come with wrong
- * epochs, leave for a while or for good. Each heartbeat becomes a line with its answer, and a line for each record that it
- * has written, so that two coordinators can be compared.
+ * Seeded random members of one streams group. They join with a topology, report or omit their tasks, send wrong epochs,
+ * and leave temporarily or permanently. Each heartbeat with its response, and each record, becomes one line, to compare
+ * two coordinators.
  */
 import type { GroupRecord } from '../../../../../src/coordinator/group/group-records.ts';
 import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const GAME_COUNT = 40;
 const STEPS = 25;
-/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH: the member begins anew. */
+/** UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH make the member rejoin. */
 const FATAL = [25, 82, 110];
 
-/** The topics that exist, with their partitions. */
+/** The existing topics and their partition counts. */
 export const TOPICS = { input: 4, other: 3, through: 4, store: 4, uneven: 2 };
 
 interface TaskIds {
@@ -32,7 +32,7 @@ export interface GameAnswer {
 
 export interface GameTarget {
   heartbeat(request: object): Promise<GameAnswer>;
-  /** The records that were written since the last call. */
+  /** The records written since the last call. */
   records(): Promise<readonly GroupRecord[]>;
 }
 
@@ -42,7 +42,7 @@ interface Player {
   readonly port: number | null;
   epoch: number;
   endpoints: number;
-  /** Members that have left come back under another id. */
+  /** A member that has left returns with a new id. */
   life: number;
   owned: Readonly<Record<'activeTasks' | 'standbyTasks' | 'warmupTasks', readonly TaskIds[]>>;
 }
@@ -50,7 +50,7 @@ interface Player {
 const NOTHING = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
 const topic = (name: string, partitions = 0) => ({ name, partitions, replicationFactor: 0, topicConfigs: [] });
 
-/** The first three kinds need topics that are missing, or that have other numbers of partitions. */
+/** The first three kinds need topics that are missing or have different partition counts. */
 function topologyOf(kind: number): object {
   const first = {
     ...{ subtopologyId: '0', sourceTopicRegex: [], repartitionSinkTopics: ['through'], repartitionSourceTopics: [] },
@@ -78,7 +78,7 @@ export async function playHeartbeats(
   const topology = topologyOf(kind);
   const players = Array.from({ length: 1 + random.int(4) }, (_, i): Player => {
     const instanceId = random.int(4) === 0 ? `i${i}` : null;
-    // Kafka fails with UNKNOWN_SERVER_ERROR where a member has an address and there can be no tasks.
+    // Kafka fails with UNKNOWN_SERVER_ERROR when a member has an endpoint and no tasks are possible.
     const port = random.int(3) === 0 && kind > 2 ? 8000 + i : null;
     return { instanceId, processId: `p${random.int(3)}`, port, epoch: 0, endpoints: -1, life: 0, owned: NOTHING };
   });
@@ -101,7 +101,7 @@ export async function playHeartbeats(
     if (errorCode === 0)
       Object.assign(player, { epoch: Math.max(memberEpoch, 0), endpoints: answer.endpointInformationEpoch });
     if (errorCode === 0 && memberEpoch < 0) player.life++;
-    // Kafka keeps a static member out that begins anew under its own id, and kts lets it in.
+    // Kafka rejects a static member that rejoins with its own id, while kts accepts it.
     if (FATAL.includes(errorCode) && player.instanceId !== null) player.life++;
     if (memberEpoch < 0 || FATAL.includes(errorCode))
       Object.assign(player, { epoch: 0, owned: NOTHING, endpoints: -1 });
@@ -147,7 +147,7 @@ function textOfAnswer(answer: GameAnswer): string {
   return `${errorCode} ${memberEpoch} ${tasks ?? '-'} ${answer.endpointInformationEpoch} ${ports ?? '-'} ${status}`.trimEnd();
 }
 
-/** Without times, and without what only tells where a client is. */
+/** Omits timestamps and client addresses. */
 function textOfRecord(record: GroupRecord): string {
   const member = 'memberId' in record ? ` ${record.memberId}` : '';
   if ('value' in record && record.value === null) return `${record.kind}${member} -`;

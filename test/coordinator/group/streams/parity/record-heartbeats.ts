@@ -1,8 +1,9 @@
 /**
- * Writes heartbeats.txt: what Apache Kafka answers in the games of heartbeat-game.ts, and what it writes. It wants a broker
- * that has group.streams.initial.rebalance.delay.ms=0 and group.streams.assignment.interval.ms=0, so that no answer depends
- * on the clock, and the topics of heartbeat-game.ts:
- *   node test/coordinator/group/streams/parity/record-heartbeats.ts HOST:PORT
+ * Records Apache Kafka's responses and records for the games of heartbeat-game.ts in heartbeats.txt. Needs a broker
+ * with the topics of heartbeat-game.ts, and with group.streams.initial.rebalance.delay.ms=0 and
+ * group.streams.assignment.interval.ms=0 so that no response depends on timing:
+ *
+ * node test/coordinator/group/streams/parity/record-heartbeats.ts HOST:PORT
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -33,7 +34,7 @@ const GROUP = 32;
 const OFFSETS = '__consumer_offsets';
 const connection = await RawConnection.open(process.argv[2] as string);
 
-/** Reads what a partition of `__consumer_offsets` has got since the last call. */
+/** Reads the records appended to a `__consumer_offsets` partition since the last call. */
 class NewRecords {
   readonly #partition: number;
   readonly #topicId: string;
