@@ -45,7 +45,7 @@ beforeEach(async () => {
 afterEach(() => broker.remove());
 
 describe('topics', () => {
-  it("get their logs before the metadata is published", () => {
+  it('get their logs before the metadata is published', () => {
     let hostedWhenPublished = -1;
     const { replicas, services } = broker;
     broker.apply(brokerRecord(), unfence());
@@ -58,19 +58,19 @@ describe('topics', () => {
     expect(broker.partition('t', 2).log.topicId).toBe(topicId(0));
   });
 
-  it("gain new partitions", () => {
+  it('gain new partitions', () => {
     broker.withTopics({ t: {} });
     broker.apply(partitionRecord(topicId(0), { ...state, partitionId: 1 }));
     expect(names()).toEqual(['t-0', 't-1']);
   });
 
-  it("are not hosted when assigned to other brokers", () => {
+  it('are not hosted when assigned to other brokers', () => {
     broker.withTopics({ t: { replicas: [2], leader: 2 } });
     expect(broker.replicas.partitionCount).toBe(0);
     expect(names()).toEqual([]);
   });
 
-  it("are removed from memory on deletion, and from disk after file.delete.delay.ms", async () => {
+  it('are removed from memory on deletion, and from disk after file.delete.delay.ms', async () => {
     broker.withTopics({ t: { configs: { 'file.delete.delay.ms': '1000' } }, u: {} });
     broker.apply(removeTopic(topicId(0)));
     expect(broker.replicas.get('t', 0)).toBeUndefined();
@@ -81,7 +81,7 @@ describe('topics', () => {
     expect(broker.coordinatorEvents.slice(2)).toEqual(['resigned t-0', 'deleted t']);
   });
 
-  it("start empty when deleted and recreated in one batch", () => {
+  it('start empty when deleted and recreated in one batch', () => {
     broker.withTopics({ t: {} });
     broker.append('t', 'a');
     broker.apply(removeTopic(topicId(0)), ...topicRecords('t', { id: topicId(7) }));
@@ -89,7 +89,7 @@ describe('topics', () => {
     expect(names()).toEqual(['t-0', expect.stringMatching(/^t-0\..*-delete$/)]);
   });
 
-  it("move leadership to other replicas when their logs cannot be opened", async () => {
+  it('move leadership to other replicas when their logs cannot be opened', async () => {
     broker.withTopics({ t: { replicas: [1, 2] } });
     fs.writeFileSync(join(broker.directories[0] as string, 't-0', 'partition.metadata'), 'nonsense');
     broker = await broker.restart('clean');
@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(broker.assigned).toHaveLength(1);
   });
 
-  it("reload their logs after a restart, even if a log of the same name has another topic id", async () => {
+  it('reload their logs after a restart, even if a log of the same name has another topic id', async () => {
     broker.withTopics({ t: {}, u: {} });
     broker.append('t', 'a', 'b');
     broker.append('u', 'a');
@@ -115,7 +115,7 @@ describe('topics', () => {
     expect(names().filter((name) => name.startsWith('v-'))).toEqual(['v-0', expect.stringMatching(/-stray$/)]);
   });
 
-  it("are marked stray and keep their records when unknown to the cluster", async () => {
+  it('are marked stray and keep their records when unknown to the cluster', async () => {
     broker.withTopics({ t: {} });
     broker.append('t', 'a');
     broker = await broker.restart('clean');
@@ -129,14 +129,14 @@ describe('topics', () => {
 });
 
 describe('replicas', () => {
-  it("are deleted locally when reassigned", () => {
+  it('are deleted locally when reassigned', () => {
     broker.withTopics({ t: { replicas: [1, 2], isr: [1, 2] } });
     broker.apply(partitionChange(topicId(0), 0, { replicas: [2], isr: [2], leader: 2 }));
     expect(broker.replicas.partitionCount).toBe(0);
     expect(names()).toEqual([expect.stringMatching(/-delete$/)]);
   });
 
-  it("start a new epoch in the log each time they become leader", () => {
+  it('start a new epoch in the log each time they become leader', () => {
     broker.withTopics({ t: { replicas: [1, 2], isr: [1, 2], leader: 2 } });
     const partition = broker.partition('t');
     expect(partition.isLeader).toBe(false);
@@ -154,7 +154,7 @@ describe('replicas', () => {
     ]);
   });
 
-  it("commit their records when the ISR shrinks to them, but not below min.insync.replicas", () => {
+  it('commit their records when the ISR shrinks to them, but not below min.insync.replicas', () => {
     const two = { replicas: [1, 2], isr: [1, 2] };
     broker.withTopics({ t: two, strict: { ...two, configs: { 'min.insync.replicas': '2' } } });
     for (const topic of ['t', 'strict']) broker.append(topic, 'a');
@@ -163,7 +163,7 @@ describe('replicas', () => {
     expect(broker.partition('strict').log.highWatermark).toBe(0);
   });
 
-  it("commit pending records when min.insync.replicas is lowered for the topic or the cluster", () => {
+  it('commit pending records when min.insync.replicas is lowered for the topic or the cluster', () => {
     const two = { replicas: [1, 2], isr: [1, 2] };
     broker.apply(configRecord(BROKER, '', 'min.insync.replicas', '2'));
     broker.withTopics({ t: two, strict: { ...two, configs: { 'min.insync.replicas': '2' } } });
@@ -177,7 +177,7 @@ describe('replicas', () => {
     expect(ends()).toEqual([1, 1]);
   });
 
-  it("stop waiting for a replica that is joining the ISR when its broker is fenced", () => {
+  it('stop waiting for a replica that is joining the ISR when its broker is fenced', () => {
     broker.apply(brokerRecord(2), unfence(2));
     broker.withTopics({ t: { replicas: [1, 2], isr: [1] } });
     broker.append('t', 'a');
@@ -193,14 +193,14 @@ describe('replicas', () => {
     expect(partition.log.highWatermark).toBe(2);
   });
 
-  it("report recovery after an unclean election", () => {
+  it('report recovery after an unclean election', () => {
     broker.withTopics({ t: {} });
     broker.apply(partitionChange(topicId(0), 0, { leader: 1, leaderRecoveryState: RECOVERING }));
     expect(broker.proposals).toMatchObject([{ topicId: topicId(0), partition: 0, leaderRecoveryState: RECOVERED }]);
     expect(broker.proposals[0]?.isr).toEqual([{ brokerId: 1, brokerEpoch: 7 }]);
   });
 
-  it("keep the high watermark across a restart", async () => {
+  it('keep the high watermark across a restart', async () => {
     broker.withTopics({ t: { replicas: [1, 2], isr: [1, 2] } });
     broker.append('t', 'a', 'b');
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
@@ -211,8 +211,8 @@ describe('replicas', () => {
   });
 });
 
-describe("a coordinator topic", () => {
-  it("notifies the coordinator of every leadership change", () => {
+describe('a coordinator topic', () => {
+  it('notifies the coordinator of every leadership change', () => {
     broker.withTopics({ __consumer_offsets: { partitions: 2, replicas: [1, 2], isr: [1, 2] } });
     expect(broker.coordinatorEvents).toEqual([
       'elected __consumer_offsets-0 in 0',
@@ -227,7 +227,7 @@ describe("a coordinator topic", () => {
     ]);
   });
 
-  it("is unloaded when it is deleted or its disk fails", () => {
+  it('is unloaded when it is deleted or its disk fails', () => {
     broker.withTopics({ __consumer_offsets: { partitions: 1 } });
     broker.logs.failDirectory(broker.directories[0] as string, 'gone', new Error('EIO'));
     expect(broker.coordinatorEvents).toEqual(['elected __consumer_offsets-0 in 0', 'resigned __consumer_offsets-0']);
@@ -243,7 +243,7 @@ describe("a coordinator topic", () => {
 describe('configs', () => {
   beforeEach(() => broker.withTopics({ t: { configs: { 'retention.ms': '5000' } }, u: {} }));
 
-  it("apply to a live topic and revert to the default when removed", () => {
+  it('apply to a live topic and revert to the default when removed', () => {
     expect(broker.partition('t').log.config.retentionMs).toBe(5000);
     broker.apply(
       configRecord(TOPIC, 't', 'retention.ms', '9000'),
@@ -264,7 +264,7 @@ describe('configs', () => {
     expect(broker.partition('v').settings().minInsyncReplicas).toBe(1);
   });
 
-  it("fall back to the per-broker and cluster-wide values", () => {
+  it('fall back to the per-broker and cluster-wide values', () => {
     broker.apply(configRecord(BROKER, '', 'log.retention.ms', '7000'));
     expect(broker.partition('u').log.config.retentionMs).toBe(7000);
     expect(broker.partition('t').log.config.retentionMs).toBe(5000);
@@ -274,26 +274,26 @@ describe('configs', () => {
     expect(broker.partition('u').log.config.retentionMs).toBe(8000);
   });
 
-  it("apply to a topic created in the same batch", () => {
+  it('apply to a topic created in the same batch', () => {
     broker.apply(...topicRecords('v', { id: topicId(5), configs: { 'segment.bytes': '1048576' } }));
     expect(broker.partition('v').log.config.segmentBytes).toBe(1_048_576);
   });
 
-  it("are removed with their topic", () => {
+  it('are removed with their topic', () => {
     broker.apply(removeTopic(topicId(0)), configRecord(TOPIC, 't', 'retention.ms', null));
     broker.apply(...topicRecords('t', { id: topicId(6) }));
     expect(broker.partition('t').log.config.retentionMs).toBe(604_800_000);
   });
 });
 
-describe("multiple log directories", () => {
-  it("place a replica in the directory that the metadata assigns", () => {
+describe('multiple log directories', () => {
+  it('place a replica in the directory that the metadata assigns', () => {
     broker.withTopics({ t: { directories: [DIRECTORY_IDS[1]] } });
     expect([names(0), names(1)]).toEqual([[], ['t-0']]);
     expect(broker.assigned).toEqual([]);
   });
 
-  it("spread unassigned replicas and report them to the controller", () => {
+  it('spread unassigned replicas and report them to the controller', () => {
     broker.withTopics({ t: { partitions: 4, directories: [UNASSIGNED_DIR] } });
     expect([names(0).length, names(1).length]).toEqual([2, 2]);
     const told = broker.assigned.map(([id, partition, directory]) => [
@@ -316,7 +316,7 @@ describe("multiple log directories", () => {
     expect(broker.assigned).toEqual([[topicId(0), 0, DIRECTORY_IDS[1]]]);
   });
 
-  it("keep serving when one directory fails", () => {
+  it('keep serving when one directory fails', () => {
     broker.withTopics({ t: {}, u: { directories: [DIRECTORY_IDS[1]] } });
     broker.logs.failDirectory(broker.directories[0] as string, 'gone', new Error('EIO'));
     expect(broker.partition('t').checkLeader(-1)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -338,7 +338,7 @@ describe("multiple log directories", () => {
 });
 
 describe('a log that cannot be opened', () => {
-  it("is logged, returns a storage error and does not affect other logs", async () => {
+  it('is logged, returns a storage error and does not affect other logs', async () => {
     const files = new FaultyFiles();
     broker = await broker.restart('clean', { files });
     files.failWith({ operation: 'open', path: /t-0/, code: 'EACCES' });
@@ -349,7 +349,7 @@ describe('a log that cannot be opened', () => {
     expect(broker.partition('u').log.logEndOffset).toBe(1);
   });
 
-  it("is created once disk space is available", async () => {
+  it('is created once disk space is available', async () => {
     const files = new FaultyFiles();
     broker = await broker.restart('clean', { files });
     files.failWith({ operation: 'open', path: /t-\d/, code: 'ENOSPC' });

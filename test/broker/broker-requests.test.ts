@@ -13,7 +13,7 @@ import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 const MARKERS = { api: api(writeTxnMarkersRequest, writeTxnMarkersResponse), oldestVersion: 1 };
 const ADD_PARTITIONS = { api: api(addPartitionsToTxnRequest, addPartitionsToTxnResponse), oldestVersion: 4 };
 
-it("does not block other requests behind markers that are waiting to commit", async () => {
+it('does not block other requests behind markers that are waiting to commit', async () => {
   const markers = Promise.withResolvers<unknown>();
   // Like a real broker, handle one request at a time per connection.
   const openLink = async ({ address }: LinkOptions): Promise<Link> => {

@@ -28,7 +28,7 @@ async function load(index: number): Promise<number[]> {
   return found;
 }
 
-it("appends in the leader epoch and reports the commit", async () => {
+it('appends in the leader epoch and reports the commit', async () => {
   let committed = false;
   const { offset, committed: done } = offsets.append(0, records({}, 'a'), 0);
   void done.then(() => {
@@ -41,7 +41,7 @@ it("appends in the leader epoch and reports the commit", async () => {
   expect(broker.partition('__consumer_offsets').log.highWatermark).toBe(1);
 });
 
-it("counts appends as topic traffic, like Kafka", () => {
+it('counts appends as topic traffic, like Kafka', () => {
   const batch = records({}, 'a', 'b');
   const { length } = batch;
   offsets.append(0, batch, 0);
@@ -49,7 +49,7 @@ it("counts appends as topic traffic, like Kafka", () => {
   expect(metrics).toMatchObject({ produceRequests: 1, messagesIn: 2, bytesIn: length });
 });
 
-it("rejects stale epochs and partitions that are not hosted", () => {
+it('rejects stale epochs and partitions that are not hosted', () => {
   broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
   expect(() => offsets.append(0, records({}, 'a'), 0)).toThrow(
     expect.objectContaining({ code: ErrorCode.FENCED_LEADER_EPOCH }),
@@ -59,14 +59,14 @@ it("rejects stale epochs and partitions that are not hosted", () => {
   );
 });
 
-it("fails uncommitted writes when leadership is lost", async () => {
+it('fails uncommitted writes when leadership is lost', async () => {
   const { committed } = offsets.append(0, records({}, 'a'), 0);
   const failed = expect(committed).rejects.toMatchObject({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
   broker.apply(partitionChange(topicId(0), 0, { leader: 2 }));
   await failed;
 });
 
-it("loads whole batches in chunks and skips deleted records", async () => {
+it('loads whole batches in chunks and skips deleted records', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const partition = broker.partition('__consumer_offsets', 1);
   for (let n = 0; n < 6; n++) partition.append(records({}, 'x'.repeat(400_000)), false);
@@ -76,7 +76,7 @@ it("loads whole batches in chunks and skips deleted records", async () => {
   expect(await load(0)).toEqual([]);
 });
 
-it("continues past records that retention deletes during the load", async () => {
+it('continues past records that retention deletes during the load', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const partition = broker.partition('__consumer_offsets', 1);
   for (let n = 0; n < 6; n++) partition.append(records({}, 'x'.repeat(400_000)), false);
@@ -88,7 +88,7 @@ it("continues past records that retention deletes during the load", async () => 
   expect(found).toEqual([0, 5]);
 });
 
-it("fails the load at a batch that overruns the log instead of skipping the rest", async () => {
+it('fails the load at a batch that overruns the log instead of skipping the rest', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const { log } = broker.partition('__consumer_offsets', 1);
   const batch = records({}, 'a');
@@ -98,7 +98,7 @@ it("fails the load at a batch that overruns the log instead of skipping the rest
   await expect(load(1)).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
 });
 
-it("reads smaller chunks when several partitions load concurrently", async () => {
+it('reads smaller chunks when several partitions load concurrently', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const partition = broker.partition('__consumer_offsets', 1);
   for (let n = 0; n < 60; n++) partition.append(records({}, 'x'.repeat(10_000)), false);
@@ -114,7 +114,7 @@ it("reads smaller chunks when several partitions load concurrently", async () =>
   expect(await largest()).toBeGreaterThan(400_000);
 });
 
-it("waits for inherited records above the high watermark to commit, and excludes later appends", async () => {
+it('waits for inherited records above the high watermark to commit, and excludes later appends', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const partition = broker.partition('__consumer_offsets', 1);
   partition.append(records({}, 'committed'), false);
@@ -132,7 +132,7 @@ it("waits for inherited records above the high watermark to commit, and excludes
   expect(found).toEqual([0, 1]);
 });
 
-it("loads records after a compaction gap that contains the high watermark", async () => {
+it('loads records after a compaction gap that contains the high watermark', async () => {
   broker.apply(partitionChange(topicId(0), 1, { isr: [1] }));
   const partition = broker.partition('__consumer_offsets', 1);
   partition.append(records({}, 'first'), false);
@@ -147,7 +147,7 @@ it("loads records after a compaction gap that contains the high watermark", asyn
   expect(await loading).toEqual([0, 10]);
 });
 
-it("aborts a waiting load when leadership is lost", async () => {
+it('aborts a waiting load when leadership is lost', async () => {
   broker.partition('__consumer_offsets', 1).append(records({}, 'not committed'), false);
   const loading = expect(load(1)).rejects.toMatchObject({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
   await turn();
@@ -155,7 +155,7 @@ it("aborts a waiting load when leadership is lost", async () => {
   await loading;
 });
 
-it("resumes a load once a failed sync on a full disk succeeds", async () => {
+it('resumes a load once a failed sync on a full disk succeeds', async () => {
   broker.apply(
     partitionChange(topicId(0), 1, { isr: [1] }),
     configRecord(2, '__consumer_offsets', 'flush.messages', '1'),

@@ -22,7 +22,7 @@ function image() {
   return delta.apply({ offset: 1, epoch: 1, timestampMs: 1 });
 }
 
-it("returns all end offsets, with one request per remote broker per turn", async () => {
+it('returns all end offsets, with one request per remote broker per turn', async () => {
   const requests: ListOffsetsRequest[] = [];
   const known = image();
   const here = { checkLeader: () => ErrorCode.NONE, epochStartOffset: 5, log: { highWatermark: 7 } };

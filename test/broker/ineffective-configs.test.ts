@@ -19,14 +19,14 @@ function said(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const image = { ...EMPTY_IMAGE, configs: EMPTY_IMAGE.configs.with(now) };
   const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(file)]));
   new IneffectiveConfigs(config, logger).onMetadataUpdate({ configs: delta }, image);
-  return logger.lines.map((line) => line.replace('Configs ', '').replace(' have no effect in kts yet', ''));
+  return logger.lines.map((line) => line.replace(' have no effect in kts yet', ''));
 }
 
 function given(changes: Readonly<Record<string, string | null>>): Map<string, string> {
   return new Map(Object.entries(changes).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 }
 
-it("warns about ineffective dynamic configs by resource, with one line per set of keys", () => {
+it('warns about ineffective dynamic configs by resource, with one line per set of keys', () => {
   expect(
     said([
       [BROKER, '1', { 'num.io.threads': '9', 'background.threads': '11', 'max.connections': '5' }],
@@ -37,15 +37,15 @@ it("warns about ineffective dynamic configs by resource, with one line per set o
       [CLIENT_METRICS, 'm', { 'interval.ms': '1000' }],
     ]),
   ).toEqual([
-    'WARN altered for broker 1: background.threads, num.io.threads',
-    'WARN altered for all brokers: num.network.threads',
-    'WARN altered for topic a and 1 more: preallocate',
-    'WARN altered for group g: consumer.assignor.offload.enable',
+    'WARN Configs altered for broker 1: background.threads, num.io.threads',
+    'WARN Configs altered for all brokers: num.network.threads',
+    'WARN Configs altered for topic a and 1 more: preallocate',
+    'WARN Configs altered for group g: consumer.assignor.offload.enable',
     'WARN Configs altered for client metrics subscription m have no effect unless kts.client.metrics=true: interval.ms',
   ]);
 });
 
-it("does not warn about other brokers, removed configs or defaults", () => {
+it('does not warn about other brokers, removed configs or defaults', () => {
   expect(
     said([
       [BROKER, '2', { 'num.io.threads': '9' }],

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { MetadataDelta } from '../../src/metadata/delta.ts';
 import { BrokerHarness, topicId, topicRecords } from './harness.ts';
 
-it("a large topic is created over several event loop turns", async () => {
+it('a large topic is created over several event loop turns', async () => {
   const broker = await BrokerHarness.start();
   try {
     const delta = new MetadataDelta(broker.image);

@@ -7,8 +7,8 @@ import { BrokerHarness, DIRECTORY_IDS, topicId } from './harness.ts';
 let open: BrokerHarness | null = null;
 afterEach(() => open?.remove());
 
-describe("log loading", () => {
-  it("applies topic configs to the logs found at startup", async () => {
+describe('log loading', () => {
+  it('applies topic configs to the logs found at startup', async () => {
     const configs = { 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.bytes': '1048576' };
     const first = (await BrokerHarness.start()).withTopics({ kept: { configs }, plain: {} });
     open = first;
@@ -21,12 +21,12 @@ describe("log loading", () => {
     expect(open.partition('plain').log.config).toEqual(first.partition('plain').log.config);
   });
 
-  it("reports which directory it placed a replica in", async () => {
+  it('reports which directory it placed a replica in', async () => {
     open = (await BrokerHarness.start({ directories: 2 })).withTopics({ t: { directories: [UNASSIGNED_DIR] } });
     expect(open.assigned).toEqual([[topicId(0), 0, DIRECTORY_IDS[0]]]);
   });
 
-  it("does not create an empty log for a replica whose directory is missing", async () => {
+  it('does not create an empty log for a replica whose directory is missing', async () => {
     const first = (await BrokerHarness.start({ directories: 2 })).withTopics({
       lost: { directories: [DIRECTORY_IDS[1]] },
       kept: {},

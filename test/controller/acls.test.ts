@@ -37,13 +37,13 @@ const creating = async (send: Send, acl: object) =>
   (await send(createAclsRequest, createAclsResponse, 3, { creations: [{ ...ACL, ...acl }] })).results[0];
 
 describe('ACLs', () => {
-  it("are created, described and deleted like in Kafka, with the same errors", async () => {
+  it('are created, described and deleted like in Kafka, with the same errors', async () => {
     const { send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
     const expected = readFileSync(path.join(import.meta.dirname, 'acls', 'expected.txt'), 'utf8');
     expect(`${(await playAcls(send)).join('\n')}\n`).toBe(expected);
   });
 
-  it("cannot have resource type ANY, and duplicates write only one record", async () => {
+  it('cannot have resource type ANY, and duplicates write only one record', async () => {
     const { harness, send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
     const refusal = { errorCode: 42, errorMessage: 'Invalid resourceType ANY' };
     expect(await creating(send, { resourceType: 1 })).toMatchObject(refusal);
@@ -55,21 +55,21 @@ describe('ACLs', () => {
     ['resourceType', 100],
     ['operation', 16],
     ['permissionType', -1],
-  ])("are rejected with a %s from a later version, which kts would not enforce", async (field, code) => {
+  ])('are rejected with a %s from a later version, which kts would not enforce', async (field, code) => {
     const { harness, send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
     const refusal = { errorCode: 42, errorMessage: `Invalid ${field} UNKNOWN` };
     expect(await creating(send, { [field]: code })).toMatchObject(refusal);
     expect(harness.take()).toEqual([]);
   });
 
-  it("support CIDR hosts from 4.4-IV1", async () => {
+  it('support CIDR hosts from 4.4-IV1', async () => {
     const options = { levels: { 'metadata.version': 31 } };
     const { send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)), options);
     const errorMessage = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.';
     expect(await creating(send, { host: '10.0.0.0/8' })).toMatchObject({ errorCode: 35, errorMessage });
   });
 
-  it("are rejected when there is no authorizer", async () => {
+  it('are rejected when there is no authorizer', async () => {
     const { harness, send } = await controllerWith(ALLOW_ALL);
     const refusal = { errorCode: 54, errorMessage: 'No Authorizer is configured.' };
     expect(await creating(send, {})).toMatchObject(refusal);
@@ -77,8 +77,8 @@ describe('ACLs', () => {
   });
 });
 
-describe("permissions on the controller listener", () => {
-  it("are defined for every controller API", () => {
+describe('permissions on the controller listener', () => {
+  it('are defined for every controller API', () => {
     const answered = APIS.filter(
       ({ name, listeners }) =>
         listeners.some((listener) => listener === 'controller') && name !== 'DescribeDelegationToken',
@@ -87,7 +87,7 @@ describe("permissions on the controller listener", () => {
     for (const { key } of answered) expect(() => clusterOperation(key)).not.toThrow();
   });
 
-  it("are checked before any handler runs", async () => {
+  it('are checked before any handler runs', async () => {
     const authorizer = new AclAuthorizer(SUPER);
     authorizer.completeInitialLoad();
     const { rows } = await controllerWith(new Authorization(authorizer));
@@ -100,7 +100,7 @@ describe("permissions on the controller listener", () => {
     for (const row of guarded) expect(ask(row, 'bob'), row.name).toThrow(`Request ${row.name} of User:bob needs`);
   });
 
-  it("are checked before a request is observed, which may fence a broker", async () => {
+  it('are checked before a request is observed, which may fence a broker', async () => {
     const authorizer = new AclAuthorizer(SUPER);
     authorizer.completeInitialLoad();
     const { controller, raft } = await Harness.started();

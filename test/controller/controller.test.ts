@@ -10,7 +10,7 @@ const write = (harness: Harness, value: string) =>
 const valueIn = (image: Harness['controller']['image']) => image.configs.get('4:')?.get('x');
 
 describe('activation on an empty log', () => {
-  it("writes the bootstrap records in a transaction with the min.insync.replicas that ELR needs, like Kafka", async () => {
+  it('writes the bootstrap records in a transaction with the min.insync.replicas that ELR needs, like Kafka', async () => {
     const harness = new Harness();
     harness.controller.start();
     await settle();
@@ -29,7 +29,7 @@ describe('activation on an empty log', () => {
     expect(harness.controller.committedImage.features.get('metadata.version')).toBe(33);
   });
 
-  it("omits the transaction and min.insync.replicas at older feature levels", async () => {
+  it('omits the transaction and min.insync.replicas at older feature levels', async () => {
     const harness = new Harness({
       levels: {
         'metadata.version': 12,
@@ -47,7 +47,7 @@ describe('activation on an empty log', () => {
 });
 
 describe('an operation', () => {
-  it("is immediately visible to the next one and completes when committed", async () => {
+  it('is immediately visible to the next one and completes when committed', async () => {
     const harness = await Harness.started();
     harness.raft.autoCommit = false;
     const answers: string[] = [];
@@ -63,7 +63,7 @@ describe('an operation', () => {
     expect(valueIn(harness.controller.committedImage)).toBe('b');
   });
 
-  it("that writes nothing completes after the state that it read is committed", async () => {
+  it('that writes nothing completes after the state that it read is committed', async () => {
     const harness = await Harness.started();
     harness.raft.autoCommit = false;
     const order: string[] = [];
@@ -78,7 +78,7 @@ describe('an operation', () => {
     expect(order).toEqual(['write', 'read a']);
   });
 
-  it("whose records fail to replay writes nothing and resigns leadership", async () => {
+  it('whose records fail to replay writes nothing and resigns leadership', async () => {
     const harness = await Harness.started();
     const broken = metadataRecord('removeTopic', 0, { topicId: 'JEXY6aqzQY-32P5TStzaFg' });
     const failed = harness.controller.submit('bad', () => ({ records: [config('a'), broken], response: 0 }));
@@ -88,7 +88,7 @@ describe('an operation', () => {
     expect(valueIn(harness.controller.image)).toBeUndefined();
   });
 
-  it("that cannot be appended reverts to the committed state, along with all pending ones", async () => {
+  it('that cannot be appended reverts to the committed state, along with all pending ones', async () => {
     const harness = await Harness.started();
     await write(harness, 'committed');
     harness.raft.autoCommit = false;
@@ -107,7 +107,7 @@ describe('an operation', () => {
     expect(valueIn(harness.controller.committedImage)).toBe('again');
   });
 
-  it("that exceeds one batch is rejected without resigning leadership", async () => {
+  it('that exceeds one batch is rejected without resigning leadership', async () => {
     const harness = await Harness.started();
     await write(harness, 'committed');
     harness.raft.failAppend = new KafkaError(ErrorCode.RECORD_LIST_TOO_LARGE, 'too large');
@@ -147,7 +147,7 @@ describe('periodic tasks', () => {
     expect(harness.take()).toEqual(['NoOp{}']);
   });
 
-  it("do not start in a controller that was closed before its node was elected", async () => {
+  it('do not start in a controller that was closed before its node was elected', async () => {
     const harness = await Harness.started({ config: { metadataMaxIdleIntervalMs: 500 } });
     harness.raft.follow(2, 2);
     harness.controller.close();
@@ -155,7 +155,7 @@ describe('periodic tasks', () => {
     expect([harness.controller.isActive, harness.time.timerCount]).toEqual([false, 0]);
   });
 
-  it("stop when leadership is lost", async () => {
+  it('stop when leadership is lost', async () => {
     const harness = await Harness.started({ config: { metadataMaxIdleIntervalMs: 500 } });
     harness.raft.follow(2, 2);
     harness.time.advance(5_000);

@@ -47,7 +47,7 @@ function expectAllAlike(): void {
 }
 
 describe('a standby controller', () => {
-  it("follows the log and reports that another controller is active", async () => {
+  it('follows the log and reports that another controller is active', async () => {
     await write(quorum.member(1), config('a'));
     expect(configsIn(quorum.member(2).controller.image)).toEqual(['a']);
     expect(await codeOf(write(quorum.member(2), config('b')))).toBe(
@@ -56,7 +56,7 @@ describe('a standby controller', () => {
     expectAllAlike();
   });
 
-  it("takes over at the log end and writes no unnecessary records", async () => {
+  it('takes over at the log end and writes no unnecessary records', async () => {
     await join(quorum.member(1), 1, 2);
     await createTopic(quorum.member(1), 't', [[1, 2]]);
     const before = quorum.records().length;
@@ -69,7 +69,7 @@ describe('a standby controller', () => {
     expectAllAlike();
   });
 
-  it("starts from a snapshot after a long absence", async () => {
+  it('starts from a snapshot after a long absence', async () => {
     await join(quorum.member(1), 1, 2);
     quorum.cut(3);
     await createTopic(quorum.member(1), 't', [[1, 2]]);
@@ -87,8 +87,8 @@ describe('a standby controller', () => {
   });
 });
 
-describe("losing leadership", () => {
-  it("reverts uncommitted records and fails pending operations", async () => {
+describe('losing leadership', () => {
+  it('reverts uncommitted records and fails pending operations', async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await write(first, config('kept'));
     quorum.autoCommit = false;
@@ -105,7 +105,7 @@ describe("losing leadership", () => {
     expectAllAlike();
   });
 
-  it("keeps records that the next leader commits, even though the operation failed", async () => {
+  it('keeps records that the next leader commits, even though the operation failed', async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     const answer = codeOf(write(first, config('survives')));
@@ -117,7 +117,7 @@ describe("losing leadership", () => {
     expectAllAlike();
   });
 
-  it("and regaining it in a later epoch restarts from the committed state", async () => {
+  it('and regaining it in a later epoch restarts from the committed state', async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     const answer = codeOf(write(first, config('lost')));
@@ -130,7 +130,7 @@ describe("losing leadership", () => {
     expectAllAlike();
   });
 
-  it("during a multi-batch operation keeps only the committed batches", async () => {
+  it('during a multi-batch operation keeps only the committed batches', async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     quorum.autoCommit = false;
     quorum.maxBatchRecords = 2;
@@ -146,7 +146,7 @@ describe("losing leadership", () => {
     expectAllAlike();
   });
 
-  it("with a large operation queued after small ones leaves no controller behind the log", async () => {
+  it('with a large operation queued after small ones leaves no controller behind the log', async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
     quorum.maxBatchRecords = 2;
@@ -160,7 +160,7 @@ describe("losing leadership", () => {
   });
 });
 
-it("fences a broker in several batches when its partitions exceed one", async () => {
+it('fences a broker in several batches when its partitions exceed one', async () => {
   const [first] = quorum.members as [Harness];
   await join(first, 1, 2);
   for (const name of ['a', 'b', 'c'])
@@ -177,8 +177,8 @@ it("fences a broker in several batches when its partitions exceed one", async ()
   expectAllAlike();
 });
 
-describe("raft control records", () => {
-  it("can be interleaved with controller records", async () => {
+describe('raft control records', () => {
+  it('can be interleaved with controller records', async () => {
     const [first] = quorum.members as [Harness];
     quorum.appendControl();
     expect(await write(first, config('a'))).toBe('done');
@@ -193,10 +193,10 @@ describe("raft control records", () => {
   });
 });
 
-describe("a transaction left open by a previous controller", () => {
+describe('a transaction left open by a previous controller', () => {
   const begin = metadataRecord('beginTransaction', 0, { name: 'something large' });
 
-  it("is aborted by the next controller without a trace", async () => {
+  it('is aborted by the next controller without a trace', async () => {
     const [first, second, third] = quorum.members as [Harness, Harness, Harness];
     quorum.autoCommit = false;
     void write(first, begin, config('half')).catch(() => {});
@@ -208,7 +208,7 @@ describe("a transaction left open by a previous controller", () => {
     for (const member of [first, second, third]) expect(configsIn(member.controller.committedImage)).toEqual(['whole']);
   });
 
-  it("is aborted again when the first attempt was lost, even by the same controller", async () => {
+  it('is aborted again when the first attempt was lost, even by the same controller', async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     quorum.autoCommit = false;
     void write(first, begin, config('half')).catch(() => {});
@@ -224,7 +224,7 @@ describe("a transaction left open by a previous controller", () => {
 });
 
 describe('brokers', () => {
-  it("that were unfenced get a full session to find the new controller", async () => {
+  it('that were unfenced get a full session to find the new controller', async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await join(first, 1, 2);
     await createTopic(first, 't', [[1, 2]]);
@@ -241,7 +241,7 @@ describe('brokers', () => {
     expectAllAlike();
   });
 
-  it("are not charged for the time that the controller was stalled", async () => {
+  it('are not charged for the time that the controller was stalled', async () => {
     const [first] = quorum.members as [Harness];
     await join(first, 1, 2);
     first.time.advance(2_000);
@@ -258,7 +258,7 @@ describe('brokers', () => {
     expect([...first.controller.image.brokers.values()].map(({ fenced }) => fenced)).toEqual([false, true]);
   });
 
-  it("that are all silent are fenced in sequence without delay", async () => {
+  it('that are all silent are fenced in sequence without delay', async () => {
     const [first] = quorum.members as [Harness];
     await join(first, 1, 2, 3);
     first.time.advance(SESSION_MS + SESSION_MS / 8 + 30);
@@ -266,7 +266,7 @@ describe('brokers', () => {
     expect([...first.controller.image.brokers.values()].map(({ fenced }) => fenced)).toEqual([true, true, true]);
   });
 
-  it("can continue a shutdown that started under the previous controller", async () => {
+  it('can continue a shutdown that started under the previous controller', async () => {
     const [first, second] = quorum.members as [Harness, Harness];
     await join(first, 1, 2);
     await createTopic(first, 't', [[1, 2]]);

@@ -40,7 +40,7 @@ describe.each(games)('$name', async (game) => {
   await game.play(world);
   const actual = steps(world.lines.join('\n'));
 
-  it("has the recorded steps", () => {
+  it('has the recorded steps', () => {
     expect([...actual.keys()]).toEqual([...expected.keys()]);
   });
 

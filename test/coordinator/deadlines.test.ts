@@ -12,7 +12,7 @@ function setUp() {
 }
 
 describe('deadlines', () => {
-  it("fire on time and in order", async () => {
+  it('fire on time and in order', async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('b'), 2_000);
     queue.schedule(deadline('a'), 500);
@@ -22,7 +22,7 @@ describe('deadlines', () => {
     expect(time.timerCount).toBe(0);
   });
 
-  it("reuse their entry when moved later and add one when moved earlier", async () => {
+  it('reuse their entry when moved later and add one when moved earlier', async () => {
     const { time, queue, ran, deadline } = setUp();
     const session = deadline('session');
     queue.schedule(session, 3_000);
@@ -36,7 +36,7 @@ describe('deadlines', () => {
     expect(ran).toEqual(['session@100100']);
   });
 
-  it("do not fire once cancelled and leave no entries", async () => {
+  it('do not fire once cancelled and leave no entries', async () => {
     const { time, queue, ran, deadline } = setUp();
     for (let i = 0; i < 10_000; i++) {
       const one = deadline('cancelled');
@@ -53,7 +53,7 @@ describe('deadlines', () => {
     expect(time.timerCount).toBe(0);
   });
 
-  it("can be rescheduled by their own callback", async () => {
+  it('can be rescheduled by their own callback', async () => {
     const { time, queue, ran } = setUp();
     const again = new Deadline(() => {
       ran.push('again');
@@ -64,7 +64,7 @@ describe('deadlines', () => {
     expect(ran).toHaveLength(3);
   });
 
-  it("are extended only by a stall longer than a quarter of their timeout", async () => {
+  it('are extended only by a stall longer than a quarter of their timeout', async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('session'), 10_000);
     queue.schedule(deadline('long'), 100_000);
@@ -80,7 +80,7 @@ describe('deadlines', () => {
     expect(ran).toEqual(['session@29000', 'long@100000']);
   });
 
-  it("do not fire after close", async () => {
+  it('do not fire after close', async () => {
     const { time, queue, ran, deadline } = setUp();
     queue.schedule(deadline('a'), 10);
     queue.close();

@@ -89,7 +89,7 @@ const set = (value: string) => runtime.write(PARTITION, () => setting(value));
 const committed = () => runtime.read(PARTITION, (shard) => shard.values.get('a', 'committed'));
 
 describe('a coordinator', () => {
-  it("exposes committed state and reverts to it when the log loses the rest", async () => {
+  it('exposes committed state and reverts to it when the log loses the rest', async () => {
     await set('1');
     logs.isHolding = true;
     const lost = [set('2'), set('3')];
@@ -102,7 +102,7 @@ describe('a coordinator', () => {
     expect(runtime.read(PARTITION, (shard) => shard.values.get('a'))).toBe('1');
   });
 
-  it("is not reloaded when it learns late that an append was lost", async () => {
+  it('is not reloaded when it learns late that an append was lost', async () => {
     await set('1');
     logs.isHolding = true;
     const lost = [set('2')];
@@ -121,7 +121,7 @@ describe('a coordinator', () => {
     expect(committed()).toBe('4');
   });
 
-  it("ignores stale and duplicate leadership notifications", async () => {
+  it('ignores stale and duplicate leadership notifications', async () => {
     await set('1');
     await elect(5);
     runtime.onResigned(PARTITION, 4);
@@ -130,7 +130,7 @@ describe('a coordinator', () => {
     expect(committed()).toBe('1');
   });
 
-  it("records how long a partition took to load", async () => {
+  it('records how long a partition took to load', async () => {
     await set('1');
     runtime.onResigned(PARTITION, 2);
     const { count, sumMicros } = runtime.loadTimes;
@@ -144,7 +144,7 @@ describe('a coordinator', () => {
     expect([runtime.loadTimes.count - count, runtime.loadTimes.sumMicros - sumMicros]).toEqual([1, 70_000]);
   });
 
-  it("does not load a log with a flipped bit", async () => {
+  it('does not load a log with a flipped bit', async () => {
     await set('12345');
     const [batch] = logs.of(PARTITION) as [Buffer];
     const at = batch.indexOf('12345');
@@ -154,7 +154,7 @@ describe('a coordinator', () => {
     expect(committed).toThrow(expect.objectContaining({ code: ErrorCode.NOT_COORDINATOR }));
   });
 
-  it("stops the node when it cannot replay its own append", async () => {
+  it('stops the node when it cannot replay its own append', async () => {
     await expect(set('impossible')).rejects.toBeInstanceOf(AssertionFailure);
     runtime.submitToAll('a timer', () => setting('impossible'));
     await settled();

@@ -9,7 +9,7 @@ describe('the partition of a group', () => {
     ['hello', 99162322],
     ['polygenelubricants', -2147483648],
     ['é𝄞', 6_965_006],
-  ])("hashes %j like Java", (text, hash) => {
+  ])('hashes %j like Java', (text, hash) => {
     if (text === 'é𝄞') expect(javaHashCode(text)).toBe((233 * 31 * 31 + 0xd834 * 31 + 0xdd1e) | 0);
     else expect(javaHashCode(text)).toBe(hash);
   });
@@ -35,7 +35,7 @@ describe('an address', () => {
     ['::', '/0:0:0:0:0:0:0:0'],
     ['fe80::00aB:1%eth0', '/fe80:0:0:0:0:0:ab:1'],
     ['2001:db8:0:1:2:3:4:5', '/2001:db8:0:1:2:3:4:5'],
-  ])("%s is formatted like in Java", (address, printed) => {
+  ])('%s is formatted like in Java', (address, printed) => {
     expect(javaAddress(address)).toBe(printed);
   });
 });

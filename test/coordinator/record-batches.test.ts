@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildRecordBatch, planBatches } from '../../src/coordinator/record-batches.ts';
 
-it("an atomic operation fits as long as its batch does", () => {
+it('an atomic operation fits as long as its batch does', () => {
   const lengths = [0, 1, 63, 64, 8_191, 8_192];
   const records = Array.from({ length: 10_000 }, (_, i) => ({
     key: Buffer.alloc(2 + (i % 70)),

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { PendingWrites } from '../../src/coordinator/timeline.ts';
 
 describe('PendingWrites', () => {
-  it("releases committed writes even under continuous appends", () => {
+  it('releases committed writes even under continuous appends', () => {
     const writes = new PendingWrites<number>();
     const applied: number[] = [];
     for (let offset = 0; offset < 10_000; offset++) {

@@ -1,6 +1,9 @@
 /** ACLs on a running node: persisted across restarts, enforced on every listener, and logged. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../../src/protocol/messages/allocate-producer-ids.ts';
+import {
+  allocateProducerIdsRequest,
+  allocateProducerIdsResponse,
+} from '../../src/protocol/messages/allocate-producer-ids.ts';
 import { createAclsRequest, createAclsResponse } from '../../src/protocol/messages/create-acls.ts';
 import { envelopeRequest, envelopeResponse } from '../../src/protocol/messages/envelope.ts';
 import { Operation, PatternType, Permission, ResourceType } from '../../src/security/authorizer/acl.ts';

@@ -19,18 +19,18 @@ function chosen(listeners: string, advertised: string, between = 'INNER', roles 
   return clientListener(config, bound)?.port;
 }
 
-describe("the listener for local clients", () => {
-  it("is never the controller listener, and preferably not the inter-broker one", () => {
+describe('the listener for local clients', () => {
+  it('is never the controller listener, and preferably not the inter-broker one', () => {
     const listeners = 'CONTROLLER://localhost:1,INNER://localhost:2,OUTER://localhost:3';
     expect(chosen(listeners, 'INNER://localhost:2,OUTER://localhost:3')).toBe(3);
   });
 
-  it("is the one advertised with a local address", () => {
+  it('is the one advertised with a local address', () => {
     const listeners = 'CONTROLLER://:1,PLAINTEXT://:2,OUTER://:3';
     expect(chosen(listeners, 'PLAINTEXT://queue:2,OUTER://localhost:3', 'PLAINTEXT')).toBe(3);
   });
 
-  it("is absent without the broker role", () => {
+  it('is absent without the broker role', () => {
     expect(chosen('CONTROLLER://:1', '', '', 'controller')).toBeUndefined();
   });
 });

@@ -81,7 +81,7 @@ describe('a cluster', () => {
       { 1: BOTH, 2: BOTH, 3: BOTH, 4: ['broker'] },
       'true',
     ],
-  ])("of %s serves topics, records and groups", async (_what, roles, dynamic = 'false') => {
+  ])('of %s serves topics, records and groups', async (_what, roles, dynamic = 'false') => {
     const cluster = await makeCluster(roles, { dynamic });
     await cluster.start();
     const client = cluster.client();
@@ -93,7 +93,7 @@ describe('a cluster', () => {
   });
 });
 
-it("a live broker keeps its registration when another machine has a copy of its disk", async () => {
+it('a live broker keeps its registration when another machine has a copy of its disk', async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.start();
   const [disk = ''] = cluster.member(1).logDirs;
@@ -116,7 +116,7 @@ it("a live broker keeps its registration when another machine has a copy of its 
   expect(errorName(answer.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION');
 });
 
-it("a broker logs its progress while there is no controller", async () => {
+it('a broker logs its progress while there is no controller', async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.start();
   const client = cluster.client();
@@ -128,7 +128,7 @@ it("a broker logs its progress while there is no controller", async () => {
   });
 });
 
-it("a startup aborted after registration counts as a clean shutdown", async () => {
+it('a startup aborted after registration counts as a clean shutdown', async () => {
   const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
   await cluster.member(100).start();
   const { lines, logDirs } = cluster.member(1);
@@ -144,8 +144,8 @@ it("a startup aborted after registration counts as a clean shutdown", async () =
   expect(JSON.parse(left)).toMatchObject({ brokerEpoch: Number(epoch) });
 });
 
-describe("a killed broker", () => {
-  it("is fenced immediately, and leads again with all its records after a restart", async () => {
+describe('a killed broker', () => {
+  it('is fenced immediately, and leads again with all its records after a restart', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -160,7 +160,7 @@ describe("a killed broker", () => {
     expect(await readAll(client, 't', 4)).toHaveLength(4);
   });
 
-  it("does not wait for its session to expire on an immediate restart", async () => {
+  it('does not wait for its session to expire on an immediate restart', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -172,7 +172,7 @@ describe("a killed broker", () => {
     await writeAndRead(client, 't', 4);
   });
 
-  it("is not fenced immediately when only sessions detect failures", async () => {
+  it('is not fenced immediately when only sessions detect failures', async () => {
     const properties = { 'kts.fast.failure.detection': 'false', 'broker.session.timeout.ms': '1500' };
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] }, properties);
     await cluster.start();
@@ -185,7 +185,7 @@ describe("a killed broker", () => {
 });
 
 describe('a broker without a controller', () => {
-  it("keeps serving and stops within a bounded time", async () => {
+  it('keeps serving and stops within a bounded time', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     await cluster.start();
     const client = cluster.client();
@@ -200,7 +200,7 @@ describe('a broker without a controller', () => {
     expect(cluster.member(1).said(/shut down completed/)).toBe(true);
   });
 
-  it("logs that it is waiting for one and can be stopped meanwhile", async () => {
+  it('logs that it is waiting for one and can be stopped meanwhile', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     const asked = Promise.withResolvers<void>();
     const starting = cluster.member(1).start({ 'broker.session.timeout.ms': '300' }, asked.promise);
@@ -210,12 +210,12 @@ describe('a broker without a controller', () => {
     expect(cluster.member(1).said(/no controller is known/)).toBe(true);
   });
 
-  it("does not start waiting if it was already stopped", async () => {
+  it('does not start waiting if it was already stopped', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
-    await expect(cluster.member(1).start({}, Promise.resolve())).rejects.toThrow(/the node stops/);
+    await expect(cluster.member(1).start({}, Promise.resolve())).rejects.toThrow(/the node stopped/);
   });
 
-  it("gives up after the registration timeout and names the controllers", async () => {
+  it('gives up after the registration timeout and names the controllers', async () => {
     const cluster = await makeCluster({ 1: ['broker'], 100: ['controller'] });
     const starting = cluster.member(1).start({
       'initial.broker.registration.timeout.ms': '10',
@@ -237,7 +237,7 @@ describe('a broker without a controller', () => {
   });
 });
 
-describe("when the active controller fails", () => {
+describe('when the active controller fails', () => {
   const THREE: Readonly<Record<number, readonly Role[]>> = {
     1: ['broker'],
     2: ['broker'],
@@ -246,31 +246,28 @@ describe("when the active controller fails", () => {
     103: ['controller'],
   };
 
-  it.each(['stop', 'kill'] as const)(
-    "topics being created exist once another controller leads (%s)",
-    async (how) => {
-      const cluster = await makeCluster(THREE);
-      await cluster.start();
-      const client = cluster.client();
-      await client.createTopics([{ name: 'first', partitions: 1, replicationFactor: 1 }]);
-      const names = Array.from({ length: 20 }, (_, i) => `t${i}`);
-      const creating = Promise.allSettled(
-        names.map((name) => client.createTopics([{ name, partitions: 1, replicationFactor: 1 }])),
-      );
-      const active = cluster.activeController();
-      await active?.[how]();
-      const outcomes = await creating;
-      // If the response to a creation was lost, the retry finds that the topic exists.
-      const failures = outcomes.flatMap((one) => (one.status === 'rejected' ? [String(one.reason)] : []));
-      for (const failure of failures) expect(failure).toContain('already exists');
-      expect(cluster.activeController()).not.toBe(active);
-      const listed = (await client.admin.listTopics()).map(({ name }) => name);
-      for (const name of names) expect(listed).toContain(name);
-      await writeAndRead(client, 'first', 1);
-    },
-  );
+  it.each(['stop', 'kill'] as const)('topics being created exist once another controller leads (%s)', async (how) => {
+    const cluster = await makeCluster(THREE);
+    await cluster.start();
+    const client = cluster.client();
+    await client.createTopics([{ name: 'first', partitions: 1, replicationFactor: 1 }]);
+    const names = Array.from({ length: 20 }, (_, i) => `t${i}`);
+    const creating = Promise.allSettled(
+      names.map((name) => client.createTopics([{ name, partitions: 1, replicationFactor: 1 }])),
+    );
+    const active = cluster.activeController();
+    await active?.[how]();
+    const outcomes = await creating;
+    // If the response to a creation was lost, the retry finds that the topic exists.
+    const failures = outcomes.flatMap((one) => (one.status === 'rejected' ? [String(one.reason)] : []));
+    for (const failure of failures) expect(failure).toContain('already exists');
+    expect(cluster.activeController()).not.toBe(active);
+    const listed = (await client.admin.listTopics()).map(({ name }) => name);
+    for (const name of names) expect(listed).toContain(name);
+    await writeAndRead(client, 'first', 1);
+  });
 
-  it("the other nodes can be stopped in turn, the last two without a quorum", async () => {
+  it('the other nodes can be stopped in turn, the last two without a quorum', async () => {
     const cluster = await makeCluster({ 1: BOTH, 2: BOTH, 3: BOTH });
     await cluster.start();
     const client = cluster.client();
@@ -284,7 +281,7 @@ describe("when the active controller fails", () => {
     for (const member of cluster.members) expect(member.lines.filter((line) => / ERROR /.test(line))).toEqual([]);
   });
 
-  it("killing all nodes at once loses no acknowledged record", async () => {
+  it('killing all nodes at once loses no acknowledged record', async () => {
     const cluster = await makeCluster({ 1: BOTH, 2: BOTH, 3: BOTH });
     await cluster.start();
     const client = cluster.client();

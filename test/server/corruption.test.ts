@@ -79,7 +79,7 @@ async function numbers(node: Awaited<ReturnType<Home['start']>>, from = 0): Prom
 const alarms = (lines: readonly string[]) => lines.filter((line) => / (WARN|ERROR|FATAL) /.test(line));
 const upTo = (end: number) => Array.from({ length: end }, (_, n) => n);
 
-describe("after a clean shutdown", () => {
+describe('after a clean shutdown', () => {
   it.each<[string, Kind, RegExp | null]>([
     [`${FIRST}.index`, 'garbage', null],
     [`${FIRST}.index`, 'flip', null],
@@ -105,7 +105,7 @@ describe("after a clean shutdown", () => {
       /checkpoint file .*__cluster_metadata-0\/leader-epoch-checkpoint/,
     ],
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'removed', null],
-  ])("%s, %s: all records are preserved", async (name, kind, line) => {
+  ])('%s, %s: all records are preserved', async (name, kind, line) => {
     const node = await damaged(stopped, name, kind).start();
     expect(await numbers(node)).toEqual(upTo(RECORDS));
     expect(await node.produce('t', ['60 after'])).toBe(0);
@@ -114,7 +114,7 @@ describe("after a clean shutdown", () => {
     if (line !== null) expect(said.filter((text) => line.test(text)).length, said.join('')).toBeGreaterThan(0);
   });
 
-  it("truncates a corrupt segment if it is the last one, and reports it otherwise", async () => {
+  it('truncates a corrupt segment if it is the last one, and reports it otherwise', async () => {
     const last = await damaged(stopped, `${SECOND}.log`, 'garbage').start();
     expect(await numbers(last)).toEqual(upTo(31));
     expect(alarms(last.lines).join('')).toMatch(
@@ -128,7 +128,7 @@ describe("after a clean shutdown", () => {
     expect(await numbers(first, 31)).toEqual(upTo(RECORDS).slice(31));
   });
 
-  it("takes only the directory with an ambiguous topic offline", async () => {
+  it('takes only the directory with an ambiguous topic offline', async () => {
     const node = await damaged(stopped, 't-0/partition.metadata', 'garbage').start();
     expect((await node.read('t')).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     expect(await node.produce('t', ['a'])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -143,7 +143,7 @@ describe('after a kill', () => {
     [`${SECOND}.log`, 'flip', 31],
     [`${FIRST}.log`, 'flip', 30],
     [`${FIRST}.log`, 'garbage', 0],
-  ])("%s, %s: the log ends at the first bad batch, and the dropped data is set aside", async (name, kind, end) => {
+  ])('%s, %s: the log ends at the first bad batch, and the dropped data is set aside', async (name, kind, end) => {
     const home = damaged(killed, name, kind);
     const node = await home.start();
     expect(await numbers(node)).toEqual(upTo(end));
@@ -162,7 +162,7 @@ describe('after a kill', () => {
     [`${FIRST}.timeindex`, 'cut'],
     [`${SECOND}.snapshot`, 'garbage'],
     ['replication-offset-checkpoint', 'garbage'],
-  ])("%s, %s: all records are preserved", async (name, kind) => {
+  ])('%s, %s: all records are preserved', async (name, kind) => {
     const node = await damaged(killed, name, kind).start();
     expect(await numbers(node)).toEqual(upTo(RECORDS));
   });
@@ -186,7 +186,7 @@ describe('the metadata log', () => {
   });
 });
 
-describe("unrecoverable corruption", () => {
+describe('unrecoverable corruption', () => {
   it.each<[string, Kind]>([
     ['meta.properties', 'empty'],
     ['meta.properties', 'garbage'],
@@ -196,7 +196,7 @@ describe("unrecoverable corruption", () => {
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'flip'],
     [`${METADATA}/00000000000000000000-0000000000.checkpoint`, 'empty'],
     [`${METADATA}/partition.metadata`, 'garbage'],
-  ])("%s, %s: the node does not start and names the file", async (name, kind) => {
+  ])('%s, %s: the node does not start and names the file', async (name, kind) => {
     const home = damaged(stopped, name, kind);
     await expect(home.start()).rejects.toThrow(path.join(home.directories[0] as string, name));
   });

@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
 it.each(['write', 'sync'] as const)(
-  "a node whose metadata log fails (%s) logs it and stops without a controlled shutdown",
+  'a node whose metadata log fails (%s) logs it and stops without a controlled shutdown',
   async (operation) => {
     const files = new FaultyFiles();
     const fatal = Promise.withResolvers<unknown>();
@@ -38,14 +38,14 @@ it.each(['write', 'sync'] as const)(
 
 const propertiesOf = (directory: string) => fs.readFileSync(join(directory, 'meta.properties'), 'utf8');
 
-describe("an unreadable meta.properties", () => {
+describe('an unreadable meta.properties', () => {
   let home: Home;
   beforeEach(() => {
     home = new Home({ directories: 2 });
   });
   afterEach(() => home.remove());
 
-  it("stops startup in the metadata directory, where a new directory.id would mean a different voter", async () => {
+  it('stops startup in the metadata directory, where a new directory.id would mean a different voter', async () => {
     const files = new FaultyFiles();
     const directory = home.directories[0] as string;
     const before = propertiesOf(directory);
@@ -56,7 +56,7 @@ describe("an unreadable meta.properties", () => {
     expect(propertiesOf(directory)).toBe(before);
   });
 
-  it("leaves any other directory offline and untouched", async () => {
+  it('leaves any other directory offline and untouched', async () => {
     const files = new FaultyFiles();
     const directory = home.directories[1] as string;
     const before = propertiesOf(directory);

@@ -8,8 +8,8 @@ function config(overrides: Record<string, string>): BrokerConfig {
   return BrokerConfig.from(embeddedProperties('/data', ADDRESS, new Map(Object.entries(overrides))));
 }
 
-describe("a node without a config file", () => {
-  it("listens on loopback, in both address families if available", () => {
+describe('a node without a config file', () => {
+  it('listens on loopback, in both address families if available', () => {
     const properties = embeddedProperties('/data', ADDRESS);
     expect(properties.get('listeners')).toBe(
       'PLAINTEXT://127.0.0.1:9092,LOCAL6://[::1]:9092,CONTROLLER://127.0.0.1:9093',
@@ -17,7 +17,7 @@ describe("a node without a config file", () => {
     expect(properties.get('advertised.listeners')).toBe('PLAINTEXT://localhost:9092,LOCAL6://localhost:9092');
   });
 
-  it("accepts other listeners, advertises them unchanged and finds its controller among them", () => {
+  it('accepts other listeners, advertises them unchanged and finds its controller among them', () => {
     const listeners = 'PLAINTEXT://127.0.0.1:19092,CONTROLLER://127.0.0.1:19093';
     const properties = embeddedProperties('/data', ADDRESS, new Map([['listeners', listeners]]));
     expect(properties.has('advertised.listeners')).toBe(false);
@@ -25,7 +25,7 @@ describe("a node without a config file", () => {
     expect(() => config({ listeners })).not.toThrow();
   });
 
-  it("keeps explicit listener settings", () => {
+  it('keeps explicit listener settings', () => {
     const listeners = 'PLAINTEXT://0.0.0.0:19092,CONTROLLER://127.0.0.1:19093';
     const said = { 'advertised.listeners': 'PLAINTEXT://h:1', 'controller.quorum.voters': '1@c:2' };
     const properties = embeddedProperties('/data', ADDRESS, new Map(Object.entries({ listeners, ...said })));

@@ -43,7 +43,7 @@ async function start() {
 const said = (lines: readonly string[], pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
 
 describe('when only the reserve is left', () => {
-  it("records are rejected, but a topic can still be deleted to free space", async () => {
+  it('records are rejected, but a topic can still be deleted to free space', async () => {
     const { disk, node } = await start();
     disk.usableBytes = RESERVED_BYTES;
     // Writes are accepted up to what the last space check allowed.
@@ -61,8 +61,8 @@ describe('when only the reserve is left', () => {
   });
 });
 
-describe("when the disk is completely full", () => {
-  it("metadata changes wait and are applied in order once space is available", async () => {
+describe('when the disk is completely full', () => {
+  it('metadata changes wait and are applied in order once space is available', async () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u');
@@ -83,7 +83,7 @@ describe("when the disk is completely full", () => {
     expect((await again.read('u')).values).toEqual(['after']);
   });
 
-  it("the node can still stop, and committed data survives the restart", async () => {
+  it('the node can still stop, and committed data survives the restart', async () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u').catch(() => 'not created');

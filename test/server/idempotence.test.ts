@@ -19,7 +19,7 @@ async function numbers(node: TestNode): Promise<number[]> {
   }
 }
 
-it("responds to appended batches before stopping, so that none is rejected or duplicated", {
+it('responds to appended batches before stopping, so that none is rejected or duplicated', {
   timeout: 60_000,
 }, async () => {
   const port = await freePort();

@@ -37,7 +37,7 @@ const find = (node: TestNode) =>
   );
 
 describe('a node that has just started', () => {
-  it("advertises all the APIs that it serves once its code is loaded", async () => {
+  it('advertises all the APIs that it serves once its code is loaded', async () => {
     const node = await home.start();
     // This row is among the last to load.
     await node.call(findCoordinatorRequest, findCoordinatorResponse, 3, { key: 'g', keyType: 0 });
@@ -54,7 +54,7 @@ describe('a node that has just started', () => {
     await node.stop();
   });
 
-  it("returns the offsets of its groups", async () => {
+  it('returns the offsets of its groups', async () => {
     const node = await home.start();
     await node.createTopic('t');
     expect((await find(node)).errorCode).toBe(0);

@@ -23,8 +23,8 @@ async function alter(connection: RawConnection, name: string, value: string) {
 const ask = (connection: RawConnection) =>
   connection.send(metadataRequest, metadataResponse, 12, { topics: [], allowAutoTopicCreation: false });
 
-describe("a node at its connection limit", () => {
-  it("queues clients but accepts inter-broker connections until the limit is raised", async () => {
+describe('a node at its connection limit', () => {
+  it('queues clients but accepts inter-broker connections until the limit is raised', async () => {
     home = new Home({
       properties: {
         listeners: 'PLAINTEXT://127.0.0.1:0,INSIDE://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
@@ -49,7 +49,7 @@ describe("a node at its connection limit", () => {
 });
 
 describe('a dynamic config', () => {
-  it("is logged if it has no effect and rejected if it is invalid", async () => {
+  it('is logged if it has no effect and rejected if it is invalid', async () => {
     home = new Home();
     const node = await home.start();
     const connection = await node.connect();
@@ -63,8 +63,8 @@ describe('a dynamic config', () => {
   });
 });
 
-describe("a node configured with a third-party authorizer", () => {
-  it("does not start and modifies nothing", async () => {
+describe('a node configured with a third-party authorizer', () => {
+  it('does not start and modifies nothing', async () => {
     home = new Home({ formatted: false });
     const started = home.start({ 'authorizer.class.name': 'com.example.Authorizer' });
     await expect(started).rejects.toThrow(/^authorizer\.class\.name=\S+ needs a Java plugin, which kts cannot load: /);

@@ -26,8 +26,8 @@ afterEach(async () => {
 
 const marker = (home: Home, directory = 0) => path.join(home.directories[directory] as string, '.kafka_cleanshutdown');
 
-describe("shutdown", () => {
-  it("writes the clean shutdown marker with the broker epoch, which startup removes before any write", async () => {
+describe('shutdown', () => {
+  it('writes the clean shutdown marker with the broker epoch, which startup removes before any write', async () => {
     const home = makeHome();
     const node = await home.start();
     await node.createTopic('t');
@@ -41,7 +41,7 @@ describe("shutdown", () => {
     expect(fs.existsSync(marker(home))).toBe(false);
   });
 
-  it("logs the lines that scripts wait for, in order", async () => {
+  it('logs the lines that scripts wait for, in order', async () => {
     const node = await makeHome().start();
     await node.stop();
     const said = [
@@ -56,20 +56,20 @@ describe("shutdown", () => {
     expect(said).toEqual([...said].sort((a, b) => a - b));
   });
 
-  it("does not wait for a controller that no longer knows this broker", async () => {
+  it('does not wait for a controller that no longer knows this broker', async () => {
     const node = await makeHome().start();
     const answer = await node.call(unregisterBrokerRequest, unregisterBrokerResponse, 0, { brokerId: 1 });
     expect(answer.errorCode).toBe(ErrorCode.NONE);
     await node.stop();
   });
 
-  it("can be requested twice", async () => {
+  it('can be requested twice', async () => {
     const node = await makeHome().start();
     await Promise.all([node.stop(), node.stop()]);
     expect(node.lines.filter((line) => line.includes('[KafkaRaftServer nodeId=1] shutting down'))).toHaveLength(1);
   });
 
-  it("does not wait for delayed fetches", async () => {
+  it('does not wait for delayed fetches', async () => {
     const node = await makeHome().start();
     await node.createTopic('t');
     const consumer = await node.connect();
@@ -95,7 +95,7 @@ describe("shutdown", () => {
 });
 
 describe('a restart', () => {
-  it("keeps topics and records and starts a new leader epoch", async () => {
+  it('keeps topics and records and starts a new leader epoch', async () => {
     const home = makeHome();
     let epoch = -1;
     for (const round of [0, 1, 2]) {
@@ -111,7 +111,7 @@ describe('a restart', () => {
     }
   });
 
-  it.each([0, 1])("after a kill regains leadership and keeps acknowledged records (ELR level %i)", async (level) => {
+  it.each([0, 1])('after a kill regains leadership and keeps acknowledged records (ELR level %i)', async (level) => {
     const home = makeHome();
     const node = await home.start();
     await node.createTopic('t');
@@ -136,7 +136,7 @@ describe('a restart', () => {
     expect(await again.produce('strict', ['0'])).toBe(0);
   });
 
-  it("never reuses producer ids", async () => {
+  it('never reuses producer ids', async () => {
     const home = makeHome();
     const ids = new Set<number>();
     const take = async (node: Awaited<ReturnType<Home['start']>>) => {
@@ -157,7 +157,7 @@ describe('a restart', () => {
   });
 });
 
-describe("a failed startup", () => {
+describe('a failed startup', () => {
   const refusal = (home: Home, more: Readonly<Record<string, string>> = {}) =>
     home.start(more).then(
       () => Promise.reject(new Error('it started')),
@@ -167,7 +167,7 @@ describe("a failed startup", () => {
       },
     );
 
-  it("on a port in use names the port and releases the directory", async () => {
+  it('on a port in use names the port and releases the directory', async () => {
     const taken = net.createServer();
     await new Promise<void>((resolve) => taken.listen(0, '127.0.0.1', resolve));
     const { port } = taken.address() as net.AddressInfo;
@@ -181,7 +181,7 @@ describe("a failed startup", () => {
     await node.createTopic('t');
   });
 
-  it("on a directory in use names the owner and does not disturb it", async () => {
+  it('on a directory in use names the owner and does not disturb it', async () => {
     const home = makeHome();
     const node = await home.start();
     await node.createTopic('t');
@@ -191,7 +191,7 @@ describe("a failed startup", () => {
     await home.start();
   });
 
-  it("without a formatted directory explains how to format it", async () => {
+  it('without a formatted directory explains how to format it', async () => {
     expect(await refusal(makeHome({ formatted: false }))).toBe('No readable meta.properties files found.');
     const dynamic = { 'controller.quorum.voters': '', 'controller.quorum.bootstrap.servers': '127.0.0.1:1' };
     const failure = await makeHome({ formatted: false })
@@ -200,14 +200,14 @@ describe("a failed startup", () => {
     expect(failure).toMatchObject({ hint: expect.stringContaining('kts storage format --standalone --cluster-id') });
   });
 
-  it("with data but no meta.properties warns against using a different cluster id", async () => {
+  it('with data but no meta.properties warns against using a different cluster id', async () => {
     const home = makeHome({ formatted: false });
     fs.mkdirSync(path.join(home.directories[0] as string, '__cluster_metadata-0'), { recursive: true });
     const failure = await home.start().catch((error: unknown) => error);
     expect(failure).toMatchObject({ hint: expect.stringMatching(/contains data\. Restore its meta\.properties/) });
   });
 
-  it("with a different node id or directories of two clusters names the file", async () => {
+  it('with a different node id or directories of two clusters names the file', async () => {
     const home = makeHome({ directories: 2 });
     expect(await refusal(home, { 'node.id': '7', 'controller.quorum.voters': '7@127.0.0.1:0' })).toMatch(
       /Stored node id 1 doesn't match previous node id 7 in .*d0\/meta\.properties/,
@@ -220,7 +220,7 @@ describe("a failed startup", () => {
     await home.start();
   });
 
-  it("with a TLS listener reports the missing certificate", async () => {
+  it('with a TLS listener reports the missing certificate', async () => {
     const protocols = 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT';
     expect(await refusal(makeHome(), { 'listener.security.protocol.map': protocols })).toMatch(
       /^listener PLAINTEXT uses SSL but has no certificate/,
@@ -229,7 +229,7 @@ describe("a failed startup", () => {
 });
 
 describe('two directories', () => {
-  it("can include a new empty one", async () => {
+  it('can include a new empty one', async () => {
     const home = makeHome({ directories: 2 });
     fs.rmSync(home.directories[1] as string, { recursive: true });
     const node = await home.start();
@@ -243,7 +243,7 @@ describe('two directories', () => {
     expect(hosted).toEqual([2, 2]);
   });
 
-  it("keep serving and notify the controller when one fails", async () => {
+  it('keep serving and notify the controller when one fails', async () => {
     const files = new FaultyFiles();
     const home = makeHome({ directories: 2 });
     const node = await home.start({}, files);
@@ -268,7 +268,7 @@ describe('two directories', () => {
     expect(await again.produce('t', ['again'], lost)).toBe(0);
   });
 
-  it("stop the node when the metadata directory fails", async () => {
+  it('stop the node when the metadata directory fails', async () => {
     const files = new FaultyFiles();
     const home = makeHome({ directories: 2 });
     const node = await home.start({}, files);

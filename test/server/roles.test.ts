@@ -48,7 +48,7 @@ const CONTROLLER_CODE = /^controller\/|^server\/(?:controller-node|broker-livene
 /** A KRaft node loads only the entry point of the ZooKeeper compatibility code. */
 const ZOOKEEPER_CODE = /^zookeeper\/(?!era\.ts$)/;
 
-it("a controller loads no broker code and opens no broker listener", async () => {
+it('a controller loads no broker code and opens no broker listener', async () => {
   const cluster = await TestCluster.of({ 1: ['broker'], 100: ['controller'] });
   clusters.push(cluster);
   const { modules, log } = await loadedBy(cluster, 100, 'Kafka Server started');
@@ -60,7 +60,7 @@ it("a controller loads no broker code and opens no broker listener", async () =>
   expect(fs.existsSync(path.join(cluster.root, 'n100', 'replication-offset-checkpoint'))).toBe(false);
 });
 
-it("a broker loads no controller code", async () => {
+it('a broker loads no controller code', async () => {
   const cluster = await TestCluster.of({ 1: ['broker'], 100: ['controller'] });
   clusters.push(cluster);
   await cluster.member(100).start();

@@ -2,8 +2,14 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { createDelegationTokenRequest, createDelegationTokenResponse } from '../../src/protocol/messages/create-delegation-token.ts';
-import { expireDelegationTokenRequest, expireDelegationTokenResponse } from '../../src/protocol/messages/expire-delegation-token.ts';
+import {
+  createDelegationTokenRequest,
+  createDelegationTokenResponse,
+} from '../../src/protocol/messages/create-delegation-token.ts';
+import {
+  expireDelegationTokenRequest,
+  expireDelegationTokenResponse,
+} from '../../src/protocol/messages/expire-delegation-token.ts';
 import { metadataRequest, metadataResponse } from '../../src/protocol/messages/metadata.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../src/protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../src/protocol/messages/sasl-handshake.ts';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { connect as tlsConnect } from 'node:tls';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { formatProperties } from '../../src/config/sources/properties.ts';
-import { AuthenticationError } from '../../src/protocol/authentication-error.ts';
 import { connect } from '../../src/console/connection/connect.ts';
+import { AuthenticationError } from '../../src/protocol/authentication-error.ts';
 import { certificate, certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
 import { runTool } from '../support/run-tool.ts';
 import { type Member, TestCluster } from './cluster-harness.ts';
@@ -279,7 +279,7 @@ describe('a certificate set as a dynamic config', () => {
     await controller.start(storeOf('node'));
     await client.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 1 }]);
     expect(linesWith(controller, 'CERT_HAS_EXPIRED')).toEqual([]);
-    expect(linesWith(cluster.member(2), 'without effect')).toEqual([expect.stringContaining(STORE_KEY)]);
+    expect(linesWith(cluster.member(2), 'has no effect')).toEqual([expect.stringContaining(STORE_KEY)]);
   });
 
   it('is rejected from a controller with another host name, with one log line', async () => {

@@ -9,7 +9,7 @@ const home = new Home();
 
 afterAll(() => home.remove());
 
-it("docs/reference/differences.md lists exactly the broker APIs that are not advertised", async () => {
+it('docs/reference/differences.md lists exactly the broker APIs that are not advertised', async () => {
   const text = fs.readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
   const rows = text.split('\n').filter((line) => /^\| [A-Z]/.test(line) && !line.startsWith('| APIs'));
   const skipped = rows.flatMap((row) => (row.split('|')[1] as string).split(',').map((name) => name.trim()));

@@ -20,7 +20,11 @@ import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
 import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
 import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
-import { type ReplicationQuota, replicationQuota, type ThrottledSide } from '../../broker/replication/replication-quota.ts';
+import {
+  type ReplicationQuota,
+  replicationQuota,
+  type ThrottledSide,
+} from '../../broker/replication/replication-quota.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import type { SharePartitions } from '../../broker/share/share-partitions.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
@@ -42,7 +46,10 @@ import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
+import {
+  allocateProducerIdsRequest,
+  allocateProducerIdsResponse,
+} from '../../protocol/messages/allocate-producer-ids.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';

@@ -37,7 +37,7 @@ const fetchFrom = (fetchOffset: number, session: { readonly id: number; readonly
 const sizeOf = (answer: { responses: { partitions: { records: Buffer }[] }[] }) =>
   answer.responses[0]?.partitions[0]?.records.length ?? 0;
 
-it("a consumer gets data up to its quota, then an empty throttled response, then the rest", async () => {
+it('a consumer gets data up to its quota, then an empty throttled response, then the rest', async () => {
   limit(500);
   const first = await fetchFrom(0, { id: 0, epoch: 0 });
   expect(sizeOf(first)).toBeGreaterThan(3000);
@@ -53,7 +53,7 @@ it("a consumer gets data up to its quota, then an empty throttled response, then
   expect(third.throttleTimeMs).toBeGreaterThan(6000);
 });
 
-it("a consumer throttled on its first fetch restarts its session", async () => {
+it('a consumer throttled on its first fetch restarts its session', async () => {
   limit(500);
   await fetchFrom(0, { id: 0, epoch: -1 });
   const sessions = broker.services.fetchSessions.size;
@@ -61,7 +61,7 @@ it("a consumer throttled on its first fetch restarts its session", async () => {
   expect(broker.services.fetchSessions.size).toBe(sessions);
 });
 
-it("a batch larger than the quota of all windows is still delivered", async () => {
+it('a batch larger than the quota of all windows is still delivered', async () => {
   limit(10);
   expect(sizeOf(await fetchFrom(0, { id: 0, epoch: -1 }))).toBeGreaterThan(1000);
   expect(sizeOf(await fetchFrom(1, { id: 0, epoch: -1 }))).toBe(0);
@@ -69,7 +69,7 @@ it("a batch larger than the quota of all windows is still delivered", async () =
   expect(sizeOf(await fetchFrom(1, { id: 0, epoch: -1 }))).toBeGreaterThan(1000);
 });
 
-it("followers are exempt from client quotas", async () => {
+it('followers are exempt from client quotas', async () => {
   limit(10);
   await fetchFrom(0, { id: 0, epoch: -1 });
   const answer = await fetchFrom(0, { id: 0, epoch: -1 }, 2);

@@ -32,7 +32,7 @@ function full(cache: FetchSessionCache, partitions: FetchPartitionRequest[], now
 }
 
 describe('fetch sessions', () => {
-  it("creates a session for a full request but not for a final one", () => {
+  it('creates a session for a full request but not for a final one', () => {
     const cache = cacheOf(10);
     expect(full(cache, [wanted('a', 0)]).session?.id).toBe(1);
     const final = cache.open(
@@ -43,7 +43,7 @@ describe('fetch sessions', () => {
     expect(cache.size).toBe(0);
   });
 
-  it("includes only changed partitions in an incremental response", () => {
+  it('includes only changed partitions in an incremental response', () => {
     const cache = cacheOf(10);
     const first = full(cache, [wanted('a', 0), wanted('a', 1)]);
     const { session } = first;
@@ -62,7 +62,7 @@ describe('fetch sessions', () => {
     expect(session?.entries().map(({ request }) => request.partition)).toEqual([1, 0]);
   });
 
-  it("repeats an error until it clears, then reports the partition once more", () => {
+  it('repeats an error until it clears, then reports the partition once more', () => {
     const cache = cacheOf(10);
     const { session, entries } = full(cache, [wanted('a', 0)]);
     const entry = entries[0] as CachedPartition;
@@ -74,7 +74,7 @@ describe('fetch sessions', () => {
     expect(session?.recordResponse(entry, QUIET)).toBe(false);
   });
 
-  it("rejects unknown sessions, wrong epochs and switching between topic names and ids", () => {
+  it('rejects unknown sessions, wrong epochs and switching between topic names and ids', () => {
     const cache = cacheOf(10);
     full(cache, [wanted('a', 0)]);
     const ask = (sessionId: number, epoch: number, byTopicId = false) =>
@@ -87,7 +87,7 @@ describe('fetch sessions', () => {
     expect(ask(1, 2)).toBe(ErrorCode.NONE);
   });
 
-  it("closes a session when its last partition is forgotten", () => {
+  it('closes a session when its last partition is forgotten', () => {
     const cache = cacheOf(10);
     full(cache, [wanted('a', 0)]);
     const forgotten = [{ topic: 'a', topicId: ZERO_UUID, partitions: [0] }];
@@ -99,7 +99,7 @@ describe('fetch sessions', () => {
     expect(cache.size).toBe(0);
   });
 
-  it("evicts only a sufficiently idle session when the cache is full", () => {
+  it('evicts only a sufficiently idle session when the cache is full', () => {
     const cache = cacheOf(1);
     full(cache, [wanted('a', 0)], 0);
     expect(full(cache, [wanted('b', 0)], 119_999).session).toBeNull();

@@ -24,7 +24,7 @@ afterEach(() => broker.remove());
 describe('DescribeLogDirs', () => {
   const describeDirs = (version: number, topics: object[] | null = null) => broker.ask(35, version, { topics }).answer;
 
-  it.each([1, 2, 3, 4, 5])("v%i lists the replicas in each directory", async (version) => {
+  it.each([1, 2, 3, 4, 5])('v%i lists the replicas in each directory', async (version) => {
     broker.append('t', 'a');
     const { results } = await describeDirs(version);
     expect(results.map(({ logDir }: { logDir: string }) => logDir)).toEqual(broker.directories);
@@ -35,7 +35,7 @@ describe('DescribeLogDirs', () => {
     if (version >= 4) expect(results[0].usableBytes).toBeLessThanOrEqual(results[0].totalBytes);
   });
 
-  it("returns only the requested partitions", async () => {
+  it('returns only the requested partitions', async () => {
     const { results } = await describeDirs(4, [
       { topic: 't', partitions: [1, 9] },
       { topic: 'nobody', partitions: [0] },
@@ -44,7 +44,7 @@ describe('DescribeLogDirs', () => {
     expect(results[1].topics).toEqual([]);
   });
 
-  it.each(['that has failed', 'whose disk is gone without notice'])("reports a directory %s", async (how) => {
+  it.each(['that has failed', 'whose disk is gone without notice'])('reports a directory %s', async (how) => {
     const directory = broker.directories[1] as string;
     if (how === 'that has failed') broker.logs.failDirectory(directory, 'gone', new Error('EIO'));
     else fs.rmSync(directory, { recursive: true });
@@ -69,13 +69,13 @@ describe('ListConfigResources', () => {
     );
   });
 
-  it("v0 lists only client metrics", async () => {
+  it('v0 lists only client metrics', async () => {
     expect((await list(0)).configResources.map(({ resourceName }: { resourceName: string }) => resourceName)).toEqual([
       'm',
     ]);
   });
 
-  it("v1 lists all resources or the requested types, without duplicates", async () => {
+  it('v1 lists all resources or the requested types, without duplicates', async () => {
     expect(rows(await list(1)).sort()).toEqual(['16 m', '2 t', '2 u', '32 g', '4 1', '8 1']);
     expect(rows(await list(1, [GROUP, TOPIC, GROUP]))).toEqual(['32 g', '2 t', '2 u']);
     expect((await list(1, [TOPIC, 3])).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
@@ -95,7 +95,7 @@ describe('DescribeConfigs', () => {
     return found && [found.value, found.configSource];
   };
 
-  it.each([1, 2, 3, 4])("v%i returns topic, broker and default values for a topic", async (version) => {
+  it.each([1, 2, 3, 4])('v%i returns topic, broker and default values for a topic', async (version) => {
     broker.apply(
       configRecord(TOPIC, 't', 'retention.ms', '1000'),
       configRecord(BROKER, '', 'log.retention.bytes', '77'),
@@ -111,13 +111,13 @@ describe('DescribeConfigs', () => {
     expect(configOf(result, 'segment.bytes')).toEqual(['1073741824', 5]);
   });
 
-  it("returns only the requested keys", async () => {
+  it('returns only the requested keys', async () => {
     const result = await describeConfigs(TOPIC, 't', ['retention.ms', 'no.such.key']);
     expect(result.configs.map(({ name }: { name: string }) => name)).toEqual(['retention.ms']);
     expect((await describeConfigs(TOPIC, 't', [])).configs.length).toBeGreaterThan(20);
   });
 
-  it("describes this broker and the cluster default, but no other broker", async () => {
+  it('describes this broker and the cluster default, but no other broker', async () => {
     broker.apply(
       configRecord(BROKER, '1', 'log.cleaner.threads', '2'),
       configRecord(BROKER, '', 'log.retention.ms', '5'),
@@ -135,7 +135,7 @@ describe('DescribeConfigs', () => {
     expect(await describeConfigs(type, name)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
   });
 
-  it("supports groups and client metrics and rejects other resource types", async () => {
+  it('supports groups and client metrics and rejects other resource types', async () => {
     broker.apply(configRecord(GROUP, 'g', 'consumer.session.timeout.ms', '50000'));
     expect(configOf(await describeConfigs(GROUP, 'g'), 'consumer.session.timeout.ms')?.[0]).toBe('50000');
     expect((await describeConfigs(CLIENT_METRICS, 'm')).errorCode).toBe(0);
@@ -150,7 +150,7 @@ describe('DescribeConfigs', () => {
   });
 });
 
-describe("a request that alters configs", () => {
+describe('a request that alters configs', () => {
   const ALTER_CONFIGS = 33;
   const INCREMENTAL_ALTER_CONFIGS = 44;
   type Resource = readonly [type: number, name: string, key: string, value: string | null];
@@ -191,7 +191,7 @@ describe("a request that alters configs", () => {
     );
   }
 
-  it("is forwarded unchanged", async () => {
+  it('is forwarded unchanged', async () => {
     expect(await alter([TOPIC, 't', 'retention.ms', '5'], [BROKER, '1', 'log.cleaner.threads', '2'])).toEqual({
       t: 0,
       1: 0,
@@ -199,7 +199,7 @@ describe("a request that alters configs", () => {
     expect(passedOn).toEqual([['t', '1']]);
   });
 
-  it("may be a no-op, even where deleting all configs at once would be invalid", async () => {
+  it('may be a no-op, even where deleting all configs at once would be invalid', async () => {
     broker.apply(configRecord(BROKER, '1', 'num.io.threads', '30'));
     const resources = [{ resourceType: BROKER, resourceName: '1', configs: [] }];
     const codeOf = async (apiKey: number) =>
@@ -208,7 +208,7 @@ describe("a request that alters configs", () => {
     expect(await codeOf(ALTER_CONFIGS)).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it("is forwarded without the resources that this broker rejects", async () => {
+  it('is forwarded without the resources that this broker rejects', async () => {
     const refused = await alter(
       [TOPIC, 't', 'retention.ms', '5'],
       [BROKER, '2', 'log.cleaner.threads', '2'],
@@ -229,7 +229,7 @@ describe("a request that alters configs", () => {
     expect(answer.responses).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }]);
   });
 
-  it("is not forwarded when no resources remain", async () => {
+  it('is not forwarded when no resources remain', async () => {
     expect(await alter([BROKER, '1', 'listeners', 'x'])).toEqual({ 1: ErrorCode.INVALID_REQUEST });
     expect(await alter([BROKER, '1', 'log.cleaner.threads', 'many'])).toEqual({ 1: ErrorCode.INVALID_REQUEST });
     expect(passedOn).toEqual([]);
@@ -243,7 +243,7 @@ describe("a request that alters configs", () => {
   });
 });
 
-describe("a forwarded request", () => {
+describe('a forwarded request', () => {
   const cases: readonly (readonly [string, number, number, object, (answer: never) => number])[] = [
     [
       'CreateTopics',
@@ -311,7 +311,7 @@ describe("a forwarded request", () => {
   ];
 
   it.each(cases)(
-    "(%s) gets its own error response when there is no controller",
+    '(%s) gets its own error response when there is no controller',
     async (_name, apiKey, version, request, codeOf) => {
       broker.controller.forward = () => {
         throw new KafkaError(ErrorCode.NOT_CONTROLLER, 'nobody there');
@@ -331,7 +331,7 @@ describe("a forwarded request", () => {
   });
 });
 
-it("a fenced broker still serves configs", async () => {
+it('a fenced broker still serves configs', async () => {
   broker.apply(brokerRecord(2));
   const answer = await broker.ask(74, 1, { resourceTypes: [BROKER] }).answer;
   expect(answer.configResources).toHaveLength(2);

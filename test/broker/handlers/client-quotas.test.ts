@@ -72,6 +72,6 @@ it.each<[code: number, message: string, ...components: Component[]]>([
     ['user', SPECIFIED, null],
     ['user', DEFAULT, null],
   ],
-])("rejects with %i %s", async (errorCode, errorMessage, ...components) => {
+])('rejects with %i %s', async (errorCode, errorMessage, ...components) => {
   expect(await describe(components, false)).toMatchObject({ errorCode, errorMessage, entries: null });
 });

@@ -43,7 +43,7 @@ describe('without credentials of its own', () => {
   it.each([
     ['nobody', undefined],
     ['a token', { ...ALICE, tokenAuthenticated: true }],
-  ])("a client authenticated with %s cannot use the token APIs", async (_with, principal) => {
+  ])('a client authenticated with %s cannot use the token APIs', async (_with, principal) => {
     const refused = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED };
     const hmac = Buffer.alloc(1);
     expect(await ask(CREATE, { renewers: [], maxLifetimeMs: -1 }, principal)).toMatchObject(refused);
@@ -71,20 +71,20 @@ describe('a token', () => {
     expect(await idsFor(user('eve'))).toEqual([]);
   });
 
-  it("matches an owner filter that names its owner or a renewer", async () => {
+  it('matches an owner filter that names its owner or a renewer', async () => {
     expect(await idsFor(ALICE, ['carol'])).toEqual([]);
     expect(await idsFor(ALICE, ['carol', 'bob'])).toEqual(['of-alice']);
     expect(await idsFor(ALICE, [])).toEqual([]);
   });
 
-  it("is visible to the client that requested it for another user", async () => {
+  it('is visible to the client that requested it for another user', async () => {
     broker.apply(token('of-dave', 'User:dave', [], 'User:agent'));
     expect(await idsFor(user('agent'))).toEqual(['of-dave']);
     expect(await idsFor(user('agent'), ['agent'])).toEqual(['of-dave']);
     expect(await idsFor(user('dave'), ['agent'])).toEqual(['of-dave']);
   });
 
-  it("includes its HMAC", async () => {
+  it('includes its HMAC', async () => {
     const { tokens } = await ask(DESCRIBE, { owners: null }, ALICE);
     expect(tokens).toMatchObject([
       {
@@ -95,7 +95,7 @@ describe('a token', () => {
     ]);
   });
 
-  it("for another user requires permission, and its renewers must be users", async () => {
+  it('for another user requires permission, and its renewers must be users', async () => {
     const create = async (principal: Principal, renewer = 'User') => {
       const request = {
         ...{ ownerPrincipalType: 'User', ownerPrincipalName: 'alice', maxLifetimeMs: -1 },

@@ -45,7 +45,7 @@ function refused(row: ApiRow, apiVersion: number): unknown {
   return row.errorResponse(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'why', context);
 }
 
-it("can be encoded in every version", () => {
+it('can be encoded in every version', () => {
   const deps = { controller: {}, authorization: {}, config: {} } as never;
   const rows = [
     ...brokerRows(deps),

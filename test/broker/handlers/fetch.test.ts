@@ -104,7 +104,7 @@ afterEach(() => broker.remove());
 
 describe('a fetch', () => {
   it.each([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18])(
-    "v%i returns the records from an offset",
+    'v%i returns the records from an offset',
     async (version) => {
       broker.append('t', 'a', 'b', 'c');
       const answer = await ask([{ fetchOffset: 1 }], { version }).answer;
@@ -115,13 +115,13 @@ describe('a fetch', () => {
     },
   );
 
-  it("returns the whole batch that contains the offset, as stored", async () => {
+  it('returns the whole batch that contains the offset, as stored', async () => {
     broker.partition('t').append(records({ compression: CODEC.gzip }, 'a', 'b', 'c'), false);
     const answer = await fetch({ fetchOffset: 2 });
     expect(Buffer.from(answer.records).equals(readAll(broker.partition('t').log)[0]?.bytes as Buffer)).toBe(true);
   });
 
-  it("returns nothing above the high watermark", async () => {
+  it('returns nothing above the high watermark', async () => {
     broker.append('waiting', 'a', 'b');
     expect(await fetch({ topic: 'waiting' })).toMatchObject({ errorCode: 0, highWatermark: 0 });
     expect(sizeOf(await fetch({ topic: 'waiting', fetchOffset: 2 }))).toBe(0);
@@ -129,21 +129,21 @@ describe('a fetch', () => {
     expect(values(await fetch({ topic: 'waiting' }))).toEqual(['a', 'b']);
   });
 
-  it("lists no aborted transactions for read_committed when there are none", async () => {
+  it('lists no aborted transactions for read_committed when there are none', async () => {
     broker.append('t', 'a');
     expect((await fetch({}, { isolationLevel: 1 })).abortedTransactions).toEqual([]);
     expect((await fetch({}, { isolationLevel: 0 })).abortedTransactions).toBeNull();
   });
 });
 
-describe("fetch limits", () => {
+describe('fetch limits', () => {
   const SIZE = records({}, 'x'.repeat(1000)).length;
 
   beforeEach(() => {
     for (const topic of ['t', 'u']) broker.append(topic, ...Array.from({ length: 5 }, () => 'x'.repeat(1000)));
   });
 
-  it("apply per partition and per response", async () => {
+  it('apply per partition and per response', async () => {
     expect(sizeOf(await fetch({ partitionMaxBytes: 2 * SIZE }))).toBe(2 * SIZE);
     const both = await ask([{}, { topic: 'u' }], { maxBytes: 7 * SIZE }).answer;
     expect(both.responses.map(({ partitions }: { partitions: never[] }) => sizeOf(partitions[0] as never))).toEqual([
@@ -152,7 +152,7 @@ describe("fetch limits", () => {
     ]);
   });
 
-  it.each([0, 1, SIZE - 1])("of %i bytes still allow the first batch of a response", async (limit) => {
+  it.each([0, 1, SIZE - 1])('of %i bytes still allow the first batch of a response', async (limit) => {
     const both = await ask([{ partitionMaxBytes: limit }, { topic: 'u', partitionMaxBytes: limit }], {
       maxBytes: limit,
     }).answer;
@@ -160,7 +160,7 @@ describe("fetch limits", () => {
     expect(sizeOf(both.responses[1].partitions[0])).toBeLessThan(SIZE);
   });
 
-  it("skip a partition whose first batch exceeds the remaining bytes", async () => {
+  it('skip a partition whose first batch exceeds the remaining bytes', async () => {
     const both = await ask([{ fetchOffset: 4 }, { topic: 'u' }], { maxBytes: 2 * SIZE - 1 }).answer;
     expect(sizeOf(both.responses[0].partitions[0])).toBe(SIZE);
     expect(sizeOf(both.responses[1].partitions[0])).toBe(0);
@@ -168,13 +168,13 @@ describe("fetch limits", () => {
     expect(sizeOf(small.responses[1].partitions[0])).toBe(0);
   });
 
-  it("are waived for the first partition that has data", async () => {
+  it('are waived for the first partition that has data', async () => {
     const both = await ask([{ partition: 1 }, { topic: 'u' }], { maxBytes: 1 }).answer;
     expect(sizeOf(both.responses[0].partitions[0])).toBe(0);
     expect(sizeOf(both.responses[1].partitions[0])).toBe(SIZE);
   });
 
-  it("shrink to 64 KB when the response memory budget is exhausted", async () => {
+  it('shrink to 64 KB when the response memory budget is exhausted', async () => {
     broker.append('t', ...Array.from({ length: 3 }, () => 'x'.repeat(40_000)));
     broker.responseBytesLeft = 0;
     const size = sizeOf(await fetch());
@@ -186,8 +186,8 @@ describe("fetch limits", () => {
   });
 });
 
-describe("a delayed fetch", () => {
-  it("completes as soon as enough bytes are available", async () => {
+describe('a delayed fetch', () => {
+  it('completes as soon as enough bytes are available', async () => {
     const asked = ask([{}, { topic: 'u' }], { maxWaitMs: 500, minBytes: 100 });
     await turn();
     expect(asked.settled()).toBeUndefined();
@@ -201,7 +201,7 @@ describe("a delayed fetch", () => {
     expect(broker.partition('t').waiters.size).toBe(0);
   });
 
-  it("returns the available data when it times out", async () => {
+  it('returns the available data when it times out', async () => {
     const asked = ask([{}], { maxWaitMs: 500, minBytes: 1000 });
     broker.append('t', 'a');
     broker.time.advance(499);
@@ -211,7 +211,7 @@ describe("a delayed fetch", () => {
     expect(values((await asked.answer).responses[0].partitions[0])).toEqual(['a']);
   });
 
-  it("waits for committed records, not just appended ones", async () => {
+  it('waits for committed records, not just appended ones', async () => {
     const asked = ask([{ topic: 'waiting' }], { maxWaitMs: 500 });
     broker.append('waiting', 'a');
     await turn();
@@ -220,7 +220,7 @@ describe("a delayed fetch", () => {
     expect(values((await asked.answer).responses[0].partitions[0])).toEqual(['a']);
   });
 
-  it.each([12, 13])("completes when its topic is deleted (v%i)", async (version) => {
+  it.each([12, 13])('completes when its topic is deleted (v%i)', async (version) => {
     const asked = ask([{}], { version, maxWaitMs: 500 });
     await turn();
     broker.apply(removeTopic(topicId(0)));
@@ -230,14 +230,14 @@ describe("a delayed fetch", () => {
     expect(broker.time.timerCount).toBeLessThanOrEqual(2);
   });
 
-  it("completes when the topic is deleted and immediately recreated", async () => {
+  it('completes when the topic is deleted and immediately recreated', async () => {
     const asked = ask([{}], { version: 13, maxWaitMs: 500 });
     await turn();
     broker.apply(removeTopic(topicId(0)), ...topicRecords('t', { id: topicId(9) }));
     expect((await asked.answer).responses[0].partitions[0].errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it("completes when leadership is lost", async () => {
+  it('completes when leadership is lost', async () => {
     const asked = ask([{ id: topicId(2), currentLeaderEpoch: 0 }], { maxWaitMs: 500, version: 16 });
     await turn();
     broker.apply(partitionChange(topicId(2), 0, { leader: 2 }));
@@ -247,7 +247,7 @@ describe("a delayed fetch", () => {
     });
   });
 
-  it("completes when its log directory fails", async () => {
+  it('completes when its log directory fails', async () => {
     const asked = ask([{}], { maxWaitMs: 500 });
     await turn();
     broker.logs.failDirectory(broker.directories[0] as string, 'the disk is gone', new Error('EIO'));
@@ -268,14 +268,14 @@ describe("a delayed fetch", () => {
     expect(asked.settled()).toBeUndefined();
   });
 
-  it("is checked once for all appends in one turn", async () => {
+  it('is checked once for all appends in one turn', async () => {
     const asked = ask([{}], { maxWaitMs: 500, minBytes: 1 });
     await turn();
     broker.append('t', 'a', 'b', 'c');
     expect(values((await asked.answer).responses[0].partitions[0])).toEqual(['a', 'b', 'c']);
   });
 
-  it("is not delayed if it has an error or no partitions", async () => {
+  it('is not delayed if it has an error or no partitions', async () => {
     const refused = await ask([{}, { topic: 'nobody' }], { maxWaitMs: 500 }).answer;
     expect(refused.responses[1].partitions[0].errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect((await ask([], { maxWaitMs: 500 }).answer).responses).toEqual([]);
@@ -283,20 +283,20 @@ describe("a delayed fetch", () => {
   });
 });
 
-describe("fetch errors", () => {
-  it.each([-1, 4])("offset %i is out of range", async (fetchOffset) => {
+describe('fetch errors', () => {
+  it.each([-1, 4])('offset %i is out of range', async (fetchOffset) => {
     broker.append('t', 'a', 'b', 'c');
     expect((await fetch({ fetchOffset })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
   });
 
-  it("offsets below the log start offset after DeleteRecords", async () => {
+  it('offsets below the log start offset after DeleteRecords', async () => {
     broker.append('t', 'a', 'b', 'c');
     broker.partition('t').deleteRecordsBefore(2);
     expect((await fetch({ fetchOffset: 1 })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
     expect(await fetch({ fetchOffset: 2 })).toMatchObject({ errorCode: 0, logStartOffset: 2 });
   });
 
-  it("stale or unknown leader epochs", async () => {
+  it('stale or unknown leader epochs', async () => {
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     expect(await fetch({ currentLeaderEpoch: 0 }, { version: 16 })).toMatchObject({
       errorCode: ErrorCode.FENCED_LEADER_EPOCH,
@@ -306,7 +306,7 @@ describe("fetch errors", () => {
     expect((await fetch({ currentLeaderEpoch: 1 })).errorCode).toBe(0);
   });
 
-  it("unknown partitions and partitions led by other brokers", async () => {
+  it('unknown partitions and partitions led by other brokers', async () => {
     expect((await fetch({ topic: 'following' }, { version: 10 })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect((await fetch({ topic: 'elsewhere' })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect((await fetch({ partition: 9 })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -315,7 +315,7 @@ describe("fetch errors", () => {
     expect(byId.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
   });
 
-  it("an offset beyond the end of its epoch returns the diverging epoch", async () => {
+  it('an offset beyond the end of its epoch returns the diverging epoch', async () => {
     broker.append('t', 'a', 'b');
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     broker.append('t', 'c');
@@ -327,8 +327,8 @@ describe("fetch errors", () => {
   });
 });
 
-describe("corrupt records on disk", () => {
-  it("return an error to readers and are logged once", async () => {
+describe('corrupt records on disk', () => {
+  it('return an error to readers and are logged once', async () => {
     broker.append('t', 'a', 'b', 'c');
     const file = join(broker.partition('t').log.path, '00000000000000000000.log');
     const bytes = fs.readFileSync(file);
@@ -344,7 +344,7 @@ describe("corrupt records on disk", () => {
 });
 
 describe('fetch sessions', () => {
-  it.each([7, 12, 13, 18])("v%i: send only changes in the request and the response", async (version) => {
+  it.each([7, 12, 13, 18])('v%i: send only changes in the request and the response', async (version) => {
     broker.append('t', 'a');
     const wanted = [{}, { partition: 1 }, { topic: 'u', id: topicId(1) }];
     const full = await ask(wanted, { version, sessionEpoch: 0 }).answer;
@@ -365,7 +365,7 @@ describe('fetch sessions', () => {
     expect(wrong).toMatchObject({ errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, sessionId: 0, responses: [] });
   });
 
-  it("wait on all of their partitions", async () => {
+  it('wait on all of their partitions', async () => {
     const full = await ask([{}, { topic: 'u' }], { sessionEpoch: 0 }).answer;
     const waiting = ask([], { sessionId: full.sessionId, sessionEpoch: 1, maxWaitMs: 500 });
     await turn();
@@ -374,7 +374,7 @@ describe('fetch sessions', () => {
     expect(answer.responses.map(({ topic }: { topic: string }) => topic)).toEqual(['u']);
   });
 
-  it("first serve the partitions that returned nothing last time", async () => {
+  it('first serve the partitions that returned nothing last time', async () => {
     for (const topic of ['t', 'u']) broker.append(topic, 'x'.repeat(100), 'y'.repeat(100));
     const full = await ask([{}, { topic: 'u' }], { sessionEpoch: 0, maxBytes: 100 }).answer;
     expect(sizeOf(full.responses[1].partitions[0])).toBe(0);
@@ -382,7 +382,7 @@ describe('fetch sessions', () => {
     expect(next.responses.map(({ topic }: { topic: string }) => topic)).toEqual(['u']);
   });
 
-  it("are rejected when unknown, and are closed by epoch -1", async () => {
+  it('are rejected when unknown, and are closed by epoch -1', async () => {
     const unknown = await ask([], { sessionId: 77, sessionEpoch: 1 }).answer;
     expect(unknown).toMatchObject({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, responses: [] });
     const full = await ask([{}], { sessionEpoch: 0 }).answer;
@@ -390,7 +390,7 @@ describe('fetch sessions', () => {
     expect(broker.services.fetchSessions.size).toBe(0);
   });
 
-  it("report a deleted topic as unknown until the client forgets it", async () => {
+  it('report a deleted topic as unknown until the client forgets it', async () => {
     const full = await ask([{}, { topic: 'u' }], { version: 12, sessionEpoch: 0 }).answer;
     broker.apply(removeTopic(topicId(1)));
     for (const sessionEpoch of [1, 2]) {
@@ -404,7 +404,7 @@ describe('fetch sessions', () => {
 });
 
 describe('librdkafka', () => {
-  it("is the only client whose large responses are briefly delayed", async () => {
+  it('is the only client whose large responses are briefly delayed', async () => {
     broker.apply(configRecord(2, 't', 'max.message.bytes', '2000000'));
     broker.append('t', 'x'.repeat(300_000));
     const paced = ask([{}], {}, { clientSoftwareName: 'librdkafka' });

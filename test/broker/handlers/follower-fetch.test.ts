@@ -91,7 +91,7 @@ afterEach(() => broker.remove());
 
 describe('a follower', () => {
   it.each([13, 14, 15, 16, 17, 18])(
-    "reads to the log end offset and thereby reports its position (v%i)",
+    'reads to the log end offset and thereby reports its position (v%i)',
     async (version) => {
       broker.append('t', 'a', 'b');
       const first = await fetch({}, { version });
@@ -102,7 +102,7 @@ describe('a follower', () => {
     },
   );
 
-  it("wakes on an append without receiving the new records in that response", async () => {
+  it('wakes on an append without receiving the new records in that response', async () => {
     const asked = ask([{}, { topic: 1 }], { maxWaitMs: 500 });
     await turn();
     expect(asked.settled()).toBeUndefined();
@@ -116,7 +116,7 @@ describe('a follower', () => {
     expect(broker.partition('u').appended.waiters.size).toBe(0);
   });
 
-  it("gets records of all partitions while slow consumers exhaust the response memory", async () => {
+  it('gets records of all partitions while slow consumers exhaust the response memory', async () => {
     broker.append('t', 'a', 'b');
     broker.append('u', 'c');
     broker.responseBytesLeft = 0;
@@ -126,7 +126,7 @@ describe('a follower', () => {
     ]);
   });
 
-  it("keeps a session in which an idle partition is not read but stays in sync", async () => {
+  it('keeps a session in which an idle partition is not read but stays in sync', async () => {
     const full = await ask([{}, { topic: 1 }], { session: [0, 0] }).answer;
     const id = full.sessionId;
     expect(full.responses).toHaveLength(2);
@@ -142,7 +142,7 @@ describe('a follower', () => {
     expect(forgotten.responses).toEqual([]);
   });
 
-  it("returns early when a new partition needs it, and waits only briefly until it fetches that partition", async () => {
+  it('returns early when a new partition needs it, and waits only briefly until it fetches that partition', async () => {
     const both = [{}, { topic: 1 }];
     await ask(both).answer;
     const asked = ask(both, { maxWaitMs: 500 });
@@ -164,7 +164,7 @@ describe('a follower', () => {
     await whole.answer;
   });
 
-  it("is not awaited by a partition whose ISR it left or whose leader moved", async () => {
+  it('is not awaited by a partition whose ISR it left or whose leader moved', async () => {
     const { awaited } = broker.replicas;
     expect(awaited.has(2)).toBe(true);
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
@@ -177,7 +177,7 @@ describe('a follower', () => {
     expect(awaited.has(2)).toBe(false);
   });
 
-  it("receives the diverging epoch, and its offset is not counted", async () => {
+  it('receives the diverging epoch, and its offset is not counted', async () => {
     broker.append('t', 'a', 'b');
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     broker.append('t', 'c');
@@ -187,7 +187,7 @@ describe('a follower', () => {
     expect(highWatermark()).toBe(0);
   });
 
-  it("is rejected for a wrong epoch, topic, replica id or offset", async () => {
+  it('is rejected for a wrong epoch, topic, replica id or offset', async () => {
     broker.append('t', 'a');
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     const codeOf = async (wanted: Wanted, shape: Shape = {}) => (await fetch(wanted, shape)).errorCode;
@@ -208,7 +208,7 @@ describe('a follower', () => {
     expect(moved.nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: null }]);
   });
 
-  it("is proposed for the ISR once it reaches the high watermark", async () => {
+  it('is proposed for the ISR once it reaches the high watermark', async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
     broker.append('t', 'a');
     await fetch();
@@ -231,7 +231,7 @@ describe('a throttled follower', () => {
     broker.append('t', 'x'.repeat(1000));
   });
 
-  it("outside the ISR gets nothing above the rate until time passes", async () => {
+  it('outside the ISR gets nothing above the rate until time passes', async () => {
     expect(values(await fetch())).toHaveLength(1);
     expect(values(await fetch())).toHaveLength(0);
     expect((await fetch()).errorCode).toBe(0);
@@ -239,12 +239,12 @@ describe('a throttled follower', () => {
     expect(values(await fetch())).toHaveLength(1);
   });
 
-  it("in the ISR is not throttled", async () => {
+  it('in the ISR is not throttled', async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1, 2] }));
     for (let i = 0; i < 3; i++) expect(values(await fetch())).toHaveLength(1);
   });
 
-  it("gets partitions that are not listed as throttled", async () => {
+  it('gets partitions that are not listed as throttled', async () => {
     broker.apply(partitionChange(topicId(1), 0, { isr: [1] }));
     broker.append('u', 'x'.repeat(1000));
     await fetch();
@@ -276,7 +276,7 @@ describe('DeleteRecords', () => {
     expect((await asked.answer).topics[0].partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 2 });
   });
 
-  it("times out", async () => {
+  it('times out', async () => {
     const asked = deleteRecords();
     await turn();
     broker.time.advance(1000);
@@ -284,7 +284,7 @@ describe('DeleteRecords', () => {
     expect(broker.partition('t').log.logStartOffset).toBe(2);
   });
 
-  it("fails when leadership is lost", async () => {
+  it('fails when leadership is lost', async () => {
     const asked = deleteRecords();
     await turn();
     broker.apply(partitionChange(topicId(0), 0, { leader: 2 }));
@@ -311,7 +311,7 @@ describe('a consumer in a rack (KIP-392)', () => {
     expect(highWatermark()).toBe(1);
   });
 
-  it("is redirected, without records, to the most caught-up replica in its rack", async () => {
+  it('is redirected, without records, to the most caught-up replica in its rack', async () => {
     const answer = await consume('r2');
     expect(answer).toMatchObject({ errorCode: 0, preferredReadReplica: 3, highWatermark: 1 });
     expect(values(answer)).toEqual([]);
@@ -326,13 +326,13 @@ describe('a consumer in a rack (KIP-392)', () => {
     expect(values(await consume(rack))).toEqual(['a']);
   });
 
-  it("is redirected only to ISR members that have the requested offset", async () => {
+  it('is redirected only to ISR members that have the requested offset', async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1, 2] }));
     expect((await consume('r2')).preferredReadReplica).toBe(2);
     expect((await consume('r2', { fetchOffset: 2 })).preferredReadReplica).toBe(-1);
   });
 
-  it("can read committed records from a follower", async () => {
+  it('can read committed records from a follower', async () => {
     broker.partition('t').log.highWatermark = 2;
     broker.apply(partitionChange(topicId(0), 0, { leader: 2 }));
     expect(values(await consume('r1'))).toEqual(['a', 'b']);

@@ -61,7 +61,7 @@ function metadata(version: number, topics: Topics, more: object = {}, asking: As
 const namesOf = (answer: { topics: readonly { name: string }[] }) => answer.topics.map(({ name }) => name);
 
 describe('Metadata', () => {
-  it.each(versions(0, 13))("v%i returns all topics", async (version) => {
+  it.each(versions(0, 13))('v%i returns all topics', async (version) => {
     const answer = await metadata(version, null);
     expect(namesOf(answer)).toEqual(['__consumer_offsets', 'a', 'b', 'lost', 'two']);
     expect(answer.brokers).toMatchObject([{ nodeId: 1, host: 'host1', port: 9092 }]);
@@ -83,12 +83,12 @@ describe('Metadata', () => {
     if (version >= 7) expect(two.partitions[0].leaderEpoch).toBe(0);
   });
 
-  it("v1 and later treat an empty list as no topics", async () => {
+  it('v1 and later treat an empty list as no topics', async () => {
     expect((await metadata(1, [])).topics).toEqual([]);
     expect((await metadata(13, [])).topics).toEqual([]);
   });
 
-  it.each(versions(0, 13))("v%i returns errors for unknown topics", async (version) => {
+  it.each(versions(0, 13))('v%i returns errors for unknown topics', async (version) => {
     const answer = await metadata(version, ['b', 'nobody', 'no topic ']);
     expect(answer.topics[1]).toMatchObject({
       name: 'nobody',
@@ -98,7 +98,7 @@ describe('Metadata', () => {
     expect(answer.topics[2]).toMatchObject({ name: 'no topic ', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION });
   });
 
-  it.each([10, 11])("v%i has a topic id field but rejects topic ids", async (version) => {
+  it.each([10, 11])('v%i has a topic id field but rejects topic ids', async (version) => {
     const answer = await metadata(version, [{ id: topicId(1) }, 'b']);
     const codes = answer.topics.map(({ errorCode }: { errorCode: number }) => errorCode);
     expect(codes).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST]);
@@ -112,12 +112,12 @@ describe('Metadata', () => {
     expect(answer.topics[1]).toMatchObject({ name: null, topicId: topicId(20), errorCode: ErrorCode.UNKNOWN_TOPIC_ID });
   });
 
-  it("returns a topic once when it is requested twice", async () => {
+  it('returns a topic once when it is requested twice', async () => {
     expect(namesOf(await metadata(9, ['b', 'nobody', 'b', 'nobody']))).toEqual(['b', 'nobody']);
     expect(namesOf(await metadata(12, [{ id: topicId(1) }, { id: topicId(1) }]))).toEqual(['a']);
   });
 
-  it("reflects metadata changes", async () => {
+  it('reflects metadata changes', async () => {
     broker.apply(unfence(2));
     const answer = await metadata(12, ['lost', 'two']);
     expect(answer.brokers).toMatchObject([{ nodeId: 1 }, { nodeId: 2, rack: 'r2' }]);
@@ -136,7 +136,7 @@ describe('Metadata', () => {
     expect(answer.topics[1].partitions[0]).toMatchObject({ errorCode: 0, leaderId: 2 });
   });
 
-  it.each([0, 5, 6])("v%i uses the error codes that it supports", async (version) => {
+  it.each([0, 5, 6])('v%i uses the error codes that it supports', async (version) => {
     const codeOf = async (topic: string, listenerName?: string) =>
       (await metadata(version, [topic], {}, listenerName ? { listenerName } : {})).topics[0].partitions[0].errorCode;
     expect(await codeOf('two')).toBe(version === 0 ? ErrorCode.REPLICA_NOT_AVAILABLE : 0);
@@ -147,7 +147,7 @@ describe('Metadata', () => {
     );
   });
 
-  it("marks a replica offline when its directory is lost or its broker lacks the listener", async () => {
+  it('marks a replica offline when its directory is lost or its broker lacks the listener', async () => {
     broker.apply(unfence(2));
     const offline = async (listenerName?: string) =>
       (await metadata(12, ['two'], {}, listenerName ? { listenerName } : {})).topics[0].partitions[0].offlineReplicas;
@@ -157,7 +157,7 @@ describe('Metadata', () => {
     expect(await offline()).toEqual([2]);
   });
 
-  it("returns authorized operations on request", async () => {
+  it('returns authorized operations on request', async () => {
     const flags = { includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true };
     const answer = await metadata(8, ['b'], flags);
     expect(answer.topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
@@ -167,7 +167,7 @@ describe('Metadata', () => {
   });
 });
 
-describe("Metadata with automatic topic creation", () => {
+describe('Metadata with automatic topic creation', () => {
   const asked: (readonly string[])[] = [];
 
   beforeEach(() => {
@@ -182,19 +182,19 @@ describe("Metadata with automatic topic creation", () => {
     };
   });
 
-  it.each([0, 3, 4, 12])("v%i returns the leader of the created topic", async (version) => {
+  it.each([0, 3, 4, 12])('v%i returns the leader of the created topic', async (version) => {
     const answer = await metadata(version, ['b', 'new'], version >= 4 ? { allowAutoTopicCreation: true } : {});
     expect(asked).toEqual([['new']]);
     expect(answer.topics[1]).toMatchObject({ name: 'new', errorCode: 0, partitions: [{ errorCode: 0, leaderId: 1 }] });
     expect(broker.partition('new').isLeader).toBe(true);
   });
 
-  it("reports why a topic could not be created", async () => {
+  it('reports why a topic could not be created', async () => {
     const answer = await metadata(4, ['not!good'], { allowAutoTopicCreation: true });
     expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, partitions: [] });
   });
 
-  it("creates topics only by name, and only if both client and config allow it", async () => {
+  it('creates topics only by name, and only if both client and config allow it', async () => {
     await metadata(4, ['new']);
     await metadata(12, [{ id: topicId(20) }], { allowAutoTopicCreation: true });
     await metadata(4, null, { allowAutoTopicCreation: true });
@@ -212,7 +212,7 @@ describe('DescribeCluster', () => {
   const describeCluster = (version: number, request: object = {}) =>
     broker.ask(DESCRIBE_CLUSTER, version, { includeClusterAuthorizedOperations: false, ...request }).answer;
 
-  it.each([0, 1, 2])("v%i lists the unfenced brokers", async (version) => {
+  it.each([0, 1, 2])('v%i lists the unfenced brokers', async (version) => {
     expect(await describeCluster(version)).toMatchObject({
       errorCode: 0,
       clusterId: 'c',
@@ -222,7 +222,7 @@ describe('DescribeCluster', () => {
     });
   });
 
-  it("v2 includes fenced brokers on request", async () => {
+  it('v2 includes fenced brokers on request', async () => {
     const answer = await describeCluster(2, { includeFencedBrokers: true, includeClusterAuthorizedOperations: true });
     expect(answer.brokers).toMatchObject([
       { brokerId: 1, isFenced: false },
@@ -231,7 +231,7 @@ describe('DescribeCluster', () => {
     expect(answer.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
   });
 
-  it("supports only the broker endpoint type", async () => {
+  it('supports only the broker endpoint type', async () => {
     expect((await describeCluster(1, { endpointType: 2 })).errorCode).toBe(ErrorCode.MISMATCHED_ENDPOINT_TYPE);
     expect((await describeCluster(1, { endpointType: 9 })).errorCode).toBe(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE);
   });
@@ -249,19 +249,19 @@ describe('DescribeTopicPartitions', () => {
   const rows = ({ topics }: Page) =>
     topics.map(({ name, partitions }) => `${name} ${partitions.map(({ partitionIndex }) => partitionIndex).join('')}`);
 
-  it("returns topics sorted by name, without duplicates", async () => {
+  it('returns topics sorted by name, without duplicates', async () => {
     const answer = await page(['b', 'a', 'nobody', 'b']);
     expect(rows(answer)).toEqual(['a 0123', 'b 0']);
     expect(answer.nextCursor).toEqual({ topicName: 'b', partitionIndex: 1 });
   });
 
-  it("reports unknown topics", async () => {
+  it('reports unknown topics', async () => {
     const answer = await page(['nobody']);
     expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] });
     expect((await page(['no topic'])).topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION });
   });
 
-  it("rejects an invalid cursor", async () => {
+  it('rejects an invalid cursor', async () => {
     for (const cursor of [
       { topicName: 'a', partitionIndex: 0 },
       { topicName: 'b', partitionIndex: -1 },
@@ -269,7 +269,7 @@ describe('DescribeTopicPartitions', () => {
       expect((await page(['b'], { cursor })).topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
   });
 
-  it.each([1, 2, 3, 4, 5, 100])("pages of %i partitions return each partition once", async (responsePartitionLimit) => {
+  it.each([1, 2, 3, 4, 5, 100])('pages of %i partitions return each partition once', async (responsePartitionLimit) => {
     const seen: string[] = [];
     let cursor: object | null = null;
     let pages = 0;
@@ -284,18 +284,18 @@ describe('DescribeTopicPartitions', () => {
     expect(pages).toBe(Math.ceil(9 / Math.min(responsePartitionLimit, 5)));
   });
 
-  it("respects the page size after a topic was recreated with fewer partitions", async () => {
+  it('respects the page size after a topic was recreated with fewer partitions', async () => {
     const answer = await page([], { responsePartitionLimit: 2, cursor: { topicName: 'a', partitionIndex: 9 } });
     expect(rows(answer)).toEqual(['a ', 'b 01']);
     expect(answer.nextCursor).toEqual({ topicName: 'lost', partitionIndex: 0 });
   });
 
-  it("continues after a topic that was deleted between pages", async () => {
+  it('continues after a topic that was deleted between pages', async () => {
     const answer = await page([], { cursor: { topicName: 'aa', partitionIndex: 3 } });
     expect(rows(answer)).toEqual(['b 01', 'lost 0', 'two 0']);
   });
 
-  it("returns eligible leader replicas", async () => {
+  it('returns eligible leader replicas', async () => {
     const change = { isr: [1], eligibleLeaderReplicas: [2], lastKnownElr: [2] };
     broker.apply(partitionChange(topicId(2), 0, change));
     const answer = await page(['two']);

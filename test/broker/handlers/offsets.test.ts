@@ -56,7 +56,7 @@ async function list(time: number | bigint, shape: ListShape = {}) {
 }
 
 describe('ListOffsets', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])("v%i finds the earliest and latest offsets", async (version) => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])('v%i finds the earliest and latest offsets', async (version) => {
     fill();
     broker.partition('t').deleteRecordsBefore(1);
     const epoch = (leaderEpoch: number) => (version >= 4 ? { leaderEpoch } : {});
@@ -64,7 +64,7 @@ describe('ListOffsets', () => {
     expect(await list(EARLIEST, { version })).toMatchObject({ errorCode: 0, offset: 1, timestamp: -1, ...epoch(0) });
   });
 
-  it("finds the first record at or after a timestamp", async () => {
+  it('finds the first record at or after a timestamp', async () => {
     fill();
     const at = async (time: number) => (await list(T0 + time)).offset;
     expect(await Promise.all([0, 100, 101, 200, 201, 300, 400, 401].map(at))).toEqual([0, 0, 1, 1, 2, 2, 2, -1]);
@@ -76,7 +76,7 @@ describe('ListOffsets', () => {
     expect(await list(0)).toMatchObject({ offset: 0 });
   });
 
-  it("searches within batches", async () => {
+  it('searches within batches', async () => {
     const times = [100, 500, 300];
     const bytes = buildBatch(
       times.map((time) => ({ value: Buffer.from('a'), timestamp: T0 + time })),
@@ -87,13 +87,13 @@ describe('ListOffsets', () => {
     expect(await list(MAX_TIMESTAMP)).toMatchObject({ offset: 1, timestamp: T0 + 500 });
   });
 
-  it("finds the maximum timestamp", async () => {
+  it('finds the maximum timestamp', async () => {
     fill();
     expect(await list(MAX_TIMESTAMP)).toMatchObject({ errorCode: 0, offset: 2, timestamp: T0 + 400, leaderEpoch: 1 });
     expect(await list(MAX_TIMESTAMP, { topic: 'empty' })).toMatchObject({ errorCode: 0, offset: -1, timestamp: -1 });
   });
 
-  it("reports no tiered records and treats all records as local", async () => {
+  it('reports no tiered records and treats all records as local', async () => {
     fill();
     expect(await list(EARLIEST_LOCAL)).toMatchObject({ errorCode: 0, offset: 0 });
     expect(await list(LATEST_TIERED)).toMatchObject({ errorCode: 0, offset: -1 });
@@ -105,16 +105,16 @@ describe('ListOffsets', () => {
     [EARLIEST_LOCAL, 8],
     [LATEST_TIERED, 9],
     [PENDING_UPLOAD, 11],
-  ])("supports special timestamp %i from version %i", async (timestamp, since) => {
+  ])('supports special timestamp %i from version %i', async (timestamp, since) => {
     expect((await list(timestamp, { version: since - 1 })).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
     expect((await list(timestamp, { version: since })).errorCode).toBe(0);
   });
 
-  it("rejects unknown special timestamps", async () => {
+  it('rejects unknown special timestamps', async () => {
     expect((await list(-7)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  it("hides uncommitted records from clients", async () => {
+  it('hides uncommitted records from clients', async () => {
     broker.append('waiting', 'a', 'b');
     expect(await list(LATEST, { topic: 'waiting' })).toMatchObject({ offset: 0 });
     expect(await list(T0, { topic: 'waiting' })).toMatchObject({ errorCode: 0, offset: -1 });
@@ -134,13 +134,13 @@ describe('ListOffsets', () => {
     expect(await list(LATEST, waiting)).toMatchObject({ errorCode: 0, offset: 2 });
   });
 
-  it("serves the debugging replica id from a follower", async () => {
+  it('serves the debugging replica id from a follower', async () => {
     const following = { topic: 'following' };
     expect((await list(LATEST, following)).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect(await list(LATEST, { ...following, replicaId: -2 })).toMatchObject({ errorCode: 0, offset: 0 });
   });
 
-  it("rejects a duplicate partition with a single error", async () => {
+  it('rejects a duplicate partition with a single error', async () => {
     const partition = { partitionIndex: 0, timestamp: BigInt(LATEST), currentLeaderEpoch: -1 };
     const topics = [{ name: 't', partitions: [partition, partition] }];
     const answer = await broker.ask(LIST_OFFSETS, 7, { replicaId: -1, isolationLevel: 0, topics }).answer;
@@ -148,7 +148,7 @@ describe('ListOffsets', () => {
     expect(codes).toEqual([ErrorCode.INVALID_REQUEST]);
   });
 
-  it("rejects unknown partitions, non-leader partitions and mismatched epochs", async () => {
+  it('rejects unknown partitions, non-leader partitions and mismatched epochs', async () => {
     fill();
     expect((await list(LATEST, { topic: 'nobody' })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect((await list(LATEST, { topic: 'following' })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -169,18 +169,18 @@ describe('OffsetForLeaderEpoch', () => {
     return (await broker.ask(OFFSET_FOR_LEADER_EPOCH, version, request).answer).topics[0].partitions[0];
   }
 
-  it.each([2, 3, 4])("v%i returns the end offset of an epoch", async (version) => {
+  it.each([2, 3, 4])('v%i returns the end offset of an epoch', async (version) => {
     fill();
     expect(await endOf(0, { version })).toMatchObject({ errorCode: 0, leaderEpoch: 0, endOffset: 2 });
     expect(await endOf(1, { version })).toMatchObject({ errorCode: 0, leaderEpoch: 1, endOffset: 5 });
   });
 
-  it("returns no offset for future epochs", async () => {
+  it('returns no offset for future epochs', async () => {
     fill();
     expect(await endOf(7)).toMatchObject({ errorCode: 0, leaderEpoch: -1, endOffset: -1 });
   });
 
-  it("returns the previous epoch for an epoch without records", async () => {
+  it('returns the previous epoch for an epoch without records', async () => {
     fill();
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
     broker.apply(partitionChange(topicId(0), 0, { leader: 1 }));
@@ -189,7 +189,7 @@ describe('OffsetForLeaderEpoch', () => {
     expect(await endOf(3)).toMatchObject({ errorCode: 0, leaderEpoch: 3, endOffset: 6 });
   });
 
-  it("rejects unknown partitions, non-leader partitions and mismatched epochs", async () => {
+  it('rejects unknown partitions, non-leader partitions and mismatched epochs', async () => {
     expect((await endOf(0, { topic: 'nobody' })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect((await endOf(0, { topic: 'following' })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect((await endOf(0, { currentLeaderEpoch: 5 })).errorCode).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -204,19 +204,19 @@ describe('DeleteRecords', () => {
     return answer.topics[0].partitions[0];
   }
 
-  it.each([0, 1, 2])("v%i raises the log start offset and never lowers it", async (version) => {
+  it.each([0, 1, 2])('v%i raises the log start offset and never lowers it', async (version) => {
     fill();
     expect(await deleteBefore(3, { version })).toMatchObject({ errorCode: 0, lowWatermark: 3 });
     expect(await deleteBefore(1, { version })).toMatchObject({ errorCode: 0, lowWatermark: 3 });
     expect(broker.partition('t').log.logStartOffset).toBe(3);
   });
 
-  it("treats -1 as the high watermark", async () => {
+  it('treats -1 as the high watermark', async () => {
     fill();
     expect(await deleteBefore(-1)).toMatchObject({ errorCode: 0, lowWatermark: 5 });
   });
 
-  it("rejects uncommitted and invalid offsets", async () => {
+  it('rejects uncommitted and invalid offsets', async () => {
     broker.append('waiting', 'a');
     expect(await deleteBefore(1, { topic: 'waiting' })).toMatchObject({
       errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -225,19 +225,19 @@ describe('DeleteRecords', () => {
     expect((await deleteBefore(-2)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
   });
 
-  it("rejects internal topics, and compact-only topics until their policy changes", async () => {
+  it('rejects internal topics, and compact-only topics until their policy changes', async () => {
     expect((await deleteBefore(0, { topic: '__consumer_offsets' })).errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
     expect((await deleteBefore(0, { topic: 'compacted' })).errorCode).toBe(ErrorCode.POLICY_VIOLATION);
     broker.apply(configRecord(2, 'compacted', 'cleanup.policy', 'compact,delete'));
     expect((await deleteBefore(0, { topic: 'compacted' })).errorCode).toBe(0);
   });
 
-  it("rejects unknown and non-leader partitions", async () => {
+  it('rejects unknown and non-leader partitions', async () => {
     expect((await deleteBefore(0, { topic: 'nobody' })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect((await deleteBefore(0, { topic: 'following' })).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   });
 
-  it("wakes consumers waiting below the new log start offset", async () => {
+  it('wakes consumers waiting below the new log start offset', async () => {
     fill();
     const partition = { partition: 0, fetchOffset: 5, partitionMaxBytes: 1000 };
     const topics = [{ topic: 't', partitions: [partition] }];
@@ -259,7 +259,7 @@ describe('DescribeProducers', () => {
   const describeProducers = async (topic: string) =>
     (await broker.ask(61, 0, { topics: [{ name: topic, partitionIndexes: [0] }] }).answer).topics[0].partitions[0];
 
-  it("lists the producers of a partition", async () => {
+  it('lists the producers of a partition', async () => {
     const numbered = { producerId: 9, producerEpoch: 2, baseSequence: 4 };
     broker.partition('t').append(records({ ...numbered, timestamp: T0 + 5 }, 'a', 'b'), false);
     expect(await describeProducers('t')).toMatchObject({
@@ -278,7 +278,7 @@ describe('DescribeProducers', () => {
     expect(await describeProducers('following')).toMatchObject({ errorCode: 0, activeProducers: [] });
   });
 
-  it("rejects partitions that are not hosted", async () => {
+  it('rejects partitions that are not hosted', async () => {
     expect((await describeProducers('nobody')).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 });

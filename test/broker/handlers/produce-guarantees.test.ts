@@ -34,7 +34,7 @@ const produce = (topic: string, acks: number) =>
   });
 
 describe('with flush.messages=1', () => {
-  it.each([1, -1])("acks=%i responds and exposes the record only after the fsync", async (acks) => {
+  it.each([1, -1])('acks=%i responds and exposes the record only after the fsync', async (acks) => {
     const { files, waiting } = heldSyncs();
     broker = (await BrokerHarness.start({ files })).withTopics({ t: { configs: { 'flush.messages': '1' } } });
     const { log } = broker.partition('t');
@@ -51,7 +51,7 @@ describe('with flush.messages=1', () => {
 });
 
 describe('internal topics', () => {
-  it("cannot be written by clients", async () => {
+  it('cannot be written by clients', async () => {
     broker = (await BrokerHarness.start()).withTopics({ __consumer_offsets: {}, __mine: {} });
     const codeOf = async (topic: string) =>
       (await produce(topic, 1).answer).responses[0].partitionResponses[0].errorCode;

@@ -50,7 +50,7 @@ beforeEach(async () => {
 afterEach(() => broker.remove());
 
 describe('a produce request', () => {
-  it.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13])("v%i is appended and returns its offset", async (version) => {
+  it.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13])('v%i is appended and returns its offset', async (version) => {
     await produce(records({}, 'first'), { version });
     const answer = await ask(records({}, 'a', 'b'), { version }).answer;
     expect(answer.responses[0]).toMatchObject(version >= 13 ? { topicId: topicId(0) } : { name: 't' });
@@ -68,13 +68,13 @@ describe('a produce request', () => {
     expect(broker.partition('t').log.highWatermark).toBe(3);
   });
 
-  it.each([0, 1, 2])("v%i is advertised for librdkafka but cannot be decoded", async (version) => {
+  it.each([0, 1, 2])('v%i is advertised for librdkafka but cannot be decoded', async (version) => {
     const row = broker.table.get(PRODUCE);
     expect(row?.minVersion).toBe(0);
     expect(() => ask(records({}, 'a'), { version })).toThrow(ProtocolError);
   });
 
-  it("has an independent result for each partition", async () => {
+  it('has an independent result for each partition', async () => {
     const partitionData = (index: number) => ({ index, records: records({}, `to ${index}`) });
     const answer = await broker.ask(PRODUCE, 9, {
       ...request(null),
@@ -89,26 +89,26 @@ describe('a produce request', () => {
     expect(codes).toEqual([0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
   });
 
-  it("requires acks of -1, 0 or 1", async () => {
+  it('requires acks of -1, 0 or 1', async () => {
     expect(await codeOf(records({}, 'a'), { acks: 2 })).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
     expect(await codeOf(records({}, 'a'), { acks: -2 })).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
     expect(broker.partition('t').log.logEndOffset).toBe(0);
   });
 
-  it("reports an unknown topic id", async () => {
+  it('reports an unknown topic id', async () => {
     const answer = await produce(records({}, 'a'), { version: 13, topicId: topicId(20) });
     expect(answer.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
   });
 });
 
 describe('acks', () => {
-  it("0 gets no response, and a failure closes the connection", async () => {
+  it('0 gets no response, and a failure closes the connection', async () => {
     expect(await ask(records({}, 'a'), { acks: 0 }).answer).toBe(NO_RESPONSE);
     expect(broker.partition('t').log.logEndOffset).toBe(1);
     expect(await ask(records({}, 'a'), { acks: 0, topic: 'nobody' }).answer).toBe(CLOSE_CONNECTION);
   });
 
-  it("1 ignores other replicas and min.insync.replicas", async () => {
+  it('1 ignores other replicas and min.insync.replicas', async () => {
     expect(await produce(records({}, 'a'), { acks: 1, topic: 'waiting' })).toMatchObject({
       errorCode: 0,
       baseOffset: 0,
@@ -117,7 +117,7 @@ describe('acks', () => {
     expect(broker.partition('small').log.highWatermark).toBe(0);
   });
 
-  it("-1 is rejected before the append when too few replicas are in sync", async () => {
+  it('-1 is rejected before the append when too few replicas are in sync', async () => {
     const answer = await produce(records({}, 'a'), { topic: 'small' });
     expect(answer.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
     expect(answer.errorMessage).toMatch(/current ISR : 1 is insufficient to satisfy the min.isr requirement of 2/);
@@ -133,7 +133,7 @@ describe('acks', () => {
     expect(broker.time.timerCount).toBe(0);
   });
 
-  it("-1 times out even though the records were appended", async () => {
+  it('-1 times out even though the records were appended', async () => {
     const asked = ask(records({}, 'a'), { topic: 'waiting', timeoutMs: 700 });
     broker.time.advance(699);
     await turn();
@@ -147,7 +147,7 @@ describe('acks', () => {
     expect(broker.partition('waiting').log.logEndOffset).toBe(1);
   });
 
-  it("-1 completes when leadership is lost or the topic is deleted", async () => {
+  it('-1 completes when leadership is lost or the topic is deleted', async () => {
     const moved = ask(records({}, 'a'), { topic: 'waiting' });
     broker.apply(partitionChange(topicId(2), 0, { leader: 2 }));
     const answer = (await moved.answer).responses[0].partitionResponses[0];
@@ -159,7 +159,7 @@ describe('acks', () => {
     expect(gone.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it("-1 redirects to the new leader when the replica is reassigned", async () => {
+  it('-1 redirects to the new leader when the replica is reassigned', async () => {
     const moved = ask(records({}, 'a'), { topic: 'waiting' });
     broker.apply(partitionChange(topicId(2), 0, { replicas: [2], isr: [2], leader: 2 }));
     const answer = (await moved.answer).responses[0].partitionResponses[0];
@@ -181,7 +181,7 @@ describe('acks', () => {
     expect(codes).toEqual([0, ErrorCode.REQUEST_TIMED_OUT]);
   });
 
-  it("-1 with flush.messages=1 completes after the fsync", async () => {
+  it('-1 with flush.messages=1 completes after the fsync', async () => {
     broker.apply(configRecord(2, 't', 'flush.messages', '1'));
     expect(await produce(records({}, 'a'))).toMatchObject({ errorCode: 0 });
     expect(broker.partition('t').log.recoveryPoint).toBe(1);
@@ -190,7 +190,7 @@ describe('acks', () => {
 });
 
 describe('a partition that this broker does not lead', () => {
-  it("is rejected with the current leader", async () => {
+  it('is rejected with the current leader', async () => {
     const answer = await produce(records({}, 'a'), { topic: 'following', version: 10 });
     expect(answer).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -201,7 +201,7 @@ describe('a partition that this broker does not lead', () => {
   });
 });
 
-describe("an invalid batch", () => {
+describe('an invalid batch', () => {
   const corrupt = () => {
     const bytes = records({}, 'a');
     bytes[bytes.length - 1] = (bytes.at(-1) as number) ^ 1;
@@ -224,13 +224,13 @@ describe("an invalid batch", () => {
     ['that begins elsewhere', () => records({ baseOffset: 3 }, 'a'), ErrorCode.INVALID_RECORD],
     ['too large', () => records({}, 'x'.repeat(1_100_000)), ErrorCode.MESSAGE_TOO_LARGE],
     ['from the future', () => records({ timestamp: 1_700_003_700_000 }, 'a'), ErrorCode.INVALID_TIMESTAMP],
-  ])("(%s) is rejected and not appended", async (_what, make, code) => {
+  ])('(%s) is rejected and not appended', async (_what, make, code) => {
     expect(await codeOf(make())).toBe(code);
     expect(broker.partition('t').log.logEndOffset).toBe(0);
     expect(await codeOf(records({}, 'fine'))).toBe(0);
   });
 
-  it("reports the invalid records from version 8", async () => {
+  it('reports the invalid records from version 8', async () => {
     broker.apply(configRecord(2, 't', 'cleanup.policy', 'compact'));
     const answer = await produce(records({}, 'without a key', 'nor this'));
     expect(answer.errorCode).toBe(ErrorCode.INVALID_RECORD);
@@ -240,7 +240,7 @@ describe("an invalid batch", () => {
     });
   });
 
-  it("returns the log start offset when the log itself rejected it", async () => {
+  it('returns the log start offset when the log itself rejected it', async () => {
     const start = async (bytes: Buffer) => (await produce(bytes)).logStartOffset;
     await produce(records({}, 'a', 'b', 'c'));
     broker.partition('t').log.deleteRecordsBefore(2, 'a test');
@@ -256,15 +256,15 @@ describe("an invalid batch", () => {
     expect(await start(records({}, 'without a key'))).toBe(2);
   });
 
-  it("with zstd is rejected before version 7", async () => {
+  it('with zstd is rejected before version 7', async () => {
     const zstd = () => records({ compression: CODEC.zstd }, 'a');
     expect(await codeOf(zstd(), { version: 6 })).toBe(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
     expect(await codeOf(zstd(), { version: 7 })).toBe(0);
   });
 });
 
-describe("a topic with config overrides", () => {
-  it("stamps records with the log append time", async () => {
+describe('a topic with config overrides', () => {
+  it('stamps records with the log append time', async () => {
     broker.apply(configRecord(2, 't', 'message.timestamp.type', 'LogAppendTime'));
     broker.time.sleep(12_345);
     const answer = await produce(records({ timestamp: 5 }, 'a'));
@@ -273,29 +273,26 @@ describe("a topic with config overrides", () => {
     expect(batch).toMatchObject({ isLogAppendTime: true, maxTimestamp: 1_700_000_012_345 });
   });
 
-  it.each(['gzip', 'snappy', 'lz4', 'zstd', 'uncompressed'])(
-    "recompresses other codecs with %s",
-    async (type) => {
-      broker.apply(configRecord(2, 't', 'compression.type', type));
-      const compression = type === 'gzip' ? CODEC.none : CODEC.gzip;
-      const bytes = records({ ...IDEMPOTENT, baseSequence: 0, compression }, 'one', 'two');
-      expect(await codeOf(bytes)).toBe(0);
-      const [batch] = readAll(broker.partition('t').log) as [RecordBatch];
-      expect(batch).toMatchObject({
-        codec: type === 'uncompressed' ? CODEC.none : CODEC[type as keyof typeof CODEC],
-        recordCount: 2,
-        producerId: 4000,
-        baseSequence: 0,
-      });
-    },
-  );
+  it.each(['gzip', 'snappy', 'lz4', 'zstd', 'uncompressed'])('recompresses other codecs with %s', async (type) => {
+    broker.apply(configRecord(2, 't', 'compression.type', type));
+    const compression = type === 'gzip' ? CODEC.none : CODEC.gzip;
+    const bytes = records({ ...IDEMPOTENT, baseSequence: 0, compression }, 'one', 'two');
+    expect(await codeOf(bytes)).toBe(0);
+    const [batch] = readAll(broker.partition('t').log) as [RecordBatch];
+    expect(batch).toMatchObject({
+      codec: type === 'uncompressed' ? CODEC.none : CODEC[type as keyof typeof CODEC],
+      recordCount: 2,
+      producerId: 4000,
+      baseSequence: 0,
+    });
+  });
 });
 
 describe('an idempotent producer', () => {
   const numbered = (baseSequence: number, epoch = 2) =>
     records({ producerId: 4000, producerEpoch: epoch, baseSequence }, 'a', 'b');
 
-  it("gets the original offset when it retries one of its last five batches", async () => {
+  it('gets the original offset when it retries one of its last five batches', async () => {
     for (let i = 0; i < 7; i++)
       expect(await produce(numbered(2 * i))).toMatchObject({ errorCode: 0, baseOffset: 2 * i });
     for (let i = 2; i < 7; i++)
@@ -304,7 +301,7 @@ describe('an idempotent producer', () => {
     expect(broker.partition('t').log.logEndOffset).toBe(14);
   });
 
-  it("waits on a duplicate batch until the original is committed", async () => {
+  it('waits on a duplicate batch until the original is committed', async () => {
     const bytes = () => records({ ...IDEMPOTENT, baseSequence: 0 }, 'a');
     const first = ask(bytes(), { topic: 'waiting' });
     const again = ask(bytes(), { topic: 'waiting' });
@@ -316,7 +313,7 @@ describe('an idempotent producer', () => {
     expect(broker.partition('waiting').log.logEndOffset).toBe(1);
   });
 
-  it("is rejected for a sequence gap or a stale epoch", async () => {
+  it('is rejected for a sequence gap or a stale epoch', async () => {
     await produce(numbered(0));
     expect(await codeOf(numbered(4))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     expect(await codeOf(numbered(0, 1))).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
@@ -325,18 +322,18 @@ describe('an idempotent producer', () => {
     expect(await codeOf(numbered(2, 2))).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
   });
 
-  it("may start at any sequence when it is unknown to the broker", async () => {
+  it('may start at any sequence when it is unknown to the broker', async () => {
     expect(await codeOf(numbered(12))).toBe(0);
     expect(await codeOf(numbered(14))).toBe(0);
   });
 
-  it("wraps to zero after the maximum sequence", async () => {
+  it('wraps to zero after the maximum sequence', async () => {
     expect(await codeOf(numbered(0x7fffffff))).toBe(0);
     expect(await produce(numbered(0x7fffffff))).toMatchObject({ errorCode: 0, baseOffset: 0 });
     expect(await codeOf(numbered(1))).toBe(0);
   });
 
-  it("keeps its last five batches across a clean restart and a kill", async () => {
+  it('keeps its last five batches across a clean restart and a kill', async () => {
     for (let i = 0; i < 6; i++) await produce(numbered(2 * i));
     broker = await broker.restart('clean');
     expect(await produce(numbered(10))).toMatchObject({ errorCode: 0, baseOffset: 10 });
@@ -351,7 +348,7 @@ describe('an idempotent producer', () => {
     expect(await produce(numbered(22))).toMatchObject({ errorCode: 0, baseOffset: 22 });
   });
 
-  it("expires a day after its last record", async () => {
+  it('expires a day after its last record', async () => {
     await produce(numbered(0));
     broker.time.sleep(86_400_000);
     broker.partition('t').log.producers.expire(broker.time.nowMs(), 86_400_000);
@@ -359,8 +356,8 @@ describe('an idempotent producer', () => {
   });
 });
 
-describe("a failing disk", () => {
-  it("returns KAFKA_STORAGE_ERROR, and accepts the next batch if the disk was only full", async () => {
+describe('a failing disk', () => {
+  it('returns KAFKA_STORAGE_ERROR, and accepts the next batch if the disk was only full', async () => {
     const files = new FaultyFiles();
     const before = broker;
     broker = await before.restart('clean', { files });
@@ -376,13 +373,13 @@ describe("a failing disk", () => {
   });
 });
 
-describe("requests in one event loop turn", () => {
+describe('requests in one event loop turn', () => {
   const log = () => broker.partition('t').log;
   const batches = () => readAll(log()).map(({ baseOffset }) => baseOffset);
   const answersOf = (asked: readonly ReturnType<typeof ask>[]) =>
     Promise.all(asked.map(async ({ answer }) => (await answer).responses[0].partitionResponses[0]));
 
-  it("get their responses in order after one batched write", async () => {
+  it('get their responses in order after one batched write', async () => {
     const asked = ['a', 'b', 'c'].map((text) => ask(records({}, text), { acks: text === 'b' ? 1 : -1 }));
     // A lone request is written immediately.
     expect(batches()).toEqual([0]);
@@ -391,7 +388,7 @@ describe("requests in one event loop turn", () => {
     expect(log().highWatermark).toBe(3);
   });
 
-  it("wake waiting fetches and wait for lagging replicas", async () => {
+  it('wake waiting fetches and wait for lagging replicas', async () => {
     const [, waiting, committed] = [
       ask(records({}, 'a')),
       ask(records({}, 'b'), { topic: 'waiting', timeoutMs: 500 }),
@@ -403,7 +400,7 @@ describe("requests in one event loop turn", () => {
     expect((await answersOf([waiting]))[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, baseOffset: 0 });
   });
 
-  it("all fail on a full disk and can be retried", async () => {
+  it('all fail on a full disk and can be retried', async () => {
     const files = new FaultyFiles();
     broker = await broker.restart('clean', { files });
     const send = () => ['a', 'b', 'c'].map((text, i) => ask(records({ ...IDEMPOTENT, baseSequence: i }, text)));
@@ -419,7 +416,7 @@ describe("requests in one event loop turn", () => {
     expect(batches()).toEqual([0, 1, 2]);
   });
 
-  it("are not written in a later epoch than they were appended in", async () => {
+  it('are not written in a later epoch than they were appended in', async () => {
     const asked = ['a', 'b'].map((text) => ask(records({}, text)));
     broker.apply(partitionChange(topicId(0), 0, { leader: 1, isr: [1] }));
     expect(log().leaderEpochCache.entries.at(-1)).toMatchObject({ startOffset: 2 });
@@ -433,7 +430,7 @@ describe("requests in one event loop turn", () => {
       () => partitionChange(topicId(0), 0, { replicas: [2], isr: [2], leader: 2 }),
       ErrorCode.NOT_LEADER_OR_FOLLOWER,
     ],
-  ])("are written before the %s, and commit waiters are notified", async (_, change, errorCode) => {
+  ])('are written before the %s, and commit waiters are notified', async (_, change, errorCode) => {
     const asked = [-1, 1, -1].map((acks) => ask(records({}, 'a'), { acks }));
     broker.apply(change());
     expect(await answersOf(asked)).toMatchObject([{ errorCode: 0 }, { errorCode: 0, baseOffset: 1 }, { errorCode }]);

@@ -95,7 +95,7 @@ const offsetsIn = (answer: { readonly records: Uint8Array | null }) =>
   );
 
 describe('a read_committed fetch', () => {
-  it("stops at the first open transaction", async () => {
+  it('stops at the first open transaction', async () => {
     broker.append('t', 'plain');
     write(7, 'open');
     broker.append('t', 'behind');
@@ -106,7 +106,7 @@ describe('a read_committed fetch', () => {
     expect(await fetch(0, 0)).toMatchObject({ lastStableOffset: 1, abortedTransactions: null });
   });
 
-  it("lists the aborted transactions that have records in the response", async () => {
+  it('lists the aborted transactions that have records in the response', async () => {
     write(7, 'aborted');
     write(8, 'committed');
     write(9, 'open');
@@ -119,7 +119,7 @@ describe('a read_committed fetch', () => {
     expect((await fetch(4)).abortedTransactions).toEqual([]);
   });
 
-  it("stops waiting as soon as the transaction ends", async () => {
+  it('stops waiting as soon as the transaction ends', async () => {
     write(7, 'a');
     const waiting = ask(0, { maxWaitMs: 500 });
     broker.append('t', 'behind');
@@ -131,7 +131,7 @@ describe('a read_committed fetch', () => {
   });
 });
 
-it("a follower returns the same result as its leader", async () => {
+it('a follower returns the same result as its leader', async () => {
   write(7, 'aborted');
   write(8, 'open');
   await end({ producerId: 7, commit: false }).answer;
@@ -152,7 +152,7 @@ it("a follower returns the same result as its leader", async () => {
   });
 });
 
-it("records of an open transaction can be deleted, and readers continue after them", async () => {
+it('records of an open transaction can be deleted, and readers continue after them', async () => {
   write(7, 'open');
   broker.append('t', 'behind');
   const { log } = broker.partition('t');
@@ -164,7 +164,7 @@ it("records of an open transaction can be deleted, and readers continue after th
   expect(offsetsIn(await fetch(2))).toEqual([2, 3]);
 });
 
-describe("ListOffsets", () => {
+describe('ListOffsets', () => {
   const latest = async (isolationLevel: number, timestamp = -1n, replicaId = -1) =>
     (
       await broker.ask(LIST_OFFSETS, 7, {
@@ -174,7 +174,7 @@ describe("ListOffsets", () => {
       }).answer
     ).topics[0].partitions[0].offset;
 
-  it("returns the last stable offset for read_committed", async () => {
+  it('returns the last stable offset for read_committed', async () => {
     broker.append('t', 'plain');
     write(7, 'open');
     expect([await latest(0), await latest(READ_COMMITTED)]).toEqual([2, 1]);
@@ -185,7 +185,7 @@ describe("ListOffsets", () => {
 });
 
 describe('markers', () => {
-  it("are acknowledged once committed", async () => {
+  it('are acknowledged once committed', async () => {
     write(7, 'a', 'waiting');
     const ending = end({ producerId: 7, topic: 'waiting' });
     await turn();
@@ -203,7 +203,7 @@ describe('markers', () => {
     expect(log.lastStableOffset).toBe(2);
   });
 
-  it("time out when no follower replicates them", async () => {
+  it('time out when no follower replicates them', async () => {
     write(7, 'a', 'waiting');
     const ending = end({ producerId: 7, topic: 'waiting' });
     await turn();
@@ -211,7 +211,7 @@ describe('markers', () => {
     expect(await codesOf(ending)).toEqual([ErrorCode.REQUEST_TIMED_OUT]);
   });
 
-  it("with a stale producer or coordinator epoch are rejected", async () => {
+  it('with a stale producer or coordinator epoch are rejected', async () => {
     write(7, 'a', 't', 3);
     expect(await codesOf(end({ producerId: 7, epoch: 2 }))).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH]);
     expect(await codesOf(end({ producerId: 7, epoch: 3, coordinatorEpoch: 5 }))).toEqual([0]);
@@ -222,14 +222,14 @@ describe('markers', () => {
     expect(broker.partition('t').log.lastStableOffset).toBe(2);
   });
 
-  it("carry a bumped epoch from transaction.version 2", async () => {
+  it('carry a bumped epoch from transaction.version 2', async () => {
     write(7, 'a', 't', 3);
     expect(await codesOf(end({ producerId: 7, epoch: 3, version: 2 }))).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH]);
     expect(await codesOf(end({ producerId: 7, epoch: 4, version: 2 }))).toEqual([0]);
     expect(await codesOf(end({ producerId: 7, epoch: 4, version: 2 }))).toEqual([0]);
   });
 
-  it("return an error for partitions that this broker does not lead", async () => {
+  it('return an error for partitions that this broker does not lead', async () => {
     expect(await codesOf(end({ producerId: 7, topic: 'following' }))).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER]);
     expect(await codesOf(end({ producerId: 7, topic: 'nowhere' }))).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
     expect(await codesOf(end({ producerId: 7, topic: '__consumer_offsets' }))).toEqual([
@@ -237,7 +237,7 @@ describe('markers', () => {
     ]);
   });
 
-  it("carry the log append time if the topic uses it", async () => {
+  it('carry the log append time if the topic uses it', async () => {
     write(7, 'a', 'stamped');
     await end({ producerId: 7, topic: 'stamped' }).answer;
     const { log } = broker.partition('stamped');
@@ -247,7 +247,7 @@ describe('markers', () => {
   });
 });
 
-it("describes producers with their open transactions", async () => {
+it('describes producers with their open transactions', async () => {
   write(7, 'a');
   await end({ producerId: 7, coordinatorEpoch: 6 }).answer;
   write(7, 'b');

@@ -34,7 +34,7 @@ const ALICE = [
   { mechanism: 2, iterations: 8192 },
 ];
 
-it("lists users with credentials without exposing secrets", async () => {
+it('lists users with credentials without exposing secrets', async () => {
   const all = [
     ['bob', [{ mechanism: 1, iterations: 4096 }]],
     ['alice', ALICE],
@@ -44,7 +44,7 @@ it("lists users with credentials without exposing secrets", async () => {
   expect(await describe(['alice'])).toEqual([['alice', ALICE]]);
 });
 
-it("rejects unknown and duplicate users", async () => {
+it('rejects unknown and duplicate users', async () => {
   expect(await describe(['carol', 'alice', 'alice'])).toEqual([
     ['carol', 'Attempt to describe a user credential that does not exist: carol'],
     ['alice', 'Cannot describe SCRAM credentials for the same user twice in a single request: alice'],

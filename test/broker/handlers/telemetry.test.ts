@@ -47,14 +47,14 @@ async function push(subscriptionId: number, more: object = {}): Promise<number> 
 const described = async (...clients: string[]) =>
   (await broker.ask(ApiKey.DescribeClientMetrics, 0, { clients }).answer).clients;
 
-describe("client metrics", () => {
-  it("are not requested unless telemetry is enabled", async () => {
+describe('client metrics', () => {
+  it('are not requested unless telemetry is enabled', async () => {
     broker = await BrokerHarness.start();
     expect(broker.table.has(ApiKey.GetTelemetrySubscriptions)).toBe(false);
     expect(broker.table.has(ApiKey.PushTelemetry)).toBe(false);
   });
 
-  it("are requested according to the matching subscriptions, at the shortest interval", async () => {
+  it('are requested according to the matching subscriptions, at the shortest interval', async () => {
     await start({ 'telemetry.max.bytes': '5000' });
     subscribe('one', { metrics: 'b.,a.', 'interval.ms': '20000' });
     subscribe('two', { metrics: 'c.', 'interval.ms': '30000', match: 'client_id=ci.,client_software_name=test' });
@@ -72,12 +72,12 @@ describe("client metrics", () => {
     expect(await get(answer.clientInstanceId)).toMatchObject({ requestedMetrics: ['*'], pushIntervalMs: 20_000 });
   });
 
-  it("are not requested without a subscription", async () => {
+  it('are not requested without a subscription', async () => {
     await start();
     expect(await get()).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
   });
 
-  it("keep the values of the latest push", async () => {
+  it('keep the values of the latest push', async () => {
     await start();
     subscribe('all', { metrics: '*', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -98,7 +98,7 @@ describe("client metrics", () => {
     expect(await described()).toEqual([]);
   });
 
-  it("are visible to principals that may describe the cluster", async () => {
+  it('are visible to principals that may describe the cluster', async () => {
     const asked: unknown[] = [];
     const authorize = (_context: unknown, action: unknown) => asked.push(action) < 0;
     const authorizer = { authorize, authorizeByResourceType: () => false };
@@ -109,7 +109,7 @@ describe("client metrics", () => {
     expect(await get()).toMatchObject({ errorCode: ErrorCode.NONE });
   });
 
-  it("are accepted once per interval, except for the terminating push", async () => {
+  it('are accepted once per interval, except for the terminating push', async () => {
     await start();
     subscribe('all', { metrics: '*', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -122,7 +122,7 @@ describe("client metrics", () => {
     expect(await described()).toMatchObject([{ terminating: true }]);
   });
 
-  it("are rejected for a stale subscription, and the client may immediately get the new one", async () => {
+  it('are rejected for a stale subscription, and the client may immediately get the new one', async () => {
     await start();
     subscribe('all', { metrics: 'a.', 'interval.ms': String(INTERVAL_MS) });
     const { subscriptionId } = await get();
@@ -151,7 +151,7 @@ describe("client metrics", () => {
       { metrics: compress(CODEC.zstd, undefined, Buffer.alloc(17 * 1024 * 1024)) },
       ErrorCode.TELEMETRY_TOO_LARGE,
     ],
-  ])("are rejected with %s", async (_what, more, code) => {
+  ])('are rejected with %s', async (_what, more, code) => {
     await start({ 'telemetry.max.bytes': '2000' });
     subscribe('all', { metrics: '*' });
     const { subscriptionId } = await get();

@@ -58,7 +58,7 @@ async function produce(batches: Readonly<Record<number, Buffer>>, version?: numb
 const codesOf = async (...args: Parameters<typeof produce>) => (await produce(...args)).map((each) => each.errorCode);
 
 describe('a transactional batch', () => {
-  it("is verified once per transaction and partition before the append", async () => {
+  it('is verified once per transaction and partition before the append', async () => {
     expect(await codesOf({ 0: batch(0, 'a'), 1: batch(0, 'b') })).toEqual([0, 0]);
     expect(await codesOf({ 0: batch(1, 'c') })).toEqual([0]);
     const marker = { ...PRODUCER, coordinatorEpoch: 0, isCommit: true, timestampMs: 1 };
@@ -72,12 +72,12 @@ describe('a transactional batch', () => {
     ]);
   });
 
-  it("is added to the transaction by the broker from version 12", async () => {
+  it('is added to the transaction by the broker from version 12', async () => {
     expect(await codesOf({ 0: batch(0, 'a') }, ADDING)).toEqual([0]);
     expect(asked[0]?.[1]).toEqual({ addsPartitions: true, knowsAbortable: true });
   });
 
-  it("skips verification when it is disabled, unless the broker must add the partition", async () => {
+  it('skips verification when it is disabled, unless the broker must add the partition', async () => {
     broker.remove();
     const transactions = broker.transactions;
     broker = await BrokerHarness.start({ properties: { 'transaction.partition.verification.enable': 'false' } });
@@ -89,7 +89,7 @@ describe('a transactional batch', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it("blocks its connection until it is appended", async () => {
+  it('blocks its connection until it is appended', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     late = promise;
     const first = ask({ 0: batch(0, 'a') });
@@ -103,14 +103,14 @@ describe('a transactional batch', () => {
     expect((await second.answer).responses[0].partitionResponses[0].baseOffset).toBe(1);
   });
 
-  it("does not affect the rest of the request when it is rejected", async () => {
+  it('does not affect the rest of the request when it is rejected', async () => {
     await produce({ 1: batch(0, 'a') });
     codes = [ErrorCode.INVALID_TXN_STATE];
     expect(await codesOf({ 0: batch(0, 'b'), 1: batch(1, 'c') })).toEqual([ErrorCode.INVALID_TXN_STATE, 0]);
     expect(broker.partition('t').log.logEndOffset).toBe(0);
   });
 
-  it("is retriable if the broker learns of its topic during verification", async () => {
+  it('is retriable if the broker learns of its topic during verification', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     late = promise;
     const id = topicId(9);
@@ -125,18 +125,18 @@ describe('a transactional batch', () => {
     expect(found).toEqual([ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_ID]);
   });
 
-  it("from a fenced producer is rejected without verification", async () => {
+  it('from a fenced producer is rejected without verification', async () => {
     await produce({ 0: records({ ...PRODUCER, producerEpoch: 3, baseSequence: 0, isTransactional: true }, 'a') });
     expect(await codesOf({ 0: batch(0, 'b') })).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH]);
     expect(asked).toHaveLength(1);
   });
 
-  it("is rejected if the request has two producer ids", async () => {
+  it('is rejected if the request has two producer ids', async () => {
     const other = records({ producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }, 'a');
     expect(await codesOf({ 0: batch(0, 'a'), 1: other })).toEqual([49, 49]);
   });
 
-  it("is rejected without a transactional id, while plain batches with one are appended", async () => {
+  it('is rejected without a transactional id, while plain batches with one are appended', async () => {
     const topicData = [{ name: 't', partitionData: [{ index: 0, records: batch(0, 'a') }] }];
     const { responses } = await broker.ask(0, ADDING, { acks: -1, timeoutMs: 1000, topicData }).answer;
     expect(responses[0].partitionResponses[0].errorCode).toBe(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
@@ -145,7 +145,7 @@ describe('a transactional batch', () => {
   });
 });
 
-describe("coordinator errors", () => {
+describe('coordinator errors', () => {
   const undecided = [
     ErrorCode.NETWORK_EXCEPTION,
     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -153,7 +153,7 @@ describe("coordinator errors", () => {
     ErrorCode.NOT_COORDINATOR,
   ];
 
-  it.each(undecided)("%i maps to an error that clients of all versions retry", async (code) => {
+  it.each(undecided)('%i maps to an error that clients of all versions retry', async (code) => {
     codes = [code];
     for (const version of [VERIFYING, ADDING]) {
       const [answer] = await produce({ 0: batch(0, 'a') }, version);
@@ -169,12 +169,12 @@ describe("coordinator errors", () => {
     ErrorCode.INVALID_PRODUCER_ID_MAPPING,
     ErrorCode.INVALID_TXN_STATE,
     ErrorCode.TRANSACTION_ABORTABLE,
-  ])("%i is passed through", async (code) => {
+  ])('%i is passed through', async (code) => {
     codes = [code];
     expect(await codesOf({ 0: batch(0, 'a') })).toEqual([code]);
   });
 
-  it("a concurrent transaction is harmless if its marker arrives while the next batch waits", async () => {
+  it('a concurrent transaction is harmless if its marker arrives while the next batch waits', async () => {
     await produce({ 0: batch(0, 'a') }, ADDING);
     codes = [ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NONE];
     const next = { ...PRODUCER, producerEpoch: PRODUCER.producerEpoch + 1, baseSequence: 0, isTransactional: true };
@@ -186,7 +186,7 @@ describe("coordinator errors", () => {
     expect((await answer).responses[0].partitionResponses[0]).toMatchObject({ errorCode: 0, baseOffset: 2 });
   });
 
-  it("a concurrent transaction is retried for a short time", async () => {
+  it('a concurrent transaction is retried for a short time', async () => {
     codes = [ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NONE];
     const { answer } = ask({ 0: batch(0, 'a') }, ADDING);
     for (let i = 0; i < 2; i++) {

@@ -56,7 +56,7 @@ function follow(): void {
   expect(() => log.appendAsFollower(batch)).toThrow('Error while appending records');
 }
 
-it("a leader resigns and remains a replica in its directory", () => {
+it('a leader resigns and remains a replica in its directory', () => {
   broker.withTopics({ t: { replicas: [1, 2, 3] }, idle: { replicas: [1, 2, 3] } });
   fill();
   expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -69,7 +69,7 @@ it("a leader resigns and remains a replica in its directory", () => {
   expect(told()).toEqual([]);
 });
 
-it("a follower leaves the remaining space to the metadata log, which it needs to learn of a new leader", () => {
+it('a follower leaves the remaining space to the metadata log, which it needs to learn of a new leader', () => {
   broker.withTopics({ t: { replicas: [1, 2], leader: 2 } });
   disk.usableBytes = RESERVED_BYTES;
   const { log } = broker.partition('t');
@@ -77,7 +77,7 @@ it("a follower leaves the remaining space to the metadata log, which it needs to
   expect([log.logEndOffset, log.health.lacksSpace]).toEqual([0, true]);
 });
 
-it("a follower waits for its turn, and each ISR change restarts the wait", () => {
+it('a follower waits for its turn, and each ISR change restarts the wait', () => {
   broker.withTopics({ t: { replicas: [1, 2, 3], leader: 3 } });
   fill();
   follow();
@@ -89,7 +89,7 @@ it("a follower waits for its turn, and each ISR change restarts the wait", () =>
   expect(told()).toEqual([LOST_DIR]);
 });
 
-it("a replica that rejoins immediately stays longer each time, because the other disks are full too", () => {
+it('a replica that rejoins immediately stays longer each time, because the other disks are full too', () => {
   broker.withTopics({ t: { replicas: [1, 2] } });
   fill();
   const refused = () => expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -109,7 +109,7 @@ it("a replica that rejoins immediately stays longer each time, because the other
   }
 });
 
-it("the last ISR member stays, as does a replica that has space again", () => {
+it('the last ISR member stays, as does a replica that has space again', () => {
   broker.withTopics({ t: { replicas: [1, 2], isr: [1] } });
   fill();
   expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
@@ -121,7 +121,7 @@ it("the last ISR member stays, as does a replica that has space again", () => {
   expect(told()).toEqual([]);
 });
 
-it("partitions are scanned only while one of them is out of space", () => {
+it('partitions are scanned only while one of them is out of space', () => {
   broker.withTopics({ t: { replicas: [1, 2] } });
   broker.time.advance(60_000);
   expect(looks).toBe(0);

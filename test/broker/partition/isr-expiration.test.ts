@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { IsrExpiration } from '../../../src/broker/partition/isr-expiration.ts';
 import { BrokerHarness } from '../harness.ts';
 
-it("proposes removing lagging ISR members at half the maximum lag until stopped", async () => {
+it('proposes removing lagging ISR members at half the maximum lag until stopped', async () => {
   const broker = await BrokerHarness.start();
   try {
     broker.withTopics({ t: { replicas: [1, 2], isr: [1, 2] }, alone: {} });

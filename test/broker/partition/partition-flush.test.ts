@@ -15,7 +15,7 @@ afterEach(() => world.end());
 
 const LEADING = { leader: 1, leaderEpoch: 0, replicas: [1], isr: [1], leaderRecoveryState: 0 };
 
-it("does not commit records whose sync failed on a full disk until the sync is retried", async () => {
+it('does not commit records whose sync failed on a full disk until the sync is retried', async () => {
   const log = world.ownLog('t', { config: logConfig({ flushMessages: 1 }) });
   const partition = world.partition(log);
   partition.applyState({ ...LEADING, partitionEpoch: 0 });

@@ -113,7 +113,7 @@ const proposedIsr = () => proposals.at(-1)?.isr.map(({ brokerId }) => brokerId);
 describe("the leader's high watermark", () => {
   beforeEach(() => metadata());
 
-  it("follows the slowest ISR member", () => {
+  it('follows the slowest ISR member', () => {
     append(3);
     expect(highWatermark()).toBe(0);
     fetched(2, 3);
@@ -124,7 +124,7 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(3);
   });
 
-  it("never decreases, whatever a follower reports", () => {
+  it('never decreases, whatever a follower reports', () => {
     append(3);
     fetched(2, 3);
     fetched(3, 3);
@@ -134,14 +134,14 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(3);
   });
 
-  it("advances when the metadata removes a slow member", () => {
+  it('advances when the metadata removes a slow member', () => {
     append(2);
     fetched(2, 2);
     metadata({ isr: [1, 2] });
     expect(highWatermark()).toBe(2);
   });
 
-  it("does not advance while the ISR is below min.insync.replicas", () => {
+  it('does not advance while the ISR is below min.insync.replicas', () => {
     minInsyncReplicas = 2;
     metadata({ isr: [1] });
     append(2);
@@ -152,7 +152,7 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(2);
   });
 
-  it("caps min.insync.replicas at the number of replicas", () => {
+  it('caps min.insync.replicas at the number of replicas', () => {
     minInsyncReplicas = 5;
     append();
     fetched(2, 1);
@@ -160,7 +160,7 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(1);
   });
 
-  it("waits for a caught-up replica outside the ISR until it lags", () => {
+  it('waits for a caught-up replica outside the ISR until it lags', () => {
     metadata({ isr: [1, 2] });
     append();
     peers.set(3, { epoch: 103, fenced: false, inControlledShutdown: false });
@@ -193,7 +193,7 @@ describe("the leader's high watermark", () => {
     ['is fenced', { epoch: 103, fenced: true, inControlledShutdown: false }],
     ['leaves', { epoch: 103, fenced: false, inControlledShutdown: true }],
     ['has restarted', { epoch: 104, fenced: false, inControlledShutdown: false }],
-  ])("advances as soon as the broker of a caught-up replica outside the ISR %s", (_what, peer) => {
+  ])('advances as soon as the broker of a caught-up replica outside the ISR %s', (_what, peer) => {
     metadata({ isr: [1, 2] });
     append();
     fetched(3, 1);
@@ -209,7 +209,7 @@ describe("the leader's high watermark", () => {
     expect([highWatermark(), answers]).toEqual([2, [0]]);
   });
 
-  it("starts at the value known at election, with follower offsets reset", () => {
+  it('starts at the value known at election, with follower offsets reset', () => {
     append(2);
     fetched(2, 2);
     fetched(3, 2);
@@ -223,7 +223,7 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(3);
   });
 
-  it("resets follower offsets when a skipped epoch may have had another leader", () => {
+  it('resets follower offsets when a skipped epoch may have had another leader', () => {
     append(5);
     fetched(2, 3);
     fetched(3, 4);
@@ -237,7 +237,7 @@ describe("the leader's high watermark", () => {
     expect(highWatermark()).toBe(5);
   });
 
-  it("keeps follower offsets when the same leader continues in a new epoch", () => {
+  it('keeps follower offsets when the same leader continues in a new epoch', () => {
     append(2);
     fetched(2, 2);
     metadata({ leader: 1 });
@@ -246,10 +246,10 @@ describe("the leader's high watermark", () => {
   });
 });
 
-describe("a follower fetch", () => {
+describe('a follower fetch', () => {
   beforeEach(() => metadata());
 
-  it("counts only if it comes from a replica with the current broker epoch", () => {
+  it('counts only if it comes from a replica with the current broker epoch', () => {
     append();
     expect(fetched(4, 1)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
     expect(fetched(2, 1, { brokerEpoch: 101 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -270,7 +270,7 @@ describe('acks=all', () => {
     return codes;
   };
 
-  it("is rejected before the append when the ISR is too small", () => {
+  it('is rejected before the append when the ISR is too small', () => {
     minInsyncReplicas = 2;
     metadata({ isr: [1] });
     expect(() => partition.append(batch(), true)).toThrow(
@@ -279,7 +279,7 @@ describe('acks=all', () => {
     expect(partition.log.logEndOffset).toBe(0);
   });
 
-  it("completes when all ISR members have the record", () => {
+  it('completes when all ISR members have the record', () => {
     const codes = acknowledge();
     fetched(2, 1);
     expect(codes).toEqual([]);
@@ -287,7 +287,7 @@ describe('acks=all', () => {
     expect(codes).toEqual([ErrorCode.NONE]);
   });
 
-  it("completes in offset order", () => {
+  it('completes in offset order', () => {
     const order: number[] = [];
     for (const offset of [0, 1, 2]) {
       partition.append(batch(), true);
@@ -301,7 +301,7 @@ describe('acks=all', () => {
     expect(order).toEqual([0, 1, 1.5, 2]);
   });
 
-  it("fails immediately if leadership is already lost", () => {
+  it('fails immediately if leadership is already lost', () => {
     append();
     metadata({ leader: 2 });
     const codes: number[] = [];
@@ -311,7 +311,7 @@ describe('acks=all', () => {
     expect(codes).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.KAFKA_STORAGE_ERROR]);
   });
 
-  it("can be cancelled", () => {
+  it('can be cancelled', () => {
     const codes: number[] = [];
     partition.append(batch(), true);
     partition.onCommitted(0, (code) => codes.push(code))();
@@ -327,13 +327,13 @@ describe('acks=all', () => {
       () => partition.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
       ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     ],
-  ] as const)("fails when %s", (_what, happens, code) => {
+  ] as const)('fails when %s', (_what, happens, code) => {
     const codes = acknowledge();
     happens();
     expect(codes).toEqual([code]);
   });
 
-  it("keeps waiting when the same leader gets a new epoch", () => {
+  it('keeps waiting when the same leader gets a new epoch', () => {
     const codes = acknowledge();
     metadata({ leader: 1 });
     fetched(2, 1);
@@ -345,7 +345,7 @@ describe('acks=all', () => {
 describe('shrinking the ISR', () => {
   beforeEach(() => metadata());
 
-  it("proposes removing lagging replicas, with broker epochs, and waits for them until accepted", () => {
+  it('proposes removing lagging replicas, with broker epochs, and waits for them until accepted', () => {
     append(2);
     fetched(2, 2);
     time.sleep(MAX_LAG_MS);
@@ -368,7 +368,7 @@ describe('shrinking the ISR', () => {
     expect(highWatermark()).toBe(2);
   });
 
-  it("keeps a follower that fetches from the log end offset of its previous fetch", () => {
+  it('keeps a follower that fetches from the log end offset of its previous fetch', () => {
     for (let end = 1; end < 6; end++) {
       append();
       fetched(2, end - 1);
@@ -379,7 +379,7 @@ describe('shrinking the ISR', () => {
     expect(proposals).toEqual([]);
   });
 
-  it("has at most one proposal in flight", () => {
+  it('has at most one proposal in flight', () => {
     time.sleep(MAX_LAG_MS + 1);
     append();
     partition.maybeShrinkIsr();
@@ -397,7 +397,7 @@ describe('expanding the ISR', () => {
     expect(highWatermark()).toBe(3);
   });
 
-  it("proposes a follower that reaches the high watermark, and waits for it from then on", () => {
+  it('proposes a follower that reaches the high watermark, and waits for it from then on', () => {
     append();
     fetched(3, 2);
     expect(proposals).toEqual([]);
@@ -412,7 +412,7 @@ describe('expanding the ISR', () => {
     expect(proposals).toHaveLength(1);
   });
 
-  it("skips a follower that has not reached the leader epoch start offset", () => {
+  it('skips a follower that has not reached the leader epoch start offset', () => {
     metadata({ leader: 2 });
     partition.log.truncateTo(3);
     partition.log.appendAsFollower(numbered(3));
@@ -429,14 +429,14 @@ describe('expanding the ISR', () => {
     ['is fenced', { epoch: 103, fenced: true, inControlledShutdown: false }],
     ['is on its way out', { epoch: 103, fenced: false, inControlledShutdown: true }],
     ['is not known', undefined],
-  ])("skips a follower whose broker %s", (_what, broker) => {
+  ])('skips a follower whose broker %s', (_what, broker) => {
     if (broker) peers.set(3, broker);
     else peers.delete(3);
     fetched(3, 3);
     expect(proposals).toEqual([]);
   });
 
-  it("skips a follower whose broker epoch is newer than the metadata", () => {
+  it('skips a follower whose broker epoch is newer than the metadata', () => {
     fetched(3, 3, { brokerEpoch: 200 });
     expect(proposals).toEqual([]);
     fetched(3, 3, { brokerEpoch: -1 });
@@ -444,7 +444,7 @@ describe('expanding the ISR', () => {
   });
 });
 
-describe("the response to a proposal", () => {
+describe('the response to a proposal', () => {
   beforeEach(() => {
     metadata({ isr: [1, 2] });
     fetched(3, 0);
@@ -472,7 +472,7 @@ describe("the response to a proposal", () => {
     ErrorCode.INVALID_UPDATE_VERSION,
     ErrorCode.UNKNOWN_TOPIC_ID,
     ErrorCode.NEW_LEADER_ELECTED,
-  ])("with %i: it may have been applied, so it counts until the metadata arrives", (code) => {
+  ])('with %i: it may have been applied, so it counts until the metadata arrives', (code) => {
     expect(refuse(code)).toBe(false);
     expect(countsFor3()).toBe(true);
     metadata({ isr: [1, 2] });
@@ -482,14 +482,14 @@ describe("the response to a proposal", () => {
   });
 
   it.each([ErrorCode.NOT_CONTROLLER, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.UNKNOWN_SERVER_ERROR])(
-    "with %i: it is retried",
+    'with %i: it is retried',
     (code) => {
       expect(refuse(code)).toBe(true);
       expect(proposals[0]?.isCurrent()).toBe(true);
     },
   );
 
-  it("is ignored when the metadata is newer", () => {
+  it('is ignored when the metadata is newer', () => {
     const [proposal] = proposals as [IsrProposal];
     metadata({ isr: [1] });
     expect(proposal.isCurrent()).toBe(false);
@@ -497,7 +497,7 @@ describe("the response to a proposal", () => {
     expect(partition.isr).toEqual([1]);
   });
 
-  it("takes precedence over stale metadata", () => {
+  it('takes precedence over stale metadata', () => {
     const late = { ...state };
     accept();
     partition.applyState(late);
@@ -514,7 +514,7 @@ describe("the response to a proposal", () => {
 });
 
 describe('an unclean election', () => {
-  it("is reported as recovered with the ISR unchanged", () => {
+  it('is reported as recovered with the ISR unchanged', () => {
     metadata({ leader: 1, isr: [1], leaderRecoveryState: RECOVERING });
     expect(proposedIsr()).toEqual([1]);
     expect(proposals[0]?.leaderRecoveryState).toBe(0);
@@ -532,7 +532,7 @@ describe('the low watermark', () => {
     fetched(3, 4);
   });
 
-  it("is the lowest log start offset of the live replicas", () => {
+  it('is the lowest log start offset of the live replicas', () => {
     const codes: number[] = [];
     expect(partition.deleteRecordsBefore(-1)).toBe(4);
     partition.onLowWatermark(4, (code) => codes.push(code));
@@ -545,7 +545,7 @@ describe('the low watermark', () => {
     expect(codes).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
   });
 
-  it("does not wait for a dead broker", () => {
+  it('does not wait for a dead broker', () => {
     const codes: number[] = [];
     partition.onLowWatermark(partition.deleteRecordsBefore(2), (code) => codes.push(code));
     fetched(2, 4, { logStartOffset: 2 });
@@ -554,7 +554,7 @@ describe('the low watermark', () => {
     expect(codes).toEqual([ErrorCode.NONE]);
   });
 
-  it("is no longer awaited when leadership is lost", () => {
+  it('is no longer awaited when leadership is lost', () => {
     const codes: number[] = [];
     partition.onLowWatermark(partition.deleteRecordsBefore(2), (code) => codes.push(code));
     metadata({ leader: 3 });
@@ -562,8 +562,8 @@ describe('the low watermark', () => {
   });
 });
 
-describe("waiters", () => {
-  it("followers wake on appends, and consumers on commits", async () => {
+describe('waiters', () => {
+  it('followers wake on appends, and consumers on commits', async () => {
     metadata();
     const woken: string[] = [];
     const wait = (name: string, source: Partition | Partition['appended']) =>

@@ -42,8 +42,8 @@ const fetch = (name: string, replicaId = -1) =>
 
 const of = (topic: string) => broker.replicas.topicMetrics.of(topic);
 
-describe("topic metrics", () => {
-  it("count client writes and reads across all partitions", async () => {
+describe('topic metrics', () => {
+  it('count client writes and reads across all partitions', async () => {
     const batch = records({}, 'a', 'b');
     const { length } = batch;
     await produce('t', batch);
@@ -53,7 +53,7 @@ describe("topic metrics", () => {
     expect(of('t')).toMatchObject({ fetchRequests: 1, bytesOut: length, replicationBytesOut: 0 });
   });
 
-  it("separate follower reads from consumer reads", async () => {
+  it('separate follower reads from consumer reads', async () => {
     const batch = records({}, 'a');
     const { length } = batch;
     await produce('shared', batch);
@@ -61,7 +61,7 @@ describe("topic metrics", () => {
     expect(of('shared')).toMatchObject({ bytesOut: 0, replicationBytesOut: length });
   });
 
-  it("separate oversized batches from failed requests, like Kafka", async () => {
+  it('separate oversized batches from failed requests, like Kafka', async () => {
     const large = records({}, 'x'.repeat(200));
     const { length } = large;
     await produce('small', large);
@@ -73,21 +73,21 @@ describe("topic metrics", () => {
     });
   });
 
-  it("count recompressed records", async () => {
+  it('count recompressed records', async () => {
     await produce('zipped', records({}, 'a', 'b', 'c'));
     await produce('t', records({}, 'a'));
     expect(of('zipped')).toMatchObject({ messagesIn: 3, produceConversions: 3 });
     expect(of('t')).toMatchObject({ messagesIn: 1, produceConversions: 0 });
   });
 
-  it("are removed with the topic but stay in the totals", async () => {
+  it('are removed with the topic but stay in the totals', async () => {
     await produce('t', records({}, 'a', 'b', 'c'));
     broker.apply(removeTopic(topicId(0)));
     expect([...broker.replicas.topicMetrics.topics()].map(([name]) => name)).toEqual(['small', 'shared', 'zipped']);
     expect(broker.replicas.topicMetrics.total().messagesIn).toBe(3);
   });
 
-  it("count each ISR change once, on the resulting leader", () => {
+  it('count each ISR change once, on the resulting leader', () => {
     const change = (more: object) => broker.apply(partitionChange(topicId(2), 0, more));
     expect(of('shared')).toMatchObject({ isrShrinks: 0, isrExpands: 0 });
     change({ isr: [1, 2, 3] });

@@ -222,11 +222,11 @@ it.each([
   [`${SEED}b`, false],
   [`${SEED}c`, true],
   [`${SEED}d`, true],
-])("produce responses match the log (seed %s, with a quota: %s)", async (seed, isThrottled) => {
+])('produce responses match the log (seed %s, with a quota: %s)', async (seed, isThrottled) => {
   await new Storm(seed).run(isThrottled);
 });
 
-it("the time of a batched write is split among its producers", async () => {
+it('the time of a batched write is split among its producers', async () => {
   const broker = await BrokerHarness.start();
   onTestFinished(() => broker.remove());
   broker.withTopics({ plain: {} });

@@ -56,7 +56,7 @@ async function three(properties: Readonly<Record<string, string>> = {}, director
   await cluster.start();
   return cluster.client();
 }
-it("writes identical bytes to all three replicas", async () => {
+it('writes identical bytes to all three replicas', async () => {
   const client = await three();
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -65,7 +65,7 @@ it("writes identical bytes to all three replicas", async () => {
   expect(compared.batches).toBe(20);
 });
 
-it("survives losing the leader and lets it rejoin", async () => {
+it('survives losing the leader and lets it rejoin', async () => {
   const client = await three({ 'min.insync.replicas': '2' });
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -124,7 +124,7 @@ it("appends an idempotent producer's in-flight batches once and in order across 
   await alike('t-0', 1);
 });
 
-it("keeps group offsets when coordinators fail", async () => {
+it('keeps group offsets when coordinators fail', async () => {
   const client = await three();
   await client.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);
   const producer = client.producer();
@@ -142,7 +142,7 @@ it("keeps group offsets when coordinators fail", async () => {
   }
 });
 
-it("moves a replica to another broker and deletes the old copy", async () => {
+it('moves a replica to another broker and deletes the old copy', async () => {
   cluster = await TestCluster.of({ 1: BOTH, 2: ['broker'], 3: ['broker'] });
   await cluster.start();
   const client = cluster.client();
@@ -159,7 +159,7 @@ it("moves a replica to another broker and deletes the old copy", async () => {
   expect(await valuesOf(client, 't', 11)).toHaveLength(11);
 });
 
-it("discards records that only the dead leader had after an unclean election", async () => {
+it('discards records that only the dead leader had after an unclean election', async () => {
   cluster = await TestCluster.of({ 1: ['broker'], 2: ['broker'], 100: ['controller'] });
   await cluster.start();
   const client = cluster.client();
@@ -201,7 +201,7 @@ it('deletes records in every replica', async () => {
   expect(await valuesOf(client, 't', 4)).toEqual(['v7', 'v8', 'v9', 'v10']);
 });
 
-it("continues on the remaining directories when one fails, as leader or follower", async () => {
+it('continues on the remaining directories when one fails, as leader or follower', async () => {
   const files = new FaultyFiles();
   cluster = await TestCluster.of({ 1: BOTH, 2: ['broker'], 3: ['broker'] }, {}, 2);
   cluster.member(2).files = files;
@@ -227,7 +227,7 @@ it("continues on the remaining directories when one fails, as leader or follower
   expect(cluster.member(2).fatal).toEqual([]);
 });
 
-it("moves replicas between directories during writes, within a rate limit set mid-move", async () => {
+it('moves replicas between directories during writes, within a rate limit set mid-move', async () => {
   cluster = await TestCluster.of({ 1: BOTH }, {}, 2);
   await cluster.start();
   const client = cluster.client();

@@ -63,7 +63,7 @@ async function told(count: number): Promise<void> {
   while (broker.assigned.length < count) await turns();
 }
 
-it("copies the log, notifies the controller and switches when the metadata confirms it", async () => {
+it('copies the log, notifies the controller and switches when the metadata confirms it', async () => {
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
@@ -85,7 +85,7 @@ it("copies the log, notifies the controller and switches when the metadata confi
   expect(namesIn(from)).toEqual([expect.stringMatching(/^t-0\.[0-9a-f]{32}-delete$/)]);
 });
 
-it("reports both logs during the move", async () => {
+it('reports both logs during the move', async () => {
   broker.append('t', 'a');
   broker.moveQuota.isExceeded = true;
   await move(other());
@@ -103,7 +103,7 @@ it("reports both logs during the move", async () => {
   );
 });
 
-it("yields after each chunk, however many replicas are moving", async () => {
+it('yields after each chunk, however many replicas are moving', async () => {
   broker.apply(...topicRecords('many', { id: topicId(3), partitions: 20 }));
   const all = broker.replicas.partitionsOf('many');
   for (const partition of all) partition.append(records({}, 'a'), false);
@@ -129,7 +129,7 @@ it("yields after each chunk, however many replicas are moving", async () => {
   expect(count).toBe(all.length);
 });
 
-it("waits while the quota is exhausted", async () => {
+it('waits while the quota is exhausted', async () => {
   broker.append('t', 'a');
   broker.moveQuota.isExceeded = true;
   await move(other());
@@ -153,7 +153,7 @@ it('waits while records may be missing from the log', async () => {
   expect(broker.logs.futures.get('t-0')?.logEndOffset).toBe(1);
 });
 
-it("rejects unknown directories, offline directories and replicas that are not hosted", async () => {
+it('rejects unknown directories, offline directories and replicas that are not hosted', async () => {
   expect(await move('/nowhere')).toBe(ErrorCode.LOG_DIR_NOT_FOUND);
   const { answer } = broker.ask(34, 2, { dirs: [{ path: other(), topics: [{ name: 'u', partitions: [0] }] }] });
   expect((await answer).results[0].partitions[0].errorCode).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
@@ -161,7 +161,7 @@ it("rejects unknown directories, offline directories and replicas that are not h
   expect(await move(other())).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
 });
 
-it("is cancelled by a move to the current directory, and the controller is notified", async () => {
+it('is cancelled by a move to the current directory, and the controller is notified', async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
@@ -178,7 +178,7 @@ it("is cancelled by a move to the current directory, and the controller is notif
   }, 30_000);
 });
 
-it("follows a log that is truncated and rewritten", async () => {
+it('follows a log that is truncated and rewritten', async () => {
   broker.append('t', 'a', 'b', 'c');
   const to = other();
   const before = broker.assigned.length;
@@ -195,7 +195,7 @@ it("follows a log that is truncated and rewritten", async () => {
   expect(readAll(log()).map((one) => [one.baseOffset, one.partitionLeaderEpoch])).toEqual(shape);
 });
 
-it("starts mid-batch if the log does", async () => {
+it('starts mid-batch if the log does', async () => {
   for (let i = 0; i < 4; i++) broker.partition('t').append(records({}, 'a', 'b', 'c'), false);
   log().deleteRecordsBefore(4);
   const to = other();
@@ -206,7 +206,7 @@ it("starts mid-batch if the log does", async () => {
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 4, 12]);
 });
 
-it("does not restore records deleted after the copy caught up", async () => {
+it('does not restore records deleted after the copy caught up', async () => {
   broker.append('t', 'a', 'b', 'c');
   const to = other();
   const before = broker.assigned.length;
@@ -217,7 +217,7 @@ it("does not restore records deleted after the copy caught up", async () => {
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 2, 3]);
 });
 
-it("notifies the controller again when another assignment superseded the first", async () => {
+it('notifies the controller again when another assignment superseded the first', async () => {
   broker.append('t', 'a');
   const to = other();
   const before = broker.assigned.length;
@@ -229,7 +229,7 @@ it("notifies the controller again when another assignment superseded the first",
   expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(log().directory), idOf(to)]);
 });
 
-it("does not copy a whole log at once when the controller knows of the move from before a kill", async () => {
+it('does not copy a whole log at once when the controller knows of the move from before a kill', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   broker.moveQuota.isExceeded = true;
@@ -245,7 +245,7 @@ it("does not copy a whole log at once when the controller knows of the move from
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
 });
 
-it("keeps copying in chunks when much was appended after notifying the controller", async () => {
+it('keeps copying in chunks when much was appended after notifying the controller', async () => {
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
   await move(to);
@@ -270,7 +270,7 @@ it("keeps copying in chunks when much was appended after notifying the controlle
   expect([log().directory, log().logEndOffset]).toEqual([to, 20]);
 });
 
-it("ends when its topic is deleted", async () => {
+it('ends when its topic is deleted', async () => {
   broker.append('t', 'a');
   const to = other();
   await move(to);
@@ -282,7 +282,7 @@ it("ends when its topic is deleted", async () => {
   }, 30_000);
 });
 
-it("ends and keeps the log when the destination disk fails", async () => {
+it('ends and keeps the log when the destination disk fails', async () => {
   broker.append('t', 'a');
   const from = log().directory;
   await move(other());
@@ -291,7 +291,7 @@ it("ends and keeps the log when the destination disk fails", async () => {
   expect([log().directory, log().logEndOffset, broker.logs.futures.get('t-0')]).toEqual([from, 2, null]);
 });
 
-it("ends and keeps the log when the destination disk fails in the last step", async () => {
+it('ends and keeps the log when the destination disk fails in the last step', async () => {
   const files = new FaultyFiles();
   broker = await BrokerHarness.start({ directories: 2, files });
   brokers.push(broker);
@@ -307,7 +307,7 @@ it("ends and keeps the log when the destination disk fails in the last step", as
   expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(from)]);
 });
 
-it("keeps the copy when the source disk fails", async () => {
+it('keeps the copy when the source disk fails', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;
@@ -320,7 +320,7 @@ it("keeps the copy when the source disk fails", async () => {
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
 });
 
-it("can be cancelled while the copy is syncing", async () => {
+it('can be cancelled while the copy is syncing', async () => {
   broker.apply(configRecord(2, 't', 'flush.messages', '1'));
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
   const from = log().directory;
@@ -335,7 +335,7 @@ it("can be cancelled while the copy is syncing", async () => {
   expect(namesIn(from)).toEqual(['t-0']);
 });
 
-it("continues when the flush of a cancelled attempt fails", async () => {
+it('continues when the flush of a cancelled attempt fails', async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
   const flushed = Promise.withResolvers<void>();
@@ -352,7 +352,7 @@ it("continues when the flush of a cancelled attempt fails", async () => {
   expect(broker.logs.futures.get('t-0')?.directory).toBe(to);
 });
 
-it.each(['clean', 'killed'] as const)("restarts after a shutdown (%s)", async (how) => {
+it.each(['clean', 'killed'] as const)('restarts after a shutdown (%s)', async (how) => {
   broker.append('t', 'a', 'b');
   const to = other();
   broker.moveQuota.isExceeded = true;
@@ -369,7 +369,7 @@ it.each(['clean', 'killed'] as const)("restarts after a shutdown (%s)", async (h
   }, 30_000);
 });
 
-it("is completed at startup if the node was killed in the last step", async () => {
+it('is completed at startup if the node was killed in the last step', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
   const before = broker.assigned.length;

@@ -17,7 +17,7 @@ beforeEach(() => {
 afterEach(() => world.end());
 
 describe('fetching', () => {
-  it("fetches as a replica, appends batches unchanged and follows the high watermark", async () => {
+  it('fetches as a replica, appends batches unchanged and follows the high watermark', async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch({ records: 3 }));
     world.leader.append(led, batch({ records: 2, producerId: 9, producerEpoch: 0, baseSequence: 0 }));
@@ -50,7 +50,7 @@ describe('fetching', () => {
     expect(own.highWatermark).toBe(5);
   });
 
-  it("uses a session: sends only changed partitions and forgets removed ones", async () => {
+  it('uses a session: sends only changed partitions and forgets removed ones', async () => {
     const one = world.pair('a');
     const other = world.pair('b');
     world.fetchers.follow(one.follower, 2, 1);
@@ -77,7 +77,7 @@ describe('fetching', () => {
     expect(other.own.logEndOffset).toBe(0);
   });
 
-  it("starts a new session when the leader evicted the old one, and closes the old one after a reconnect", async () => {
+  it('starts a new session when the leader evicted the old one, and closes the old one after a reconnect', async () => {
     const { led, own, follower } = world.pair('t');
     world.fetchers.follow(follower, 2, 1);
     await settled();
@@ -99,7 +99,7 @@ describe('fetching', () => {
     expect(world.leader.fetches.at(-1)).toMatchObject({ topics: [] });
   });
 
-  it("logs an unreachable leader once, backs off and uses its current address", async () => {
+  it('logs an unreachable leader once, backs off and uses its current address', async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch());
     world.leader.isReachable = false;
@@ -113,10 +113,10 @@ describe('fetching', () => {
     world.leader.isReachable = true;
     await world.pass(1000);
     expect(own.logEndOffset).toBe(1);
-    expect(world.context.logger.matching(/works again/).length).toBe(1);
+    expect(world.context.logger.matching(/Resumed fetching/).length).toBe(1);
   });
 
-  it("switches to a new leader without waiting for a delayed fetch", async () => {
+  it('switches to a new leader without waiting for a delayed fetch', async () => {
     const { led, own, follower } = world.pair('t');
     const moved = world.pair('m', 3);
     world.fetchers.follow(follower, 2, 1);
@@ -132,7 +132,7 @@ describe('fetching', () => {
     expect(own.logEndOffset).toBe(1);
   });
 
-  it("does not modify a log that is no longer followed, even with a fetch in flight", async () => {
+  it('does not modify a log that is no longer followed, even with a fetch in flight', async () => {
     const { led, own, follower } = world.pair('t');
     world.fetchers.follow(follower, 2, 1);
     await settled();
@@ -145,7 +145,7 @@ describe('fetching', () => {
     expect(own.logEndOffset).toBe(1);
   });
 
-  it("stops the fetcher and closes the connection when a leader has no partitions left", async () => {
+  it('stops the fetcher and closes the connection when a leader has no partitions left', async () => {
     const { follower } = world.pair('t');
     world.fetchers.follow(follower, 2, 1);
     await settled();
@@ -157,7 +157,7 @@ describe('fetching', () => {
     expect(world.time.timerCount).toBeLessThan(2);
   });
 
-  it("spreads partitions over num.replica.fetchers connections, including after a change", async () => {
+  it('spreads partitions over num.replica.fetchers connections, including after a change', async () => {
     const pairs = ['a', 'b', 'c', 'd'].map((topic) => world.pair(topic));
     for (const { follower } of pairs) {
       follower.applyState({
@@ -195,7 +195,7 @@ describe('fetching', () => {
     expect(world.leader.fetches.flatMap(({ topics }) => topics).at(-1)?.partitions[0]?.logStartOffset).toBe(3);
   });
 
-  it("reports its log start offset to a leader that catches up with it", async () => {
+  it('reports its log start offset to a leader that catches up with it', async () => {
     const { led, own, follower } = world.pair('t');
     for (let i = 0; i < 4; i++) world.leader.append(led, batch());
     world.fetchers.follow(follower, 2, 1);
@@ -209,7 +209,7 @@ describe('fetching', () => {
     expect(world.leader.fetches.flatMap(({ topics }) => topics).at(-1)?.partitions[0]?.logStartOffset).toBe(3);
   });
 
-  it("syncs records before acknowledging them when flush.messages requires it", async () => {
+  it('syncs records before acknowledging them when flush.messages requires it', async () => {
     const led = world.leader.lead(world.log('t'), 1);
     const own = world.ownLog('t', { config: logConfig({ flushMessages: 1 }) });
     world.leader.append(led, batch());
@@ -219,7 +219,7 @@ describe('fetching', () => {
     expect(own.recoveryPoint).toBe(1);
   });
 
-  it("also syncs records that a crash left in the page cache", async () => {
+  it('also syncs records that a crash left in the page cache', async () => {
     const { led, own } = world.pair('t');
     world.leader.append(led, batch({ records: 3 }));
     own.appendAsFollower(bytesOf(led.log));
@@ -232,7 +232,7 @@ describe('fetching', () => {
     expect(own.recoveryPoint).toBe(own.logEndOffset);
   });
 
-  it.each(['recovered', 'fetched'])("stops fetching while a full disk cannot sync what was %s", async (how) => {
+  it.each(['recovered', 'fetched'])('stops fetching while a full disk cannot sync what was %s', async (how) => {
     const { led, own, follower } = world.pair('t');
     const other = world.pair('u');
     const { full } = fullDisk(own);
@@ -271,13 +271,13 @@ function offsetsAsked(topicId: string): number[] {
     .flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => Number(fetchOffset)));
 }
 
-describe("errors in one partition", () => {
+describe('errors in one partition', () => {
   it.each([
     ['UNKNOWN_LEADER_EPOCH', ErrorCode.UNKNOWN_LEADER_EPOCH],
     ['NOT_LEADER_OR_FOLLOWER', ErrorCode.NOT_LEADER_OR_FOLLOWER],
     ['UNKNOWN_TOPIC_ID', ErrorCode.UNKNOWN_TOPIC_ID],
     ['KAFKA_STORAGE_ERROR', ErrorCode.KAFKA_STORAGE_ERROR],
-  ])("%s: it is retried with backoff while the others continue", async (name, code) => {
+  ])('%s: it is retried with backoff while the others continue', async (name, code) => {
     const good = world.pair('g');
     const bad = world.pair('b');
     bad.led.refusal = { code, once: false };
@@ -313,7 +313,7 @@ describe("errors in one partition", () => {
     expect(own.logEndOffset).toBe(1);
   });
 
-  it("rejects a corrupt batch and accepts it when it arrives intact", async () => {
+  it('rejects a corrupt batch and accepts it when it arrives intact', async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch());
     world.leader.append(led, batch());
@@ -334,7 +334,7 @@ describe("errors in one partition", () => {
     expect(own.logEndOffset).toBe(2);
   });
 
-  it("up-converts messages from before Kafka 0.11", async () => {
+  it('up-converts messages from before Kafka 0.11', async () => {
     const { led, own, follower } = world.pair('t', 0);
     const { bytes, records } = OLD_MESSAGES[0] as OldMessageCase;
     world.leader.append(led, batch({ records: (records.at(-1)?.[0] ?? 0) + 1 }));
@@ -346,7 +346,7 @@ describe("errors in one partition", () => {
     expect(own.leaderEpochCache.entries).toEqual([{ epoch: 0, startOffset: 0 }]);
   });
 
-  it("skips a partial trailing batch and batches from a later leader epoch", async () => {
+  it('skips a partial trailing batch and batches from a later leader epoch', async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch({ records: 2 }));
     led.spoil = (records) => Buffer.concat([records, records.subarray(0, 40)]);
@@ -362,7 +362,7 @@ describe("errors in one partition", () => {
     expect(own.logEndOffset).toBe(2);
   });
 
-  it("retries a log that cannot be written", async () => {
+  it('retries a log that cannot be written', async () => {
     const { led, own, follower } = world.pair('t');
     own.markFailed('the disk is gone');
     world.leader.append(led, batch());
@@ -377,7 +377,7 @@ describe("errors in one partition", () => {
 });
 
 describe('the throttle', () => {
-  it("counts only throttled replicas and pauses lagging ones while it is exceeded", async () => {
+  it('counts only throttled replicas and pauses lagging ones while it is exceeded', async () => {
     const free = world.pair('f');
     world.leader.append(free.led, batch());
     world.fetchers.follow(free.follower, 2, 1);

@@ -5,7 +5,7 @@ const SEEDS = 50;
 const STEPS = 600;
 
 describe.each([1, 2])('three replicas with min.insync.replicas=%i', (minInsyncReplicas) => {
-  it("keep acknowledged records under any order of events", async () => {
+  it('keep acknowledged records under any order of events', async () => {
     let acked = 0;
     let elections = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -12,7 +12,7 @@ describe('a replication quota', () => {
     return { time, quota: new ReplicationQuota({ clock: time, limit: () => limit, windows: 3, windowMs: 1000 }) };
   };
 
-  it("uses the rate of the recent windows, over at least one full window", () => {
+  it('uses the rate of the recent windows, over at least one full window', () => {
     const { time, quota } = quotaOf(100);
     quota.record(100);
     expect(quota.bytesPerSecond).toBe(100);

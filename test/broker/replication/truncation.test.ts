@@ -76,11 +76,11 @@ describe('truncation', () => {
     expect(world.context.logger.matching(/Truncating t-0 to offset 4/)).toEqual(['INFO Truncating t-0 to offset 4']);
   });
 
-  it("truncates epochs unknown to the leader", async () => {
+  it('truncates epochs unknown to the leader', async () => {
     expectAlike(await diverge([1, 1], [3, 3], [2, 2, 2]));
   });
 
-  it("truncates before corruption that hides the target offset, then refetches", async () => {
+  it('truncates before corruption that hides the target offset, then refetches', async () => {
     const log = world.log('t');
     write(log, 1, 1, 1);
     const bytes = bytesOf(log);
@@ -106,7 +106,7 @@ describe('truncation', () => {
     expect(own.leaderEpochCache.entries).toEqual(log.leaderEpochCache.entries);
   });
 
-  it("keeps records after a gap until the leader responds", async () => {
+  it('keeps records after a gap until the leader responds', async () => {
     const log = world.log('t');
     write(log, 1, 1, 1, 1);
     const segmentBytes = bytesOf(log).length / 2;
@@ -124,7 +124,7 @@ describe('truncation', () => {
     expect([own.logStartOffset, own.logEndOffset]).toEqual([4, 8]);
   });
 
-  it("does not truncate at a gap that retention also left on the leader", async () => {
+  it('does not truncate at a gap that retention also left on the leader', async () => {
     const [log, own] = [world.log('t'), world.ownLog('t')];
     write(log, 1, 1, 1, 1);
     // The replica started at its leader's start offset and was killed before its first flush.
@@ -144,7 +144,7 @@ describe('truncation', () => {
     expect(world.context.logger.matching(/Truncating|Reset/)).toEqual([]);
   });
 
-  it("does not truncate at a gap that compaction also left on the leader", async () => {
+  it('does not truncate at a gap that compaction also left on the leader', async () => {
     const [log, own] = [world.log('t'), world.ownLog('t')];
     const sent = [0, 4].map((baseOffset) => batch({ baseOffset, records: 2, partitionLeaderEpoch: 1 }));
     for (const bytes of sent) log.appendAsFollower(bytes);
@@ -163,13 +163,13 @@ describe('truncation', () => {
     expect(world.context.logger.matching(/Truncating/)).toEqual([]);
   });
 
-  it("takes several rounds when epochs alternate", async () => {
+  it('takes several rounds when epochs alternate', async () => {
     const found = await diverge([1, 1], [3, 5, 5], [2, 4, 4, 6]);
     expectAlike(found);
     expect(world.context.logger.matching(/Truncating t-0 to offset/).length).toBeGreaterThan(1);
   });
 
-  it("removes a local epoch that has no records", async () => {
+  it('removes a local epoch that has no records', async () => {
     const log = world.log('t');
     const own = world.ownLog('t');
     write(log, 1);
@@ -187,7 +187,7 @@ describe('truncation', () => {
     expect(own.logEndOffset).toBe(3);
   });
 
-  it("truncates below the high watermark after an unclean election, with a warning", async () => {
+  it('truncates below the high watermark after an unclean election, with a warning', async () => {
     const found = await diverge([1], [], [1, 1, 1], 8);
     expectAlike(found);
     expect(world.context.logger.matching(/below high watermark/)).toEqual([
@@ -195,7 +195,7 @@ describe('truncation', () => {
     ]);
   });
 
-  it("checkpoints the recovery point after truncating and before appending", async () => {
+  it('checkpoints the recovery point after truncating and before appending', async () => {
     const { own, led } = await ownBeyond(1);
     world.fetchers.follow(world.partition(own), 2, 2);
     await settled();
@@ -203,7 +203,7 @@ describe('truncation', () => {
     expectAlike({ led, own, follower: world.partition(own) });
   });
 
-  it("keeps fetching other partitions while a slow disk writes the recovery point", async () => {
+  it('keeps fetching other partitions while a slow disk writes the recovery point', async () => {
     const disk = Promise.withResolvers<void>();
     world.disk = disk.promise;
     const { own, led } = await ownBeyond(2);
@@ -221,7 +221,7 @@ describe('truncation', () => {
     expectAlike({ led, own, follower });
   });
 
-  it("blocks appends from any fetcher until a full disk stores the lower recovery point, while other partitions continue", async () => {
+  it('blocks appends from any fetcher until a full disk stores the lower recovery point, while other partitions continue', async () => {
     const { own, led } = await ownBeyond(2);
     world.full.add(own.directory);
     const follower = world.partition(own);
@@ -251,7 +251,7 @@ describe('truncation', () => {
     expectAlike({ led, own, follower });
   });
 
-  describe("when a power failure lost the end of a segment but kept the next one", () => {
+  describe('when a power failure lost the end of a segment but kept the next one', () => {
     function tear(log: UnifiedLog): UnifiedLog {
       write(log, 1, 1, 1, 1);
       const segmentBytes = bytesOf(log).length / 2;
@@ -263,7 +263,7 @@ describe('truncation', () => {
       return world.ownLog('t', { path: torn.path, clean: false, config, highWatermark: 8 });
     }
 
-    it("refetches from the gap", async () => {
+    it('refetches from the gap', async () => {
       const log = world.log('t');
       const own = tear(log);
       expect(shape(own)).toBe('0-1@1 4-5@1 6-7@1');
@@ -291,7 +291,7 @@ describe('truncation', () => {
     });
   });
 
-  it("drops producers whose records were lost", async () => {
+  it('drops producers whose records were lost', async () => {
     const log = world.log('t');
     const own = world.ownLog('t');
     write(log, 1);
@@ -305,7 +305,7 @@ describe('truncation', () => {
   });
 });
 
-describe("an out-of-range offset", () => {
+describe('an out-of-range offset', () => {
   it("restarts at the leader's log start offset when the next records were deleted", async () => {
     const { led, own, follower } = world.pair('t');
     for (let i = 0; i < 5; i++) world.leader.append(led, batch({ records: 2 }));
@@ -347,7 +347,7 @@ describe("an out-of-range offset", () => {
     expect(world.context.logger.matching(/Reset fetch offset.* latest offset 2/).length).toBe(1);
   });
 
-  it("is ignored when the leader has changed meanwhile", async () => {
+  it('is ignored when the leader has changed meanwhile', async () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch());
     led.refusal = { code: ErrorCode.OFFSET_OUT_OF_RANGE, once: true };

@@ -50,7 +50,7 @@ function withoutMessages(text: string): string {
   return text.replace(/(, )?errorMessage: (null|"(?:[^"\\]|\\.)*")/g, '').replaceAll('{, ', '{');
 }
 
-it("has a question for every broker API that requires a permission", () => {
+it('has a question for every broker API that requires a permission', () => {
   const asked = new Set(
     Object.values(QUESTIONS)
       .flat()

@@ -45,7 +45,7 @@ async function settled(): Promise<void> {
   for (let turns = 0; turns < 10; turns++) await turn();
 }
 
-it("references the rejected record, and copies it if the group is configured to", async () => {
+it('references the rejected record, and copies it if the group is configured to', async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   await loadGroup(harness);
   await member.fetch();
@@ -57,7 +57,7 @@ it("references the rejected record, and copies it if the group is configured to"
   ]);
 });
 
-it("receives records that exceed the delivery limit, including by lock expiry", async () => {
+it('receives records that exceed the delivery limit, including by lock expiry', async () => {
   const member = await start({ 'share.delivery.count.limit': '2' });
   await loadGroup(harness);
   await member.fetch();
@@ -69,7 +69,7 @@ it("receives records that exceed the delivery limit, including by lock expiry", 
   expect(first?.slice(4)).toEqual(['delivery.count=2', 'message=Offset delivery count exceeded the threshold.', null]);
 });
 
-it("is written before the records are archived, by the next leader if necessary", async () => {
+it('is written before the records are archived, by the next leader if necessary', async () => {
   const member = await start();
   const stateBatches = [{ firstOffset: 0, lastOffset: 1, deliveryState: 3, deliveryCount: 1 }];
   await harness.persister.initialize(KEY, { stateEpoch: 0, startOffset: 0 });
@@ -82,7 +82,7 @@ it("is written before the records are archived, by the next leader if necessary"
   expect(await member.fetch()).toEqual(['2-2 x1']);
 });
 
-it("references the records of a corrupt batch without copying them", async () => {
+it('references the records of a corrupt batch without copying them', async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   const damaged = records({}, 'four');
   damaged[ATTRIBUTES_AT + 1] = CODEC.gzip;
@@ -105,7 +105,7 @@ it("references the records of a corrupt batch without copying them", async () =>
   expect(await harness.persister.read(KEY, 0)).toMatchObject({ startOffset: 4 });
 });
 
-it("receives the records of one request together, with one log read", async () => {
+it('receives the records of one request together, with one log read', async () => {
   const copies = { 'errors.deadletterqueue.copy.record.enable': 'true' };
   const member = await start({ ...copies, 'share.delivery.count.limit': '2' });
   harness.partition('t').append(records({}, 'four', 'five', 'six'), false);
@@ -129,7 +129,7 @@ it("receives the records of one request together, with one log read", async () =
   ]);
 });
 
-it("references records that were deleted from the log meanwhile", async () => {
+it('references records that were deleted from the log meanwhile', async () => {
   const member = await start({ 'errors.deadletterqueue.copy.record.enable': 'true' });
   await loadGroup(harness);
   await member.fetch();
@@ -141,7 +141,7 @@ it("references records that were deleted from the log meanwhile", async () => {
   expect(written().flat()).toMatchObject([{ value: null }, { value: null }, { value: null }]);
 });
 
-it("receives no batch above its size limit", async () => {
+it('receives no batch above its size limit', async () => {
   const member = await start({}, { ...OPEN, 'max.message.bytes': '400' });
   await loadGroup(harness);
   await member.fetch();
@@ -150,7 +150,7 @@ it("receives no batch above its size limit", async () => {
   expect(written().map((batch) => batch.length)).toEqual([1, 1, 1]);
 });
 
-it("does not block members while its followers lag", async () => {
+it('does not block members while its followers lag', async () => {
   const member = await start();
   harness.apply(partitionChange(topicId(1), 0, { replicas: [0, 1], isr: [0, 1] }));
   await loadGroup(harness);
@@ -161,11 +161,11 @@ it("does not block members while its followers lag", async () => {
     harness.time.advance(30_000);
   }
   await settled();
-  expect(harness.logger.lines.join('\n')).toContain('gives up 3 records of t-0');
+  expect(harness.logger.lines.join('\n')).toContain('archived 3 records of t-0');
   expect(await harness.persister.read(KEY, 0)).toMatchObject({ startOffset: 3 });
 });
 
-it("does not block members when it is not enabled as a dead-letter queue", async () => {
+it('does not block members when it is not enabled as a dead-letter queue', async () => {
   const member = await start({}, {});
   await loadGroup(harness);
   await member.fetch();

@@ -14,11 +14,11 @@ const games = text
 const CONFIGS = { 'share.record.lock.duration.ms': `${LOCK_MS}`, 'share.delivery.count.limit': `${DELIVERY_LIMIT}` };
 const PROPERTIES = { 'group.share.min.record.lock.duration.ms': '1000' };
 
-describe("share group responses match Apache Kafka", () => {
+describe('share group responses match Apache Kafka', () => {
   let harness: BrokerHarness;
   afterEach(() => harness.remove());
 
-  it.each(games)("with seed %s", async (seed, ...told) => {
+  it.each(games)('with seed %s', async (seed, ...told) => {
     // With no records in flight, Kafka's broker fails with an unknown error.
     const expected = told.map((line) => line.replace(/: -1$/, ': 121'));
     harness = await startShareHarness(CONFIGS, { properties: PROPERTIES });

@@ -34,7 +34,7 @@ function produce(count: number): void {
 const stored = () => [...harness.persister.states.values()][0];
 
 describe('a member of a share group', () => {
-  it("acquires records exclusively", async () => {
+  it('acquires records exclusively', async () => {
     const [a, b] = await start();
     expect(await a.fetch()).toEqual(['0-9 x1']);
     expect(await b.fetch()).toEqual([]);
@@ -42,7 +42,7 @@ describe('a member of a share group', () => {
     expect(await b.fetch()).toEqual(['10-14 x1']);
   });
 
-  it("accepts records, which are persisted before the response", async () => {
+  it('accepts records, which are persisted before the response', async () => {
     const [a, b] = await start();
     await a.fetch();
     expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.NONE);
@@ -56,7 +56,7 @@ describe('a member of a share group', () => {
     expect(await b.fetch()).toEqual([]);
   });
 
-  it("acknowledges each record with a different type", async () => {
+  it('acknowledges each record with a different type', async () => {
     const [a, b] = await start(5);
     await a.fetch();
     expect(await a.acknowledge(0, 4, ACCEPT, RELEASE, REJECT, GAP, RELEASE)).toBe(ErrorCode.NONE);
@@ -74,7 +74,7 @@ describe('a member of a share group', () => {
     expect(answer.acquisitionLockTimeoutMs).toBe(LOCK_MS);
   });
 
-  it("renews acquisition locks", async () => {
+  it('renews acquisition locks', async () => {
     const [a, b] = await start(5);
     await a.fetch();
     harness.time.advance(LOCK_MS - 1);
@@ -84,14 +84,14 @@ describe('a member of a share group', () => {
     expect(await a.acknowledge(0, 1, ACCEPT)).toBe(ErrorCode.NONE);
   });
 
-  it("cannot renew locks when the group disallows it", async () => {
+  it('cannot renew locks when the group disallows it', async () => {
     const [a] = await start(5, { 'share.renew.acknowledge.enable': 'false' });
     await a.fetch();
     expect(await a.acknowledge(0, 1, RENEW)).toBe(ErrorCode.INVALID_RECORD_STATE);
     expect(await a.acknowledge(0, 1, ACCEPT)).toBe(ErrorCode.NONE);
   });
 
-  it("cannot acknowledge records that it does not hold, which fails the whole request", async () => {
+  it('cannot acknowledge records that it does not hold, which fails the whole request', async () => {
     const [a, b] = await start(10);
     expect(await a.fetch({ maxRecords: 5, shareAcquireMode: 1 })).toEqual(['0-4 x1']);
     expect(await b.fetch()).toEqual(['5-9 x1']);
@@ -101,7 +101,7 @@ describe('a member of a share group', () => {
     expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.NONE);
   });
 
-  it("gets an error code without a message after losing its permission", async () => {
+  it('gets an error code without a message after losing its permission', async () => {
     let isAllowed = true;
     const authorizer: Authorizer = {
       authorize: (_context, { resource }) => isAllowed || resource.type !== ResourceType.TOPIC,
@@ -124,7 +124,7 @@ describe('a member of a share group', () => {
     expect(acknowledged.responses[0].partitions[0]).toMatchObject({ errorCode, errorMessage: null });
   });
 
-  it("waits until records are produced or released by another member", async () => {
+  it('waits until records are produced or released by another member', async () => {
     const [a, b] = await start(0);
     const waiting = a.ask({ maxWaitMs: 500 });
     await new Promise(setImmediate);
@@ -139,7 +139,7 @@ describe('a member of a share group', () => {
 });
 
 describe('the records of a share group', () => {
-  it("are redelivered after lock expiry up to the limit, then archived", async () => {
+  it('are redelivered after lock expiry up to the limit, then archived', async () => {
     const [a, b] = await start(4, { 'share.delivery.count.limit': '2' });
     expect(await a.fetch()).toEqual(['0-3 x1']);
     await a.acknowledge(1, 1, ACCEPT);
@@ -153,7 +153,7 @@ describe('the records of a share group', () => {
     expect(stored()).toMatchObject({ startOffset: 4 });
   });
 
-  it("come in smaller batches as their delivery count grows, and alone on the last attempt", async () => {
+  it('come in smaller batches as their delivery count grows, and alone on the last attempt', async () => {
     const [a] = await start(8, { 'share.delivery.count.limit': '5' });
     const sizes: number[] = [];
     for (let delivery = 0; delivery < 5; delivery++) {
@@ -165,7 +165,7 @@ describe('the records of a share group', () => {
     expect(sizes).toEqual([8, 8, 8, 4, 1]);
   });
 
-  it("are released when their member disconnects or leaves", async () => {
+  it('are released when their member disconnects or leaves', async () => {
     const [a, b] = await start(5);
     const c = new ShareMember(harness, 'c');
     await a.fetch();
@@ -178,7 +178,7 @@ describe('the records of a share group', () => {
     expect(await c.fetch()).toEqual(['0-4 x3']);
   });
 
-  it("stay acquired when the share coordinator cannot write", async () => {
+  it('stay acquired when the share coordinator cannot write', async () => {
     const [a, b] = await start(5);
     await a.fetch();
     harness.persister.failNext = ErrorCode.NOT_COORDINATOR;
@@ -187,7 +187,7 @@ describe('the records of a share group', () => {
     expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.NONE);
   });
 
-  it("are unloaded once another leader owns the state", async () => {
+  it('are unloaded once another leader owns the state', async () => {
     const [a] = await start(5);
     await a.fetch();
     harness.persister.failNext = ErrorCode.FENCED_STATE_EPOCH;
@@ -195,7 +195,7 @@ describe('the records of a share group', () => {
     expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it("are read from the reset offset, even if the last member left with a write in flight", async () => {
+  it('are read from the reset offset, even if the last member left with a write in flight', async () => {
     harness = await startShareHarness();
     produce(5);
     const { persister } = harness;
@@ -215,7 +215,7 @@ describe('the records of a share group', () => {
     expect(await new ShareMember(harness, 'b').fetch()).toEqual(['0-4 x1']);
   });
 
-  it("are not skipped when a group that starts at the latest offset is temporarily empty", async () => {
+  it('are not skipped when a group that starts at the latest offset is temporarily empty', async () => {
     const [a, b] = await start(2, { 'share.auto.offset.reset': 'latest' });
     expect(await a.fetch()).toEqual([]);
     await new ShareMember(harness, 'first').leave();
@@ -226,7 +226,7 @@ describe('the records of a share group', () => {
     expect(await b.fetch()).toEqual(['2-4 x1']);
   });
 
-  it("from the previous leader do not set the latest offset until they are known to be committed", async () => {
+  it('from the previous leader do not set the latest offset until they are known to be committed', async () => {
     harness = await startShareHarness({ 'share.auto.offset.reset': 'latest' });
     const [here] = DIRECTORY_IDS;
     harness.apply(partitionChange(topicId(0), 0, { replicas: [1, 2], isr: [1, 2], directories: [here, here] }));
@@ -247,7 +247,7 @@ describe('the records of a share group', () => {
     expect(await b.fetch()).toEqual(['100-149 x1']);
   });
 
-  it("are delivered up to a corrupt batch, including to a delayed fetch", async () => {
+  it('are delivered up to a corrupt batch, including to a delayed fetch', async () => {
     harness = await startShareHarness();
     produce(1);
     const { log } = harness.partition('t');
@@ -262,7 +262,7 @@ describe('the records of a share group', () => {
     expect(answer.responses[0].partitions[0]).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
   });
 
-  it("are not skipped after the log loses its tail", async () => {
+  it('are not skipped after the log loses its tail', async () => {
     harness = await startShareHarness();
     produce(2);
     await harness.persister.initialize(KEY, { stateEpoch: 0, startOffset: 5 });
@@ -271,7 +271,7 @@ describe('the records of a share group', () => {
     expect(await new ShareMember(harness, 'a').fetch()).toEqual(['2-6 x1']);
   });
 
-  it("follow the log start offset", async () => {
+  it('follow the log start offset', async () => {
     const [a, b] = await start(4);
     produce(4);
     await a.fetch({ maxRecords: 2 });
@@ -280,7 +280,7 @@ describe('the records of a share group', () => {
     expect(await a.acknowledge(0, 3, ACCEPT)).toBe(ErrorCode.NONE);
   });
 
-  it("keep their persisted state on the next leader", async () => {
+  it('keep their persisted state on the next leader', async () => {
     const [a, b] = await start(10);
     await a.fetch();
     await a.acknowledge(2, 5, ACCEPT);
@@ -290,7 +290,7 @@ describe('the records of a share group', () => {
     expect(await b.fetch()).toEqual(['0-1 x1', '6-9 x1']);
   });
 
-  it("from aborted transactions are skipped with read_committed", async () => {
+  it('from aborted transactions are skipped with read_committed', async () => {
     const properties = { 'transaction.partition.verification.enable': 'false' };
     harness = await startShareHarness({ 'share.isolation.level': 'read_committed' }, { properties });
     await loadGroup(harness);
@@ -310,8 +310,8 @@ describe('the records of a share group', () => {
   });
 });
 
-describe("a share session", () => {
-  it("checks the request epoch", async () => {
+describe('a share session', () => {
+  it('checks the request epoch', async () => {
     const [a] = await start();
     await a.fetch();
     const codeOf = async (shareSessionEpoch: number) => (await a.say([], shareSessionEpoch).answer).errorCode;
@@ -322,7 +322,7 @@ describe("a share session", () => {
     expect(await codeOf(-1)).toBe(ErrorCode.SHARE_SESSION_NOT_FOUND);
   });
 
-  it("is rejected after maxWaitMs when the session limit is reached", async () => {
+  it('is rejected after maxWaitMs when the session limit is reached', async () => {
     harness = await startShareHarness(
       {},
       { properties: { 'group.share.max.share.sessions': '1', 'group.share.max.size': '1' } },

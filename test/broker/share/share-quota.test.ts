@@ -6,7 +6,7 @@ import { ShareMember } from './share-member.ts';
 let harness: BrokerHarness;
 afterEach(() => harness.remove());
 
-it("a member gets data up to its quota, then an empty throttled response, then the rest", async () => {
+it('a member gets data up to its quota, then an empty throttled response, then the rest', async () => {
   harness = await startShareHarness();
   for (let i = 0; i < 10; i++) harness.append('t', 'x'.repeat(1000));
   await loadGroup(harness);
@@ -21,7 +21,7 @@ it("a member gets data up to its quota, then an empty throttled response, then t
   expect(await member.fetch()).toEqual(['4-7 x1']);
 });
 
-it("a member gets smaller responses while slow consumers exhaust the response memory", async () => {
+it('a member gets smaller responses while slow consumers exhaust the response memory', async () => {
   harness = await startShareHarness();
   for (let i = 0; i < 10; i++) harness.append('t', 'x'.repeat(20_000));
   await loadGroup(harness);

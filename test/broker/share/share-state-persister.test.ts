@@ -61,7 +61,7 @@ beforeEach(async () => {
 });
 
 describe.each([1, 2])('with the coordinator on broker %i', (broker) => {
-  it("persists share partition state", async () => {
+  it('persists share partition state', async () => {
     leader = broker;
     await persister.initialize(KEY, { stateEpoch: 1, startOffset: 5 });
     const stateBatches = [batch(6, 9, 2, 4)];
@@ -82,7 +82,7 @@ describe('the persister', () => {
   const keys = [0, 1, 2].map((partition) => ({ ...KEY, partition }));
   const initial = { stateEpoch: 0, startOffset: 0 };
 
-  it("batches the partitions of one turn, and sends later ones in the next request", async () => {
+  it('batches the partitions of one turn, and sends later ones in the next request', async () => {
     const first = keys.slice(0, 2).map((key) => persister.initialize(key, initial));
     await null;
     await null;
@@ -91,7 +91,7 @@ describe('the persister', () => {
     expect(sent).toEqual(['InitializeShareGroupStateRequest 0,1', 'InitializeShareGroupStateRequest 2']);
   });
 
-  it("retries while the coordinator moves", async () => {
+  it('retries while the coordinator moves', async () => {
     leader = undefined;
     const initialized = persister.initialize(KEY, initial);
     await here.time.advance(100);
@@ -105,7 +105,7 @@ describe('the persister', () => {
     expect(records(there)).toHaveLength(1);
   });
 
-  it("stops initializing state once another broker coordinates the group", async () => {
+  it('stops initializing state once another broker coordinates the group', async () => {
     failures = [ErrorCode.NETWORK_EXCEPTION];
     const refused = expect(persister.initialize(KEY, initial)).rejects.toMatchObject({
       code: ErrorCode.NOT_COORDINATOR,
@@ -116,7 +116,7 @@ describe('the persister', () => {
     expect(records(there)).toHaveLength(0);
   });
 
-  it("gives up after 30 seconds, or immediately on shutdown", async () => {
+  it('gives up after 30 seconds, or immediately on shutdown', async () => {
     leader = undefined;
     const refused = expect(persister.read(KEY, 0)).rejects.toMatchObject({ code: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     await here.time.advance(30_000);

@@ -6,7 +6,7 @@ const batch = (firstOffset: number, lastOffset: number, deliveryState: number): 
   return { firstOffset, lastOffset, deliveryState, deliveryCount: 1 };
 };
 
-describe("the share partition state writer", () => {
+describe('the share partition state writer', () => {
   const written: (readonly ShareStateBatch[])[] = [];
   const answers: PromiseWithResolvers<void>[] = [];
   const writer = new StateWriter((batches) => {
@@ -16,7 +16,7 @@ describe("the share partition state writer", () => {
     return answer.promise;
   });
 
-  it("keeps one write in flight and merges later changes into the latest state per offset", async () => {
+  it('keeps one write in flight and merges later changes into the latest state per offset', async () => {
     const first = writer.write([batch(0, 9, 0)]);
     const others = [writer.write([batch(20, 29, 0)]), writer.write([batch(5, 7, 2)]), writer.write([batch(22, 23, 2)])];
     expect(written).toEqual([[batch(0, 9, 0)]]);
@@ -29,7 +29,7 @@ describe("the share partition state writer", () => {
     expect(writer.isIdle).toBe(true);
   });
 
-  it("fails all changes in a failed write and continues", async () => {
+  it('fails all changes in a failed write and continues', async () => {
     const failing = [writer.write([batch(1, 1, 2)]), writer.write([batch(2, 2, 2)]), writer.write([batch(3, 3, 2)])];
     const outcomes = Promise.allSettled(failing);
     answers[2]?.resolve();

@@ -34,7 +34,7 @@ function manager(configs: Readonly<Record<string, string>>) {
   return { time, clients: new ClientMetricsManager(options) };
 }
 
-it("bounds the total bytes of all pushes", () => {
+it('bounds the total bytes of all pushes', () => {
   const { clients } = manager({ metrics: '*' });
   const metrics = metricsData([{ name: 'x'.repeat(1_000_000), value: 1 }]);
   for (let i = 0; i < 50; i++) {
@@ -46,13 +46,13 @@ it("bounds the total bytes of all pushes", () => {
   expect(kept).toEqual(Array.from({ length: 33 }, (_, i) => idOf(49 - i)));
 });
 
-it("bounds the bytes of client-supplied names", () => {
+it('bounds the bytes of client-supplied names', () => {
   const { clients } = manager({ metrics: '*' });
   for (let i = 0; i < 2000; i++) clients.subscribe(idOf(i), { ...context, clientId: 'x'.repeat(32_000) });
   expect(clients.instanceCount).toBe(1048);
 });
 
-it("bounds the number of clients and expires inactive ones", () => {
+it('bounds the number of clients and expires inactive ones', () => {
   const { clients, time } = manager({ metrics: '*', 'interval.ms': '1000' });
   for (let i = 0; i < 20_000; i++) clients.subscribe(idOf(i), context);
   expect(clients.instanceCount).toBe(16_384);
@@ -61,7 +61,7 @@ it("bounds the number of clients and expires inactive ones", () => {
   expect(clients.instanceCount).toBe(1);
 });
 
-it("matches subscriptions against all client attributes", () => {
+it('matches subscriptions against all client attributes', () => {
   const wanted = (match: string) =>
     manager({ metrics: 'a.', match }).clients.subscribe(idOf(1), context)?.wanted.metrics;
   expect(wanted('client_source_port=47..,client_source_address=10\\.0\\.0\\.1,client_software_version=1')).toEqual([

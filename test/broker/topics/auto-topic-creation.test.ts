@@ -49,8 +49,8 @@ beforeEach(() => {
 const answer = (n: number, errorCode: number, errorMessage: string | null = null) =>
   asked[n]?.answer.resolve({ errorCode, errorMessage });
 
-describe("an automatically created topic", () => {
-  it("is requested once for concurrent clients, and again after a failure", async () => {
+describe('an automatically created topic', () => {
+  it('is requested once for concurrent clients, and again after a failure', async () => {
     const both = [creation.create(['a', 'b']), creation.create(['a'])];
     expect(asked.map(({ topic }) => topic.name)).toEqual(['a', 'b']);
     answer(0, ErrorCode.NONE);
@@ -72,19 +72,19 @@ describe("an automatically created topic", () => {
     expect([forwarded, asked]).toEqual([['alice'], []]);
   });
 
-  it("stays unknown while the client exceeds its controller mutation quota", async () => {
+  it('stays unknown while the client exceeds its controller mutation quota', async () => {
     const created = creation.create(['a']);
     answer(0, ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'The throttling quota has been exceeded.');
     expect((await created).get('a')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it("counts as created if another client just created it", async () => {
+  it('counts as created if another client just created it', async () => {
     const created = creation.create(['a']);
     answer(0, ErrorCode.TOPIC_ALREADY_EXISTS);
     expect((await created).get('a')).toBe(ErrorCode.NONE);
   });
 
-  it("is unknown on the first request after its deletion and exists on the next", async () => {
+  it('is unknown on the first request after its deletion and exists on the next', async () => {
     const deletedTopics = new Map([['id', { name: 'a' }]]);
     creation.onMetadataUpdate({ deletedTopics } as unknown as MetadataDelta);
     const first = creation.create(['a', 'b']);
@@ -107,7 +107,7 @@ describe("an automatically created topic", () => {
     expect((await created).get('a')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
-  it("is reported unknown after half a second if creation is still pending", async () => {
+  it('is reported unknown after half a second if creation is still pending', async () => {
     const created = creation.create(['slow', 'quick']);
     const quick = creation.create(['quick']);
     answer(1, ErrorCode.NONE);
@@ -163,7 +163,7 @@ describe("an automatically created topic", () => {
         'retention.ms': '-1',
       },
     ],
-  ])("gets the settings that its coordinator needs: %s", (name, configs) => {
+  ])('gets the settings that its coordinator needs: %s', (name, configs) => {
     void creation.create([name]);
     expect(asked[0]?.topic).toEqual({
       name,
@@ -175,8 +175,8 @@ describe("an automatically created topic", () => {
   });
 });
 
-describe("a topic that cannot be created", () => {
-  it("is logged once, with a hint for the offsets topic", async () => {
+describe('a topic that cannot be created', () => {
+  it('is logged once, with a hint for the offsets topic', async () => {
     for (let i = 0; i < 3; i++) {
       const created = creation.create(['__consumer_offsets']);
       answer(i, ErrorCode.INVALID_REPLICATION_FACTOR, 'replication factor: 3');
@@ -189,7 +189,7 @@ describe("a topic that cannot be created", () => {
     ]);
   });
 
-  it("is not logged if its name is invalid", async () => {
+  it('is not logged if its name is invalid', async () => {
     const created = creation.create(['a\nFATAL all is lost']);
     answer(0, ErrorCode.INVALID_TOPIC_EXCEPTION, 'Topic name is invalid');
     expect((await created).get('a\nFATAL all is lost')).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);

@@ -62,7 +62,7 @@ async function answer(n: number, errorCode: number): Promise<void> {
 }
 
 describe('an internal topic', () => {
-  it("is requested once while creation is pending", async () => {
+  it('is requested once while creation is pending', async () => {
     create(['a']);
     create(['a', 'b']);
     expect(asked.map(({ names }) => names)).toEqual([['a'], ['b']]);
@@ -75,7 +75,7 @@ describe('an internal topic', () => {
     [ErrorCode.INVALID_REPLICATION_FACTOR, 'INVALID_REPLICATION_FACTOR'],
     [ErrorCode.NOT_CONTROLLER, 'nobody there'],
     [ErrorCode.UNKNOWN_SERVER_ERROR, 'UNKNOWN_SERVER_ERROR'],
-  ])("is retried later after error %i, which heartbeats report", async (error, reason) => {
+  ])('is retried later after error %i, which heartbeats report', async (error, reason) => {
     create(['a']);
     await answer(0, error);
     expect(create(['a'])).toEqual([['a', reason]]);
@@ -87,7 +87,7 @@ describe('an internal topic', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it("counts as created if another client just created it", async () => {
+  it('counts as created if another client just created it', async () => {
     create(['a']);
     await answer(0, ErrorCode.TOPIC_ALREADY_EXISTS);
     expect(create(['a'])).toEqual([]);

@@ -27,7 +27,7 @@ const take = (blocks: Blocks, count: number) =>
   Promise.all(Array.from({ length: count }, () => blocks.allocator.next()));
 
 describe('producer ids', () => {
-  it("are unique, and one block request serves all waiters", async () => {
+  it('are unique, and one block request serves all waiters', async () => {
     const blocks = new Blocks();
     const ids = take(blocks, 15);
     await settled();
@@ -39,7 +39,7 @@ describe('producer ids', () => {
     expect((await ids).sort((a, b) => a - b)).toEqual(Array.from({ length: 15 }, (_, i) => i));
   });
 
-  it("prefetch the next block at 90% without blocking", async () => {
+  it('prefetch the next block at 90% without blocking', async () => {
     const blocks = new Blocks();
     const first = take(blocks, 8);
     blocks.grant();
@@ -53,7 +53,7 @@ describe('producer ids', () => {
     expect(blocks.open).toHaveLength(0);
   });
 
-  it("return a retriable error while no block is available, and the next request retries", async () => {
+  it('return a retriable error while no block is available, and the next request retries', async () => {
     const blocks = new Blocks();
     const refused = expect(blocks.allocator.next()).rejects.toMatchObject({
       code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -65,7 +65,7 @@ describe('producer ids', () => {
     expect(await id).toBe(0);
   });
 
-  it("use up the current block even if the next is unavailable", async () => {
+  it('use up the current block even if the next is unavailable', async () => {
     const blocks = new Blocks();
     const first = take(blocks, 9);
     blocks.grant();

@@ -70,8 +70,8 @@ function verifier(overrides: Partial<TransactionVerifierOptions> = {}) {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-describe("a transaction with a local coordinator", () => {
-  it("is verified or added without a request, with errors that the client supports", async () => {
+describe('a transaction with a local coordinator', () => {
+  it('is verified or added without a request, with errors that the client supports', async () => {
     const { verifier: local, asked, added } = verifier();
     expect((await local.verifyOrAdd(transaction('here'), OLD))('t', 0)).toBe(ErrorCode.NONE);
     expect((await local.verifyOrAdd(transaction('here', 1), OLD))('t', 1)).toBe(ErrorCode.INVALID_TXN_STATE);
@@ -83,8 +83,8 @@ describe("a transaction with a local coordinator", () => {
   });
 });
 
-describe("a transaction with a remote coordinator", () => {
-  it("is verified remotely, and later transactions are batched into the next request", async () => {
+describe('a transaction with a remote coordinator', () => {
+  it('is verified remotely, and later transactions are batched into the next request', async () => {
     const { verifier: remote, asked, answers } = verifier();
     const first = remote.verifyOrAdd(transaction('a'), OLD);
     const rest = [transaction('a', 1), transaction('b'), transaction('a', 2)].map((t) => remote.verifyOrAdd(t, NEW));
@@ -125,13 +125,13 @@ describe("a transaction with a remote coordinator", () => {
     expect((await remote.verifyOrAdd(transaction('b'), NEW))('t', 0)).toBe(told);
   });
 
-  it("that rejects this broker gives the client a non-retriable error", async () => {
+  it('that rejects this broker gives the client a non-retriable error', async () => {
     const refused = { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
     const { verifier: remote } = verifier({ requests: { send: async () => refused as never } });
     expect((await remote.verifyOrAdd(transaction('a'), NEW))('t', 0)).toBe(ErrorCode.INVALID_TXN_STATE);
   });
 
-  it("that does not exist is reported", async () => {
+  it('that does not exist is reported', async () => {
     const { verifier: remote } = verifier();
     expect((await remote.verifyOrAdd(transaction('lost'), NEW))('t', 0)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });

@@ -27,8 +27,8 @@ async function createTopic(harness: Harness, name: string, assignments: number[]
 
 const partition = (harness: Harness, name = 't', id = 0) => harness.controller.image.topics.partition(name, id);
 
-describe("a single broker, as recorded from Kafka 4.3.1", () => {
-  it("registers, is unfenced, shuts down in a controlled way and restarts clean", async () => {
+describe('a single broker, as recorded from Kafka 4.3.1', () => {
+  it('registers, is unfenced, shuts down in a controlled way and restarts clean', async () => {
     const harness = await Harness.started();
     const epoch = await harness.register(1);
     expect(harness.take()).toEqual([
@@ -61,7 +61,7 @@ describe("a single broker, as recorded from Kafka 4.3.1", () => {
     ]);
   });
 
-  it("expires, restarts unclean and is elected as the last known leader", async () => {
+  it('expires, restarts unclean and is elected as the last known leader', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     await createTopic(harness, 't', [[1]]);
@@ -92,7 +92,7 @@ describe('a second incarnation', () => {
     expect(await codeOf(harness.register(1))).toBe('no error');
   });
 
-  it.each([false, true])("does not wait once the first is known to be dead (fenced: %s)", async (wantFence) => {
+  it.each([false, true])('does not wait once the first is known to be dead (fenced: %s)', async (wantFence) => {
     const harness = await Harness.started();
     await harness.register(1);
     await harness.heartbeat(1, { wantFence });
@@ -102,7 +102,7 @@ describe('a second incarnation', () => {
     expect(await codeOf(harness.register(1))).toBe('no error');
   });
 
-  it("in the same process immediately replaces the first, and no other", async () => {
+  it('in the same process immediately replaces the first, and no other', async () => {
     const incarnationId = 'JEXY6aqzQY-32P5TStzaFg';
     const harness = await Harness.started({ config: { localBroker: { id: 1, incarnationId } } });
     await harness.join(1);
@@ -129,7 +129,7 @@ describe('a second incarnation', () => {
   });
 });
 
-describe("a registration is rejected", () => {
+describe('a registration is rejected', () => {
   it.each([
     [
       'of another cluster',
@@ -174,7 +174,7 @@ describe("a registration is rejected", () => {
 });
 
 describe('heartbeats', () => {
-  it("with a stale epoch or from an unknown broker are rejected", async () => {
+  it('with a stale epoch or from an unknown broker are rejected', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const epoch = harness.epochs.get(1) as number;
@@ -194,7 +194,7 @@ describe('heartbeats', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("missed during an event loop stall do not count against a broker", async () => {
+  it('missed during an event loop stall do not count against a broker', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     harness.time.advance(2_000);
@@ -207,7 +207,7 @@ describe('heartbeats', () => {
     expect(harness.controller.image.brokers.get(1)?.fenced).toBe(true);
   });
 
-  it("complete a controlled shutdown only when all remaining brokers have seen it", async () => {
+  it('complete a controlled shutdown only when all remaining brokers have seen it', async () => {
     const harness = await Harness.started();
     await harness.join(1, 2);
     await createTopic(harness, 't', [[1, 2]]);
@@ -221,7 +221,7 @@ describe('heartbeats', () => {
     expect(await harness.heartbeat(1, { wantShutDown: true })).toMatchObject({ shouldShutDown: true });
   });
 
-  it("remove offline directories from the registration and the ISRs", async () => {
+  it('remove offline directories from the registration and the ISRs', async () => {
     const harness = await Harness.started();
     const dirs = [directoryOf(1, 0), directoryOf(1, 1)];
     await harness.register(1, { logDirs: dirs });
@@ -236,7 +236,7 @@ describe('heartbeats', () => {
     expect(partition(harness)?.isr).toEqual([1, 2]);
   });
 
-  it("do not restore leadership in a directory that failed while the broker was down", async () => {
+  it('do not restore leadership in a directory that failed while the broker was down', async () => {
     const harness = await Harness.started({ config: { staticMinInsyncReplicas: 2 } });
     for (const id of [1, 2]) {
       await harness.register(id, { logDirs: [directoryOf(id, 0), directoryOf(id, 1)] });
@@ -255,7 +255,7 @@ describe('heartbeats', () => {
     expect(partition(harness)).toMatchObject({ leader: 2, isr: [2] });
   });
 
-  it("leave replicas in lost directories leaderless until they are found elsewhere", async () => {
+  it('leave replicas in lost directories leaderless until they are found elsewhere', async () => {
     const harness = await Harness.started();
     const dirs = [directoryOf(1, 0), directoryOf(1, 1)] as const;
     await harness.register(1, { logDirs: [...dirs] });
@@ -288,7 +288,7 @@ describe('heartbeats', () => {
   });
 });
 
-describe("after a controller failover", () => {
+describe('after a controller failover', () => {
   it('every unfenced broker gets a fresh session', async () => {
     const harness = await Harness.started();
     await harness.join(1);
@@ -305,7 +305,7 @@ describe("after a controller failover", () => {
 });
 
 describe('unregistering', () => {
-  it("removes the broker from every ISR", async () => {
+  it('removes the broker from every ISR', async () => {
     const harness = await Harness.started();
     await harness.join(1, 2);
     await createTopic(harness, 't', [[1, 2]]);

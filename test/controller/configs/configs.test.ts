@@ -48,8 +48,8 @@ async function alter(harness: Harness, type: number, name: string, ...changes: C
 
 const topicConfigs = (harness: Harness) => Object.fromEntries(configsOf(harness.controller.image, TOPIC, 't'));
 
-describe("IncrementalAlterConfigs", () => {
-  it("writes only changes, and ClearElr after min.insync.replicas", async () => {
+describe('IncrementalAlterConfigs', () => {
+  it('writes only changes, and ClearElr after min.insync.replicas', async () => {
     const harness = await started();
     await alter(harness, TOPIC, 't', ['min.insync.replicas', SET, '1'], ['retention.ms', SET, '7000']);
     expect(harness.take()).toEqual([
@@ -63,7 +63,7 @@ describe("IncrementalAlterConfigs", () => {
     expect(harness.take()).toEqual(['Config{resourceType:2, resourceName:"t", name:"retention.ms", value:null}']);
   });
 
-  it("appends to and subtracts from lists, starting from the default", async () => {
+  it('appends to and subtracts from lists, starting from the default', async () => {
     const harness = await started();
     await alter(harness, TOPIC, 't', ['cleanup.policy', APPEND, 'compact']);
     expect(topicConfigs(harness)).toEqual({ 'cleanup.policy': 'delete,compact' });
@@ -73,7 +73,7 @@ describe("IncrementalAlterConfigs", () => {
     expect(topicConfigs(harness)).toEqual({ 'cleanup.policy': 'compact' });
   });
 
-  it("accepts broker configs without validating them", async () => {
+  it('accepts broker configs without validating them', async () => {
     const harness = await started();
     expect(await alter(harness, BROKER, '1', ['log.cleaner.threads', SET, 'x'], ['no.such', SET, '1'])).toBe(
       'NONE: null',
@@ -82,13 +82,13 @@ describe("IncrementalAlterConfigs", () => {
     expect([...configsOf(harness.controller.image, BROKER, '1')]).toEqual([['no.such', '1']]);
   });
 
-  it("rewrites an unchanged broker config, so that key stores are reloaded", async () => {
+  it('rewrites an unchanged broker config, so that key stores are reloaded', async () => {
     const harness = await started();
     for (const _ of [1, 2]) await alter(harness, BROKER, '1', ['ssl.keystore.location', SET, '/x']);
     expect(harness.take().length).toBe(2);
   });
 
-  it("clears the ELR of all topics after a cluster-wide min.insync.replicas change", async () => {
+  it('clears the ELR of all topics after a cluster-wide min.insync.replicas change', async () => {
     const harness = await started();
     await alter(harness, BROKER, '', ['min.insync.replicas', SET, '2']);
     expect(harness.take()).toEqual([
@@ -97,7 +97,7 @@ describe("IncrementalAlterConfigs", () => {
     ]);
   });
 
-  it("rejects values that are too long, like Kafka", async () => {
+  it('rejects values that are too long, like Kafka', async () => {
     const harness = await started();
     const long = Array.from({ length: 8000 }, (_, i) => `${i}:1`).join(',');
     expect(await alter(harness, TOPIC, 't', ['leader.replication.throttled.replicas', SET, long])).toBe(
@@ -106,7 +106,7 @@ describe("IncrementalAlterConfigs", () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("accepts groups that do not exist yet", async () => {
+  it('accepts groups that do not exist yet', async () => {
     const harness = await started();
     expect(await alter(harness, GROUP, 'g', ['consumer.session.timeout.ms', SET, '50000'])).toBe('NONE: null');
   });
@@ -168,13 +168,13 @@ describe("IncrementalAlterConfigs", () => {
     ['an unknown kind of resource', 3, 'x', ['x', SET, '1'], 'INVALID_REQUEST: Unknown resource type 3'],
   ];
 
-  it.each(refusals)("rejects %s", async (_what, type, name, change, error) => {
+  it.each(refusals)('rejects %s', async (_what, type, name, change, error) => {
     const harness = await started();
     expect(await alter(harness, type, name, change)).toBe(error);
     expect(harness.take()).toEqual([]);
   });
 
-  it("rejects a duplicate resource and handles the others", async () => {
+  it('rejects a duplicate resource and handles the others', async () => {
     const harness = await started();
     const one = (resourceName: string) => ({ resourceType: TOPIC, resourceName, configs: [] });
     const results = await harness.controller.submit('alter', (context) =>
@@ -188,8 +188,8 @@ describe("IncrementalAlterConfigs", () => {
   });
 });
 
-describe("legacy AlterConfigs", () => {
-  it("removes the keys that it omits", async () => {
+describe('legacy AlterConfigs', () => {
+  it('removes the keys that it omits', async () => {
     const harness = await started();
     await alter(harness, TOPIC, 't', ['retention.ms', SET, '1'], ['cleanup.policy', SET, 'compact']);
     harness.take();
@@ -202,7 +202,7 @@ describe("legacy AlterConfigs", () => {
     expect(topicConfigs(harness)).toEqual({ 'retention.ms': '2' });
   });
 
-  it("rejects a duplicate key", async () => {
+  it('rejects a duplicate key', async () => {
     const harness = await started();
     const configs = ['1', '2'].map((value) => ({ name: 'retention.ms', value }));
     const resources = [{ resourceType: TOPIC, resourceName: 't', configs }];
@@ -221,7 +221,7 @@ describe('updating features', () => {
   const SAFE = 2;
   const UNSAFE = 3;
 
-  it("writes a record for each requested feature", async () => {
+  it('writes a record for each requested feature', async () => {
     const harness = await started();
     await update(harness, [{ feature: 'transaction.version', level: 1, upgradeType: SAFE }]);
     expect(harness.take()).toEqual(['FeatureLevel{name:"transaction.version", featureLevel:1}']);
@@ -237,7 +237,7 @@ describe('updating features', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("delegates kraft.version to raft", async () => {
+  it('delegates kraft.version to raft', async () => {
     const harness = await started();
     const updates = [{ feature: 'kraft.version', level: 1, upgradeType: UPGRADE }];
     await update(harness, updates, true);
@@ -250,7 +250,7 @@ describe('updating features', () => {
     expect(await alter(harness, TOPIC, 't', ['retention.ms', SET, '1'])).toBe('NONE: null');
   });
 
-  it("sets a cluster-wide min.insync.replicas when ELR is enabled", async () => {
+  it('sets a cluster-wide min.insync.replicas when ELR is enabled', async () => {
     const harness = await started({ levels: { 'eligible.leader.replicas.version': 0 } });
     await alter(harness, BROKER, '1', ['min.insync.replicas', SET, '2']);
     harness.take();
@@ -295,12 +295,12 @@ describe('updating features', () => {
     ],
   ];
 
-  it.each(refusals)("rejects %s", async (_what, one, message) => {
+  it.each(refusals)('rejects %s', async (_what, one, message) => {
     const harness = await started();
     expect(await codeOf(update(harness, [one]))).toBe(`INVALID_UPDATE_VERSION: ${message}`);
   });
 
-  it("reads the downgrade flag of version 0", () => {
+  it('reads the downgrade flag of version 0', () => {
     const request = {
       timeoutMs: 1,
       featureUpdates: [{ feature: 'x', maxVersionLevel: 1, allowDowngrade: true, upgradeType: 1 }],
@@ -319,7 +319,7 @@ describe('updating features', () => {
     { name, minSupportedVersion: 0, maxSupportedVersion: max },
   ];
 
-  it("checks support on every broker, fenced or not", async () => {
+  it('checks support on every broker, fenced or not', async () => {
     const harness = await started({ levels: { 'transaction.version': 1 } });
     await harness.register(2, { features: range('transaction.version', 1) });
     const upgrade = [{ feature: 'transaction.version', level: 2, upgradeType: UPGRADE }];
@@ -332,7 +332,7 @@ describe('updating features', () => {
     expect(harness.take()).toEqual(['FeatureLevel{name:"transaction.version", featureLevel:2}']);
   });
 
-  it("checks support on every controller and waits for unregistered voters", async () => {
+  it('checks support on every controller and waits for unregistered voters', async () => {
     const harness = await started({
       levels: { 'transaction.version': 1 },
       config: { quorumNodeIds: [1, 11, 12] },
@@ -361,7 +361,7 @@ describe('updating features', () => {
     expect(await alter(harness, BROKER, '12', ['x', SET, '1'])).toBe('NONE: null');
   });
 
-  it("requires a metadata.version that supports ELR", async () => {
+  it('requires a metadata.version that supports ELR', async () => {
     const levels = { 'metadata.version': 21, 'eligible.leader.replicas.version': 0 };
     const harness = await started({ levels });
     const elr = { feature: 'eligible.leader.replicas.version', level: 1, upgradeType: UPGRADE };

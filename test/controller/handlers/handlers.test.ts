@@ -75,7 +75,7 @@ async function ask<M extends Message>(
 const topic = (name: string) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] });
 
 describe('every row', () => {
-  it("can encode an error in every version", async () => {
+  it('can encode an error in every version', async () => {
     const { rows } = await started();
     for (const row of rows.values()) {
       for (let version = row.minVersion; version <= row.maxVersion; version++) {
@@ -93,7 +93,7 @@ describe('every row', () => {
     }
   });
 
-  it("advertises only versions that its schema has", async () => {
+  it('advertises only versions that its schema has', async () => {
     const { rows } = await started();
     for (const row of rows.values()) {
       expect(row.request.apiKey).toBe(row.apiKey);
@@ -119,7 +119,7 @@ function minimalValue(message: Message): Record<string, unknown> {
 }
 
 describe('CreateTopics', () => {
-  it("creates topics, and individually rejects duplicates and the metadata topic", async () => {
+  it('creates topics, and individually rejects duplicates and the metadata topic', async () => {
     const { rows } = await started();
     const topics = [topic('a'), topic('b'), topic('b'), topic('__cluster_metadata')];
     const answer = await ask(rows, createTopicsRequest, 7, { topics });
@@ -133,7 +133,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it("omits configs that the client may not describe, without logging a denial", async () => {
+  it('omits configs that the client may not describe, without logging a denial', async () => {
     const denials: Action[] = [];
     const authorize = (_: unknown, action: Action) => {
       const isAllowed = action.operation !== Operation.DESCRIBE_CONFIGS;
@@ -148,7 +148,7 @@ describe('CreateTopics', () => {
 });
 
 describe('DeleteTopics', () => {
-  it("accepts names and ids, and reports an error for each invalid entry", async () => {
+  it('accepts names and ids, and reports an error for each invalid entry', async () => {
     const { harness, rows } = await started();
     await ask(rows, createTopicsRequest, 7, { topics: [topic('a'), topic('b')] });
     const topicId = harness.controller.image.topics.byName('a')?.id as string;
@@ -180,7 +180,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it("can be disabled", async () => {
+  it('can be disabled', async () => {
     const harness = await Harness.started({ config: { deleteTopicEnable: false } });
     const rows = new Map(
       controllerHandlers({
@@ -195,7 +195,7 @@ describe('DeleteTopics', () => {
   });
 });
 
-describe("controller configs", () => {
+describe('controller configs', () => {
   const [TOPIC, BROKER, BROKER_LOGGER, GROUP] = [2, 4, 8, 32];
   let logger: Logger;
   let rows: Map<number, ApiRow>;
@@ -225,13 +225,13 @@ describe("controller configs", () => {
     [BROKER, 'x', 42, 'Broker id must be an integer, but it is: x'],
     [TOPIC, 'nobody', 3, ''],
     [GROUP, '', 42, 'Group name must not be empty'],
-  ])("are rejected as on a broker (%i, %j)", async (resourceType, resourceName, errorCode, errorMessage) => {
+  ])('are rejected as on a broker (%i, %j)', async (resourceType, resourceName, errorCode, errorMessage) => {
     const resources = [{ resourceType, resourceName, configurationKeys: null }];
     const answer = await ask(rows, describeConfigsRequest, 4, { resources });
     expect(answer['results']).toMatchObject([{ errorCode, errorMessage, configs: [] }]);
   });
 
-  it("that a client may not describe come last in the response", async () => {
+  it('that a client may not describe come last in the response', async () => {
     isDenied = ({ resource }) => resource.name === 'secret';
     const resources = [
       { resourceType: TOPIC, resourceName: 'secret', configurationKeys: null },
@@ -246,19 +246,16 @@ describe("controller configs", () => {
   it.each([
     ['CLUSTER_ACTION', { errorCode: 31, errorMessage: 'Cluster authorization failed.' }, 'INFO'],
     ['ALTER_CONFIGS', { errorCode: 0 }, 'DEBUG'],
-  ] as const)(
-    "require ClusterAction for log levels, as in Kafka: without %s",
-    async (right, answer, level) => {
-      isDenied = ({ operation }) => operation === Operation[right];
-      const configs = [{ name: 'x', configOperation: 0, value: 'DEBUG' }];
-      const resources = [{ resourceType: BROKER_LOGGER, resourceName: '1', configs }];
-      const { responses } = await ask(rows, incrementalAlterConfigsRequest, 1, { resources, validateOnly: false });
-      expect(responses).toMatchObject([answer]);
-      expect(logger.levels?.levelOf('x')).toBe(level);
-    },
-  );
+  ] as const)('require ClusterAction for log levels, as in Kafka: without %s', async (right, answer, level) => {
+    isDenied = ({ operation }) => operation === Operation[right];
+    const configs = [{ name: 'x', configOperation: 0, value: 'DEBUG' }];
+    const resources = [{ resourceType: BROKER_LOGGER, resourceName: '1', configs }];
+    const { responses } = await ask(rows, incrementalAlterConfigsRequest, 1, { resources, validateOnly: false });
+    expect(responses).toMatchObject([answer]);
+    expect(logger.levels?.levelOf('x')).toBe(level);
+  });
 
-  it("include log levels, which can be altered", async () => {
+  it('include log levels, which can be altered', async () => {
     const alter = (resourceName: string, value: string) => {
       const configs = [{ name: 'x', configOperation: 0, value }];
       const resources = [{ resourceType: BROKER_LOGGER, resourceName, configs }];
@@ -275,7 +272,7 @@ describe("controller configs", () => {
 });
 
 describe('UpdateFeatures', () => {
-  it("reports one error for all, at the top level or per feature depending on the version", async () => {
+  it('reports one error for all, at the top level or per feature depending on the version', async () => {
     const { rows } = await started();
     const featureUpdates = [{ feature: 'no.such', maxVersionLevel: 1, upgradeType: 1 }];
     const text =
@@ -303,7 +300,7 @@ describe('UpdateFeatures', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("raises kraft.version once for two concurrent requests", async () => {
+  it('raises kraft.version once for two concurrent requests', async () => {
     const { harness, rows } = await started();
     const answers = await Promise.all(
       ['a', 'b'].map(() => ask(rows, updateFeaturesRequest, 2, { featureUpdates: [kraftVersion] })),
@@ -329,7 +326,7 @@ describe('DescribeQuorum', () => {
 });
 
 describe('DescribeCluster', () => {
-  it("supports only the controller endpoint type", async () => {
+  it('supports only the controller endpoint type', async () => {
     const { rows } = await started();
     const ofBrokers = await ask(rows, describeClusterRequest, 1, { includeClusterAuthorizedOperations: false });
     expect(ofBrokers['errorCode']).toBe(ErrorCode.MISMATCHED_ENDPOINT_TYPE);
@@ -360,7 +357,7 @@ describe('Envelope', () => {
   const frame = <M extends Message>(message: M, version: number, value: Encodable<M>) =>
     encodeRequestFrame(message, version, { correlationId: 99, clientId: 'inner' }, value as never).subarray(4);
 
-  it("unwraps a request and returns its whole response", async () => {
+  it('unwraps a request and returns its whole response', async () => {
     const { harness, answer } = await forward(frame(createTopicsRequest, 7, { topics: [topic('a')] }));
     expect(answer.errorCode).toBe(0);
     const response = decodeResponseFrame(createTopicsResponse, 7, answer.responseData as Buffer);
@@ -369,7 +366,7 @@ describe('Envelope', () => {
     expect(harness.controller.image.topics.byName('a')).toBeDefined();
   });
 
-  it("rejects non-forwardable APIs, a missing principal and malformed requests", async () => {
+  it('rejects non-forwardable APIs, a missing principal and malformed requests', async () => {
     const envelope = frame(envelopeRequest, 0, {
       requestData: Buffer.alloc(0),
       requestPrincipal: null,
@@ -385,7 +382,7 @@ describe('Envelope', () => {
     expect((await forward(Buffer.from([0, 19]))).answer.errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it("returns NOT_CONTROLLER on the envelope, so that the broker finds the new controller", async () => {
+  it('returns NOT_CONTROLLER on the envelope, so that the broker finds the new controller', async () => {
     const { harness, rows } = await started();
     harness.raft.follow(2, 2);
     const answer = await ask(rows, envelopeRequest, 0, {

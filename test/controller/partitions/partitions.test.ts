@@ -192,7 +192,7 @@ describe('a partition change', () => {
     else expect(fields(text)).toEqual(fields(expected));
   });
 
-  it("includes only the fields that older versions support", () => {
+  it('includes only the fields that older versions support', () => {
     const options = { metadataVersion: 20, elrEnabled: false, directories: new Map([[1, directoryOf(9)]]) };
     const record = buildPartitionChange({
       topicId: directoryOf(0),
@@ -255,13 +255,13 @@ describe('AlterPartition', () => {
     return { harness, partition, answer: answers[0]?.partitions[0] };
   }
 
-  it("shrinks the ISR and returns the new epoch", async () => {
+  it('shrinks the ISR and returns the new epoch', async () => {
     const { harness, answer } = await propose([1, 2]);
     expect(answer).toMatchObject({ errorCode: 0, isr: [1, 2], partitionEpoch: 1, leaderEpoch: 0, leaderId: 1 });
     expect(harness.take()).toEqual(['PartitionChange v2{partitionId:0, isr:[1,2]}']);
   });
 
-  it("returns the current state when nothing changes", async () => {
+  it('returns the current state when nothing changes', async () => {
     const { harness, answer } = await propose([1, 2, 3]);
     expect(answer).toMatchObject({ errorCode: 0, partitionEpoch: 0 });
     expect(harness.take()).toEqual([]);
@@ -289,7 +289,7 @@ describe('AlterPartition', () => {
       {},
       'INELIGIBLE_REPLICA',
     ],
-  ])("rejects %s", async (_what, isr, more, request, error) => {
+  ])('rejects %s', async (_what, isr, more, request, error) => {
     const { harness, answer } = await propose(isr, more, request);
     expect(errorName(answer?.errorCode)).toBe(error);
     expect(harness.take()).toEqual([]);
@@ -306,7 +306,7 @@ describe('elections', () => {
       electLeaders(context, { electionType, topicPartitions, timeoutMs: 1 }),
     );
 
-  it("return leadership to the preferred replica", async () => {
+  it('return leadership to the preferred replica', async () => {
     const { harness, partition } = await withTopic([[1, 2]], [1, 2]);
     const epoch = harness.epochs.get(1) as number;
     await harness.heartbeat(2);
@@ -356,14 +356,14 @@ describe('elections', () => {
   it.each([
     ['nope', 0, 'UNKNOWN_TOPIC_OR_PARTITION', 'No such topic as nope'],
     ['t', 9, 'UNKNOWN_TOPIC_OR_PARTITION', 'No such partition as t-9'],
-  ])("reject the unknown partition %s-%i", async (topic, id, error, message) => {
+  ])('reject the unknown partition %s-%i', async (topic, id, error, message) => {
     const { harness } = await withTopic([[1]], [1]);
     const [result] = await elect(harness, 1, [{ topic, partitions: [id] }]);
     expect(errorName(result?.partitionResult[0]?.errorCode)).toBe(error);
     expect(result?.partitionResult[0]?.errorMessage).toBe(message);
   });
 
-  it("of an unknown type are rejected", async () => {
+  it('of an unknown type are rejected', async () => {
     const { harness } = await withTopic([[1]], [1]);
     expect(await codeOf(elect(harness, 7, null))).toMatch(/^INVALID_REQUEST/);
   });
@@ -379,7 +379,7 @@ describe('reassignments', () => {
       }),
     );
 
-  it("are listed while in progress and can be cancelled", async () => {
+  it('are listed while in progress and can be cancelled', async () => {
     const { harness, partition } = await withTopic([[1, 2]], [1, 2, 3]);
     await reassign(harness, [2, 3]);
     expect(partition()).toMatchObject({ replicas: [2, 3, 1], adding: [3], removing: [1], leader: 1 });
@@ -397,7 +397,7 @@ describe('reassignments', () => {
     expect(again?.partitions).toEqual([{ partitionIndex: 0, errorCode, errorMessage: null }]);
   });
 
-  it("start only once for a partition that a request repeats", async () => {
+  it('start only once for a partition that a request repeats', async () => {
     const { harness, partition } = await withTopic([[1]], [1, 2, 3]);
     const partitions = [[2], [1], [1, 3]].map((replicas) => ({ partitionIndex: 0, replicas }));
     const request = { timeoutMs: 1, allowReplicationFactorChange: true, topics: [{ name: 't', partitions }] };
@@ -409,13 +409,13 @@ describe('reassignments', () => {
     expect(partition()).toMatchObject({ replicas: [2, 1], adding: [2], removing: [1] });
   });
 
-  it("that only remove replicas complete in one record", async () => {
+  it('that only remove replicas complete in one record', async () => {
     const { harness } = await withTopic([[1, 2, 3]], [1, 2, 3]);
     await reassign(harness, [1, 2]);
     expect(harness.take()).toEqual(['PartitionChange v2{partitionId:0, isr:[1,2], leader:1, replicas:[1,2]}']);
   });
 
-  it("with unknown brokers or partitions are rejected", async () => {
+  it('with unknown brokers or partitions are rejected', async () => {
     const { harness } = await withTopic([[1]], [1]);
     const [unknownBroker] = await reassign(harness, [9]);
     expect(errorName(unknownBroker?.partitions[0]?.errorCode)).toBe('INVALID_REPLICA_ASSIGNMENT');
@@ -452,7 +452,7 @@ describe('AssignReplicasToDirs', () => {
 });
 
 describe('producer ids', () => {
-  it("are allocated in disjoint blocks of 1000", async () => {
+  it('are allocated in disjoint blocks of 1000', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const epoch = harness.epochs.get(1) as number;

@@ -51,13 +51,13 @@ describe('a quota', () => {
     expect(harness.controller.image.clientQuotas.size).toBe(0);
   });
 
-  it("is only validated with validateOnly", async () => {
+  it('is only validated with validateOnly', async () => {
     expect(await alter([[{ user: 'a' }, [[PRODUCER, 7]]]], true)).toMatchObject([{ errorCode: 0 }]);
     expect(await alter([[{ user: 'a' }, [[PRODUCER, 0]]]], true)).toMatchObject([{ errorCode: 42 }]);
     expect(harness.take()).toEqual([]);
   });
 
-  it("fails independently per entity, and a duplicate entity fails", async () => {
+  it('fails independently per entity, and a duplicate entity fails', async () => {
     const twice = { 'client-id': 'twice' };
     const answers = await alter([
       [twice, [[PRODUCER, 7]]],
@@ -103,13 +103,13 @@ describe('a quota', () => {
         [PRODUCER, 8],
       ],
     ],
-  ])("returns %j for %j: %j", async (message, entity, quotas) => {
+  ])('returns %j for %j: %j', async (message, entity, quotas) => {
     expect(await errorOf(entity, quotas)).toBe(message);
   });
 });
 
-describe("quotas in an image and a delta", () => {
-  it("list each entity with its values and each change with its entity", async () => {
+describe('quotas in an image and a delta', () => {
+  it('list each entity with its values and each change with its entity', async () => {
     await alter([
       [
         { user: 'a' },

@@ -52,7 +52,7 @@ const addPartition = (version: number, name: string, count: number) =>
   ask(CREATE_PARTITIONS, version, { topics: [{ name, count, assignments: null }], timeoutMs: 1, validateOnly: false });
 const deleteTopic = (name: string) => ask(DELETE_TOPICS, 5, { topicNames: [name], topics: [], timeoutMs: 1 });
 
-it("lets one request overdraw the quota and rejects later ones until it recovers", async () => {
+it('lets one request overdraw the quota and rejects later ones until it recovers', async () => {
   expect(await create(7, 'a', 5)).toEqual([0, null]);
   expect(await create(7, 'b', 1)).toEqual([3000, THROTTLED]);
   expect(await addPartition(3, 'a', 6)).toEqual([3000, THROTTLED]);
@@ -62,7 +62,7 @@ it("lets one request overdraw the quota and rejects later ones until it recovers
   expect(await deleteTopic('a')).toEqual([0, null]);
 });
 
-it("serves and throttles clients that do not support the error", async () => {
+it('serves and throttles clients that do not support the error', async () => {
   expect(await create(5, 'a', 5)).toEqual([3000, null]);
   expect(await addPartition(2, 'a', 6)).toEqual([4000, null]);
   expect(harness.controller.image.topics.byName('a')?.partitions).toHaveLength(6);

@@ -42,7 +42,7 @@ async function refusal(answer: Promise<unknown>): Promise<string> {
 }
 
 describe('a new token', () => {
-  it("is recorded with its owner, requester, renewers and timestamps, and its HMAC depends on the secret key", async () => {
+  it('is recorded with its owner, requester, renewers and timestamps, and its HMAC depends on the secret key', async () => {
     const now = harness.time.nowMs();
     const { token, hmac } = await create();
     expect(token).toMatchObject({
@@ -59,14 +59,14 @@ describe('a new token', () => {
     ]);
   });
 
-  it("has its HMAC computed once per key, however often it is looked up", async () => {
+  it('has its HMAC computed once per key, however often it is looked up', async () => {
     const { token, hmac } = await create();
     expect(hmacOf('secret', token)).toEqual(hmac);
     expect(hmacOf('secret', token)).toBe(hmacOf('secret', token));
     expect(hmacOf('other', token)).not.toEqual(hmac);
   });
 
-  it("gets the requested lifetime, capped by the configured maximum", async () => {
+  it('gets the requested lifetime, capped by the configured maximum', async () => {
     const now = harness.time.nowMs();
     expect((await create({ maxLifetimeMs: 50 })).token).toMatchObject({
       maxTimestamp: now + 50,
@@ -75,20 +75,20 @@ describe('a new token', () => {
     expect((await create({ maxLifetimeMs: 5000 })).token.maxTimestamp).toBe(now + 1000);
   });
 
-  it("never expires if configured so", async () => {
+  it('never expires if configured so', async () => {
     const forever = { ...CONFIG, maxLifetimeMs: 2 ** 63, expiryTimeMs: 2 ** 63 };
     harness = await Harness.started({ config: { delegationTokens: forever } });
     const { token } = await create();
     expect([token.maxTimestamp, token.expirationTimestamp]).toEqual([2 ** 53 - 1, 2 ** 53 - 1]);
   });
 
-  it("is rejected without resigning leadership when its name does not fit in a record", async () => {
+  it('is rejected without resigning leadership when its name does not fit in a record', async () => {
     expect(await refusal(create({ renewers: ['x'.repeat(32_767)] }))).toBe('INVALID_REQUEST');
     expect(harness.raft.resigned).toBe(0);
     await create();
   });
 
-  it("is rejected for non-user renewers, without a secret key, and before 3.6-IV2", async () => {
+  it('is rejected for non-user renewers, without a secret key, and before 3.6-IV2', async () => {
     expect(await refusal(create({ type: 'Group' }))).toBe('INVALID_PRINCIPAL_TYPE');
     harness = await Harness.started({ config: { delegationTokens: CONFIG }, levels: { 'metadata.version': 13 } });
     expect(await refusal(create())).toBe('UNSUPPORTED_VERSION');
@@ -98,7 +98,7 @@ describe('a new token', () => {
 });
 
 describe('a token', () => {
-  it("can be renewed by its owner and renewers up to its maximum lifetime", async () => {
+  it('can be renewed by its owner and renewers up to its maximum lifetime', async () => {
     const now = harness.time.nowMs();
     const { hmac } = await create();
     expect(await change(renewToken, hmac, 60, BOB)).toBe(now + 60);
@@ -109,7 +109,7 @@ describe('a token', () => {
     expect(await refusal(change(renewToken, hmac, 60))).toBe('DELEGATION_TOKEN_EXPIRED');
   });
 
-  it("expires at the requested time, or immediately", async () => {
+  it('expires at the requested time, or immediately', async () => {
     const now = harness.time.nowMs();
     const { hmac, token } = await create();
     expect(await change(expireToken, hmac, 30)).toBe(now + 30);
@@ -120,7 +120,7 @@ describe('a token', () => {
     expect(await refusal(change(expireToken, hmac, -1))).toBe('DELEGATION_TOKEN_NOT_FOUND');
   });
 
-  it("is removed after it expires", async () => {
+  it('is removed after it expires', async () => {
     const { token } = await create();
     const { token: other } = await create({ maxLifetimeMs: 1000 });
     harness.take();

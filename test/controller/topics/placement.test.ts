@@ -42,7 +42,7 @@ describe('placement', () => {
     }
   });
 
-  it("does not put two replicas in one rack while another has none", () => {
+  it('does not put two replicas in one rack while another has none', () => {
     const image = brokers(['a', 'a', 'b', 'b', 'c']);
     const rackOf = (id: number) => image.brokers.get(id)?.rack;
     for (const replicas of placeReplicas(image, nodeRandom, { partitions: 50, replicationFactor: 3 })) {
@@ -51,7 +51,7 @@ describe('placement', () => {
     }
   });
 
-  it("never puts a fenced broker first", () => {
+  it('never puts a fenced broker first', () => {
     const placed = placeReplicas(brokers([null, null, null], { fenced: [2] }), nodeRandom, {
       partitions: 50,
       replicationFactor: 3,
@@ -59,14 +59,14 @@ describe('placement', () => {
     expect(placed.every((replicas) => replicas[0] !== 2 && replicas.includes(2))).toBe(true);
   });
 
-  it("picks fenced brokers last within their rack", () => {
+  it('picks fenced brokers last within their rack', () => {
     const image = brokers(['a', 'a', 'b', 'b'], { fenced: [1, 3] });
     for (const replicas of placeReplicas(image, nodeRandom, { partitions: 40, replicationFactor: 2 })) {
       expect([...replicas].sort()).toEqual([2, 4]);
     }
   });
 
-  it("skips brokers that are shutting down or fully cordoned", () => {
+  it('skips brokers that are shutting down or fully cordoned', () => {
     const image = brokers([null, null, null, null], { leaving: [2], cordoned: [3] });
     for (const replicas of placeReplicas(image, nodeRandom, { partitions: 40, replicationFactor: 2 })) {
       expect([...replicas].sort()).toEqual([1, 4]);
@@ -76,7 +76,7 @@ describe('placement', () => {
     );
   });
 
-  it("finds the requested number of brokers for any racks and fencing", () => {
+  it('finds the requested number of brokers for any racks and fencing', () => {
     const rack = fc.constantFrom('a', 'b', 'c', null);
     const broker = fc.record({ rack, isFenced: fc.boolean() });
     fc.assert(

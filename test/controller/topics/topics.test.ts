@@ -59,7 +59,7 @@ describe('creating a topic', () => {
     expect(harness.controller.image.topics.partition('a', 0)?.directories).toEqual([directoryOf(1)]);
   });
 
-  it("lets a broker with several directories choose one", async () => {
+  it('lets a broker with several directories choose one', async () => {
     const harness = await Harness.started();
     await harness.register(1, { logDirs: [directoryOf(1, 0), directoryOf(1, 1)] });
     await harness.heartbeat(1);
@@ -67,7 +67,7 @@ describe('creating a topic', () => {
     expect(harness.controller.image.topics.partition('a', 0)?.directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAQ']);
   });
 
-  it("writes nothing with validateOnly", async () => {
+  it('writes nothing with validateOnly', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const [created] = await create(harness, [topic('a')], true);
@@ -75,7 +75,7 @@ describe('creating a topic', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("returns an independent result for each topic", async () => {
+  it('returns an independent result for each topic', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const created = await create(harness, [topic('a'), topic('a b'), topic('c')]);
@@ -153,7 +153,7 @@ describe('creating a topic', () => {
     ],
   ];
 
-  it.each(refusals)("is rejected %s", async (_what, one, error) => {
+  it.each(refusals)('is rejected %s', async (_what, one, error) => {
     const harness = await Harness.started();
     await harness.join(1);
     await harness.register(2);
@@ -163,7 +163,7 @@ describe('creating a topic', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("is rejected for all topics when their total partition count is too large, regardless of other errors", async () => {
+  it('is rejected for all topics when their total partition count is too large, regardless of other errors', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     harness.take();
@@ -174,7 +174,7 @@ describe('creating a topic', () => {
     expect(harness.take()).toEqual([]);
   });
 
-  it("is rejected while all brokers are fenced", async () => {
+  it('is rejected while all brokers are fenced', async () => {
     const harness = await Harness.started();
     await harness.register(1);
     expect(await errorOf(harness, topic('n'))).toBe(
@@ -182,7 +182,7 @@ describe('creating a topic', () => {
     );
   });
 
-  it("detects a collision within one request", async () => {
+  it('detects a collision within one request', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     const created = await create(harness, [topic('a.b'), topic('a_b')]);
@@ -212,7 +212,7 @@ describe('names', () => {
     ['a b', "'a b' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
     ['café', "'café' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
     ['x'.repeat(250), `the length of '${'x'.repeat(250)}' is longer than the max allowed length 249`],
-  ])("%j is rejected", (name, problem) => {
+  ])('%j is rejected', (name, problem) => {
     expect(() => checkTopicName(name)).toThrow(`Topic name is invalid: ${problem}`);
   });
 
@@ -227,7 +227,7 @@ describe('adding partitions', () => {
       createPartitions(context, { topics: [{ name, count, assignments }], timeoutMs: 1, validateOnly: false }),
     );
 
-  it("writes only the new partitions", async () => {
+  it('writes only the new partitions', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     await create(harness, [topic('t')]);
@@ -239,7 +239,7 @@ describe('adding partitions', () => {
     ]);
   });
 
-  it("rejects the whole request when it has too many partitions", async () => {
+  it('rejects the whole request when it has too many partitions', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     await create(harness, [topic('t'), topic('u')]);
@@ -269,7 +269,7 @@ describe('adding partitions', () => {
       't',
       'INVALID_REPLICA_ASSIGNMENT: The manual partition assignment includes broker 9, but no such broker is registered.',
     ],
-  ] as const)("to %i with %j of %s is rejected", async (count, assignments, name, error) => {
+  ] as const)('to %i with %j of %s is rejected', async (count, assignments, name, error) => {
     const harness = await Harness.started();
     await harness.join(1);
     await create(harness, [topic('t', { numPartitions: 2 })]);
@@ -282,7 +282,7 @@ describe('adding partitions', () => {
 });
 
 describe('deleting topics', () => {
-  it("writes one record and removes the configs", async () => {
+  it('writes one record and removes the configs', async () => {
     const harness = await Harness.started();
     await harness.join(1);
     await create(harness, [topic('t', { configs: [{ name: 'retention.ms', value: '1' }] })]);

@@ -34,7 +34,7 @@ async function alter(deletions: readonly Change[], upsertions: readonly Change[]
 
 const kept = (name: string, mechanism = SHA_256) => scramCredential(harness.controller.image.scram, mechanism, name);
 
-it("stores one credential per mechanism until it is deleted", async () => {
+it('stores one credential per mechanism until it is deleted', async () => {
   expect(await alter([], [['alice', SHA_256]])).toEqual([['alice', 0, null]]);
   expect(await alter([], [['alice', SHA_512, 16384]])).toEqual([['alice', 0, null]]);
   const keys = scramKeys(SCRAM_MECHANISMS[0]!, salted);
@@ -47,7 +47,7 @@ it("stores one credential per mechanism until it is deleted", async () => {
   expect([kept('alice'), kept('alice', SHA_512)?.iterations, kept('bob')?.name]).toEqual([undefined, 16384, 'bob']);
 });
 
-it("rejects users individually", async () => {
+it('rejects users individually', async () => {
   await alter(
     [],
     [

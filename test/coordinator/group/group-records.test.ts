@@ -17,12 +17,12 @@ function reencoded(batch: Buffer): Buffer {
   return buildBatch(records, { baseOffset, partitionLeaderEpoch: batch.readInt32BE(12), baseSequence: 0 });
 }
 
-describe("group records", () => {
-  it.each([26, 27, 47])("round-trip to the bytes that Kafka wrote (partition %i)", (partition) => {
+describe('group records', () => {
+  it.each([26, 27, 47])('round-trip to the bytes that Kafka wrote (partition %i)', (partition) => {
     for (const batch of kafkaBatches(partition)) expect(reencoded(batch).toString('hex')).toBe(batch.toString('hex'));
   });
 
-  it("decode to the expected values", () => {
+  it('decode to the expected values', () => {
     const [first, second, third] = kafkaBatches(27).flatMap((batch) =>
       readRecords(batch).map(({ key, value }) => decodeRecord(key as Buffer, value)),
     );
@@ -55,7 +55,7 @@ describe("group records", () => {
     expect(kinds.size).toBe(5);
   });
 
-  it("with an expire timestamp use the only version that has the field", () => {
+  it('with an expire timestamp use the only version that has the field', () => {
     const record: GroupRecord = {
       kind: 'offset-commit',
       group: 'g',
@@ -77,7 +77,7 @@ describe("group records", () => {
     expect(decodeRecord(key, value)).toMatchObject({ value: { expireTimestampMs: 2_000, leaderEpoch: -1 } });
   });
 
-  it("of old versions can be read", () => {
+  it('of old versions can be read', () => {
     const legacyKey = Buffer.from('0000' + '000167' + '000174' + '00000001', 'hex');
     const legacyValue = Buffer.from('0000' + '0000000000000009' + '0000' + '00000000000003e8', 'hex');
     expect(decodeRecord(legacyKey, legacyValue)).toMatchObject({
@@ -95,7 +95,7 @@ describe("group records", () => {
     });
   });
 
-  it("of unknown types are skipped, and corrupt ones throw a ProtocolError", () => {
+  it('of unknown types are skipped, and corrupt ones throw a ProtocolError', () => {
     expect(decodeRecord(Buffer.from([0, 99, 1]), Buffer.alloc(4))).toBeNull();
     expect(() => decodeRecord(Buffer.from([0, 1, 0, 9, 1]), null)).toThrow(ProtocolError);
   });

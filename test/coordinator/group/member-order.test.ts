@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { inMemberOrder, MemberTable } from '../../../src/coordinator/group/member-order.ts';
 
-it("orders members in the same bucket as Kafka iterates them", () => {
+it('orders members in the same bucket as Kafka iterates them', () => {
   const ids = Array.from({ length: 12 }, (_, i) => String(i * 7919));
   const known = new MemberTable<{ memberId: string }>();
   for (const memberId of ids.map((id) => `member-${id}`)) known.set(memberId, { memberId }).set(memberId, { memberId });

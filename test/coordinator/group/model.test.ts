@@ -268,8 +268,8 @@ function described(harness: Harness) {
   return { ...group, members: members?.sort((a, b) => (a.memberId < b.memberId ? -1 : 1)) };
 }
 
-describe("a group under random faults", () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])("keeps its invariants and stabilizes (seed %i)", async (seed) => {
+describe('a group under random faults', () => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('keeps its invariants and stabilizes (seed %i)', async (seed) => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 500 }, { seed });
     const storm = new Storm(harness, seededRandom(seed * 7919));
     for (let i = 0; i < 3; i++) storm.start(i === 0 ? 'i' : null);

@@ -88,7 +88,7 @@ const DIFFERENT = [
   29,
 ];
 
-it("responds to members and administrators like Kafka and writes the same records", async () => {
+it('responds to members and administrators like Kafka and writes the same records', async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'members.txt'), 'utf8');
   const games = recorded.split(/^== \d+\n/m).slice(1);
   expect(games).toHaveLength(GAME_COUNT);

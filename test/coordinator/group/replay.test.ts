@@ -48,14 +48,14 @@ async function offsetOf({ coordinator }: Harness, groupId = 'g', topic = 't', re
 
 const filters = { states: new Set<string>(), types: new Set<string>() };
 
-describe("a log written by Kafka", () => {
+describe('a log written by Kafka', () => {
   async function fromKafka(): Promise<Harness> {
     const logs = new MemoryLogs();
     for (const partition of [18, 26, 27, 47]) logs.batches.set(partition, kafkaBatches(partition));
     return startCoordinator({}, { logs });
   }
 
-  it("loads its groups and offsets", async () => {
+  it('loads its groups and offsets', async () => {
     const harness = await fromKafka();
     const listed = harness.coordinator
       .listGroups(filters)
@@ -72,14 +72,14 @@ describe("a log written by Kafka", () => {
     expect(await harness.coordinator.fetchOffsets('two', null, false)).toMatchObject([{ name: 'g2' }]);
   });
 
-  it("continues with the next generation", async () => {
+  it('continues with the next generation', async () => {
     const harness = await fromKafka();
     const joined = join(harness, { groupId: 'two' });
     await harness.time.advance(10_000);
     expect(joined.value.generationId).toBe(3);
   });
 
-  it("lets classic members take over a consumer group and deletes its records", async () => {
+  it('lets classic members take over a consumer group and deletes its records', async () => {
     const harness = await fromKafka();
     expect(harness.coordinator.describeGroups(6, ['newproto'])).toMatchObject([
       { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: 'Group newproto is not a classic group.' },
@@ -101,7 +101,7 @@ describe("a log written by Kafka", () => {
     expect(harness.coordinator.listGroups({ ...filters, types: new Set(['consumer']) })).toEqual([]);
   });
 
-  it("allows deleting a consumer group", async () => {
+  it('allows deleting a consumer group', async () => {
     const harness = await fromKafka();
     expect(await harness.coordinator.deleteGroups(['newproto'])).toEqual(new Map([['newproto', 0]]));
     expect(await offsetOf(harness, 'newproto', 'g1')).toMatchObject({ committedOffset: -1 });
@@ -109,8 +109,8 @@ describe("a log written by Kafka", () => {
   });
 });
 
-describe("a session recorded from Kafka", () => {
-  it("writes the same records byte for byte", async () => {
+describe('a session recorded from Kafka', () => {
+  it('writes the same records byte for byte', async () => {
     const expected = kafkaBatches(47);
     const time = new SimulatedTime();
     const harness = await startCoordinator({ initialRebalanceDelayMs: 100 }, { time });
@@ -219,7 +219,7 @@ describe('open transactions in a log', () => {
       isTransactional: true,
     });
 
-  it("apply on commit, are dropped on abort and are unstable until then", async () => {
+  it('apply on commit, are dropped on abort and are unstable until then', async () => {
     const logs = new MemoryLogs();
     logs.batches.set(partitionFor('g', PARTITIONS), [
       txn(0, 7, 0, 70),
@@ -249,7 +249,7 @@ describe('open transactions in a log', () => {
 });
 
 describe('leadership', () => {
-  it("is reported when it is elsewhere or still loading", async () => {
+  it('is reported when it is elsewhere or still loading', async () => {
     const harness = await startCoordinator();
     const partition = partitionFor('g', PARTITIONS);
     harness.coordinator.onResigned(partition, 1);
@@ -269,7 +269,7 @@ describe('leadership', () => {
     expect(await harness.coordinator.heartbeat(unknown)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it("fails pending requests when lost, and ignores a late notification of an older epoch", async () => {
+  it('fails pending requests when lost, and ignores a late notification of an older epoch', async () => {
     const harness = await startCoordinator();
     elect(harness, 5);
     await loaded(harness);
@@ -285,7 +285,7 @@ describe('leadership', () => {
     expect(harness.logs.records('g')).toHaveLength(1);
   });
 
-  it("restores the logged members with a session each when regained", async () => {
+  it('restores the logged members with a session each when regained', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await stableGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -303,7 +303,7 @@ describe('leadership', () => {
     expect(stateOf(harness)).toBe('PreparingRebalance');
   });
 
-  it("keeps the loaded state across a new epoch", async () => {
+  it('keeps the loaded state across a new epoch', async () => {
     const harness = await startCoordinator();
     await harness.coordinator.joinGroup(NEWEST, joinRequest());
     const waiting = join(harness);
@@ -313,7 +313,7 @@ describe('leadership', () => {
     expect(waiting.value.errorCode).toBe(0);
   });
 
-  it("rebalances a loaded group that exceeds the current size limit", async () => {
+  it('rebalances a loaded group that exceeds the current size limit', async () => {
     const harness = await startCoordinator();
     await stableGroup(harness, 3);
     const again = await startCoordinator({ maxSize: 2 }, { logs: harness.logs });
@@ -321,7 +321,7 @@ describe('leadership', () => {
     expect(stateOf(again)).toBe('PreparingRebalance');
   });
 
-  it("ends on shutdown", async () => {
+  it('ends on shutdown', async () => {
     const harness = await startCoordinator();
     const waiting = join(harness);
     await settled();
@@ -333,8 +333,8 @@ describe('leadership', () => {
   });
 });
 
-describe("slow or failed commits", () => {
-  it("delay responses and visible state", async () => {
+describe('slow or failed commits', () => {
+  it('delay responses and visible state', async () => {
     const harness = await startCoordinator();
     harness.logs.isHolding = true;
     const told = harness.coordinator.joinGroup(NEWEST, joinRequest());
@@ -352,7 +352,7 @@ describe("slow or failed commits", () => {
     expect(stateOf(harness)).toBe('Dead');
   });
 
-  it("make a group Stable only on completion", async () => {
+  it('make a group Stable only on completion', async () => {
     const harness = await startCoordinator();
     const joined = join(harness);
     await harness.time.advance(10_000);
@@ -366,7 +366,7 @@ describe("slow or failed commits", () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it("do not affect a generation that started meanwhile", async () => {
+  it('do not affect a generation that started meanwhile', async () => {
     const harness = await startCoordinator();
     const first = join(harness);
     await harness.time.advance(10_000);
@@ -383,7 +383,7 @@ describe("slow or failed commits", () => {
     expect(members?.[0]?.memberAssignment).toHaveLength(0);
   });
 
-  it("time out after offsets.commit.timeout.ms but still apply if they complete later", async () => {
+  it('time out after offsets.commit.timeout.ms but still apply if they complete later', async () => {
     const harness = await startCoordinator({ offsetCommitTimeoutMs: 5_000 });
     harness.logs.isHolding = true;
     const committing = harness.coordinator.commitOffsets(9, commitOf(4)).catch((error: { code: number }) => error.code);
@@ -399,7 +399,7 @@ describe("slow or failed commits", () => {
     [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_COORDINATOR],
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
-  ])("rejected by the log with %i return %i and change nothing", async (refusal, told) => {
+  ])('rejected by the log with %i return %i and change nothing', async (refusal, told) => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     harness.logs.refusal = refusal;
@@ -415,7 +415,7 @@ describe("slow or failed commits", () => {
     expect(harness.logs.records('new').filter((record) => 'group' in record && record.group === 'new')).toEqual([]);
   });
 
-  it("of a rejected assignment make the group rejoin", async () => {
+  it('of a rejected assignment make the group rejoin', async () => {
     const harness = await startCoordinator();
     const joins = [join(harness), join(harness)];
     await harness.time.advance(10_000);
@@ -429,7 +429,7 @@ describe("slow or failed commits", () => {
     expect(stateOf(harness)).toBe('PreparingRebalance');
   });
 
-  it("that are lost revert all later changes to the state of the log", async () => {
+  it('that are lost revert all later changes to the state of the log', async () => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     const [member] = await stableGroup(harness, 1, 'other');
@@ -451,7 +451,7 @@ describe("slow or failed commits", () => {
     expect((await offsetOf(harness))?.committedOffset).toBe(7);
   });
 
-  it("apply in order even when notified out of order", async () => {
+  it('apply in order even when notified out of order', async () => {
     const harness = await startCoordinator();
     harness.logs.isHolding = true;
     const order: number[] = [];
@@ -465,7 +465,7 @@ describe("slow or failed commits", () => {
 });
 
 describe('deleting groups', () => {
-  it("requires them to exist and be empty, and deletes their offsets", async () => {
+  it('requires them to exist and be empty, and deletes their offsets', async () => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
     await stableGroup(harness, 1, 'used');
@@ -482,7 +482,7 @@ describe('deleting groups', () => {
   });
 });
 
-it("works for groups with more offsets than fit in a batch", async () => {
+it('works for groups with more offsets than fit in a batch', async () => {
   const harness = await startCoordinator();
   const [topic] = commitOf(1).topics;
   const partitionOf = (partitionIndex: number) => ({ ...topic?.partitions[0], partitionIndex }) as never;
@@ -499,7 +499,7 @@ it("works for groups with more offsets than fit in a batch", async () => {
 });
 
 describe('describing and listing', () => {
-  it("return state, protocol and members", async () => {
+  it('return state, protocol and members', async () => {
     const harness = await startCoordinator();
     const [leader] = await stableGroup(harness, 1);
     if (!leader) throw new Error('a leader');
@@ -542,8 +542,8 @@ describe('describing and listing', () => {
   });
 });
 
-describe("an unreadable log", () => {
-  it("makes only its own groups unavailable", async () => {
+describe('an unreadable log', () => {
+  it('makes only its own groups unavailable', async () => {
     const logs = new MemoryLogs();
     const damaged = buildBatch([{ key: Buffer.from([0, 1, 0, 9, 1]), value: null }]);
     logs.batches.set(partitionFor('g', PARTITIONS), [damaged]);
@@ -554,7 +554,7 @@ describe("an unreadable log", () => {
     expect(other.value.errorCode).toBe(0);
   });
 
-  it("skips records of unknown types", async () => {
+  it('skips records of unknown types', async () => {
     const logs = new MemoryLogs();
     const unknown = buildBatch([{ key: Buffer.from([0, 99, 0]), value: Buffer.alloc(3) }]);
     logs.batches.set(partitionFor('g', PARTITIONS), [unknown]);

@@ -7,7 +7,7 @@ import { batch } from './harness.ts';
 
 const OFFSETS = 30;
 
-it("keeps the newest state of each record in as few batches as possible", () => {
+it('keeps the newest state of each record in as few batches as possible', () => {
   const random = new Seeded('batches');
   const drawn = () =>
     Array.from({ length: random.int(8) }, () => {
@@ -45,6 +45,6 @@ function touch(last: ShareStateBatch, next: ShareStateBatch): boolean {
   return isSame && next.firstOffset === last.lastOffset + 1;
 }
 
-it("drops batches that end before they start", () => {
+it('drops batches that end before they start', () => {
   expect(combineBatches([batch(5, 10)], [batch(7, 3, 2), batch(11, 12)], -1)).toEqual([batch(5, 12)]);
 });

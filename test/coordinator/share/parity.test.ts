@@ -14,7 +14,7 @@ const recorded = (name: string) =>
     .trimEnd()
     .split('\n');
 
-it("responds and writes records like Kafka", async () => {
+it('responds and writes records like Kafka', async () => {
   const config = { updatesPerSnapshot: UPDATES_PER_SNAPSHOT };
   const harness = await startCoordinator({ config, partitions: 1 });
   const rows = shareStateRows({ coordinator: harness.coordinator, authorization: ALLOW_ALL });

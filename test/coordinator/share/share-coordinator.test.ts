@@ -10,7 +10,7 @@ const LOST = 'AAAAAAAAAAAAAAAAAAAAdg';
 const refused = (code: number) => ({ name: 'KafkaError', code });
 
 describe('a share partition', () => {
-  it("keeps its state across a restart", async () => {
+  it('keeps its state across a restart', async () => {
     const harness = await startCoordinator();
     const { coordinator } = harness;
     await coordinator.initialize(KEY, { stateEpoch: 2, startOffset: 10 });
@@ -28,7 +28,7 @@ describe('a share partition', () => {
     });
   });
 
-  it("is snapshotted after the configured number of updates", async () => {
+  it('is snapshotted after the configured number of updates', async () => {
     const harness = await startCoordinator();
     await harness.coordinator.initialize(KEY, { stateEpoch: 0, startOffset: 0 });
     for (let offset = 0; offset < 9; offset++) {
@@ -58,7 +58,7 @@ describe('a share partition', () => {
     await expect(coordinator.initialize(KEY, initial)).rejects.toMatchObject(refused(ErrorCode.FENCED_STATE_EPOCH));
   });
 
-  it("is rejected while uninitialized or when its topic is unknown", async () => {
+  it('is rejected while uninitialized or when its topic is unknown', async () => {
     const { coordinator } = await startCoordinator();
     await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
     await expect(coordinator.write(KEY, change())).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
@@ -72,7 +72,7 @@ describe('a share partition', () => {
     }
   });
 
-  it("is removed when it or its topic is deleted", async () => {
+  it('is removed when it or its topic is deleted', async () => {
     const harness = await startCoordinator();
     const { coordinator } = harness;
     const other = { ...KEY, topicId: U };
@@ -89,7 +89,7 @@ describe('a share partition', () => {
 });
 
 describe('the log', () => {
-  it("is pruned of redundant records, and cold partitions get new snapshots", async () => {
+  it('is pruned of redundant records, and cold partitions get new snapshots', async () => {
     const harness = await startCoordinator();
     const { coordinator, time, logs } = harness;
     const keys = [0, 1, 2].map((partition) => ({ groupId: 'g', topicId: T, partition }));
@@ -102,7 +102,7 @@ describe('the log', () => {
     expect([...logs.starts.values()].reduce((sum, start) => sum + start, 0)).toBe(3);
   });
 
-  it("drops share partitions whose topic was deleted while they had no coordinator", async () => {
+  it('drops share partitions whose topic was deleted while they had no coordinator', async () => {
     const harness = await startCoordinator();
     const other = { ...KEY, topicId: U };
     for (const key of [KEY, other]) await harness.coordinator.initialize(key, { stateEpoch: 0, startOffset: 0 });
@@ -112,7 +112,7 @@ describe('the log', () => {
     for (const key of [KEY, other]) expect(records(next, key).at(-1)).toEqual({ key, snapshot: null });
   });
 
-  it("runs no timer while this broker leads no partition", async () => {
+  it('runs no timer while this broker leads no partition', async () => {
     const { coordinator, time } = await startCoordinator();
     for (let p = 0; p < 3; p++) coordinator.onResigned(p);
     expect(time.timerCount).toBe(0);

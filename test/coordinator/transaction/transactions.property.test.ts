@@ -102,7 +102,7 @@ class Storm {
 }
 
 it.each(Array.from({ length: 20 }, (_, n) => `${SEED}.${n}`))(
-  "a transaction ends once and atomically (seed %s)",
+  'a transaction ends once and atomically (seed %s)',
   async (seed) => {
     const storm = new Storm(await startCoordinator(), seed);
     let isOver = false;

@@ -20,7 +20,7 @@ describe('a transactional id', () => {
     });
   });
 
-  it("distinguishes a resuming producer from a fenced one (KIP-360)", async () => {
+  it('distinguishes a resuming producer from a fenced one (KIP-360)', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     const next = await init(harness, { expected: producer });
@@ -31,7 +31,7 @@ describe('a transactional id', () => {
     expect(await init(harness, { expected: next })).toMatchObject({ errorCode: ErrorCode.PRODUCER_FENCED });
   });
 
-  it("rejects the same requests as Kafka", async () => {
+  it('rejects the same requests as Kafka', async () => {
     const harness = await startCoordinator();
     const refusals = [
       [await init(harness, { id: '' }), ErrorCode.INVALID_REQUEST],
@@ -48,7 +48,7 @@ describe('a transactional id', () => {
 });
 
 describe('a transaction', () => {
-  it("commits with one marker per partition and bumps the epoch", async () => {
+  it('commits with one marker per partition and bumps the epoch', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     expect(await add(harness, producer, topic('t', 0, 1))).toBe(0);
@@ -63,7 +63,7 @@ describe('a transaction', () => {
     ]);
   });
 
-  it("keeps its epoch for a client that does not support bumps", async () => {
+  it('keeps its epoch for a client that does not support bumps', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer, topic('t', 0), 0);
@@ -75,7 +75,7 @@ describe('a transaction', () => {
     expect(await add(harness, producer, topic('t', 0), 0)).toBe(0);
   });
 
-  it("handles a repeated EndTxn idempotently and rejects a conflicting one", async () => {
+  it('handles a repeated EndTxn idempotently and rejects a conflicting one', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer);
@@ -89,7 +89,7 @@ describe('a transaction', () => {
     expect(states(harness)).toHaveLength(4);
   });
 
-  it("accepts nothing new until its markers are written, and retries failed ones", async () => {
+  it('accepts nothing new until its markers are written, and retries failed ones', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer, topic('t', 0, 1));
@@ -127,7 +127,7 @@ describe('a transaction', () => {
     expect(await end(harness, zombie, true)).toMatchObject({ errorCode: ErrorCode.PRODUCER_FENCED });
   });
 
-  it("blocks the next producer only briefly when aborting is slow", async () => {
+  it('blocks the next producer only briefly when aborting is slow', async () => {
     const harness = await startCoordinator();
     await add(harness, await init(harness));
     harness.partitions.isHolding = true;
@@ -142,7 +142,7 @@ describe('a transaction', () => {
     harness.coordinator.shutdown();
   });
 
-  it("is aborted when it times out", async () => {
+  it('is aborted when it times out', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness, { timeoutMs: 25_000 });
     await add(harness, producer);
@@ -154,7 +154,7 @@ describe('a transaction', () => {
     expect(await end(harness, producer, true)).toMatchObject({ errorCode: ErrorCode.INVALID_TXN_STATE });
   });
 
-  it("never times out with two-phase commit (KIP-939)", async () => {
+  it('never times out with two-phase commit (KIP-939)', async () => {
     const harness = await startCoordinator({ config: { isTwoPhaseCommitEnabled: true } });
     const producer = await init(harness, { twoPhase: true, timeoutMs: -1 });
     await add(harness, producer);
@@ -163,8 +163,8 @@ describe('a transaction', () => {
   });
 });
 
-describe("exhausted epochs", () => {
-  it("lead to a new producer id at the end of a transaction", async () => {
+describe('exhausted epochs', () => {
+  it('lead to a new producer id at the end of a transaction', async () => {
     const harness = await startCoordinator({ logs: logsWith({ producerEpoch: 32_765 }), nextProducerId: 1001 });
     const producer = await init(harness);
     expect(producer.producerEpoch).toBe(32_766);
@@ -177,7 +177,7 @@ describe("exhausted epochs", () => {
     expect(await add(harness, next)).toBe(0);
   });
 
-  it("lead to a new producer id at InitProducerId", async () => {
+  it('lead to a new producer id at InitProducerId', async () => {
     const logs = logsWith({ producerEpoch: 32_765 });
     const harness = await startCoordinator({ level: 0, logs, nextProducerId: 1001 });
     const producer = await init(harness);
@@ -188,7 +188,7 @@ describe("exhausted epochs", () => {
 });
 
 describe('a coordinator that moves or restarts', () => {
-  it.each([true, false])("completes a prepared transaction (commit: %s)", async (isCommit) => {
+  it.each([true, false])('completes a prepared transaction (commit: %s)', async (isCommit) => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer, topic('t', 0, 1));
@@ -210,7 +210,7 @@ describe('a coordinator that moves or restarts', () => {
     ['PrepareAbort', 'CompleteAbort', 1],
     ['CompleteCommit', 'CompleteCommit', 0],
     ['CompleteAbort', 'CompleteAbort', 0],
-  ] as const)("moves an id from state %s to %s", async (state, next, markers) => {
+  ] as const)('moves an id from state %s to %s', async (state, next, markers) => {
     const isOpen = ['Ongoing', 'PrepareCommit', 'PrepareAbort'].includes(state);
     const partitions = isOpen ? topic('t', 2) : new Map();
     const harness = await startCoordinator({
@@ -222,7 +222,7 @@ describe('a coordinator that moves or restarts', () => {
     expect(await init(harness)).toMatchObject({ errorCode: 0 });
   });
 
-  it("continues an open transaction", async () => {
+  it('continues an open transaction', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer, topic('t', 3));
@@ -233,7 +233,7 @@ describe('a coordinator that moves or restarts', () => {
     expect(other.partitions.written.map(({ partition }) => partition)).toEqual(['t-3', 'u-4']);
   });
 
-  it("reverts to the committed state when the log loses the rest", async () => {
+  it('reverts to the committed state when the log loses the rest', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer);
@@ -252,7 +252,7 @@ describe('a coordinator that moves or restarts', () => {
     expect(harness.partitions.written).toMatchObject([{ isCommit: false }]);
   });
 
-  it("writes the completion record as soon as enough replicas are in sync", async () => {
+  it('writes the completion record as soon as enough replicas are in sync', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer);
@@ -269,8 +269,8 @@ describe('a coordinator that moves or restarts', () => {
   });
 });
 
-describe("the completion record", () => {
-  it("is written once a full disk has space again", async () => {
+describe('the completion record', () => {
+  it('is written once a full disk has space again', async () => {
     const harness = await startCoordinator();
     const producer = await init(harness);
     await add(harness, producer);
@@ -284,7 +284,7 @@ describe("the completion record", () => {
     expect(harness.coordinator.describe(ID)).toMatchObject({ state: 'CompleteCommit' });
   });
 
-  it("never completes the next transaction, whose markers are still pending", async () => {
+  it('never completes the next transaction, whose markers are still pending', async () => {
     const harness = await startCoordinator({ config: { commitTimeoutMs: 1_000 } });
     const producer = await init(harness);
     await add(harness, producer);
@@ -308,7 +308,7 @@ describe("the completion record", () => {
 });
 
 describe('expiry', () => {
-  it("removes only ids that have been idle for long enough", async () => {
+  it('removes only ids that have been idle for long enough', async () => {
     const harness = await startCoordinator({ config: { idExpirationMs: 7_200_000 } });
     const producer = await init(harness, { timeoutMs: 900_000 });
     await init(harness, { id: 'other' });
@@ -330,7 +330,7 @@ describe('the records', () => {
     [0, 0],
     [1, 1],
     [2, 1],
-  ])("use the record version for transaction.version %i", async (level, version) => {
+  ])('use the record version for transaction.version %i', async (level, version) => {
     const harness = await startCoordinator({ level });
     const producer = await init(harness);
     await add(harness, producer, topic('t', 0), 0);

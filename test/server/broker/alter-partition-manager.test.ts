@@ -81,8 +81,8 @@ function answer(errorCodes: Readonly<Record<number, number>>): AlterPartitionRes
   return { throttleTimeMs: 0, errorCode: 0, topics: [{ topicId: TOPIC, partitions }] };
 }
 
-describe("ISR proposals", () => {
-  it("are batched into one request, and later ones into the next", async () => {
+describe('ISR proposals', () => {
+  it('are batched into one request, and later ones into the next', async () => {
     const [one, two, three] = [proposal(0), proposal(1), proposal(2)];
     alterations.propose(one);
     alterations.propose(two);
@@ -119,7 +119,7 @@ describe("ISR proposals", () => {
     expect(asked.slice(1).map(partitionsOf)).toEqual([[2]]);
   });
 
-  it.each([0, 1, 2, 3, 4, 5])("are sent when they arrive %i steps after the last response", async (steps) => {
+  it.each([0, 1, 2, 3, 4, 5])('are sent when they arrive %i steps after the last response', async (steps) => {
     const [one, two] = [proposal(0), proposal(1)];
     const later = (left: number): unknown =>
       left === 0 ? alterations.propose(two) : void Promise.resolve().then(() => later(left - 1));
@@ -130,7 +130,7 @@ describe("ISR proposals", () => {
     expect(asked.slice(1).map(partitionsOf)).toEqual([[1]]);
   });
 
-  it("are retried when the partition asks for it or the response omits them", async () => {
+  it('are retried when the partition asks for it or the response omits them', async () => {
     const [one, two, three] = [proposal(0, [ErrorCode.UNKNOWN_SERVER_ERROR]), proposal(1), proposal(2)];
     for (const each of [one, two, three]) alterations.propose(each);
     await settled();
@@ -148,7 +148,7 @@ describe("ISR proposals", () => {
       () => asked[0]?.settle({ throttleTimeMs: 0, errorCode: ErrorCode.NOT_CONTROLLER, topics: [] }),
     ],
     ['nobody answers', () => asked[0]?.fail(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'no answer'))],
-  ])("are retried when %s, unless the metadata has superseded them", async (_what, happens) => {
+  ])('are retried when %s, unless the metadata has superseded them', async (_what, happens) => {
     const [one, two] = [proposal(0), proposal(1)];
     alterations.propose(one);
     alterations.propose(two);
@@ -166,7 +166,7 @@ describe("ISR proposals", () => {
     expect([one.answers, two.answers, newer.answers]).toEqual([[], [], [0]]);
   });
 
-  it("continue and are retried when a partition throws while handling its response", async () => {
+  it('continue and are retried when a partition throws while handling its response', async () => {
     let fails = true;
     const broken = proposal(0);
     const one: IsrProposal = {
@@ -192,7 +192,7 @@ describe("ISR proposals", () => {
     expect(broken.answers).toEqual([0]);
   });
 
-  it("are still sent after a request could not be built", async () => {
+  it('are still sent after a request could not be built', async () => {
     const broken: IsrProposal = {
       ...proposal(0),
       isCurrent: () => {
@@ -206,7 +206,7 @@ describe("ISR proposals", () => {
     expect(asked.map(partitionsOf)).toEqual([[0]]);
   });
 
-  it("wait until the broker is registered", async () => {
+  it('wait until the broker is registered', async () => {
     epoch = -1;
     alterations.propose(proposal(0));
     await settled();
@@ -217,7 +217,7 @@ describe("ISR proposals", () => {
     expect(asked[0]?.request.brokerEpoch).toBe(8);
   });
 
-  it("are not sent once the node stops", async () => {
+  it('are not sent once the node stops', async () => {
     alterations.stop();
     alterations.propose(proposal(0));
     await settled();

@@ -56,7 +56,7 @@ async function pass(ms: number): Promise<void> {
   for (let i = 0; i < 10; i++) await Promise.resolve();
 }
 
-it("batches pending assignments into one request", async () => {
+it('batches pending assignments into one request', async () => {
   assignments.assign(TOPIC, 0, DIRECTORY);
   assignments.assign(TOPIC, 1, DIRECTORY);
   await pass(0);
@@ -64,7 +64,7 @@ it("batches pending assignments into one request", async () => {
   expect(asked).toEqual([[0, 1]]);
 });
 
-it("waits for the previous request, which may be retried", async () => {
+it('waits for the previous request, which may be retried', async () => {
   const answered = Promise.withResolvers<void>();
   delay = answered.promise;
   assignments.assign(TOPIC, 0, DIRECTORY);
@@ -78,7 +78,7 @@ it("waits for the previous request, which may be retried", async () => {
   expect(asked).toEqual([[0], [0]]);
 });
 
-it("retries a rejected or omitted partition until it is accepted", async () => {
+it('retries a rejected or omitted partition until it is accepted', async () => {
   for (const id of [0, 1, 2]) assignments.assign(TOPIC, id, DIRECTORY);
   codes.set(1, ErrorCode.NOT_CONTROLLER);
   leftOut.add(2);
@@ -97,7 +97,7 @@ it("retries a rejected or omitted partition until it is accepted", async () => {
 });
 
 it.each(['UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER'] as const)(
-  "drops a partition that the controller does not have on this broker (%s)",
+  'drops a partition that the controller does not have on this broker (%s)',
   async (name) => {
     assignments.assign(TOPIC, 0, DIRECTORY);
     codes.set(0, ErrorCode[name]);

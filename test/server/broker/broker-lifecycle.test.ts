@@ -93,8 +93,8 @@ class World {
   }
 }
 
-describe("startup", () => {
-  it("registers, heartbeats quickly until caught up, then asks to be unfenced", async () => {
+describe('startup', () => {
+  it('registers, heartbeats quickly until caught up, then asks to be unfenced', async () => {
     const world = new World();
     const answers = [FENCED, FENCED, CAUGHT_UP, { ...CAUGHT_UP }, UNFENCED];
     world.heartbeat = () => answers.shift() ?? UNFENCED;
@@ -109,7 +109,7 @@ describe("startup", () => {
     expect(world.heartbeats.at(-1)).toMatchObject({ brokerEpoch: 11, currentMetadataOffset: 5 });
   });
 
-  it("retries a rejected registration and logs each reason once", async () => {
+  it('retries a rejected registration and logs each reason once', async () => {
     const world = new World();
     world.register = () => {
       if (world.registrations < 4) return { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION, brokerEpoch: -1 };
@@ -128,7 +128,7 @@ describe("startup", () => {
     ]);
   });
 
-  it("periodically logs what it is waiting for", async () => {
+  it('periodically logs what it is waiting for', async () => {
     const world = new World();
     world.register = () => new Promise(() => {});
     void world.lifecycle.start();
@@ -154,7 +154,7 @@ describe("startup", () => {
     expect(String(((await failure) as Error).message)).toContain(text);
   });
 
-  it("stops waiting once it has failed", async () => {
+  it('stops waiting once it has failed', async () => {
     const world = new World();
     world.register = () => ({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, brokerEpoch: -1 });
     await expect(world.lifecycle.start()).rejects.toThrow(/INCONSISTENT_CLUSTER_ID/);
@@ -172,8 +172,8 @@ describe("startup", () => {
   });
 });
 
-describe("a running broker", () => {
-  it("heartbeats at its interval, sooner after a failure and immediately after a change", async () => {
+describe('a running broker', () => {
+  it('heartbeats at its interval, sooner after a failure and immediately after a change', async () => {
     const world = new World();
     await world.running();
     await world.pass(4000);
@@ -187,7 +187,7 @@ describe("a running broker", () => {
     world.lifecycle.stop();
   });
 
-  it("reports cordoned directories once all controllers support them", async () => {
+  it('reports cordoned directories once all controllers support them', async () => {
     const world = new World();
     world.metadataVersion = 29;
     await world.running();
@@ -198,7 +198,7 @@ describe("a running broker", () => {
     expect(world.heartbeats.at(-1)?.cordonedLogDirs).toHaveLength(1);
   });
 
-  it("registers again when the controller no longer knows it", async () => {
+  it('registers again when the controller no longer knows it', async () => {
     const world = new World();
     await world.running();
     world.heartbeat = ({ brokerEpoch }) =>
@@ -212,7 +212,7 @@ describe("a running broker", () => {
 });
 
 describe('a controlled shutdown', () => {
-  it("heartbeats until the controller allows it", async () => {
+  it('heartbeats until the controller allows it', async () => {
     const world = new World();
     await world.running();
     let asked = 0;
@@ -223,7 +223,7 @@ describe('a controlled shutdown', () => {
     expect(world.heartbeats.map(({ wantShutDown }) => wantShutDown)).toEqual([true, true, true]);
   });
 
-  it("sends no other heartbeats during or after it, which would unfence the broker", async () => {
+  it('sends no other heartbeats during or after it, which would unfence the broker', async () => {
     const world = new World();
     await world.running();
     const answers = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
@@ -244,7 +244,7 @@ describe('a controlled shutdown', () => {
     expect(world.heartbeats.map(({ wantShutDown }) => wantShutDown)).toEqual([false, true, true, true]);
   });
 
-  it("cancels the previous heartbeat, which may be waiting for another controller", async () => {
+  it('cancels the previous heartbeat, which may be waiting for another controller', async () => {
     const world = new World();
     await world.running();
     world.heartbeat = ({ wantShutDown }) =>
@@ -259,7 +259,7 @@ describe('a controlled shutdown', () => {
     await released;
   });
 
-  it("cancels a pending request to be unfenced", async () => {
+  it('cancels a pending request to be unfenced', async () => {
     const world = new World();
     world.heartbeat = ({ wantShutDown }) => (wantShutDown ? FENCED : CAUGHT_UP);
     const starting = world.lifecycle.start();
@@ -279,7 +279,7 @@ describe('a controlled shutdown', () => {
     await Promise.all([released, unfenced]);
   });
 
-  it("does not register again because of an earlier heartbeat", async () => {
+  it('does not register again because of an earlier heartbeat', async () => {
     const world = new World();
     await world.running();
     const before = Promise.withResolvers<unknown>();
@@ -295,7 +295,7 @@ describe('a controlled shutdown', () => {
     await released;
   });
 
-  it("ends when no controller responds for a few seconds", async () => {
+  it('ends when no controller responds for a few seconds', async () => {
     const world = new World();
     await world.running();
     world.heartbeat = () => {
@@ -307,7 +307,7 @@ describe('a controlled shutdown', () => {
     expect(world.lines.some((line) => line.includes('Skipping the controlled shutdown'))).toBe(true);
   });
 
-  it("ends immediately when too many controllers are down to elect a leader", async () => {
+  it('ends immediately when too many controllers are down to elect a leader', async () => {
     const world = new World();
     await world.running();
     world.isQuorumGone = true;

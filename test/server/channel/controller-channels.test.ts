@@ -46,7 +46,7 @@ async function connectionsOf(channelOf: (channels: ControllerChannels) => Remote
   return connections;
 }
 
-test("resends ISR changes and directory assignments, but not client requests", async () => {
+test('resends ISR changes and directory assignments, but not client requests', async () => {
   expect(await connectionsOf(({ alterPartition }) => alterPartition)).toBe(2);
   expect(await connectionsOf(({ directoryAssignments }) => directoryAssignments)).toBe(2);
   expect(await connectionsOf(({ forwarding }) => forwarding)).toBe(1);

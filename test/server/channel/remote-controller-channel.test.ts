@@ -116,7 +116,7 @@ class World {
 }
 
 describe('a request', () => {
-  it("goes to the leader over a single connection", async () => {
+  it('goes to the leader over a single connection', async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     world.leads(1);
@@ -126,7 +126,7 @@ describe('a request', () => {
     expect(world.asked).toEqual(['1 AllocateProducerIdsRequest', '1 AllocateProducerIdsRequest']);
   });
 
-  it("waits for a leader and is sent as soon as one is known", async () => {
+  it('waits for a leader and is sent as soon as one is known', async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     const answer = world.allocate();
@@ -136,7 +136,7 @@ describe('a request', () => {
     expect(await answer).toEqual(OK);
   });
 
-  it("can be cancelled at any stage", async () => {
+  it('can be cancelled at any stage', async () => {
     for (const stage of ['between two tries', 'while the connection opens']) {
       const world = new World();
       world.nodes.set(1, () => NOT_ME).set(2, () => OK);
@@ -154,7 +154,7 @@ describe('a request', () => {
     }
   });
 
-  it("is resent to the new controller after NOT_CONTROLLER", async () => {
+  it('is resent to the new controller after NOT_CONTROLLER', async () => {
     const world = new World();
     world.nodes.set(1, () => NOT_ME).set(2, () => OK);
     world.leads(1);
@@ -165,7 +165,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([1, 2]);
   });
 
-  it("is resent when the connection is lost or cannot be opened", async () => {
+  it('is resent when the connection is lost or cannot be opened', async () => {
     const world = new World();
     let left = 2;
     world.nodes.set(1, () => (left-- > 0 ? Promise.reject(GONE) : OK));
@@ -181,7 +181,7 @@ describe('a request', () => {
     expect(world.asked).toHaveLength(3);
   });
 
-  it("does not wait for a previous leader whose connection is still open", async () => {
+  it('does not wait for a previous leader whose connection is still open', async () => {
     const world = new World();
     world.nodes.set(1, () => new Promise(() => {})).set(2, () => OK);
     world.leads(1);
@@ -193,7 +193,7 @@ describe('a request', () => {
     expect(world.closed).toEqual([1]);
   });
 
-  it("that reports state does not wait on a stale connection to a re-elected controller", async () => {
+  it('that reports state does not wait on a stale connection to a re-elected controller', async () => {
     for (const repeatsInEachEpoch of [true, false]) {
       const world = new World(null, repeatsInEachEpoch);
       world.nodes.set(1, () => new Promise(() => {}));
@@ -222,7 +222,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([1, 2]);
   });
 
-  it("fails with REQUEST_TIMED_OUT and the reason when it times out", async () => {
+  it('fails with REQUEST_TIMED_OUT and the reason when it times out', async () => {
     const world = new World();
     world.leads(1);
     const failure = world.allocate().catch((error: unknown) => error);
@@ -233,7 +233,7 @@ describe('a request', () => {
     });
   });
 
-  it("fails immediately when the node stops", async () => {
+  it('fails immediately when the node stops', async () => {
     const world = new World();
     const failure = world.allocate().catch((error: unknown) => error);
     await world.pass(0);
@@ -242,7 +242,7 @@ describe('a request', () => {
     await expect(world.allocate()).rejects.toMatchObject({ code: ErrorCode.NOT_CONTROLLER });
   });
 
-  it("is rejected if the controller does not support it", async () => {
+  it('is rejected if the controller does not support it', async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     world.maxVersion = -1;
@@ -250,7 +250,7 @@ describe('a request', () => {
     await expect(world.allocate()).rejects.toMatchObject({ code: ErrorCode.UNSUPPORTED_VERSION });
   });
 
-  it("stays in process while the local controller leads, and uses the network otherwise", async () => {
+  it('stays in process while the local controller leads, and uses the network otherwise', async () => {
     let answers = 0;
     const row = {
       apiKey: 67,
@@ -278,7 +278,7 @@ describe('a request', () => {
     expect(world.opened).toEqual([2]);
   });
 
-  it("does not leak responses from the local controller, which is called every two seconds", async () => {
+  it('does not leak responses from the local controller, which is called every two seconds', async () => {
     const world = new World({ send: async () => OK } as never);
     world.leads(7);
     const heapAfter = async (requests: number): Promise<number> => {
@@ -290,7 +290,7 @@ describe('a request', () => {
     expect((await heapAfter(20_000)) - before).toBeLessThan(2_000_000);
   });
 
-  it("to the local controller is aborted when the node stops", async () => {
+  it('to the local controller is aborted when the node stops', async () => {
     const world = new World({ send: () => new Promise(() => {}) } as never);
     world.leads(7);
     const answer = world.allocate();
@@ -300,7 +300,7 @@ describe('a request', () => {
 });
 
 describe("the controller's supported versions", () => {
-  it("are known after the first request and reset when the leader changes", async () => {
+  it('are known after the first request and reset when the leader changes', async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
     expect(world.channel.versionsOf(19)).toBe(null);
@@ -340,7 +340,7 @@ describe('a forwarded request', () => {
     expect(String(seen[0]?.requestPrincipal)).toContain('alice');
   });
 
-  it("finds the next controller when the envelope returns NOT_CONTROLLER", async () => {
+  it('finds the next controller when the envelope returns NOT_CONTROLLER', async () => {
     const world = new World();
     const inner = encodeResponseFrame(createTopicsResponse, 7, 12, { throttleTimeMs: 0, topics: [] });
     world.nodes.set(1, () => ({ responseData: null, errorCode: ErrorCode.NOT_CONTROLLER }));
@@ -352,7 +352,7 @@ describe('a forwarded request', () => {
     expect(await answer).toMatchObject({ topics: [] });
   });
 
-  it("hides inter-node errors from the client", async () => {
+  it('hides inter-node errors from the client', async () => {
     const world = new World();
     world.nodes.set(1, () => ({ responseData: null, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }));
     world.leads(1);

@@ -97,7 +97,7 @@ class World {
   }
 }
 
-describe("a closed heartbeat connection", () => {
+describe('a closed heartbeat connection', () => {
   let world: World;
 
   beforeEach(async () => {
@@ -106,13 +106,13 @@ describe("a closed heartbeat connection", () => {
     await world.heartbeat(2, 'a');
   });
 
-  it("fences the broker when its inter-broker listener refuses connections", async () => {
+  it('fences the broker when its inter-broker listener refuses connections', async () => {
     await world.close('a');
     expect(world.dialled).toEqual([9002]);
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it("also fences it when the listener closes shortly after the connection", async () => {
+  it('also fences it when the listener closes shortly after the connection', async () => {
     world.outcomes = ['connected', 'connected', 'refused'];
     await world.close('a');
     expect(world.fenced).toEqual([]);
@@ -120,7 +120,7 @@ describe("a closed heartbeat connection", () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it("fences a broker without that listener only when all its listeners refuse connections", async () => {
+  it('fences a broker without that listener only when all its listeners refuse connections', async () => {
     const rename = (names: readonly string[]): void => {
       const endpoints = names.map((name, i) => ({ name, host: 'x', port: 100 + i, securityProtocol: 0 }));
       world.brokers.set(2, { ...world.brokers.get(2), endpoints } as unknown as BrokerRegistration);
@@ -136,7 +136,7 @@ describe("a closed heartbeat connection", () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it("proves nothing while the listener accepts connections", async () => {
+  it('proves nothing while the listener accepts connections', async () => {
     world.outcomes = ['connected'];
     await world.close('a');
     await world.pass(5000);
@@ -144,7 +144,7 @@ describe("a closed heartbeat connection", () => {
     expect(world.dialled).toHaveLength(5);
   });
 
-  it("proves nothing when the broker is unreachable", async () => {
+  it('proves nothing when the broker is unreachable', async () => {
     world.outcomes = ['silent'];
     await world.close('a');
     await world.pass(5000);
@@ -152,13 +152,13 @@ describe("a closed heartbeat connection", () => {
     expect(world.dialled).toHaveLength(1);
   });
 
-  it("is ignored when the broker has reconnected", async () => {
+  it('is ignored when the broker has reconnected', async () => {
     await world.heartbeat(2, 'b');
     await world.close('a');
     expect(world.dialled).toEqual([]);
   });
 
-  it("is ignored when the broker reconnects during the probe", async () => {
+  it('is ignored when the broker reconnects during the probe', async () => {
     world.outcomes = ['connected', 'refused'];
     await world.close('a');
     await world.heartbeat(2, 'b');
@@ -179,22 +179,22 @@ describe("a closed heartbeat connection", () => {
   });
 });
 
-describe("a broker that restarts before it is fenced", () => {
-  it("replaces its predecessor if it has the same directories and address", async () => {
+describe('a broker that restarts before it is fenced', () => {
+  it('replaces its predecessor if it has the same directories and address', async () => {
     const world = new World();
     await world.comesBack(2, 'n');
     expect(world.fenced).toEqual(['fenceLostBroker']);
     expect(world.dialled).toEqual([]);
   });
 
-  it("also replaces a predecessor that was never unfenced", async () => {
+  it('also replaces a predecessor that was never unfenced', async () => {
     const world = new World();
     world.register(2, 12, true);
     await world.comesBack(2, 'n');
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it("waits while the predecessor is connected and replaces it on disconnect", async () => {
+  it('waits while the predecessor is connected and replaces it on disconnect', async () => {
     const world = new World();
     world.outcomes = ['connected'];
     await world.heartbeat(2, 'a');
@@ -210,15 +210,15 @@ describe("a broker that restarts before it is fenced", () => {
     ['with other directories', { logDirs: ['elsewhere'] }],
     ['at another address', { listeners: [{ name: 'INTERNAL', host: 'y', port: 9002, securityProtocol: 0 }] }],
     ['as the incarnation that is registered', { incarnationId: 'old' }],
-  ])("waits for the session to expire when it returns %s", async (_what, changes) => {
+  ])('waits for the session to expire when it returns %s', async (_what, changes) => {
     const world = new World();
     await world.comesBack(2, 'n', changes);
     expect(world.fenced).toEqual([]);
   });
 });
 
-describe("a newly active controller", () => {
-  it("probes every unfenced broker that it has not heard from, except its own", async () => {
+describe('a newly active controller', () => {
+  it('probes every unfenced broker that it has not heard from, except its own', async () => {
     const world = new World();
     world.register(4, 14, true);
     await world.heartbeat(3, 'c');
@@ -228,7 +228,7 @@ describe("a newly active controller", () => {
     expect(world.fenced).toEqual(['fenceLostBroker']);
   });
 
-  it("stops probing on shutdown", async () => {
+  it('stops probing on shutdown', async () => {
     const world = new World();
     world.liveness.stop();
     world.liveness.becameActive();

@@ -11,8 +11,8 @@ import { ManualTime } from '../../support/manual-time.ts';
 
 const IMAGE = { ...EMPTY_IMAGE, features: new Map([[METADATA_VERSION, MV.controllerRegistration]]) };
 
-describe("controller registration", () => {
-  it("is retried after an error until the node stops", async () => {
+describe('controller registration', () => {
+  it('is retried after an error until the node stops', async () => {
     const timers = new ManualTime();
     let attempts = 0;
     const channel = {

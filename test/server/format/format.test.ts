@@ -87,7 +87,7 @@ const TEXT =
   "Bootstrap metadata: BootstrapMetadata(records=[ApiMessageAndVersion(FeatureLevelRecord(name='metadata.version', featureLevel=33) at version 0), ApiMessageAndVersion(FeatureLevelRecord(name='eligible.leader.replicas.version', featureLevel=1) at version 0), ApiMessageAndVersion(FeatureLevelRecord(name='group.version', featureLevel=1) at version 0), ApiMessageAndVersion(FeatureLevelRecord(name='share.version', featureLevel=2) at version 0), ApiMessageAndVersion(FeatureLevelRecord(name='streams.version', featureLevel=1) at version 0), ApiMessageAndVersion(FeatureLevelRecord(name='transaction.version', featureLevel=2) at version 0)], metadataVersionLevel=33, source=format command)";
 
 describe('formatting a static node', () => {
-  it("prints and writes the same as Kafka", () => {
+  it('prints and writes the same as Kafka', () => {
     expect(format()).toEqual([TEXT, 'Formatting metadata directory DIR/a with metadata.version 4.4-IV2.']);
     expect(readdirSync(join(directory, 'a')).sort()).toEqual(['__cluster_metadata-0', 'meta.properties']);
     const { directoryId } = readMetaProperties(nodeFiles, join(directory, 'a')) ?? {};
@@ -96,7 +96,7 @@ describe('formatting a static node', () => {
     );
   });
 
-  it("formats several directories, including the metadata directory", () => {
+  it('formats several directories, including the metadata directory', () => {
     const [a, b, meta] = ['a', 'b', 'meta'].map((name) => join(directory, name)) as [string, string, string];
     expect(format({}, config({ logDirs: [a, b], metadataLogDir: meta })).slice(1)).toEqual([
       'Formatting metadata directory DIR/meta with metadata.version 4.4-IV2.',
@@ -114,7 +114,7 @@ describe('formatting a static node', () => {
     ]);
   });
 
-  it("rejects directories that are already formatted, identically or differently", () => {
+  it('rejects directories that are already formatted, identically or differently', () => {
     format();
     expect(errorOf({})).toBe(
       'Log directory DIR/a is already formatted. Use --ignore-formatted to ignore this directory and format the others.',
@@ -127,7 +127,7 @@ describe('formatting a static node', () => {
     );
   });
 
-  it("skips a file in place of a directory", () => {
+  it('skips a file in place of a directory', () => {
     writeFileSync(join(directory, 'a'), '');
     const lines: string[] = [];
     const options = { ...NO_FORMAT_OPTIONS, clusterId: CLUSTER_ID };
@@ -137,7 +137,7 @@ describe('formatting a static node', () => {
     expect(lines).toEqual([`I/O error trying to read log directory ${join(directory, 'a')}. Ignoring...`]);
   });
 
-  it("accepts any string as a cluster id", () => {
+  it('accepts any string as a cluster id', () => {
     format({ clusterId: 'not-a uuid:=' });
     expect(readMetaProperties(nodeFiles, join(directory, 'a'))?.clusterId).toBe('not-a uuid:=');
   });
@@ -174,13 +174,13 @@ describe('the first snapshot', () => {
     ['s', { standalone: true }, DYNAMIC],
     ['I', { initialControllers: `2@h:9093:${ID}` }, DYNAMIC],
     ['N', { noInitialControllers: true }, DYNAMIC],
-  ])("of a controller matches Kafka 4.4.0 byte for byte (%s)", (name, options, more) => {
+  ])('of a controller matches Kafka 4.4.0 byte for byte (%s)', (name, options, more) => {
     format(options, config(more));
     const mine = readFileSync(join(directory, 'a', SNAPSHOT));
     expect(comparable(mine)).toEqual(comparable(fixture(`format-${name}.checkpoint`, '4.4.0')));
   });
 
-  it("is not written by a broker-only node", () => {
+  it('is not written by a broker-only node', () => {
     format({}, config({ processRoles: new Set(['broker'] as const) }));
     expect(readdirSync(join(directory, 'a'))).toEqual(['meta.properties']);
   });
@@ -207,13 +207,13 @@ describe('features', () => {
     expect(levels()).toEqual(expected);
   });
 
-  it("can be set individually: the last value wins, and level 0 is not written", () => {
+  it('can be set individually: the last value wins, and level 0 is not written', () => {
     format({ features: ['transaction.version=2', 'transaction.version=1', 'share.version=0'] });
     expect(levels()).toMatchObject({ 'transaction.version': 1, 'streams.version': 1 });
     expect(levels()).not.toHaveProperty('share.version');
   });
 
-  it("may include metadata.version", () => {
+  it('may include metadata.version', () => {
     format({ features: ['metadata.version=20'] });
     expect(levels()).toEqual({ 'metadata.version': 20 });
   });
@@ -249,7 +249,7 @@ describe('features', () => {
       { features: ['kraft.version=1'] },
       `Cannot set kraft.version to 1 unless controller.quorum.voters is empty and ${FLAGS} For dynamic controllers support, try using one of --standalone, --initial-controllers, or --no-initial-controllers and removing controller.quorum.voters.`,
     ],
-  ])("%j are rejected", (options, message) => {
+  ])('%j are rejected', (options, message) => {
     const error = errorOf(options);
     if (typeof message === 'string') expect(error).toBe(message);
     else expect(error).toMatch(message);
@@ -260,7 +260,7 @@ describe('a dynamic quorum', () => {
   const dynamic = () => config(DYNAMIC);
   const snapshotPath = () => join(directory, 'a', SNAPSHOT);
 
-  it("starts with only this node", () => {
+  it('starts with only this node', () => {
     const lines = format({ standalone: true }, dynamic());
     expect(lines[1]).toBe('Formatting dynamic metadata voter directory DIR/a with metadata.version 4.4-IV2.');
     expect(statSync(snapshotPath()).mode & 0o777).toBe(0o400);
@@ -284,12 +284,12 @@ describe('a dynamic quorum', () => {
     expect(control.voters?.map((voter) => voter.id)).toEqual([1, 2]);
   });
 
-  it("can start with voters that exclude this node", () => {
+  it('can start with voters that exclude this node', () => {
     const lines = format({ initialControllers: '2@h:9093:JEXY6aqzQY-32P5TStzaFg' }, dynamic());
     expect(lines[1]).toBe('Formatting dynamic metadata directory DIR/a with metadata.version 4.4-IV2.');
   });
 
-  it("can be joined by a node without initial voters", () => {
+  it('can be joined by a node without initial voters', () => {
     expect(format({ noInitialControllers: true }, dynamic())[1]).toMatch(/^Formatting metadata directory/);
     expect(readdirSync(join(directory, 'a')).sort()).toEqual(['__cluster_metadata-0', 'meta.properties']);
   });
@@ -323,17 +323,17 @@ describe('a dynamic quorum', () => {
       { initialControllers: '1@h:1:JEXY6aqzQY-32P5TStzaFg,1@h:2:KEXY6aqzQY-32P5TStzaFg' },
       `${parse}Node id 1 was specified more than once.`,
     ],
-  ])("rejects %j", (options, message) => {
+  ])('rejects %j', (options, message) => {
     expect(errorOf(options, dynamic())).toBe(message);
   });
 
-  it("cannot be combined with static voters", () => {
+  it('cannot be combined with static voters', () => {
     expect(errorOf({ standalone: true })).toMatch(/^You cannot specify controller.quorum.voters and format the node/);
   });
 });
 
 describe('SCRAM credentials', () => {
-  it("match the keys that Kafka computes", () => {
+  it('match the keys that Kafka computes', () => {
     format({ addScram: ['SCRAM-SHA-256=[name=alice,password=alice-secret,salt=YWJj,iterations=4096]'] });
     const record = bootstrapRecords().at(-1);
     expect(record?.type).toBe('userScramCredential');
@@ -369,11 +369,11 @@ describe('SCRAM credentials', () => {
     // Error messages do not echo passwords.
     ['SCRAM-SHA-512=[name=bob,password=abc,def]', 'Failed to find equals sign in component 3'],
     ['SCRAM-SHA-512=[name=bob,salt=YWJj,saltedpassword=a!c]', 'Failed to decode given saltedpassword'],
-  ])("%s is rejected", (argument, message) => {
+  ])('%s is rejected', (argument, message) => {
     expect(errorOf({ addScram: [argument] })).toBe(message);
   });
 
-  it("require a metadata.version that supports them", () => {
+  it('require a metadata.version that supports them', () => {
     expect(errorOf({ releaseVersion: '3.4', addScram: ['SCRAM-SHA-512=[name=bob,password=x]'] })).toBe(
       'SCRAM is only supported in metadata.version 3.5-IV2 or later.',
     );
@@ -397,7 +397,7 @@ describe('storage info', () => {
     expect(info('a')).toEqual(['Found log directory:', '  DIR/a', '', metadata('a'), '']);
   });
 
-  it("reports paths that are missing, not directories or not formatted", () => {
+  it('reports paths that are missing, not directories or not formatted', () => {
     format();
     writeFileSync(join(directory, 'file'), '');
     nodeFiles.makeDirectorySync(join(directory, 'empty'));
@@ -416,7 +416,7 @@ describe('storage info', () => {
     ]);
   });
 
-  it("detects two cluster ids in one node", () => {
+  it('detects two cluster ids in one node', () => {
     const dirs = ['a', 'b'].map((name) => join(directory, name)) as [string, string];
     format({}, config({ logDirs: [dirs[0]], metadataLogDir: dirs[0] }));
     format({ clusterId: 'other' }, config({ logDirs: [dirs[1]], metadataLogDir: dirs[1] }));

@@ -19,21 +19,21 @@ async function shown(pushes: readonly Buffer[]) {
   return { series, metrics: [...series.metrics()] };
 }
 
-it("bounds the decoding work, however well the metrics were compressed", async () => {
+it('bounds the decoding work, however well the metrics were compressed', async () => {
   const { series } = await shown(
     Array.from({ length: 20 }, () => metricsData([{ name: 'x'.repeat(4_000_000), value: 1 }])),
   );
   expect([series.clients.length, series.leftOut]).toEqual([17, 3]);
 });
 
-it("bounds the labels per metric and always identifies the client", async () => {
+it('bounds the labels per metric and always identifies the client', async () => {
   const names = Array.from({ length: 100 }, (_, i) => ({ name: 'a', value: i, attributes: { [`label${i}`]: 'x' } }));
   const { metrics } = await shown([metricsData(names)]);
   expect(metrics[0]?.labels).toHaveLength(32);
   expect(metrics[0]?.labels).toEqual(expect.arrayContaining(['client_id', 'client_instance_id', 'label0']));
 });
 
-it("does not use label names that Prometheus reserves", async () => {
+it('does not use label names that Prometheus reserves', async () => {
   const { metrics } = await shown([
     metricsData([{ name: 'a', value: 1, attributes: { __name__: 'x', 'client.id': 'y' } }]),
   ]);

@@ -11,8 +11,8 @@ afterEach(async () => {
 
 const WAIT = { timeout: 30_000, interval: 50 };
 
-describe("cluster metrics", () => {
-  it("include group lag for partitions on any broker and report missing replicas", async () => {
+describe('cluster metrics', () => {
+  it('include group lag for partitions on any broker and report missing replicas', async () => {
     const properties = { 'kts.metrics.port': '0', 'offsets.topic.num.partitions': '1' };
     cluster = await TestCluster.of({ 1: ['broker'], 2: ['broker'], 3: ['broker'], 100: ['controller'] }, properties);
     await cluster.start();

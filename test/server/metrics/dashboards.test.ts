@@ -35,7 +35,7 @@ for (const metric of NODE_METRICS.flatMap(({ metrics }) => metrics as readonly M
   for (const name of metric.names) served.set(name, labels);
 }
 
-it("has no duplicate names and no line breaks in help texts", () => {
+it('has no duplicate names and no line breaks in help texts', () => {
   const rows = NODE_METRICS.flatMap(({ metrics }) => metrics);
   const names = rows.flatMap((row) => row.names);
   expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);

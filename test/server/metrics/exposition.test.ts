@@ -24,7 +24,7 @@ async function textOf(metrics: readonly Metric<object>[], time = new ManualTime(
 }
 
 describe('the exposition', () => {
-  it("writes HELP and TYPE once per metric, followed by all its series", async () => {
+  it('writes HELP and TYPE once per metric, followed by all its series', async () => {
     const size = gauge('kafka.log:type=Log,name=Size,topic=*,partition=*', 'Bytes.', () => [
       [10, 'a', 0],
       [20, 'b', 1],
@@ -35,12 +35,12 @@ describe('the exposition', () => {
     );
   });
 
-  it("escapes label values", async () => {
+  it('escapes label values', async () => {
     const clients = gauge('clients{name}', 'Clients.', () => [[1, 'a"b\\c\nd']]);
     expect(await textOf([clients])).toContain('clients{name="a\\"b\\\\c\\nd"} 1\n');
   });
 
-  it("groups lines by name when a metric has several names", async () => {
+  it('groups lines by name when a metric has several names', async () => {
     const bytes = counter('kafka.server:type=T,name=BytesInPerSec,topic=*', 'Bytes.', function* () {
       for (let i = 0; i < 2500; i++) yield [i, `t${i}`];
     });
@@ -55,7 +55,7 @@ describe('the exposition', () => {
     ]);
   });
 
-  it("types a metric as a counter only if its name has a counter suffix", async () => {
+  it('types a metric as a counter only if its name has a counter suffix', async () => {
     const text = await textOf([counter('kafka.server:type=T,name=BytesInPerSec', 'Bytes.', () => 1)]);
     expect(text.match(/^# TYPE .*/gm)).toEqual([
       '# TYPE kafka_server_t_bytesin_total counter',
@@ -64,7 +64,7 @@ describe('the exposition', () => {
     ]);
   });
 
-  it("writes in chunks and yields every few milliseconds", async () => {
+  it('writes in chunks and yields every few milliseconds', async () => {
     const time = new ManualTime();
     let slicer = 0;
     const timers = { ...time, soon: (run: () => void) => ++slicer && queueMicrotask(run) };
@@ -80,7 +80,7 @@ describe('the exposition', () => {
     expect(pieces.join('').match(/^many\{/gm)).toHaveLength(10_000);
   });
 
-  it("omits a metric without values and continues after one that throws", async () => {
+  it('omits a metric without values and continues after one that throws', async () => {
     const none = gauge('none', 'None.', () => null);
     const loading = gauge('loading', 'Loading.', () => {
       throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'later');
@@ -97,7 +97,7 @@ describe('the exposition', () => {
     expect(lines).toEqual([expect.stringContaining('The metric broken could not be read: a bug')]);
   });
 
-  it("derives summaries and maxima from histograms", async () => {
+  it('derives summaries and maxima from histograms', async () => {
     const times = new Histogram();
     for (let ms = 1; ms <= 100; ms++) times.record(ms * 1000);
     const name = 'kafka.network:type=R,name=TotalTimeMs,request=*';
@@ -112,7 +112,7 @@ describe('the exposition', () => {
     expect(value('slowest') / 100).toBeCloseTo(1, 1);
   });
 
-  it("derives rates and ratios from totals", async () => {
+  it('derives rates and ratios from totals', async () => {
     const time = new ManualTime();
     const { shown } = exposition([rate('made', 'Made.', () => 30), share('idle', 'Idle.', () => 10.1)], time);
     time.advance(10_000);
@@ -122,7 +122,7 @@ describe('the exposition', () => {
   });
 });
 
-describe("metric names", () => {
+describe('metric names', () => {
   it.each([
     [
       'kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=*',
@@ -140,7 +140,7 @@ describe("metric names", () => {
       ['kafka_server_raft_metrics_log_end_offset', 'kafka_server_raftmetrics_log_end_offset'],
     ],
     ['kafka_brokers', 'gauge', ['kafka_brokers']],
-  ] as const)("of %s match the common exporter rules", (name, kind, names) => {
+  ] as const)('of %s match the common exporter rules', (name, kind, names) => {
     expect(exposedNames(name, kind)).toEqual(names);
   });
 });

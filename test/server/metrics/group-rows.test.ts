@@ -4,7 +4,7 @@ import type { MeasuredGroups } from '../../../src/server/metrics/measured-groups
 import { stableGroup, startCoordinator } from '../../coordinator/group/harness.ts';
 import { TestStream } from '../../coordinator/group/streams/streams-members.ts';
 
-it("counts the members of every group type", async () => {
+it('counts the members of every group type', async () => {
   const harness = await startCoordinator();
   const { coordinator } = harness;
   await stableGroup(harness, 1, 'readers');

@@ -15,7 +15,7 @@ afterEach(async () => {
 });
 
 describe('GET /metrics', () => {
-  it("reports client traffic and request counts", async () => {
+  it('reports client traffic and request counts', async () => {
     const node = await home.start();
     await node.createTopic('orders', {}, 2);
     await node.produce('orders', ['a', 'b', 'c'], 1);
@@ -34,30 +34,30 @@ describe('GET /metrics', () => {
     expect(value('kafka_server_replicamanager_leadercount')).toBe(2);
   });
 
-  it("is served only on loopback when no host is set", async () => {
+  it('is served only on loopback when no host is set', async () => {
     expect(metricsAddress((await home.start()).lines)).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/metrics$/);
   });
 
-  it("is disabled unless a port is set", async () => {
+  it('is disabled unless a port is set', async () => {
     const node = await home.start({ 'kts.metrics.port': '-1' });
     expect(node.lines.join('\n')).not.toMatch(/metrics are served/i);
   });
 
-  it("keeps the node running and names the config key when its port is in use", async () => {
+  it('keeps the node running and names the config key when its port is in use', async () => {
     const other = net.createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as net.AddressInfo;
     const node = await home.start({ 'kts.metrics.port': String(port) });
     other.close();
     expect(node.lines.join('\n')).toContain(`Failed to serve metrics at 127.0.0.1:${port}`);
-    expect(node.lines.join('\n')).toContain('Set another kts.metrics.port');
+    expect(node.lines.join('\n')).toContain('Set a different kts.metrics.port');
   });
 
-  it("rejects an invalid port at configuration time", () => {
+  it('rejects an invalid port at configuration time', () => {
     expect(() => home.config({ 'kts.metrics.port': '70000' })).toThrow(/kts\.metrics\.port/);
   });
 
-  it("points to /metrics on other paths and rejects other methods", async () => {
+  it('points to /metrics on other paths and rejects other methods', async () => {
     const address = metricsAddress((await home.start()).lines);
     const root = await fetch(address.replace(/metrics$/, ''));
     expect([root.status, await root.text()]).toEqual([404, 'Not found. Metrics are at /metrics.\n']);

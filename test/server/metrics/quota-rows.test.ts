@@ -3,7 +3,7 @@ import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
 import { QUOTA_ROWS } from '../../../src/server/metrics/quota-rows.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
-it("reports quota usage and throttle time per client", () => {
+it('reports quota usage and throttle time per client', () => {
   const windows = { samples: 11, windowMs: 1000 };
   const quotas = new ClientQuotas({ clock: new ManualTime(), windows, controllerWindows: windows });
   const set = (key: string, value: number) =>

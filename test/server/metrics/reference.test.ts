@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 
-it("docs/reference/metrics.md is up to date", async () => {
+it('docs/reference/metrics.md is up to date', async () => {
   const head = [
     '# Metrics',
     '',

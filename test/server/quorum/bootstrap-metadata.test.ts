@@ -27,19 +27,19 @@ function found(): [string, number, number] {
   return [source.replace(directory, 'DIR'), first.featureLevel, records.length];
 }
 
-it("reads the first metadata snapshot, as written by 4.4", () => {
+it('reads the first metadata snapshot, as written by 4.4', () => {
   put('kafka-4.4.0-format-static.checkpoint', SNAPSHOT);
   expect(found()).toEqual(['bootstrap', 33, 6]);
   put('kafka-4.3.1-bootstrap.checkpoint', 'bootstrap.checkpoint');
   expect(found()).toEqual(['bootstrap', 33, 6]);
 });
 
-it("reads bootstrap.checkpoint when the snapshot has only voters, as written by 4.3", () => {
+it('reads bootstrap.checkpoint when the snapshot has only voters, as written by 4.3', () => {
   put('kafka-4.3.1-bootstrap.checkpoint', 'bootstrap.checkpoint');
   put('kafka-4.3.1-voters.checkpoint', SNAPSHOT);
   expect(found()).toEqual(['the binary bootstrap metadata file: DIR/bootstrap.checkpoint', 30, 6]);
 });
 
-it("defaults to the latest metadata.version without either", () => {
+it('defaults to the latest metadata.version without either', () => {
   expect(found()).toEqual(['the default bootstrap', 33, 1]);
 });

@@ -22,7 +22,7 @@ function openSnapshots(): SnapshotFiles {
   return snapshots;
 }
 
-it("reopens a log that was trimmed at a snapshot within a segment", async () => {
+it('reopens a log that was trimmed at a snapshot within a segment', async () => {
   const log = MetadataLog.open(context, settings());
   for (let offset = 0; offset < 20; offset++) log.append(batch({ baseOffset: offset, partitionLeaderEpoch: 1 }));
   const snapshots = openSnapshots();
@@ -42,7 +42,7 @@ it("reopens a log that was trimmed at a snapshot within a segment", async () => 
   await again.close();
 });
 
-it("truncates a batch torn by a power failure instead of reading it as a legacy message", async () => {
+it('truncates a batch torn by a power failure instead of reading it as a legacy message', async () => {
   const log = MetadataLog.open(context, settings());
   for (let offset = 0; offset < 3; offset++) log.append(batch({ baseOffset: offset, partitionLeaderEpoch: 1 }));
   await log.close();
@@ -56,7 +56,7 @@ it("truncates a batch torn by a power failure instead of reading it as a legacy 
   await again.close();
 });
 
-describe("a segment that lost its end in a power failure while the next one survived", () => {
+describe('a segment that lost its end in a power failure while the next one survived', () => {
   const torn = '00000000000000000003.log';
   const write = async (snapshot: SnapshotId | null) => {
     const log = MetadataLog.open(context, { ...settings(), segmentBytes: 3 * batch().length });
@@ -73,7 +73,7 @@ describe("a segment that lost its end in a power failure while the next one surv
     return log;
   };
 
-  it("ends the log at the gap, so that the voter does not claim missing records", async () => {
+  it('ends the log at the gap, so that the voter does not claim missing records', async () => {
     await write(null);
     const log = reopen();
     expect([log.startOffset(), log.endOffset()]).toEqual([0, 4]);
@@ -81,14 +81,14 @@ describe("a segment that lost its end in a power failure while the next one surv
     await log.close();
   });
 
-  it("is deleted if a snapshot covers the gap, keeping the later segments", async () => {
+  it('is deleted if a snapshot covers the gap, keeping the later segments', async () => {
     await write({ endOffset: 8, epoch: 1 });
     const log = reopen();
     expect([log.startOffset(), log.endOffset()]).toEqual([6, 12]);
     await log.close();
   });
 
-  it("ends the log if the snapshot covers only part of the gap", async () => {
+  it('ends the log if the snapshot covers only part of the gap', async () => {
     await write({ endOffset: 5, epoch: 1 });
     const log = reopen();
     expect([log.startOffset(), log.endOffset(), log.lastEpoch()]).toEqual([5, 5, 1]);
@@ -96,7 +96,7 @@ describe("a segment that lost its end in a power failure while the next one surv
   });
 });
 
-it("a log that continues after a snapshot knows the epoch before its start, even after reopening", async () => {
+it('a log that continues after a snapshot knows the epoch before its start, even after reopening', async () => {
   const log = MetadataLog.open(context, settings());
   const snapshots = openSnapshots();
   const snapshot = { endOffset: 200, epoch: 5 };
@@ -114,7 +114,7 @@ it("a log that continues after a snapshot knows the epoch before its start, even
   await again.close();
 });
 
-it("records buffered on a full disk count as part of the log in epoch lookups", () => {
+it('records buffered on a full disk count as part of the log in epoch lookups', () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   log.append(batch({ baseOffset: 0, partitionLeaderEpoch: 1 }));
@@ -133,7 +133,7 @@ it("records buffered on a full disk count as part of the log in epoch lookups", 
   ]);
 });
 
-it("records buffered on a full disk are readable, so that a committed topic deletion can free space", () => {
+it('records buffered on a full disk are readable, so that a committed topic deletion can free space', () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   const batches = [0, 1, 2, 3].map((baseOffset) => batch({ baseOffset, partitionLeaderEpoch: 1 }));
@@ -149,7 +149,7 @@ it("records buffered on a full disk are readable, so that a committed topic dele
   expect([log.startOffset(), log.endOffset()]).toEqual([0, 4]);
 });
 
-it("is also stalled when only the epoch checkpoint lacks space, so that the node can stop", async () => {
+it('is also stalled when only the epoch checkpoint lacks space, so that the node can stop', async () => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), settings());
   files.failWith({ operation: 'replace', path: /leader-epoch-checkpoint/, code: 'ENOSPC' });
@@ -158,7 +158,7 @@ it("is also stalled when only the epoch checkpoint lacks space, so that the node
   await log.whenStalled();
 });
 
-it("stays stalled when changes are buffered while the epoch checkpoint is finally written", async () => {
+it('stays stalled when changes are buffered while the epoch checkpoint is finally written', async () => {
   const files = new FaultyFiles();
   const context = testContext({ files });
   const log = MetadataLog.open(context, settings());
@@ -178,7 +178,7 @@ it("stays stalled when changes are buffered while the epoch checkpoint is finall
 it.each([
   ['the leader of a later epoch does not have it', (log: MetadataLog) => log.truncateTo(1)],
   ['a snapshot has it', (log: MetadataLog) => log.truncateFully({ endOffset: 9, epoch: 1 })],
-])("nothing is waiting for space once %s", async (_why, cut) => {
+])('nothing is waiting for space once %s', async (_why, cut) => {
   const files = new FaultyFiles();
   const log = MetadataLog.open(testContext({ files }), { ...settings(), segmentBytes: 1_000_000 });
   log.append(batch({ baseOffset: 0, partitionLeaderEpoch: 1 }));

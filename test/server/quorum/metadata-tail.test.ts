@@ -36,7 +36,7 @@ function batch(baseOffset: number): Buffer {
 }
 
 describe('the metadata log in a directory that a second process writes to', () => {
-  it("restores overwritten bytes and truncates appended ones", async () => {
+  it('restores overwritten bytes and truncates appended ones', async () => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tail-'));
     directories.push(directory);
     const errors: string[] = [];
@@ -57,7 +57,7 @@ describe('the metadata log in a directory that a second process writes to', () =
     expect(fs.readFileSync(file)).toEqual(Buffer.concat([...own, batch(3)]));
   });
 
-  it("is checked once for all followers served together", async () => {
+  it('is checked once for all followers served together', async () => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tail-'));
     directories.push(directory);
     const log = openLog(directory, []);

@@ -167,7 +167,7 @@ beforeEach(() => {
 });
 
 describe('raft on the wire', () => {
-  it.each(EXCHANGES)("round-trips %s and its response", async (_name, message, answer) => {
+  it.each(EXCHANGES)('round-trips %s and its response', async (_name, message, answer) => {
     await world.listen();
     world.answer = answer;
     const came = await world.send(message);
@@ -194,7 +194,7 @@ describe('raft on the wire', () => {
       expect({ ...part, bytes: text(part?.bytes) }).toEqual({ ...answer.slice, bytes: 'parts' });
   });
 
-  it("reports a cluster id mismatch as a top-level error", async () => {
+  it('reports a cluster id mismatch as a top-level error', async () => {
     await world.listen();
     world.answer = { ...HEAD, errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID };
     for (const message of [vote, begin, end, fetch, snapshot]) {
@@ -206,7 +206,7 @@ describe('raft on the wire', () => {
     }
   });
 
-  it("does not mistake a peer without the Vote API for a voter that predates pre-votes", async () => {
+  it('does not mistake a peer without the Vote API for a voter that predates pre-votes', async () => {
     await world.listen((raft) => raftRows(raft).filter(({ apiKey }) => apiKey !== 52));
     expect(await world.send({ ...vote, preVote: true })).toBeInstanceOf(Error);
   });
@@ -217,7 +217,7 @@ describe('raft on the wire', () => {
     [54, 0, end],
     [1, 12, fetch],
     [59, 0, snapshot],
-  ] as const)("responds to API %i in version %i, which has no leader endpoints", async (apiKey, version, message) => {
+  ] as const)('responds to API %i in version %i, which has no leader endpoints', async (apiKey, version, message) => {
     await world.listen((raft) =>
       raftRows(raft).map((row) => (row.apiKey === apiKey ? { ...row, maxVersion: version } : row)),
     );
@@ -230,8 +230,8 @@ describe('raft on the wire', () => {
   });
 });
 
-describe("a dead node", () => {
-  it("is detected when its connection closes and the next one is refused", async () => {
+describe('a dead node', () => {
+  it('is detected when its connection closes and the next one is refused', async () => {
     await world.listen();
     await world.send(begin);
     await world.stop();
@@ -252,7 +252,7 @@ describe("a dead node", () => {
     expect(world.refused).toEqual([]);
   });
 
-  it("is redialled when its connection closed in the same turn that it opened", async () => {
+  it('is redialled when its connection closed in the same turn that it opened', async () => {
     await world.listen();
     const { sockets } = world;
     const connect = sockets.connect.bind(sockets);
@@ -272,7 +272,7 @@ describe("a dead node", () => {
     expect(await world.send(begin)).toMatchObject({ errorCode: 0 });
   });
 
-  it("is redialled with backoff", async () => {
+  it('is redialled with backoff', async () => {
     const times: number[] = [];
     const began = world.time.nowMs();
     for (let count = 0; count < 6; count++) {

@@ -27,7 +27,7 @@ function imageWith(name: string): MetadataImage {
 it.each([
   [0, '__consumer_offsets'],
   [1, '__transaction_state'],
-])("for keys of type %i, waits for %s to be created, once for all keys", async (keyType, topic) => {
+])('for keys of type %i, waits for %s to be created, once for all keys', async (keyType, topic) => {
   const created: string[] = [];
   let image: MetadataImage = EMPTY_IMAGE;
   const deps: Partial<GroupHandlerDeps> = {

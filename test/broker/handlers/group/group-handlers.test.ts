@@ -38,7 +38,7 @@ async function member(broker: GroupBroker, joinVersion = 9, syncVersion = 5) {
   return { joined: await joined, synced, memberId, generationId };
 }
 
-it("the rows advertise the same versions as Kafka 4.4.0", async () => {
+it('the rows advertise the same versions as Kafka 4.4.0', async () => {
   const { rows } = await start();
   const advertised = Array.from(
     rows.values(),
@@ -80,7 +80,7 @@ describe('FindCoordinator', () => {
     for (const each of found) expect(each).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9092 });
   });
 
-  it("returns a retriable error when the topic could not be created", async () => {
+  it('returns a retriable error when the topic could not be created', async () => {
     const broker = await start();
     broker.image = imageWith();
     const answer = await broker.ask(10, 6, { coordinatorKeys: ['g'] });
@@ -90,7 +90,7 @@ describe('FindCoordinator', () => {
     expect((await broker.ask(10, 2, { key: 'g' })).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });
 
-  it("finds the coordinator of a transactional id, but none for share groups", async () => {
+  it('finds the coordinator of a transactional id, but none for share groups', async () => {
     const broker = await start();
     expect((await broker.ask(10, 1, { key: 'x', keyType: 1 })).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     expect(broker.topicCreations).toBe(1);
@@ -107,7 +107,7 @@ describe('FindCoordinator', () => {
 });
 
 describe('consumer groups', () => {
-  it("are rejected when disabled on the cluster or the node", async () => {
+  it('are rejected when disabled on the cluster or the node', async () => {
     const broker = await start();
     const expectRefused = async (keys: {
       readonly beats: readonly number[];
@@ -124,7 +124,7 @@ describe('consumer groups', () => {
     await expectRefused({ beats: [68], describes: [69] });
   });
 
-  it.each([0, 1])("heartbeat and describe v%i", async (version) => {
+  it.each([0, 1])('heartbeat and describe v%i', async (version) => {
     const broker = await start();
     broker.image = { ...broker.image, features: new Map([['group.version', 1]]) };
     const first = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [], memberEpoch: 0 };
@@ -145,7 +145,7 @@ describe('consumer groups', () => {
 });
 
 describe('streams groups', () => {
-  it("rarely retry topics that cannot be created, because members log every response", async () => {
+  it('rarely retry topics that cannot be created, because members log every response', async () => {
     const broker = await start();
     broker.image = { ...broker.image, features: new Map([['streams.version', 1]]) };
     new Topics(broker.harness).grow('t', T_ID, 0, 2);
@@ -169,7 +169,7 @@ describe('streams groups', () => {
   });
 });
 
-describe("member lifecycle", () => {
+describe('member lifecycle', () => {
   it.each(versions(0, 9))('JoinGroup v%i', async (version) => {
     const broker = await start();
     const { joined } = await member(broker, version, Math.min(version, 5));
@@ -215,7 +215,7 @@ describe("member lifecycle", () => {
     expect((await broker.ask(13, version, { groupId: '', ...of('x') })).errorCode).toBe(ErrorCode.INVALID_GROUP_ID);
   });
 
-  it("drops a waiting request with its connection, and lets the member return on another", async () => {
+  it('drops a waiting request with its connection, and lets the member return on another', async () => {
     const broker = await start({ initialRebalanceDelayMs: 3_000 });
     const told = await broker.ask(11, 9, joining(9));
     const waiting = broker.ask(11, 9, joining(9, told.memberId));
@@ -346,7 +346,7 @@ describe('offsets', () => {
     });
   });
 
-  it.each([1, 2, 7, 8, 10])("OffsetFetch v%i reports an error in the field that the version has", async (version) => {
+  it.each([1, 2, 7, 8, 10])('OffsetFetch v%i reports an error in the field that the version has', async (version) => {
     const broker = await start();
     broker.harness.coordinator.shutdown();
     const topics = [{ ...(version >= 10 ? { topicId: T_ID } : { name: 't' }), partitionIndexes: [0] }];
@@ -360,7 +360,7 @@ describe('offsets', () => {
     else expect(answer.topics).toMatchObject([{ partitions: [{ partitionIndex: 0, errorCode: 15 }] }]);
   });
 
-  it("OffsetFetch returns a result for each of several groups", async () => {
+  it('OffsetFetch returns a result for each of several groups', async () => {
     const broker = await start();
     await broker.ask(8, 8, committing(8));
     const { groups } = await broker.ask(9, 9, {
@@ -374,7 +374,7 @@ describe('offsets', () => {
     expect(groups[1].topics[0].partitions[0].committedOffset).toBe(-1);
   });
 
-  it("of a deleted topic are not returned by id", async () => {
+  it('of a deleted topic are not returned by id', async () => {
     const broker = await start();
     await broker.ask(8, 8, committing(8));
     broker.image = imageWith();

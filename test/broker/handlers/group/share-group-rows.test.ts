@@ -5,7 +5,7 @@ import { EMPTY_IMAGE } from '../../../../src/metadata/image.ts';
 import type { RequestContext } from '../../../../src/network/server/handler.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 
-it("share group requests are rejected when the feature is disabled", async () => {
+it('share group requests are rejected when the feature is disabled', async () => {
   const rows = groupHandlers({ image: () => EMPTY_IMAGE } as GroupHandlerDeps).filter(({ name }) =>
     name.includes('ShareGroup'),
   );

@@ -87,24 +87,24 @@ const addOf = (producer: { producerId: number; producerEpoch: number }, partitio
 });
 
 describe('InitProducerId', () => {
-  it.each(versions(0, 6))("v%i returns a new id with epoch 0 when there is no transactional id", async (version) => {
+  it.each(versions(0, 6))('v%i returns a new id with epoch 0 when there is no transactional id', async (version) => {
     expect(await init(version, { transactionalId: null })).toMatchObject({ errorCode: 0, producerId: 1000 });
     const answer = await init(version, { transactionalId: null });
     expect(answer).toMatchObject({ errorCode: 0, producerId: 1001, producerEpoch: 0 });
   });
 
-  it.each(versions(0, 6))("v%i assigns a producer id to a transactional id", async (version) => {
+  it.each(versions(0, 6))('v%i assigns a producer id to a transactional id', async (version) => {
     expect(await init(version)).toMatchObject({ errorCode: 0, producerId: 1000, producerEpoch: 0 });
     expect(await init(version)).toMatchObject({ errorCode: 0, producerId: 1000, producerEpoch: 1 });
   });
 
-  it("rejects an id without an epoch or vice versa, and an empty transactional id", async () => {
+  it('rejects an id without an epoch or vice versa, and an empty transactional id', async () => {
     expect((await init(4, { producerId: 77 })).errorCode).toBe(ErrorCode.INVALID_REQUEST);
     expect((await init(4, { producerEpoch: 1 })).errorCode).toBe(ErrorCode.INVALID_REQUEST);
     expect((await init(4, { transactionalId: '' })).errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it("reports fencing to older clients with an error that they support", async () => {
+  it('reports fencing to older clients with an error that they support', async () => {
     const zombie = await init();
     await init();
     await init();
@@ -115,7 +115,7 @@ describe('InitProducerId', () => {
 });
 
 describe('a transaction', () => {
-  it.each(versions(0, 3))("is committed by a client with AddPartitionsToTxn v%i and EndTxn", async (version) => {
+  it.each(versions(0, 3))('is committed by a client with AddPartitionsToTxn v%i and EndTxn', async (version) => {
     const producer = await init();
     const added = await ask(ADD_PARTITIONS, version, addOf(producer, [0, 1]));
     expect(added.resultsByTopicV3AndBelow).toEqual([
@@ -134,7 +134,7 @@ describe('a transaction', () => {
     expect(harness.partitions.written.map(({ partition }) => partition)).toEqual(['t-0', 't-1']);
   });
 
-  it.each(versions(4, 5))("AddPartitionsToTxn v%i verifies and adds partitions for other brokers", async (version) => {
+  it.each(versions(4, 5))('AddPartitionsToTxn v%i verifies and adds partitions for other brokers', async (version) => {
     const { producerId, producerEpoch } = await init();
     const asked = (verifyOnly: boolean, transactionalId = 'tx') => ({
       transactionalId,
@@ -158,7 +158,7 @@ describe('a transaction', () => {
     expect(await codes(asked(true))).toEqual([0]);
   });
 
-  it("adds no partitions when one is unknown", async () => {
+  it('adds no partitions when one is unknown', async () => {
     const producer = await init();
     const { resultsByTopicV3AndBelow } = await ask(ADD_PARTITIONS, 3, addOf(producer, [0, 9]));
     expect(resultsByTopicV3AndBelow[0].resultsByPartition).toEqual([
@@ -177,7 +177,7 @@ describe('a transaction', () => {
     expect(fenced.errorCode).toBe(version < 2 ? ErrorCode.INVALID_PRODUCER_EPOCH : ErrorCode.PRODUCER_FENCED);
   });
 
-  it("EndTxn v5 returns the producer id and epoch for the next transaction", async () => {
+  it('EndTxn v5 returns the producer id and epoch for the next transaction', async () => {
     const producer = await init();
     await ask(ADD_PARTITIONS, 3, addOf(producer));
     const { producerId, producerEpoch } = producer;
@@ -229,7 +229,7 @@ describe('DescribeTransactions and ListTransactions', () => {
     expect(answer.unknownStateFilters).toEqual(unknown);
   });
 
-  it("reject an invalid pattern, and no pattern can block the broker", async () => {
+  it('reject an invalid pattern, and no pattern can block the broker', async () => {
     await init(5, { transactionalId: `${'a'.repeat(2_000)}!` });
     const list = (transactionalIdPattern: string) =>
       ask(LIST, 2, { stateFilters: [], producerIdFilters: [], transactionalIdPattern });

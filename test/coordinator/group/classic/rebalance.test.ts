@@ -22,7 +22,7 @@ const MEMBER = {
 };
 
 describe('the first rebalance', () => {
-  it("waits for the initial delay and extends it for new members, up to the rebalance timeout", async () => {
+  it('waits for the initial delay and extends it for new members, up to the rebalance timeout', async () => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 3_000 });
     const first = join(harness, { rebalanceTimeoutMs: 7_000 });
     await harness.time.advance(2_000);
@@ -41,7 +41,7 @@ describe('the first rebalance', () => {
     expect(stateOf(harness)).toBe('CompletingRebalance');
   });
 
-  it("completes after the delay when no other member joins", async () => {
+  it('completes after the delay when no other member joins', async () => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 3_000 });
     const only = join(harness);
     await harness.time.advance(2_999);
@@ -58,14 +58,14 @@ describe('the first rebalance', () => {
     ]);
   });
 
-  it("completes immediately when the delay is zero", async () => {
+  it('completes immediately when the delay is zero', async () => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 0 });
     const only = join(harness);
     await harness.time.advance(0);
     expect(only.value.generationId).toBe(1);
   });
 
-  it("includes all simultaneous members in the first generation, even without a delay", async () => {
+  it('includes all simultaneous members in the first generation, even without a delay', async () => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 0 });
     const joins = [join(harness), join(harness)];
     for (let i = 0; i < 3; i++) {
@@ -76,7 +76,7 @@ describe('the first rebalance', () => {
     expect(joins.map(({ value }) => value.generationId)).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it("waits only briefly for a pending member that never joins", async () => {
+  it('waits only briefly for a pending member that never joins', async () => {
     const harness = await startCoordinator({ initialRebalanceDelayMs: 0 });
     await harness.coordinator.joinGroup(NEWEST, joinRequest());
     const only = join(harness);
@@ -88,7 +88,7 @@ describe('the first rebalance', () => {
 });
 
 describe('joining', () => {
-  it("first assigns new dynamic members an id, from version 4", async () => {
+  it('first assigns new dynamic members an id, from version 4', async () => {
     const harness = await startCoordinator();
     const told = await harness.coordinator.joinGroup(NEWEST, joinRequest());
     expect(told).toMatchObject({ errorCode: ErrorCode.MEMBER_ID_REQUIRED, generationId: -1 });
@@ -99,7 +99,7 @@ describe('joining', () => {
     expect(old.value.errorCode).toBe(0);
   });
 
-  it("expires an unused member id after the session timeout", async () => {
+  it('expires an unused member id after the session timeout', async () => {
     const harness = await startCoordinator();
     const told = await harness.coordinator.joinGroup(NEWEST, joinRequest({ sessionTimeoutMs: 10_000 }));
     await harness.time.advance(10_001);
@@ -107,7 +107,7 @@ describe('joining', () => {
     expect(late).toMatchObject({ errorCode: ErrorCode.UNKNOWN_MEMBER_ID, memberId: told.memberId });
   });
 
-  it("delays a rebalance for a pending member", async () => {
+  it('delays a rebalance for a pending member', async () => {
     const harness = await startCoordinator();
     const [leader] = await stableGroup(harness, 1);
     await harness.coordinator.joinGroup(NEWEST, joinRequest());
@@ -127,7 +127,7 @@ describe('joining', () => {
     ['another protocol type', { protocolType: 'connect' }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['no common protocol', { protocols: [{ name: 'sticky', metadata: new Uint8Array(0) }] }, 23],
     ['an unknown instance', { memberId: 'x', groupInstanceId: 'i' }, ErrorCode.UNKNOWN_MEMBER_ID],
-  ])("with %s is rejected", async (_what, request, errorCode) => {
+  ])('with %s is rejected', async (_what, request, errorCode) => {
     const harness = await startCoordinator();
     await stableGroup(harness, 1);
     const refused = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
@@ -137,13 +137,13 @@ describe('joining', () => {
   it.each([
     ['no protocol type', { protocolType: '' }],
     ['no protocols', { protocols: [] }],
-  ])("an empty group with %s is rejected", async (_what, request) => {
+  ])('an empty group with %s is rejected', async (_what, request) => {
     const harness = await startCoordinator();
     const refused = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
     expect(refused.errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   });
 
-  it("beyond group.max.size is rejected in every state", async () => {
+  it('beyond group.max.size is rejected in every state', async () => {
     const harness = await startCoordinator({ maxSize: 2 });
     const members = await stableGroup(harness, 2);
     const refused = await join(harness).done;
@@ -154,7 +154,7 @@ describe('joining', () => {
     expect([one, two].map((each) => each?.result?.errorCode)).toContain(ErrorCode.GROUP_MAX_SIZE_REACHED);
   });
 
-  it("again as a follower with the same metadata immediately returns the current generation", async () => {
+  it('again as a follower with the same metadata immediately returns the current generation', async () => {
     const harness = await startCoordinator();
     const [, follower] = await stableGroup(harness, 2);
     const memberId = follower?.memberId ?? '';
@@ -163,7 +163,7 @@ describe('joining', () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it("again as the leader or with different metadata starts a rebalance", async () => {
+  it('again as the leader or with different metadata starts a rebalance', async () => {
     for (const role of [0, 1]) {
       const harness = await startCoordinator();
       const members = await stableGroup(harness, 2);
@@ -179,7 +179,7 @@ describe('joining', () => {
     }
   });
 
-  it("again before the leader has synced returns the pending generation", async () => {
+  it('again before the leader has synced returns the pending generation', async () => {
     const harness = await startCoordinator();
     const joins = [join(harness), join(harness)];
     await harness.time.advance(10_000);
@@ -191,8 +191,8 @@ describe('joining', () => {
   });
 });
 
-describe("protocol selection", () => {
-  it("picks the most voted protocol that all members support", async () => {
+describe('protocol selection', () => {
+  it('picks the most voted protocol that all members support', async () => {
     const harness = await startCoordinator();
     const of = (...names: string[]) => names.map((name) => ({ name, metadata: subscription('t') }));
     const joins = [
@@ -239,7 +239,7 @@ describe('syncing', () => {
     ['another protocol type', { protocolType: 'connect' }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['another protocol', { protocolName: 'sticky' }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['an unknown instance', { groupInstanceId: 'i' }, ErrorCode.UNKNOWN_MEMBER_ID],
-  ])("with %s is rejected", async (_what, change, errorCode) => {
+  ])('with %s is rejected', async (_what, change, errorCode) => {
     const harness = await startCoordinator();
     const [leader] = await stableGroup(harness, 1);
     if (!leader) throw new Error('a leader');
@@ -257,7 +257,7 @@ describe('syncing', () => {
     expect((await harness.coordinator.syncGroup({ ...request, protocolName: null })).errorCode).toBe(0);
   });
 
-  it("is aborted by a new rebalance", async () => {
+  it('is aborted by a new rebalance', async () => {
     const harness = await startCoordinator();
     const joins = [join(harness), join(harness)];
     await harness.time.advance(10_000);
@@ -270,7 +270,7 @@ describe('syncing', () => {
     expect((await sync(harness, follower).done).errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   });
 
-  it("too late removes the member", async () => {
+  it('too late removes the member', async () => {
     const harness = await startCoordinator();
     const joins = [join(harness, { rebalanceTimeoutMs: 20_000 }), join(harness, { rebalanceTimeoutMs: 20_000 })];
     await harness.time.advance(10_000);
@@ -289,7 +289,7 @@ describe('syncing', () => {
 });
 
 describe('sessions', () => {
-  it("expire without heartbeats, and the group continues without the member", async () => {
+  it('expire without heartbeats, and the group continues without the member', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await stableGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -303,7 +303,7 @@ describe('sessions', () => {
     expect(next.members).toHaveLength(1);
   });
 
-  it("leave an empty group when the last one expires", async () => {
+  it('leave an empty group when the last one expires', async () => {
     const harness = await startCoordinator();
     await stableGroup(harness, 2);
     await harness.time.advance(10_001);
@@ -313,7 +313,7 @@ describe('sessions', () => {
     });
   });
 
-  it("do not expire because the node was stalled", async () => {
+  it('do not expire because the node was stalled', async () => {
     const harness = await startCoordinator();
     const [leader] = await stableGroup(harness, 1);
     if (!leader) throw new Error('a leader');
@@ -324,7 +324,7 @@ describe('sessions', () => {
     expect(stateOf(harness)).toBe('Empty');
   });
 
-  it("do not expire while the member has a pending request", async () => {
+  it('do not expire while the member has a pending request', async () => {
     const harness = await startCoordinator();
     const members = await stableGroup(harness, 2);
     const again = join(harness, { memberId: members[0]?.memberId ?? '' });
@@ -338,7 +338,7 @@ describe('sessions', () => {
     expect(again.value.members).toHaveLength(1);
   });
 
-  it("expire after five minutes for a member that is waiting for its first generation", async () => {
+  it('expire after five minutes for a member that is waiting for its first generation', async () => {
     const harness = await startCoordinator();
     const members = await stableGroup(harness, 1);
     const waiting = join(harness, { rebalanceTimeoutMs: 1_000_000 });
@@ -351,7 +351,7 @@ describe('sessions', () => {
 });
 
 describe('rejoining', () => {
-  it("after the rebalance timeout removes the member", async () => {
+  it('after the rebalance timeout removes the member', async () => {
     const harness = await startCoordinator();
     const members = await stableGroup(harness, 2);
     const [leader, follower] = members;
@@ -366,7 +366,7 @@ describe('rejoining', () => {
     expect(await heartbeat(harness, follower)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it("elects a new leader when the old one is absent", async () => {
+  it('elects a new leader when the old one is absent', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await stableGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -379,7 +379,7 @@ describe('rejoining', () => {
     expect(again.value.members).toHaveLength(1);
   });
 
-  it("elects the same new leader as Kafka, which uses hash table order", () => {
+  it('elects the same new leader as Kafka, which uses hash table order', () => {
     const group = new ClassicGroup('g', 0);
     const ids = ['c0', 'c2-4bc80b02-8acb-43d2-8288-4adbc3581312', 'i0-11135a8a-48c2-4891-9008-93d358c11a13'];
     for (const memberId of ids) group.add(new ClassicMember({ ...MEMBER, memberId }), null);

@@ -29,14 +29,14 @@ async function staticGroup(harness: Harness, size: number): Promise<{ joined: Jo
 }
 
 describe('static members', () => {
-  it("join in one step and get ids prefixed with the instance id", async () => {
+  it('join in one step and get ids prefixed with the instance id', async () => {
     const harness = await startCoordinator();
     const [only] = await staticGroup(harness, 1);
     expect(only?.joined.memberId).toMatch(/^i0-/);
     expect(only?.joined.members).toMatchObject([{ groupInstanceId: 'i0' }]);
   });
 
-  it("replace and fence their old member id on restart, without a rebalance", async () => {
+  it('replace and fence their old member id on restart, without a rebalance', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await staticGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -67,7 +67,7 @@ describe('static members', () => {
     expect(JSON.stringify(record)).toContain(back.memberId);
   });
 
-  it("cause no later rebalance when they restart before syncing", async () => {
+  it('cause no later rebalance when they restart before syncing', async () => {
     const harness = await startCoordinator();
     const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 20_000 };
     const joins = ['i0', 'i1'].map((groupInstanceId) => join(harness, { ...times, groupInstanceId }));
@@ -83,7 +83,7 @@ describe('static members', () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it("keep their id in the next generation, even if the record of their restart commits too late", async () => {
+  it('keep their id in the next generation, even if the record of their restart commits too late', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await staticGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -105,7 +105,7 @@ describe('static members', () => {
     expect([errorCode, Buffer.from(assignment).toString()]).toEqual([0, 'of the follower']);
   });
 
-  it("with no rebalance timeout are awaited until their next heartbeat", async () => {
+  it('with no rebalance timeout are awaited until their next heartbeat', async () => {
     const harness = await startCoordinator();
     const instances = (await staticGroup(harness, 2)).map(({ instance }) => instance);
     const back = instances.map((groupInstanceId) => join(harness, { groupInstanceId, rebalanceTimeoutMs: 0 }));
@@ -131,7 +131,7 @@ describe('static members', () => {
     expect(rejoined.value).toMatchObject({ errorCode: 0, generationId: generationId + 1 });
   });
 
-  it("that restart as the leader skip the assignment, or are treated as followers on old clients", async () => {
+  it('that restart as the leader skip the assignment, or are treated as followers on old clients', async () => {
     for (const apiVersion of [9, 8]) {
       const harness = await startCoordinator();
       const [leader] = await staticGroup(harness, 2);
@@ -148,7 +148,7 @@ describe('static members', () => {
     }
   });
 
-  it("that restart as the leader trigger a rebalance if there are unassigned partitions", async () => {
+  it('that restart as the leader trigger a rebalance if there are unassigned partitions', async () => {
     const harness = await startCoordinator();
     const topics = new Topics(harness);
     topics.grow('t', T, 0, 2);
@@ -165,7 +165,7 @@ describe('static members', () => {
     expect(again).toMatchObject({ generationId: 2, skipAssignment: false, leader: again.memberId });
   });
 
-  it("trigger a rebalance when a restart changes the selected protocol", async () => {
+  it('trigger a rebalance when a restart changes the selected protocol', async () => {
     const harness = await startCoordinator();
     const joined = join(harness, {
       groupInstanceId: 'i',
@@ -183,7 +183,7 @@ describe('static members', () => {
     expect(back).toMatchObject({ generationId: 2, protocolName: 'sticky' });
   });
 
-  it("that restart during sync trigger a rebalance and fence the pending sync", async () => {
+  it('that restart during sync trigger a rebalance and fence the pending sync', async () => {
     const harness = await startCoordinator();
     const joins = [join(harness, { groupInstanceId: 'i0' }), join(harness, { groupInstanceId: 'i1' })];
     await harness.time.advance(10_000);
@@ -202,7 +202,7 @@ describe('static members', () => {
     expect((await other.done).generationId).toBe(2);
   });
 
-  it("that restart during a join fence the old request and wait under the new id", async () => {
+  it('that restart during a join fence the old request and wait under the new id', async () => {
     const harness = await startCoordinator();
     const first = join(harness, { groupInstanceId: 'i' });
     await settled();
@@ -213,7 +213,7 @@ describe('static members', () => {
     expect(second.value.members).toHaveLength(1);
   });
 
-  it("stay in the group without rejoining until their session expires", async () => {
+  it('stay in the group without rejoining until their session expires', async () => {
     const harness = await startCoordinator();
     const [leader, follower] = await staticGroup(harness, 2);
     if (!leader || !follower) throw new Error('two members');
@@ -236,7 +236,7 @@ describe('static members', () => {
     expect(again.value.members).toHaveLength(2);
   });
 
-  it("revert to their old id when the new one cannot be written", async () => {
+  it('revert to their old id when the new one cannot be written', async () => {
     const harness = await startCoordinator();
     const [leader] = await staticGroup(harness, 1);
     if (!leader) throw new Error('a leader');
@@ -253,7 +253,7 @@ describe('static members', () => {
 });
 
 describe('leaving', () => {
-  it("returns a result per member: by id, by instance, unknown, fenced and pending", async () => {
+  it('returns a result per member: by id, by instance, unknown, fenced and pending', async () => {
     const harness = await startCoordinator();
     const members = await staticGroup(harness, 3);
     const told = await harness.coordinator.joinGroup(NEWEST, joinRequest());
@@ -289,7 +289,7 @@ describe('leaving', () => {
     expect(stateOf(harness)).toBe('PreparingRebalance');
   });
 
-  it("an unknown group reports each member as unknown", async () => {
+  it('an unknown group reports each member as unknown', async () => {
     const harness = await startCoordinator();
     const left = await harness.coordinator.leaveGroup('x', [{ memberId: 'm', groupInstanceId: null, reason: null }]);
     expect(left).toEqual({
@@ -299,7 +299,7 @@ describe('leaving', () => {
     expect((await harness.coordinator.leaveGroup('', [])).errorCode).toBe(ErrorCode.INVALID_GROUP_ID);
   });
 
-  it("as the last member empties the group immediately and completes pending requests", async () => {
+  it('as the last member empties the group immediately and completes pending requests', async () => {
     const harness = await startCoordinator();
     const [only] = await staticGroup(harness, 1);
     if (!only) throw new Error('a member');
@@ -310,7 +310,7 @@ describe('leaving', () => {
     expect(harness.logs.records('g').at(-1)).toMatchObject({ value: { generation: 2, members: [] } });
   });
 
-  it("does not shorten the initial rebalance delay", async () => {
+  it('does not shorten the initial rebalance delay', async () => {
     const harness = await startCoordinator();
     const first = join(harness);
     const second = join(harness);

@@ -26,7 +26,7 @@ async function moveToClockBehind(): Promise<void> {
 }
 
 describe('a consumer group', () => {
-  it("assigns all partitions to the first member in its first heartbeat", async () => {
+  it('assigns all partitions to the first member in its first heartbeat', async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     expect([a.epoch, a.partitions]).toEqual([2, 't0 t1 t2 t3']);
@@ -43,7 +43,7 @@ describe('a consumer group', () => {
     ]);
   });
 
-  it("generates an id for members that join without one, as in version 0", async () => {
+  it('generates an id for members that join without one, as in version 0', async () => {
     const first = { memberId: '', subscribedTopicNames: ['t'], rebalanceTimeoutMs: 60_000, topicPartitions: [] };
     const a = await send(harness, first, 0);
     const b = await send(harness, first, 0);
@@ -54,7 +54,7 @@ describe('a consumer group', () => {
     expect([memberId, memberEpoch]).toEqual([b.memberId, b.memberEpoch]);
   });
 
-  it("reassigns partitions only after their owner has revoked them", async () => {
+  it('reassigns partitions only after their owner has revoked them', async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await a.beat();
     await harness.time.advance(1_000);
@@ -74,7 +74,7 @@ describe('a consumer group', () => {
   it.each([
     { names: ['a', 'b'], moved: { a: [0], b: [3] } },
     { names: ['o', 'p'], moved: { p: [2, 3] } },
-  ])("assigns the same partitions as Kafka when $names share a hash bucket", async ({ names, moved }) => {
+  ])('assigns the same partitions as Kafka when $names share a hash bucket', async ({ names, moved }) => {
     const [first = '', second = ''] = names;
     const ids = { [first]: 'GJ9q84s8KEqrRwBzYyEWMQ', [second]: 'Oi33i7prZm6bZsvqu7Yl5w' };
     topics.grow(first, ids[first] as string, 0, 1);
@@ -87,7 +87,7 @@ describe('a consumer group', () => {
     expect(m0?.owned).toEqual(new Map(expected as [string, number[]][]));
   });
 
-  it("spaces out assignments, so that many joins need few of them", async () => {
+  it('spaces out assignments, so that many joins need few of them', async () => {
     const members = ['a', 'b', 'c', 'd'].map((memberId) => new TestConsumer(harness, memberId));
     for (const member of members) await member.beat();
     expect(described()).toMatchObject({ groupState: 'Assigning', groupEpoch: 5, assignmentEpoch: 2 });
@@ -97,7 +97,7 @@ describe('a consumer group', () => {
     expect(described()).toMatchObject({ groupState: 'Stable', groupEpoch: 5, assignmentEpoch: 5 });
   });
 
-  it("picks up new partitions, new topics and deleted topics", async () => {
+  it('picks up new partitions, new topics and deleted topics', async () => {
     const a = new TestConsumer(harness, 'a', { topics: ['t', 'u'] });
     await a.beat();
     topics.grow('t', T, 4, 6);
@@ -116,7 +116,7 @@ describe('a consumer group', () => {
     expect(a.partitions).toBe('t0');
   });
 
-  it("reassigns the partitions of members that leave or expire", async () => {
+  it('reassigns the partitions of members that leave or expire', async () => {
     const [a, b, c] = ['a', 'b', 'c'].map((memberId) => new TestConsumer(harness, memberId)) as [
       TestConsumer,
       TestConsumer,
@@ -139,7 +139,7 @@ describe('a consumer group', () => {
     expect(described()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
   });
 
-  it("removes dead members even if the first write failed", async () => {
+  it('removes dead members even if the first write failed', async () => {
     const [a, b, c] = ['a', 'b', 'c'].map((memberId) => new TestConsumer(harness, memberId)) as [
       TestConsumer,
       TestConsumer,
@@ -155,7 +155,7 @@ describe('a consumer group', () => {
     expect([described()?.members.length, c.partitions]).toEqual([1, 't0 t1 t2 t3']);
   });
 
-  it("fences a member that does not revoke its partitions in time", async () => {
+  it('fences a member that does not revoke its partitions in time', async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await a.beat();
     await harness.time.advance(1_000);
@@ -169,7 +169,7 @@ describe('a consumer group', () => {
     expect(b.partitions).toBe('t0 t1 t2 t3');
   });
 
-  it("keeps the assignment of a static member that returns with a new member id", async () => {
+  it('keeps the assignment of a static member that returns with a new member id', async () => {
     const a = new TestConsumer(harness, 'a', { instanceId: 'one' });
     const b = new TestConsumer(harness, 'b', { instanceId: 'two' });
     await settle(harness, a, b);
@@ -185,7 +185,7 @@ describe('a consumer group', () => {
     });
   });
 
-  it("lets a static member rejoin after a lost response or after being fenced", async () => {
+  it('lets a static member rejoin after a lost response or after being fenced', async () => {
     const a = new TestConsumer(harness, 'a', { instanceId: 'one' });
     const first = { subscribedTopicNames: ['t'], rebalanceTimeoutMs: 60_000, topicPartitions: [] };
     const lost = await send(harness, { memberId: 'a', instanceId: 'one', ...first });
@@ -198,7 +198,7 @@ describe('a consumer group', () => {
     expect([a.epoch, a.partitions]).toEqual([lost.memberEpoch, 't0 t1 t2 t3']);
   });
 
-  it("accepts the previous epoch only from a member that may have missed the current one", async () => {
+  it('accepts the previous epoch only from a member that may have missed the current one', async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     topics.grow('t', T, 4, 5);
@@ -215,7 +215,7 @@ describe('a consumer group', () => {
     }
   });
 
-  it("applies per-group configs", async () => {
+  it('applies per-group configs', async () => {
     topics.configure('g', 'consumer.heartbeat.interval.ms', '7000');
     topics.configure('g', 'consumer.session.timeout.ms', '1');
     const first = { memberId: 'a', rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] };
@@ -227,7 +227,7 @@ describe('a consumer group', () => {
     expect(described()?.members).toHaveLength(0);
   });
 
-  it("is loaded from the log with all members and assignments", async () => {
+  it('is loaded from the log with all members and assignments', async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await settle(harness, a, b);
     const before = described();
@@ -239,7 +239,7 @@ describe('a consumer group', () => {
     expect(described()).toEqual(before);
   });
 
-  it("continues immediately on a new coordinator whose clock is an hour behind", async () => {
+  it('continues immediately on a new coordinator whose clock is an hour behind', async () => {
     const [a, b] = [new TestConsumer(harness, 'a'), new TestConsumer(harness, 'b')];
     await settle(harness, a, b);
     await moveToClockBehind();
@@ -250,7 +250,7 @@ describe('a consumer group', () => {
     expect(next.partitions).toBe('t0 t1 t2 t3');
   });
 
-  it("accepts commits in the current epoch, or in an older one for partitions held since then", async () => {
+  it('accepts commits in the current epoch, or in an older one for partitions held since then', async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();
     topics.grow('t', T, 4, 5);
@@ -286,7 +286,7 @@ describe('a regular expression', () => {
   const beat = async (memberEpoch: number, request = {}) => send(harness, { memberId: 'a', memberEpoch, ...request });
   const resolved = () => vi.waitFor(() => expect(described()?.groupState).toBe('Assigning'), 30_000);
 
-  it("is resolved by the broker, refreshed for new topics and removed with its last member", async () => {
+  it('is resolved by the broker, refreshed for new topics and removed with its last member', async () => {
     const first = await send(harness, joining);
     expect(first).toMatchObject({ memberEpoch: 1, assignment: { topicPartitions: [] }, heartbeatIntervalMs: 500 });
     // Without topics there is nothing to assign.
@@ -308,7 +308,7 @@ describe('a regular expression', () => {
     expect(harness.logs.records('g').findLast(({ kind }) => kind === 'consumer-regex')).toMatchObject({ value: null });
   });
 
-  it("finds new topics immediately on a new coordinator whose clock is an hour behind", async () => {
+  it('finds new topics immediately on a new coordinator whose clock is an hour behind', async () => {
     await send(harness, joining);
     await resolved();
     await harness.time.advance(1_000);
@@ -321,7 +321,7 @@ describe('a regular expression', () => {
     expect(assignment?.topicPartitions.map(({ topicId }) => topicId).sort()).toEqual([T, U].sort());
   });
 
-  it("is rejected if RE2 cannot parse it, and does not block if it would backtrack", async () => {
+  it('is rejected if RE2 cannot parse it, and does not block if it would backtrack', async () => {
     await expect(send(harness, { ...joining, subscribedTopicRegex: '(t' })).rejects.toMatchObject({
       code: ErrorCode.INVALID_REGULAR_EXPRESSION,
       message: 'SubscribedTopicRegex `(t` is not a valid regular expression: missing closing ).',
@@ -332,7 +332,7 @@ describe('a regular expression', () => {
   });
 });
 
-it("offsets of idle partitions are retained from when the last member left, across coordinators", async () => {
+it('offsets of idle partitions are retained from when the last member left, across coordinators', async () => {
   const day = 86_400_000;
   const a = new TestConsumer(harness, 'a');
   await a.beat();

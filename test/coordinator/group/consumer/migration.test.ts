@@ -63,7 +63,7 @@ async function settled(classic: ClassicConsumer, ...members: TestConsumer[]): Pr
   }
 }
 
-it("upgrade with the first consumer member and downgrade when the last leaves", async () => {
+it('upgrade with the first consumer member and downgrade when the last leaves', async () => {
   const classic = new ClassicConsumer();
   await classic.join([0, 1, 2, 3]);
   expect([typeOf(), classic.partitions]).toEqual(['classic', [0, 1, 2, 3]]);
@@ -84,7 +84,7 @@ it("upgrade with the first consumer member and downgrade when the last leaves", 
   expect(classic.partitions).toEqual([0, 1, 2, 3]);
 });
 
-it("accept final commits from members that are unaware of the downgrade", async () => {
+it('accept final commits from members that are unaware of the downgrade', async () => {
   const [classic, consumer] = await mixed();
   const { memberId, generationId } = classic;
   const commit = async () => {
@@ -107,7 +107,7 @@ it("accept final commits from members that are unaware of the downgrade", async 
   await expect(commit()).rejects.toMatchObject({ code: ErrorCode.ILLEGAL_GENERATION });
 });
 
-it("remove a classic member that does not return after a failed join", async () => {
+it('remove a classic member that does not return after a failed join', async () => {
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -123,7 +123,7 @@ it("remove a classic member that does not return after a failed join", async () 
   expect([size(), consumer.partitions]).toEqual([1, 't0 t1 t2 t3']);
 });
 
-it("let classic members join and leave a consumer group", async () => {
+it('let classic members join and leave a consumer group', async () => {
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -139,7 +139,7 @@ it("let classic members join and leave a consumer group", async () => {
   expect(await classic.beat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-it("assign to classic members when only they remain and downgrade is disabled", async () => {
+it('assign to classic members when only they remain and downgrade is disabled', async () => {
   harness.config = { ...harness.config, consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, canDowngrade: false } };
   const consumer = new TestConsumer(harness, 'new');
   await consumer.beat();
@@ -157,7 +157,7 @@ it("assign to classic members when only they remain and downgrade is disabled", 
   expect(await classic.beat()).toBe(ErrorCode.NONE);
 });
 
-it("keep their protocol when migration is disabled", async () => {
+it('keep their protocol when migration is disabled', async () => {
   harness.config = {
     ...harness.config,
     consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, canUpgrade: false, canDowngrade: false },
@@ -172,7 +172,7 @@ it("keep their protocol when migration is disabled", async () => {
   expect((await join(harness, { groupId: 'h' }).done).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
 });
 
-it("stay classic when a member does not use the consumer embedded protocol", async () => {
+it('stay classic when a member does not use the consumer embedded protocol', async () => {
   const joining = join(harness, { protocols: [{ name: 'range', metadata: Buffer.of(0, 0, 0) }] });
   await harness.time.advance(1);
   await joining.done;
@@ -183,7 +183,7 @@ it("stay classic when a member does not use the consumer embedded protocol", asy
   expect(typeOf()).toBe('classic');
 });
 
-it("preserve all protocols of a classic member across upgrade and downgrade", async () => {
+it('preserve all protocols of a classic member across upgrade and downgrade', async () => {
   const protocols = ['range', 'sticky'].map((name) => ({ name, metadata: subscription('t') }));
   const first = join(harness, { protocols });
   await harness.time.advance(1);
@@ -198,7 +198,7 @@ it("preserve all protocols of a classic member across upgrade and downgrade", as
   expect((await join(harness, { memberId, protocols: protocols.slice(1) }).done).errorCode).toBe(ErrorCode.NONE);
 });
 
-it("downgrade without a rebalance when the last consumer returns with the classic protocol", async () => {
+it('downgrade without a rebalance when the last consumer returns with the classic protocol', async () => {
   const consumer = new TestConsumer(harness, 'new', { instanceId: 'i' });
   await consumer.beat();
   await harness.time.advance(1_000);
@@ -232,7 +232,7 @@ it("downgrade with a rebalance while a member is waiting for the last consumer's
   expect([typeOf(), await classic.beat()]).toEqual(['classic', ErrorCode.REBALANCE_IN_PROGRESS]);
 });
 
-it("let an administrator remove a static member of either protocol by instance id", async () => {
+it('let an administrator remove a static member of either protocol by instance id', async () => {
   await new TestConsumer(harness, 'new', { instanceId: 'i' }).beat();
   const member = { groupId: 'g', memberId: '', groupInstanceId: 'i', generationId: -1 };
   expect(await harness.coordinator.heartbeat(member)).toBe(ErrorCode.FENCED_INSTANCE_ID);
@@ -252,12 +252,12 @@ async function mixed(): Promise<[ClassicConsumer, TestConsumer]> {
   return [classic, consumer];
 }
 
-it("generate classic member ids without the client id, like Kafka", async () => {
+it('generate classic member ids without the client id, like Kafka', async () => {
   const [{ memberId }] = await mixed();
   expect(memberId).toMatch(/^[\w-]{22}$/);
 });
 
-it("do not disturb classic members while a consumer can trigger the next assignment", async () => {
+it('do not disturb classic members while a consumer can trigger the next assignment', async () => {
   const [classic, consumer] = await mixed();
   topics.grow('t', T, 4, 6);
   expect(await classic.beat()).toBe(ErrorCode.NONE);
@@ -265,7 +265,7 @@ it("do not disturb classic members while a consumer can trigger the next assignm
   expect(await classic.beat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-it("make a classic member trigger the next assignment while the only consumer is away", async () => {
+it('make a classic member trigger the next assignment while the only consumer is away', async () => {
   const consumer = new TestConsumer(harness, 'new', { instanceId: 'i' });
   await settle(harness, consumer);
   const classic = new ClassicConsumer();

@@ -8,7 +8,7 @@ import { startCoordinator } from '../harness.ts';
 import { send, Topics } from './consumers.ts';
 import { GAME_COUNT, playHeartbeats, type Target } from './parity/heartbeat-game.ts';
 
-it("responds to heartbeats like Kafka", async () => {
+it('responds to heartbeats like Kafka', async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'heartbeats.txt'), 'utf8');
   const [head = '', ...games] = recorded.trimEnd().split(/\n== \d+\n/);
   const ids = head.split('\n').map((line) => line.split(' ') as [string, string]);

@@ -37,7 +37,7 @@ class FakeThread implements Thread {
   }
 }
 
-it("rejects a pattern that times out and still matches the ones queued after it", async () => {
+it('rejects a pattern that times out and still matches the ones queued after it', async () => {
   const time = new ManualTime();
   const threads: FakeThread[] = [];
   const patterns = new TopicPatterns(time, async () => {
@@ -59,7 +59,7 @@ it("rejects a pattern that times out and still matches the ones queued after it"
   expect(time.timerCount).toBe(0);
 });
 
-it("matches patterns again after a thread failed to start", async () => {
+it('matches patterns again after a thread failed to start', async () => {
   const starts = [Promise.reject(new Error('no memory')), Promise.resolve(new FakeThread())];
   const patterns = new TopicPatterns(new ManualTime(), () => starts.shift() as Promise<Thread>);
   await expect(patterns.match(['t'], ['t'])).rejects.toThrow('no memory');

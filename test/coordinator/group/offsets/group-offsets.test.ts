@@ -57,7 +57,7 @@ async function days(harness: Harness, count: number, hourly: () => unknown = () 
 }
 
 describe('committing offsets', () => {
-  it("without membership creates a simple group, and the offsets can be fetched", async () => {
+  it('without membership creates a simple group, and the offsets can be fetched', async () => {
     const harness = await startCoordinator();
     expect(await commit(harness)).toBe(0);
     expect(await fetched(harness)).toEqual({
@@ -76,7 +76,7 @@ describe('committing offsets', () => {
     expect(harness.logs.records('g')).toMatchObject([{ value: { topicId: T1, expireTimestampMs: -1 } }]);
   });
 
-  it("as a member requires the current generation", async () => {
+  it('as a member requires the current generation', async () => {
     const harness = await startCoordinator();
     const [member] = await stableGroup(harness, 1);
     const memberId = member?.memberId ?? '';
@@ -88,13 +88,13 @@ describe('committing offsets', () => {
     expect(await commit(harness, { memberId })).toBe(ErrorCode.ILLEGAL_GENERATION);
   });
 
-  it("with a generation to an unknown group fails with the error for that version", async () => {
+  it('with a generation to an unknown group fails with the error for that version', async () => {
     const harness = await startCoordinator();
     expect(await commit(harness, { memberId: 'm', generationId: 1 }, 9)).toBe(ErrorCode.GROUP_ID_NOT_FOUND);
     expect(await commit(harness, { memberId: 'm', generationId: 1 }, 8)).toBe(ErrorCode.ILLEGAL_GENERATION);
   });
 
-  it("is rejected while the assignment is pending but allowed during a rebalance", async () => {
+  it('is rejected while the assignment is pending but allowed during a rebalance', async () => {
     const harness = await startCoordinator();
     const joined = join(harness);
     await harness.time.advance(10_000);
@@ -117,7 +117,7 @@ describe('committing offsets', () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it("with oversized metadata is rejected for that partition only", async () => {
+  it('with oversized metadata is rejected for that partition only', async () => {
     const harness = await startCoordinator({ offsetMetadataMaxBytes: 3 });
     const base = { committedOffset: 1, committedLeaderEpoch: -1 };
     const [topic] = await harness.coordinator.commitOffsets(9, {
@@ -138,7 +138,7 @@ describe('committing offsets', () => {
     expect(harness.logs.records('g')).toHaveLength(2);
   });
 
-  it("for a deleted topic does not apply to a recreated one", async () => {
+  it('for a deleted topic does not apply to a recreated one', async () => {
     const harness = await startCoordinator();
     await commit(harness, { topicId: T1 });
     const ask = (topicId: string) =>
@@ -149,7 +149,7 @@ describe('committing offsets', () => {
 });
 
 describe('fetching offsets', () => {
-  it("of an unknown group or partition returns -1 without an error", async () => {
+  it('of an unknown group or partition returns -1 without an error', async () => {
     const harness = await startCoordinator();
     expect(await fetched(harness)).toEqual({
       partitionIndex: 0,
@@ -162,7 +162,7 @@ describe('fetching offsets', () => {
     expect(await harness.coordinator.fetchOffsets('', null, false)).toEqual([]);
   });
 
-  it("returns only committed offsets, and stable fetches wait for pending writes", async () => {
+  it('returns only committed offsets, and stable fetches wait for pending writes', async () => {
     const harness = await startCoordinator();
     await commit(harness, { offset: 1 });
     harness.logs.isHolding = true;
@@ -182,7 +182,7 @@ describe('fetching offsets', () => {
 });
 
 describe('deleting offsets', () => {
-  it("skips topics that the group subscribes to", async () => {
+  it('skips topics that the group subscribes to', async () => {
     const harness = await startCoordinator();
     const [member] = await stableGroup(harness, 1);
     const memberId = member?.memberId ?? '';
@@ -201,7 +201,7 @@ describe('deleting offsets', () => {
     expect(harness.logs.records('g').at(-1)).toMatchObject({ topic: 'u', partition: 0, value: null });
   });
 
-  it("is rejected for unknown groups and for active non-consumer groups", async () => {
+  it('is rejected for unknown groups and for active non-consumer groups', async () => {
     const harness = await startCoordinator();
     const codeOf = (groupId: string) =>
       harness.coordinator.deleteOffsets(groupId, []).then(
@@ -215,7 +215,7 @@ describe('deleting offsets', () => {
     expect(await codeOf('g')).toBe(ErrorCode.NON_EMPTY_GROUP);
   });
 
-  it("happens automatically on topic deletion, but not for a newer topic of the same name", async () => {
+  it('happens automatically on topic deletion, but not for a newer topic of the same name', async () => {
     const harness = await startCoordinator();
     await commit(harness, { topic: 't', topicId: T1 });
     await commit(harness, { groupId: 'h', topic: 't', topicId: T2 });
@@ -226,7 +226,7 @@ describe('deleting offsets', () => {
   });
 });
 
-it("offsets left behind by a full disk do not apply to a recreated topic", async () => {
+it('offsets left behind by a full disk do not apply to a recreated topic', async () => {
   const harness = await startCoordinator();
   await commit(harness, { topicId: T1 });
   harness.logs.refusal = ErrorCode.KAFKA_STORAGE_ERROR;
@@ -241,10 +241,10 @@ it("offsets left behind by a full disk do not apply to a recreated topic", async
   expect(await harness.coordinator.fetchOffsets('g', null, false)).toMatchObject([{ name: 't' }]);
 });
 
-describe("expired offsets", () => {
+describe('expired offsets', () => {
   const retention = { offsetsRetentionMs: 7 * DAY };
 
-  it("of simple groups expire by commit time, and the group is removed with the last one", async () => {
+  it('of simple groups expire by commit time, and the group is removed with the last one', async () => {
     const harness = await startCoordinator(retention);
     await commit(harness, { topic: 't' });
     await harness.time.advance(4 * DAY);
@@ -257,7 +257,7 @@ describe("expired offsets", () => {
     expect(harness.logs.records('g').at(-1)).toMatchObject({ kind: 'group-metadata', value: null });
   });
 
-  it("of groups with members expire by the time that the group became empty", async () => {
+  it('of groups with members expire by the time that the group became empty', async () => {
     const harness = await startCoordinator(retention);
     const [member] = await stableGroup(harness, 1);
     const memberId = member?.memberId ?? '';
@@ -275,7 +275,7 @@ describe("expired offsets", () => {
     expect(stateOf(harness)).toBe('Dead');
   });
 
-  it("of topics that a stable consumer group does not subscribe to expire by commit time", async () => {
+  it('of topics that a stable consumer group does not subscribe to expire by commit time', async () => {
     const harness = await startCoordinator({ ...retention, maxSessionTimeoutMs: 100 * DAY });
     const joined = join(harness, {
       sessionTimeoutMs: 20 * DAY,
@@ -292,7 +292,7 @@ describe("expired offsets", () => {
     expect(stateOf(harness)).toBe('Stable');
   });
 
-  it("expire at the time that their commit requested", async () => {
+  it('expire at the time that their commit requested', async () => {
     const harness = await startCoordinator(retention);
     await commit(harness, { retentionTimeMs: DAY });
     await harness.time.advance(DAY - 700_000);
@@ -302,7 +302,7 @@ describe("expired offsets", () => {
     expect(await commit(harness, { retentionTimeMs: Number.MAX_SAFE_INTEGER })).toBe(ErrorCode.NONE);
   });
 
-  it("are deleted in batches within the size limit", async () => {
+  it('are deleted in batches within the size limit', async () => {
     const harness = await startCoordinator(retention);
     const partitions = Array.from({ length: 500 }, (_, partitionIndex) => ({
       partitionIndex,

@@ -74,8 +74,8 @@ async function offsets(harness: Harness, partition = 0) {
 
 const UNSTABLE = [-1, ErrorCode.UNSTABLE_OFFSET_COMMIT];
 
-describe("transactional offsets", () => {
-  it("are unstable while the transaction is open and take effect on commit", async () => {
+describe('transactional offsets', () => {
+  it('are unstable while the transaction is open and take effect on commit', async () => {
     const harness = await startCoordinator();
     expect(await commit(harness, 5)).toBe(ErrorCode.NONE);
     expect(await offsets(harness)).toEqual({ any: [-1, 0], stable: UNSTABLE });
@@ -83,7 +83,7 @@ describe("transactional offsets", () => {
     expect(await offsets(harness)).toEqual({ any: [5, 0], stable: [5, 0] });
   });
 
-  it("are discarded on abort, leaving the previous offsets", async () => {
+  it('are discarded on abort, leaving the previous offsets', async () => {
     const harness = await startCoordinator();
     await commit(harness, 5);
     await end(harness, true);
@@ -93,7 +93,7 @@ describe("transactional offsets", () => {
     expect(await offsets(harness)).toEqual({ any: [5, 0], stable: [5, 0] });
   });
 
-  it("are tracked per producer", async () => {
+  it('are tracked per producer', async () => {
     const harness = await startCoordinator();
     await commit(harness, 5, { producerId: 7, partition: 0 });
     await commit(harness, 6, { producerId: 8, partition: 1 });
@@ -119,7 +119,7 @@ describe("transactional offsets", () => {
     expect(harness.logs.guards).toEqual(new Map([[`${PARTITION}/0`, GUARD]]));
   });
 
-  it("are loaded by the next leader, whether open or completed", async () => {
+  it('are loaded by the next leader, whether open or completed', async () => {
     const harness = await startCoordinator();
     await commit(harness, 5, { partition: 0 });
     await end(harness, true);
@@ -134,7 +134,7 @@ describe("transactional offsets", () => {
     expect(await offsets(harness, 1)).toEqual({ any: [6, 0], stable: [6, 0] });
   });
 
-  it("do not take effect until their marker is committed, or if the log loses it", async () => {
+  it('do not take effect until their marker is committed, or if the log loses it', async () => {
     const harness = await startCoordinator();
     await commit(harness, 5);
     harness.logs.isHolding = true;
@@ -161,7 +161,7 @@ describe("transactional offsets", () => {
     expect(stateOf(harness)).toBe('Dead');
   });
 
-  it("are deleted with their topic", async () => {
+  it('are deleted with their topic', async () => {
     const harness = await startCoordinator();
     await commit(harness, 5);
     deleteTopic(harness, 't', TOPIC_ID);
@@ -171,7 +171,7 @@ describe("transactional offsets", () => {
 });
 
 describe('a transactional commit', () => {
-  it("is rejected for zombie members (KIP-447)", async () => {
+  it('is rejected for zombie members (KIP-447)', async () => {
     const harness = await startCoordinator();
     const [member] = await stableGroup(harness, 1);
     const memberId = member?.memberId ?? '';
@@ -185,13 +185,13 @@ describe('a transactional commit', () => {
     );
   });
 
-  it("without a member id is always accepted, as producers before Kafka 2.5 send none", async () => {
+  it('without a member id is always accepted, as producers before Kafka 2.5 send none', async () => {
     const harness = await startCoordinator();
     await stableGroup(harness, 1);
     expect(await commit(harness, 1)).toBe(ErrorCode.NONE);
   });
 
-  it("is accepted during a rebalance", async () => {
+  it('is accepted during a rebalance', async () => {
     const harness = await startCoordinator();
     const joined = join(harness);
     await harness.time.advance(10_000);

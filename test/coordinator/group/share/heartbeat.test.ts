@@ -18,7 +18,7 @@ async function withTopic(partitions = 4, from?: Parameters<typeof startCoordinat
 const describeGroup = ({ coordinator }: Harness) => coordinator.shares.describe(['g'])[0];
 
 describe('a share group', () => {
-  it("assigns partitions once the share coordinator has initialized them", async () => {
+  it('assigns partitions once the share coordinator has initialized them', async () => {
     const { harness } = await withTopic();
     const member = new ShareMember(harness, 'm');
     await member.beat();
@@ -29,7 +29,7 @@ describe('a share group', () => {
     expect(member).toMatchObject({ epoch: 3, partitions: '0 1 2 3', intervalMs: 5_000 });
   });
 
-  it("shares partitions evenly among members", async () => {
+  it('shares partitions evenly among members', async () => {
     const { harness } = await withTopic(2);
     const members = ['a', 'b', 'c', 'd', 'e'].map((name) => new ShareMember(harness, name));
     await settle(harness, ...members);
@@ -37,7 +37,7 @@ describe('a share group', () => {
     expect(describeGroup(harness)).toMatchObject({ groupState: 'Stable', assignorName: 'simple', errorCode: 0 });
   });
 
-  it("assigns partitions in the hash set order of topic names, like Kafka", async () => {
+  it('assigns partitions in the hash set order of topic names, like Kafka', async () => {
     const { harness, topics } = await withTopic(1);
     topics.grow('s', '70GhYGlKSs-8W0IMJkO5FQ', 0, 5);
     const [a, b] = ['a', 'b'].map((name) => new ShareMember(harness, name, { topics: ['s', 't'] })) as [
@@ -50,7 +50,7 @@ describe('a share group', () => {
     expect([a.partitions, b.partitions]).toEqual(['0 1 3', '0 2 4']);
   });
 
-  it("reassigns partitions when a member leaves or expires", async () => {
+  it('reassigns partitions when a member leaves or expires', async () => {
     const { harness } = await withTopic(2);
     const [a, b] = [new ShareMember(harness, 'a'), new ShareMember(harness, 'b')];
     await settle(harness, a, b);
@@ -63,7 +63,7 @@ describe('a share group', () => {
     await expect(a.beat()).rejects.toMatchObject({ code: ErrorCode.UNKNOWN_MEMBER_ID });
   });
 
-  it("continues immediately on a new coordinator whose clock is an hour behind", async () => {
+  it('continues immediately on a new coordinator whose clock is an hour behind', async () => {
     const { harness: former } = await withTopic(2);
     const [a, b] = [new ShareMember(former, 'a'), new ShareMember(former, 'b')];
     await settle(former, a, b);
@@ -78,7 +78,7 @@ describe('a share group', () => {
     expect(next.partitions).toBe('0 1');
   });
 
-  it("retries the share coordinator after a failure", async () => {
+  it('retries the share coordinator after a failure', async () => {
     const { harness } = await withTopic(1);
     harness.persister.failNext = ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const member = new ShareMember(harness, 'm');
@@ -89,7 +89,7 @@ describe('a share group', () => {
     expect(member.partitions).toBe('0');
   });
 
-  it("assigns partitions even if the first assignment failed to write", async () => {
+  it('assigns partitions even if the first assignment failed to write', async () => {
     const { harness } = await withTopic(1);
     const member = new ShareMember(harness, 'm');
     await member.beat();
@@ -101,7 +101,7 @@ describe('a share group', () => {
     expect(member.partitions).toBe('0');
   });
 
-  it("assigns added partitions and drops those of a deleted topic", async () => {
+  it('assigns added partitions and drops those of a deleted topic', async () => {
     const { harness, topics } = await withTopic(1);
     const member = new ShareMember(harness, 'm');
     await settle(harness, member);
@@ -116,7 +116,7 @@ describe('a share group', () => {
     });
   });
 
-  it("is restored by the next coordinator, which gives members a full session to return", async () => {
+  it('is restored by the next coordinator, which gives members a full session to return', async () => {
     const { harness } = await withTopic(2);
     const member = new ShareMember(harness, 'm');
     await settle(harness, member);
@@ -128,7 +128,7 @@ describe('a share group', () => {
     expect(await send(next.harness, { memberEpoch: member.epoch })).toMatchObject({ memberEpoch: member.epoch });
   });
 
-  it("is initialized again by the next coordinator if the previous one left before the share coordinator responded", async () => {
+  it('is initialized again by the next coordinator if the previous one left before the share coordinator responded', async () => {
     const { harness } = await withTopic(1);
     const member = new ShareMember(harness, 'm');
     harness.persister.initialize = () => new Promise(() => {});
@@ -142,7 +142,7 @@ describe('a share group', () => {
     expect(assignment?.topicPartitions).toEqual([{ topicId: T, partitions: [0] }]);
   });
 
-  it("has its own timeouts", async () => {
+  it('has its own timeouts', async () => {
     const { harness, topics } = await withTopic(1);
     topics.configure('g', 'share.heartbeat.interval.ms', '7000');
     topics.configure('g', 'share.session.timeout.ms', '50000');
@@ -155,7 +155,7 @@ describe('a share group', () => {
     expect(describeGroup(harness)).toMatchObject({ groupState: 'Empty' });
   });
 
-  it("is unchanged after log compaction", async () => {
+  it('is unchanged after log compaction', async () => {
     const { harness } = await withTopic(3);
     const members = ['a', 'b', 'c'].map((name) => new ShareMember(harness, name));
     await settle(harness, ...members);
@@ -177,7 +177,7 @@ describe('a share group', () => {
     }
   });
 
-  it("rejects invalid requests", async () => {
+  it('rejects invalid requests', async () => {
     const { harness } = await withTopic();
     harness.config = { ...harness.config, share: { ...harness.config.share, maxSize: 1 } };
     await expect(send(harness, {})).rejects.toMatchObject({ code: ErrorCode.INVALID_REQUEST });

@@ -30,8 +30,8 @@ function holdBack({ persister }: Harness, operation: 'initialize' | 'delete'): (
   return reached.resolve;
 }
 
-describe("share group offsets", () => {
-  it("are described with their lag", async () => {
+describe('share group offsets', () => {
+  it('are described with their lag', async () => {
     const { harness } = await withTopics();
     harness.endOffset = 100;
     await harness.coordinator.shares.offsets.alter('g', new Map([[T, new Map([[0, 40]])]]));
@@ -45,7 +45,7 @@ describe("share group offsets", () => {
     expect(harness.coordinator.shares.partitionsOf('other').size).toBe(0);
   });
 
-  it("can be altered and deleted while the group is empty", async () => {
+  it('can be altered and deleted while the group is empty', async () => {
     const { harness } = await withTopics();
     const { offsets: shareOffsets } = harness.coordinator.shares;
     const member = new ShareMember(harness, 'm');
@@ -62,7 +62,7 @@ describe("share group offsets", () => {
     await expect(shareOffsets.delete('other', [T])).rejects.toMatchObject({ code: ErrorCode.GROUP_ID_NOT_FOUND });
   });
 
-  it("are separate from consumer offsets, whose requests find no group and no offsets", async () => {
+  it('are separate from consumer offsets, whose requests find no group and no offsets', async () => {
     const { harness } = await withTopics();
     await settle(harness, new ShareMember(harness, 'm'));
     const { coordinator } = harness;
@@ -81,7 +81,7 @@ describe("share group offsets", () => {
     expect(await coordinator.fetchOffsets('g', null, false, { memberId: null, memberEpoch: -1 })).toEqual([]);
   });
 
-  it("apply even if a member joins while they are being altered", async () => {
+  it('apply even if a member joins while they are being altered', async () => {
     const { harness } = await withTopics();
     const { persister } = harness;
     const initialize = persister.initialize.bind(persister);
@@ -101,7 +101,7 @@ describe("share group offsets", () => {
     expect(persister.states.get(`g ${T} 0`)).toMatchObject({ startOffset: 5 });
   });
 
-  it("remain marked for deletion when the share coordinator fails", async () => {
+  it('remain marked for deletion when the share coordinator fails', async () => {
     const { harness } = await withTopics();
     const { offsets: shareOffsets } = harness.coordinator.shares;
     await shareOffsets.alter('g', new Map([[T, new Map([[0, 5]])]]));
@@ -111,7 +111,7 @@ describe("share group offsets", () => {
     expect(await shareOffsets.delete('g', [T])).toEqual(new Map([[T, ErrorCode.NONE]]));
   });
 
-  it("are deleted with the group", async () => {
+  it('are deleted with the group', async () => {
     const { harness } = await withTopics();
     const member = new ShareMember(harness, 'm');
     await settle(harness, member);
@@ -125,7 +125,7 @@ describe("share group offsets", () => {
     expect(harness.persister.states.size).toBe(0);
   });
 
-  it("exist for a member that joins while the group is being deleted", async () => {
+  it('exist for a member that joins while the group is being deleted', async () => {
     const { harness } = await withTopics();
     const { coordinator, persister } = harness;
     const former = new ShareMember(harness, 'former');
@@ -144,7 +144,7 @@ describe("share group offsets", () => {
     expect([...persister.states.keys()]).toEqual([`g ${T} 0`, `g ${T} 1`]);
   });
 
-  it("are deleted with the group even if they are initialized late", async () => {
+  it('are deleted with the group even if they are initialized late', async () => {
     const { harness } = await withTopics();
     const member = new ShareMember(harness, 'm');
     const letGo = holdBack(harness, 'initialize');
@@ -175,7 +175,7 @@ describe("share group offsets", () => {
     expect(names(harness)).toEqual([['g', 'share']]);
   });
 
-  it("are deleted with the group even if a topic was deleted while it had no coordinator", async () => {
+  it('are deleted with the group even if a topic was deleted while it had no coordinator', async () => {
     const { harness, topics } = await withTopics();
     await harness.coordinator.shares.offsets.alter('g', new Map([[T, new Map([[0, 5]])]]));
     for (let partition = 0; partition < PARTITIONS; partition++) harness.coordinator.onResigned(partition);

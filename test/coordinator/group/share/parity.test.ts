@@ -9,7 +9,7 @@ import { startCoordinator } from '../harness.ts';
 import { GAME_COUNT, playShareGame, type Target, textOfRecord, withoutRepeats } from './parity/share-game.ts';
 import { send } from './shares.ts';
 
-it("responds to heartbeats and writes records like Kafka", async () => {
+it('responds to heartbeats and writes records like Kafka', async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'games.txt'), 'utf8');
   const [head = '', ...games] = recorded.trimEnd().split(/\n== \d+\n/);
   const ids = new Map(head.split('\n').map((line) => line.split(' ') as [string, string]));

@@ -4,7 +4,7 @@ import { configureTopology } from '../../../../src/coordinator/group/streams/con
 const LENGTH = 400;
 const topic = (name: string) => ({ name, partitions: 0, replicationFactor: 0, topicConfigs: [] });
 
-it("traverses a long chain of subtopologies once, even in reverse order", () => {
+it('traverses a long chain of subtopologies once, even in reverse order', () => {
   let looks = 0;
   const subtopologies = Array.from({ length: LENGTH }, (_, i) => ({
     ...{ subtopologyId: String(i), sourceTopicRegex: [], stateChangelogTopics: [], copartitionGroups: [] },

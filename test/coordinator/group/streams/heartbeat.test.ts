@@ -24,7 +24,7 @@ beforeEach(async () => {
 });
 
 describe("an application's topics", () => {
-  it("are reported while missing, and internal ones are requested for creation", async () => {
+  it('are reported while missing, and internal ones are requested for creation', async () => {
     const member = new TestStream(harness, 'a');
     expect(await member.beat()).toEqual([Status.MISSING_SOURCE_TOPICS]);
     expect(describeGroup()?.groupState).toBe('NotReady');
@@ -41,7 +41,7 @@ describe("an application's topics", () => {
     expect(describeGroup()).toMatchObject({ groupState: 'Stable', topology: { epoch: 0 } });
   });
 
-  it("are rejected when nothing writes them, or when a later member adds an unknown one", async () => {
+  it('are rejected when nothing writes them, or when a later member adds an unknown one', async () => {
     const [, second] = WORD_COUNT.subtopologies;
     const topology = { epoch: 0, subtopologies: second === undefined ? [] : [second] };
     const unwritten = new TestStream(harness, 'a', { topology });
@@ -65,7 +65,7 @@ describe('members', () => {
     expect([a.active, b.active]).toEqual(['0_1 1_1', '0_0 1_0']);
   });
 
-  it("receive the first assignment when it is computed, without idle heartbeats", async () => {
+  it('receive the first assignment when it is computed, without idle heartbeats', async () => {
     harness.config = { ...harness.config, streams: DEFAULT_STREAMS_GROUP_CONFIG };
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
@@ -78,7 +78,7 @@ describe('members', () => {
     expect([a.intervalMs, b.intervalMs]).toEqual([5_000, 5_000]);
   });
 
-  it("receive their tasks again after a lost response", async () => {
+  it('receive their tasks again after a lost response', async () => {
     harness.config = { ...harness.config, streams: DEFAULT_STREAMS_GROUP_CONFIG };
     const a = new TestStream(harness, 'a');
     await a.beat();
@@ -88,7 +88,7 @@ describe('members', () => {
     expect(a.active).toBe('0_0 0_1 1_0 1_1');
   });
 
-  it("are removed on session expiry, and their tasks are reassigned", async () => {
+  it('are removed on session expiry, and their tasks are reassigned', async () => {
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
     await b.beat();
@@ -101,7 +101,7 @@ describe('members', () => {
     expect(describeGroup()?.members.map(({ memberId }) => memberId)).toEqual(['b']);
   });
 
-  it("are removed when they do not revoke tasks in time", async () => {
+  it('are removed when they do not revoke tasks in time', async () => {
     const a = new TestStream(harness, 'a');
     await a.beat();
     await new TestStream(harness, 'b').beat();
@@ -112,7 +112,7 @@ describe('members', () => {
     expect(describeGroup()?.members.map(({ memberId }) => memberId)).not.toContain('a');
   });
 
-  it("are all told to shut down when one requests it, until all have left", async () => {
+  it('are all told to shut down when one requests it, until all have left', async () => {
     const [a, b] = [new TestStream(harness, 'a'), new TestStream(harness, 'b')];
     await a.beat();
     await b.beat();
@@ -135,7 +135,7 @@ describe('members', () => {
     ]);
   });
 
-  it("can commit with an older epoch only for tasks held since then", async () => {
+  it('can commit with an older epoch only for tasks held since then', async () => {
     const a = new TestStream(harness, 'a');
     await a.beat();
     const b = new TestStream(harness, 'b');
@@ -158,7 +158,7 @@ describe('members', () => {
     await expect(commit('c', before, 0)).rejects.toMatchObject({ code: ErrorCode.UNKNOWN_MEMBER_ID });
   });
 
-  it("continue on another coordinator that has loaded the group", async () => {
+  it('continue on another coordinator that has loaded the group', async () => {
     const [a, b] = [new TestStream(harness, 'a', { instanceId: 'i' }), new TestStream(harness, 'b')];
     for (const member of [a, b, a, a, b]) await member.beat();
     const told = describeGroup();
@@ -175,7 +175,7 @@ describe('members', () => {
     });
   });
 
-  it("let a static member rejoin after losing the response to its first heartbeat", async () => {
+  it('let a static member rejoin after losing the response to its first heartbeat', async () => {
     const [lost, again] = [0, 1].map(() => new TestStream(harness, 'a', { instanceId: 'i' }));
     await lost?.beat();
     await again?.beat();

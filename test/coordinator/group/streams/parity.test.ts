@@ -26,7 +26,7 @@ it("matches Kafka's task assignments in a thousand groups", () => {
   }
 });
 
-it("responds to heartbeats and writes records like Kafka", async () => {
+it('responds to heartbeats and writes records like Kafka', async () => {
   const [head = '', ...games] = recorded('heartbeats.txt').split(/\n== \d+\n/);
   const streams = { ...DEFAULT_STREAMS_GROUP_CONFIG, initialRebalanceDelayMs: 0, assignmentIntervalMs: 0 };
   const harness = await startCoordinator({ streams });

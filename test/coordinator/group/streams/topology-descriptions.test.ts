@@ -39,8 +39,8 @@ async function start(streams = KEPT) {
   return { harness, isAsked, store, described, groups };
 }
 
-describe("a topology description", () => {
-  it("is requested in the first heartbeat, from one member at a time, and returned on request", async () => {
+describe('a topology description', () => {
+  it('is requested in the first heartbeat, from one member at a time, and returned on request', async () => {
     const { harness, isAsked, store, described, groups } = await start();
     expect(await isAsked()).toBe(false);
     expect(described()).toEqual([1, null]);
@@ -53,7 +53,7 @@ describe("a topology description", () => {
     expect(await isAsked()).toBe(false);
   });
 
-  it("is accepted only from group members and for the current topology", async () => {
+  it('is accepted only from group members and for the current topology', async () => {
     const { store } = await start();
     const refused = (more: Parameters<typeof store>[0], code: number) =>
       expect(() => store(more)).toThrow(expect.objectContaining({ code }));
@@ -63,7 +63,7 @@ describe("a topology description", () => {
     refused({ topologyEpoch: 1 }, ErrorCode.INVALID_REQUEST);
   });
 
-  it("is rejected when too large and not requested again", async () => {
+  it('is rejected when too large and not requested again', async () => {
     const { harness, isAsked, store, described } = await start();
     const nodes = [{ ...NODE, name: 'x'.repeat(1 << 20) }];
     const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }], globalStores: [] };
@@ -74,7 +74,7 @@ describe("a topology description", () => {
     expect(described()).toEqual([1, null]);
   });
 
-  it("is neither requested nor accepted by default, like Kafka without a plugin", async () => {
+  it('is neither requested nor accepted by default, like Kafka without a plugin', async () => {
     const { isAsked, store, described } = await start(DEFAULT_STREAMS_GROUP_CONFIG);
     expect(await isAsked()).toBe(false);
     expect(() => store()).toThrow('The broker has no streams group topology description plugin configured.');
