@@ -4,8 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
-import { connect } from '../../src/console/connection/connect.ts';
-import type { Client } from '../../src/entry/client.ts';
+import { type Client, connect } from '../../src/entry/client.ts';
 import { certificate, certificatePath, PASSWORD } from '../support/certificates/certificates.ts';
 import { freePort } from '../support/free-port.ts';
 import { type Role, TestCluster } from './cluster-harness.ts';

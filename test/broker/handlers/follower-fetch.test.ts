@@ -319,7 +319,7 @@ describe('a consumer in a rack (KIP-392)', () => {
 
   it.each([
     ['the leader stands there', 'r1'],
-    ['nobody stands there', 'r3'],
+    ['no replica is in its rack', 'r3'],
     ['it names none', ''],
   ])('reads from the leader when %s', async (_why, rack) => {
     expect(await consume(rack)).toMatchObject({ preferredReadReplica: -1 });

@@ -140,11 +140,11 @@ describe('client metrics', () => {
   });
 
   it.each([
-    ['an id that is none', { clientInstanceId: ZERO_UUID }, ErrorCode.INVALID_REQUEST],
+    ['an invalid id', { clientInstanceId: ZERO_UUID }, ErrorCode.INVALID_REQUEST],
     ['another subscription', { subscriptionId: 1 }, ErrorCode.UNKNOWN_SUBSCRIPTION_ID],
     ['a codec that does not exist', { compressionType: 5 }, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE],
     ['more than allowed', { metrics: Buffer.alloc(2001) }, ErrorCode.TELEMETRY_TOO_LARGE],
-    ['what is not compressed as it says', { metrics: METRICS }, ErrorCode.INVALID_RECORD],
+    ['a mismatched compression type', { metrics: METRICS }, ErrorCode.INVALID_RECORD],
     ['no metrics at all', { compressionType: 0, metrics: Buffer.from('hello') }, ErrorCode.INVALID_RECORD],
     [
       'what becomes too large',

@@ -323,7 +323,7 @@ describe('acks=all', () => {
   it.each([
     ['another leads', () => metadata({ leader: 2 }), ErrorCode.NOT_LEADER_OR_FOLLOWER],
     [
-      'the topic goes',
+      'the topic is deleted',
       () => partition.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
       ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     ],

@@ -115,8 +115,8 @@ describe('a transaction with a remote coordinator', () => {
 
   it.each([
     ['has no address', ErrorCode.BROKER_NOT_AVAILABLE, ErrorCode.COORDINATOR_NOT_AVAILABLE],
-    ['does not answer', ErrorCode.NETWORK_EXCEPTION, ErrorCode.NETWORK_EXCEPTION],
-    ['is too old to be asked', ErrorCode.UNSUPPORTED_VERSION, ErrorCode.NONE],
+    ['does not respond', ErrorCode.NETWORK_EXCEPTION, ErrorCode.NETWORK_EXCEPTION],
+    ['is too old to verify', ErrorCode.UNSUPPORTED_VERSION, ErrorCode.NONE],
   ])('that %s', async (_name, thrown, told) => {
     const { verifier: remote } = verifier({
       requests: { send: () => Promise.reject(new KafkaError(thrown, 'by the test')) },

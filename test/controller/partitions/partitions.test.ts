@@ -54,7 +54,7 @@ function change({ partition, alive = [1, 2, 3], options }: Case): string | null 
 
 describe('a partition change', () => {
   const cases: [string, Case, string | null][] = [
-    ['is none when nothing changes', {}, null],
+    ['is null when nothing changes', {}, null],
     ['shrinks the ISR above the minimum', { options: { targetIsr: [1, 2] } }, '{isr:[1,2]}'],
     [
       'keeps as eligible who leaves an ISR below the minimum',
@@ -274,7 +274,7 @@ describe('AlterPartition', () => {
     ['an ISR without its leader', [2, 3], {}, {}, 'INVALID_REQUEST'],
     ['a broker that is no replica', [1, 9], {}, {}, 'INVALID_REQUEST'],
     ['a broker twice', [1, 1], {}, {}, 'INVALID_REQUEST'],
-    ['somebody who does not lead', [1, 2], {}, { brokerId: 2 }, 'INVALID_REQUEST'],
+    ['a broker that is not the leader', [1, 2], {}, { brokerId: 2 }, 'INVALID_REQUEST'],
     ['an unknown partition', [1], { partitionIndex: 4 }, {}, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['recovering although it had recovered', [1], { leaderRecoveryState: 1 }, {}, 'INVALID_REQUEST'],
     [

@@ -147,7 +147,7 @@ describe('ISR proposals', () => {
       'the controller has moved',
       () => asked[0]?.settle({ throttleTimeMs: 0, errorCode: ErrorCode.NOT_CONTROLLER, topics: [] }),
     ],
-    ['nobody answers', () => asked[0]?.fail(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'no answer'))],
+    ['there is no response', () => asked[0]?.fail(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'no answer'))],
   ])('are retried when %s, unless the metadata has superseded them', async (_what, happens) => {
     const [one, two] = [proposal(0), proposal(1)];
     alterations.propose(one);

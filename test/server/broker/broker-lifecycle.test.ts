@@ -140,12 +140,12 @@ describe('startup', () => {
 
   it.each([
     [
-      'for good, where no time helps',
+      'immediately on a fatal error',
       ErrorCode.INCONSISTENT_CLUSTER_ID,
       50,
       'INCONSISTENT_CLUSTER_ID; its log.dirs belong to cluster c',
     ],
-    ['when its time is over', ErrorCode.DUPLICATE_BROKER_REGISTRATION, 62_000, 'could not be registered'],
+    ['after the registration timeout', ErrorCode.DUPLICATE_BROKER_REGISTRATION, 62_000, 'could not be registered'],
   ])('fails %s', async (_what, errorCode, ms, text) => {
     const world = new World();
     world.register = () => ({ errorCode, brokerEpoch: -1 });

@@ -169,7 +169,7 @@ describe('a closed heartbeat connection', () => {
   it.each([
     ['is fenced already', (it: World) => it.register(2, 12, true)],
     ['is another incarnation by then', (it: World) => it.register(2, 99)],
-    ['is none of ours to judge', (it: World) => ((it as { isActive: boolean }).isActive = false)],
+    ['closes its connection to a standby controller', (it: World) => ((it as { isActive: boolean }).isActive = false)],
   ])('does nothing to a broker that %s', async (_what, change) => {
     world.outcomes = ['connected', 'refused'];
     await world.close('a');

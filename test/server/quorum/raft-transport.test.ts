@@ -83,7 +83,7 @@ const refusal = {
 const EXCHANGES: [name: string, message: RaftRequest, answer: RaftResponse][] = [
   ['a vote', vote, { ...HEAD, granted: true }],
   ['a pre-vote', { ...vote, preVote: true }, { ...HEAD, granted: false }],
-  ['a vote that is refused', vote, { ...HEAD, errorCode: ErrorCode.FENCED_LEADER_EPOCH, granted: false }],
+  ['a rejected vote', vote, { ...HEAD, errorCode: ErrorCode.FENCED_LEADER_EPOCH, granted: false }],
   ['a new epoch', begin, HEAD],
   ['the end of one, with successors', end, HEAD],
   ['a fetch', fetch, { ...HEAD, fetched: { ...FETCHED, records: Buffer.from('batches') } }],
