@@ -1,5 +1,6 @@
 /**
- * What batches cost: building, walking, validating and reading, per record and per codec. Run: npx node bench/batch.ts
+ * Measures building, iterating, validating and reading record batches, per record and codec.
+ * Run: npx node bench/batch.ts
  */
 import { BATCH_HEADER_BYTES } from '../src/protocol/batch/batch.ts';
 import { BatchBuilder, buildBatch } from '../src/protocol/batch/batch-builder.ts';

@@ -1,7 +1,7 @@
 /**
- * The bench of clusters: three nodes of kts beside three of Apache Kafka, one line per claim. The clusters take turns, since
- * six nodes at once would measure the machine.
- *   npm run bench:cluster -- --help
+ * Benchmarks three kts nodes against three Apache Kafka nodes. The clusters take turns, because six nodes at once would
+ * overload the machine.
+ * Run: npm run bench:cluster -- --help
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -51,7 +51,7 @@ async function measure(engine: Engine, names: readonly string[], isQuick: boolea
   try {
     for (const name of names) {
       const load = CLUSTER_LOADS[name] as ClusterLoad;
-      // The first is to warm up, where there are several.
+      // If there are several rounds, the first is a warm-up.
       const rounds = isQuick || load.runs === 1 ? 1 : load.runs + 1;
       for (let round = 1; round <= rounds; round++) {
         say(`${engine}: ${name}, run ${round} of ${rounds}`);
@@ -72,8 +72,8 @@ async function measure(engine: Engine, names: readonly string[], isQuick: boolea
       }
     }
   } finally {
-    // Not removed yet: ext4 is several times slower at making files for minutes after tens of thousands were removed, which
-    // would tell against the engine that comes second.
+    // The files are removed later. After tens of thousands of deletions ext4 creates files several times more slowly
+    // for minutes, which would penalize the second engine.
     await cluster.halt();
   }
 }

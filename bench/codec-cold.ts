@@ -1,6 +1,6 @@
 /**
- * Run by bench/codec.ts in a fresh process: the CPU time, in microseconds, that the codecs of a short command take from
- * cold, as `topics --describe` has them, each used once. `closures` or `generated` says in which form.
+ * Started by bench/codec.ts in a new process. Prints the CPU microseconds for the first use of the codecs that `topics
+ * --describe` needs. The argument is `closures` or `generated`.
  */
 import {
   closureDecoder,
@@ -63,7 +63,7 @@ function decode(message: Message, version: number, bytes: Buffer): void {
   (made as DecodeFunction)(bytes, 0, bytes.length, { position: 0, elements: 0 });
 }
 
-// What the broker would have answered, made by closures outside the measured time.
+// The broker's responses, encoded with closures outside the measured time.
 const answers = USES.map(([, response, version, , value]) => {
   const writer = new Writer();
   writer.start();

@@ -1,6 +1,6 @@
 /**
- * What somebody would write by hand for the messages of bench/codec.ts, with Buffer's own methods and a buffer that is
- * known to be large enough: the rival of the generated code. Only what these messages need.
+ * Hand-written codecs for the messages in bench/codec.ts, as a baseline for the generated code. They use Buffer's
+ * methods, assume a large enough buffer, and cover only what these messages need.
  */
 
 interface State {
@@ -97,7 +97,7 @@ function getArray<T>(s: State, element: () => T): T[] {
   return values;
 }
 
-/** None of the benched messages carries tags. */
+/** None of the benchmarked messages has tagged fields. */
 function skipTags(s: State): void {
   if (getVarint(s) !== 0) throw new Error('tags are not expected here');
 }

@@ -1,6 +1,6 @@
 /**
- * The claim: generated codecs are level with hand-written ones and several times quicker than closures, and cost
- * little on first use. Run: `npx node bench/codec.ts [--types]`; `--types` also measures what the schemas cost tsc.
+ * Compares generated codecs with closures and hand-written codecs, including the cost of first use.
+ * Run: npx node bench/codec.ts [--types]; `--types` also measures how long tsc takes for the schemas.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ interface Case {
   readonly message: Message;
   readonly version: number;
   readonly value: unknown;
-  /** How frames are made: anew for each, or, as a broker does it, in a pooled one. */
+  /** Allocates frames: a new one per message, or from a pool as a broker does. */
   readonly allocate?: hand.Allocate;
   readonly handEncode: (value: never, allocate: hand.Allocate) => Buffer;
   readonly handDecode: (bytes: Buffer) => unknown;
@@ -123,8 +123,7 @@ const CASES: readonly Case[] = [
 ];
 
 /**
- * ns of CPU time per call, the median of several rounds. The contenders take turns, so that a busy machine disturbs all
- * of them alike.
+ * Returns the median CPU nanoseconds per call. The candidates alternate, so that a busy machine affects them equally.
  */
 function measure(contenders: readonly (() => unknown)[]): number[] {
   const rounds = contenders.map(() => [] as number[]);
@@ -189,7 +188,7 @@ function compareForms(): void {
   }
 }
 
-/** What each further message costs a process that is warm: request decoders and response encoders, as a broker has them. */
+/** Measures the cost of creating one more codec in a warm process, for request decoders and response encoders. */
 function firstUse(): void {
   for (const form of ['generated', 'closures'] as const) {
     let codecs = 0;
@@ -214,7 +213,7 @@ function makeCodec(message: Message, version: number, decodes: boolean, form: 'g
   else form === 'closures' ? closureEncoder(plan, version) : generatedEncoder(plan, version);
 }
 
-/** What a short command pays from cold, in a process of its own: eight codecs, each used once. */
+/** Measures the cost for a short command in a new process: eight codecs, each used once. */
 function coldStart(): void {
   const file = new URL('codec-cold.ts', import.meta.url).pathname;
   const microseconds = (form: string) => {

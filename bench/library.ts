@@ -1,7 +1,7 @@
 /**
- * The library beside other clients in JavaScript, on one kts broker: how many records a second a program produces and
- * consumes, and what CPU that costs it. Each measurement is a process of its own; runs of the clients alternate.
- *   node bench/library.ts [--quick] [--runs N] [--only NAME,...] [--json FILE]
+ * Compares the library with other JavaScript clients on one kts broker, in records per second and CPU time. Each
+ * measurement runs in its own process, and the clients alternate.
+ * Run: node bench/library.ts [--quick] [--runs N] [--only NAME,...] [--json FILE]
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -24,7 +24,7 @@ interface Work {
   readonly topic: string;
   readonly records: number;
   readonly value: Buffer;
-  /** From here on it counts. */
+  /** Starts the clock. */
   readonly begin: () => void;
 }
 
@@ -33,7 +33,7 @@ interface Library {
   readonly consume: (work: Work) => Promise<void>;
 }
 
-/** Calls of so many records each, a few at once; the first ones only warm up. */
+/** Sends the records in a few concurrent calls. The first calls are a warm-up. */
 async function produceInCalls(work: Work, call: (count: number) => Promise<unknown>): Promise<void> {
   const round = async (records: number) => {
     let left = records;
@@ -51,7 +51,7 @@ async function produceInCalls(work: Work, call: (count: number) => Promise<unkno
   await round(work.records);
 }
 
-/** Counts up to the end; the first records start the clock. */
+/** Counts consumed records. The first records start the clock. */
 function counter(work: Work): { readonly add: (count: number) => number; readonly all: Promise<void> } {
   const all = Promise.withResolvers<void>();
   let seen = 0;
@@ -133,7 +133,7 @@ const kafkajs: Library = {
   },
 };
 
-/** The part of its face that is used here. */
+/** The part of the @platformatic/kafka API that is used here. */
 interface Platformatic {
   readonly Producer: new (
     options: object,
@@ -205,7 +205,7 @@ interface Outcome {
   readonly cpuMicrosPerRecord: number;
 }
 
-// ---- one measurement, in its own process ----
+// One measurement, in its own process.
 
 async function child(words: readonly string[]): Promise<void> {
   const [library, direction, bootstrap, topic, records, bytes] = words as [string, 'produce' | 'consume', ...string[]];
@@ -215,7 +215,7 @@ async function child(words: readonly string[]): Promise<void> {
     bootstrap: bootstrap as string,
     topic: topic as string,
     records: Number(records),
-    // Neither constant nor random: what a line of JSON looks like.
+    // A typical JSON value, neither constant nor random.
     value: Buffer.from('{"id":12345678,"name":"customer","items":[1,2,3],"note":"'.padEnd(Number(bytes), 'x')),
     begin: () => {
       startedMs = performance.now();
@@ -248,7 +248,7 @@ async function measure(broker: Broker, library: string, load: Load, topic: strin
   return JSON.parse(line.slice(MARK.length)) as Outcome;
 }
 
-// ---- all of them ----
+// The parent process, which runs all measurements.
 
 function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] as number;
@@ -278,7 +278,7 @@ async function fill(broker: Broker, topic: string, load: Load): Promise<void> {
   }
 }
 
-/** Records a second of each run, by library. */
+/** The records per second of each run, by library. */
 type Rates = Record<string, number[]>;
 
 async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof options>): Promise<Rates> {
@@ -291,7 +291,7 @@ async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof opti
       await fill(broker, shared, load);
     }
     settleDisk();
-    // Nobody is always the first one after the writing.
+    // Rotate the order, so that no library always runs first after the writes.
     const order = [...names];
     order.push(...order.splice(0, run % order.length));
     for (const name of order) {

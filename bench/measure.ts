@@ -1,4 +1,4 @@
-/** The ruler of the micro-benches: the best of several runs, in nanoseconds per call. */
+/** Times a micro-benchmark and returns the best of several runs in nanoseconds per call. */
 export function measure(run: () => unknown, runs = 5): number {
   let calls = 1;
   for (let started = performance.now(); performance.now() - started < 60; ) {

@@ -1,6 +1,6 @@
 /**
- * Reads CPU profiles (npm run bench -- --cpu-prof DIR): where the broker's time goes, by function itself and with all it
- * calls. Run: npx node bench/profile.ts FILE.cpuprofile [ROWS]
+ * Summarizes a CPU profile from `npm run bench -- --cpu-prof DIR` by self time and total time.
+ * Run: npx node bench/profile.ts FILE.cpuprofile [ROWS]
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -25,7 +25,7 @@ function nameOf({ callFrame: { functionName, url, lineNumber } }: ProfileNode): 
   return `${functionName || '(anonymous)'}${place}`;
 }
 
-/** Microseconds by function: spent in it, and in it and all that it called (once per stack). */
+/** Returns the self and total microseconds per function. Recursion counts once per stack. */
 function times(profile: Profile): { own: Map<string, number>; all: Map<string, number> } {
   const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
   const parents = new Map(profile.nodes.flatMap((node) => (node.children ?? []).map((child) => [child, node.id])));

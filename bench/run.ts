@@ -1,6 +1,4 @@
-/**
- * The bench: kts and Apache Kafka side by side on this machine, one line per claim. Run: npm run bench -- --help
- */
+/** Benchmarks kts and Apache Kafka side by side on this machine. Run: npm run bench -- --help */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -23,7 +21,7 @@ import { members } from './loads/members.ts';
 import { memory } from './loads/memory.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, small } from './loads/produce.ts';
 import { shareConsume } from './loads/share.ts';
-import { kcatOverTls, logInRate, tls } from './loads/tls.ts';
+import { authenticationRate, kcatOverTls, tls } from './loads/tls.ts';
 import { tools } from './loads/tools.ts';
 import { transactions } from './loads/transactions.ts';
 
@@ -40,7 +38,7 @@ async function connections(session: Session): Promise<void> {
   for (const count of [1, 10, 100]) await session.measure(`${count} connections`, growingConnections(count));
 }
 
-/** In the order in which they run: what restarts brokers of its own first, memory after all that share theirs. */
+/** The loads in running order. `memory` comes after all loads that use the shared brokers. */
 const LOADS: Readonly<Record<string, Load>> = {
   start: { run: start },
   restart: { run: restart },
@@ -74,7 +72,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   library: { run: library },
   tls: { needs: 'java', run: tls },
   'tls-kcat': { needs: 'kcat', run: kcatOverTls },
-  'log-ins': { run: logInRate },
+  'log-ins': { run: authenticationRate },
   acls: { run: acls },
   growth: { run: growth },
   commits: { run: groupCommits },

@@ -1,10 +1,12 @@
-// Builds dist/: ESM with splitting, so that a command loads the start chunk, its own file and what the two share. The
-// commands that are called all day are built once more, each as a program in one piece (dist/quick): the others' fifty
-// small chunks cost them a third of their time.
-//   node scripts/build.mjs [--types] [--clean]
-// `--types` adds what only a package needs: declarations, and the library for CommonJS.
-// Files of the build before the last are removed, those of the last one
-// stay: a node that runs from them may still load one. `--clean` (for the package) keeps none.
+// Builds dist/ as split ES modules, so that a command loads only the start chunk, its own file and what they share.
+// Frequent commands are also built as single programs in dist/quick, because loading fifty small chunks takes a third
+// of their time.
+//
+//  node scripts/build.mjs [--types] [--clean]
+//
+// `--types` adds the declarations and the CommonJS library, which only the package needs. Files of the previous build
+// are kept, because a running node may still load them, and older files are removed. `--clean` removes everything
+// first.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -71,7 +73,7 @@ const OPTIONS = {
 const outputsOf = ({ metafile }) =>
   Object.keys(metafile.outputs).map((name) => path.relative(target, path.resolve(root, name)));
 
-/** The pages of help are drawn here, since what draws them takes longer to load than most commands take to run. */
+/** Renders the help pages at build time, because the renderer takes longer to load than most commands take to run. */
 async function drawnPages() {
   process.env.FORCE_COLOR = '1';
   const { drawPages } = await import(path.join(source, 'console', 'oclif', 'draw-page.ts'));
@@ -86,8 +88,10 @@ function fillPages(hooks, pages) {
   });
 }
 
-/** Splitting makes a chunk for each set of entries that share a module: dozens of a few lines, and each costs a command
- * a millisecond to load. The modules of the smallest ones, as far as they import nothing else, become one chunk. */
+/**
+ * Splitting creates a chunk for each set of entries that share a module. That yields dozens of tiny chunks, each
+ * costing a millisecond to load. Chunks below this size are merged if they import nothing else.
+ */
 const SMALL_CHUNK_BYTES = 6 * 1024;
 const CHEAP_MODULES = new Set(['node:path', 'node:buffer', 'node:util', 'node:url', 'node:string_decoder']);
 
@@ -97,7 +101,7 @@ function commonModules({ inputs, outputs }) {
   return closed(common, inputs, ({ path: file, external }) => external && CHEAP_MODULES.has(file)).sort();
 }
 
-/** The modules that import only each other and what else is allowed. */
+/** Returns the largest subset of the modules that imports only itself and what `isAllowed` accepts. */
 function closed(modules, inputs, isAllowed) {
   const isOutside = (one) => one.kind !== 'dynamic-import' && !modules.has(one.path) && !isAllowed(one);
   for (let before = -1; before !== modules.size; ) {
@@ -107,7 +111,7 @@ function closed(modules, inputs, isAllowed) {
   return [...modules];
 }
 
-/** Every module imports them, so that all entries share them. */
+/** Makes every module import the common modules, so that they end up in one shared chunk. */
 function commonChunk(modules) {
   const name = 'kts-common';
   return {
@@ -131,7 +135,7 @@ async function bundle(entryPoints, pages) {
   return outputsOf(await build({ ...options, inject: ['kts-common'], plugins }));
 }
 
-/** The file, and all that it imports before it runs; with `later`, what it may import on demand as well. */
+/** Returns the file and its transitive static imports. With `later`, dynamic imports are included. */
 function loadedWith(file, inputs, { later = false, seen = new Set() } = {}) {
   if (seen.has(file)) return seen;
   seen.add(file);
@@ -142,8 +146,8 @@ function loadedWith(file, inputs, { later = false, seen = new Set() } = {}) {
 }
 
 /**
- * The modules that programs import. They share their classes, and no file with the commands, which would tear them into a
- * hundred. What is loaded on demand imports what is there by then (see `inOnePiece`).
+ * Builds the library entry points. They share their classes with each other, but no chunk with the commands, which
+ * would fragment them. Lazily loaded modules import everything loaded before them (see `singleBundlePlugin`).
  */
 async function library() {
   const names = { entryNames: '[name]', chunkNames: 'chunks/library-[hash]' };
@@ -191,13 +195,16 @@ function onDemandOf(inputs) {
   );
 }
 
-/** Threads, each in one file: a thread that has to look for chunks starts later. */
+/** Bundles each worker into one file, because resolving chunks delays the start of a thread. */
 async function workers() {
   const entryPoints = filesBelow(source).filter((file) => file.endsWith('-worker.ts'));
   return outputsOf(await build({ ...OPTIONS, splitting: false, outbase: 'src', entryPoints }));
 }
 
-/** One command as a program: the table of commands holds it alone, already loaded; others go by dist/start.js. */
+/**
+ * Rewrites the command table for a single-command program, with that command preloaded. Other commands use
+ * dist/start.js.
+ */
 function tableOf(command) {
   const text = fs.readFileSync(TABLE, 'utf8');
   const loads = text.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, (_, name) =>
@@ -209,8 +216,8 @@ function tableOf(command) {
 const BUILTIN_IMPORT = /^import ([^;']*) from '(node:[^']+)';$/gm;
 
 /**
- * An import of Node's own modules makes Node look at all that they export, for which it loads half a dozen others: 5 ms for
- * `node:fs` and `node:util`. Asked for as objects they cost nothing.
+ * Replaces imports of built-in modules with getBuiltinModule. An import evaluates all their exports, which loads
+ * further modules: 5 ms for `node:fs` and `node:util`.
  */
 function withBuiltins(text) {
   return text.replace(BUILTIN_IMPORT, (line, clause, name) => {
@@ -228,7 +235,7 @@ function withBuiltins(text) {
 
 const IMPORT_ON_DEMAND = /(?<!typeof )\bimport\('(\.[^']+\.ts)'\)(?!\.[A-Z])/g;
 
-/** What is imported on demand gets a file of its own, for nothing where it is loaded already. */
+/** Turns dynamic imports of already loaded modules into static ones, so that they do not get a chunk of their own. */
 function withLoaded(file, text, before) {
   const found = [];
   const own = text.replace(IMPORT_ON_DEMAND, (whole, specifier) => {
@@ -239,7 +246,7 @@ function withLoaded(file, text, before) {
   return `${found.join(' ')}${own}`;
 }
 
-/** What a node loads later, and what is there by then. */
+/** Maps a module that a node loads late to a module that is always loaded before it. */
 const BEHIND = {
   'src/controller/handlers/controller-handlers.ts': 'src/server/controller/controller-node.ts',
   'src/broker/handlers/admin-apis.ts': 'src/server/broker/broker-node.ts',
@@ -247,10 +254,10 @@ const BEHIND = {
 };
 
 /**
- * The bundler gives each set of files that the same entries reach a chunk of its own. What is imported on demand therefore
- * imports all that was loaded before it: then all of that is one set.
+ * The bundler creates one chunk per set of files that the same entries reach. Making each lazily loaded module import
+ * everything loaded before it keeps that code in one chunk.
  */
-function inOnePiece(command, { before, onDemand, pages }) {
+function singleBundlePlugin(command, { before, onDemand, pages }) {
   return {
     name: 'in-one-piece',
     setup(hooks) {
@@ -274,17 +281,17 @@ function inOnePiece(command, { before, onDemand, pages }) {
   };
 }
 
-/** Node reads a program as a whole before it runs any of it. Names stay, and lines: they are what a stack trace tells. */
+/** Minifies, because Node parses a whole file before it runs it. Names and short lines are kept for stack traces. */
 const SHORT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 };
 
 async function quickProgram(command, pages) {
   const names = { entryNames: 'quick/[name]', chunkNames: `quick/${command}-[hash]` };
   const options = { ...OPTIONS, ...SHORT, ...names, entryPoints: [{ in: 'quick:entry', out: command }] };
   const nothing = { before: new Set(), onDemand: new Set(), pages };
-  const { metafile } = await build({ ...options, write: false, plugins: [inOnePiece(command, nothing)] });
+  const { metafile } = await build({ ...options, write: false, plugins: [singleBundlePlugin(command, nothing)] });
   const before = loadedWith('src/entry/start.ts', metafile.inputs);
   const onDemand = new Set([...onDemandOf(metafile.inputs)].filter((file) => !before.has(file)));
-  const pieces = () => ({ ...options, plugins: [inOnePiece(command, { before, onDemand, pages })] });
+  const pieces = () => ({ ...options, plugins: [singleBundlePlugin(command, { before, onDemand, pages })] });
   if (MOSTLY_LOADED[command] !== undefined) {
     const { metafile: torn } = await build({ ...pieces(), write: false });
     for (const file of scattered(torn, MOSTLY_LOADED[command], before)) before.add(file);
@@ -292,12 +299,12 @@ async function quickProgram(command, pages) {
   return outputsOf(await build(pieces()));
 }
 
-/** On demand, and yet loaded by nearly every use of the command. */
+/** Modules that are imported lazily but needed by almost every run of the command. */
 const MOSTLY_LOADED = {
   'server-start': ['src/server/broker/broker-node.ts', 'src/server/controller/controller-node.ts'],
 };
 
-/** The modules of the small chunks that these files are loaded with, as far as they import nothing but each other. */
+/** Returns the modules in the small chunks that these files load, if they import only each other. */
 function scattered({ inputs, outputs }, files, before) {
   const chunks = new Set(Object.keys(outputs).filter((name) => files.includes(outputs[name].entryPoint)));
   for (const name of chunks) {
@@ -314,8 +321,8 @@ async function quickPrograms(pages) {
 }
 
 /**
- * For those who cannot load ES modules with `require`, such as jest: everything in one file, so that an error's class is the
- * same whichever name it was required by. Node itself is given the modules (`module-sync` in package.json).
+ * Builds the library for loaders that cannot `require` ES modules, such as jest. It is one file, so that error classes
+ * are identical across entry points. Node itself uses the ES modules (`module-sync` in package.json).
  */
 async function commonJs() {
   const importMetaUrl = 'kts_import_meta_url';
@@ -359,14 +366,14 @@ function emitTypes() {
   for (const file of filesBelow(path.join(target, 'types'))) if (!kept.has(file)) fs.rmSync(file);
   for (const [file, text] of kept) {
     fs.writeFileSync(file, text);
-    // Under `module: node16` a CommonJS program takes only declarations that are CommonJS by their names.
+    // With `module: node16`, a CommonJS program accepts only declarations with a CommonJS extension.
     fs.writeFileSync(file.replace(/\.ts$/, '.cts'), text.replace(RELATIVE_IMPORT, '$1$2.cjs$1'));
   }
 }
 
 const RELATIVE_IMPORT = /(['"])(\.{1,2}\/[^'"]+)\.[jt]s\1/g;
 
-/** The declarations that users' programs get to, by file; the compiler writes one for every source. */
+/** Returns the declarations that are reachable from the entry points. The compiler emits one for every source file. */
 function reachableTypes() {
   const found = new Map();
   const ahead = ['index', 'client', 'broker'].map((name) => path.join(target, 'types', 'entry', `${name}.d.ts`));
@@ -383,7 +390,7 @@ function reachableTypes() {
 if (flags.has('--clean')) fs.rmSync(target, { recursive: true, force: true });
 fs.mkdirSync(target, { recursive: true });
 const entries = entryPoints();
-// What does not build was printed by the bundler.
+// The bundler prints its own errors.
 async function buildAll() {
   const pages = await drawnPages();
   return (await Promise.all([bundle(entries, pages), library(), quickPrograms(pages), workers()])).flat();

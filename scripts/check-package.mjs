@@ -1,5 +1,5 @@
-// The package as its users get it: what the tarball holds, and that it works in an empty folder and globally, without
-// development packages and without install scripts. Ends with `N passed, N failed`.
+// Checks the package as users get it: the tarball's contents, and a local and a global install without development
+// packages or install scripts. Ends with `N passed, N failed`.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'kts-package-')));
-// What npm handed to this script (its prefix, its settings for this folder) must not reach the npm that plays the user.
+// The variables that npm set for this script must not reach the npm that simulates the user.
 const inherited = Object.entries(process.env).filter(
   ([name]) => !/^npm_(?!config_(?:registry|userconfig|cache)$)/i.test(name),
 );
@@ -90,7 +90,7 @@ check('it installs globally', () => {
 
 const examples = path.join(root, 'test', 'e2e', 'packaging', 'examples');
 const example = (name, as = name) => fs.copyFileSync(path.join(examples, name), path.join(app, as));
-/** Lends a package of the checkout to the folder, as if it had been installed there. */
+/** Links a package from the checkout into the folder, as if it had been installed there. */
 function lend(name) {
   const target = path.join(app, 'node_modules', name);
   fs.mkdirSync(path.dirname(target), { recursive: true });

@@ -1,8 +1,8 @@
-// Foreign clients against kts: kcat, Apache Kafka's own tools, and client libraries of five languages. What the machine
-// lacks is installed where that is allowed (kcat by apt, all else from its registry into the user's cache) and otherwise
-// left out, which is said.
-//   node scripts/conformance.mjs [vitest arguments]
-//   node scripts/conformance.mjs --fetch     installs, and runs nothing
+// Runs the conformance tests with kcat, Apache Kafka's tools and other client libraries. Missing programs are installed
+// if possible (kcat with apt, the rest into the user's cache), and otherwise reported as left out.
+//
+//  node scripts/conformance.mjs [vitest arguments]
+//   node scripts/conformance.mjs --fetch
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';
@@ -20,17 +20,17 @@ else leftOut.push('kcat: not on this machine and apt could not install it');
 const jars = fetchKafka();
 if (jars !== null) env.KTS_TEST_KAFKA_JARS = jars;
 else leftOut.push("Kafka's own tools: they need java, and mvn once for the jars");
-// Only a run that may come to them waits for their installation.
+// Install a program only if the selected tests can need it.
 const files = process.argv.slice(2).filter((word) => !word.startsWith('-'));
 const mayRun = (name) => files.length === 0 || files.some((file) => file.includes(name));
-// Two files that begin together must not both bring theirs: Maven's repository is not made for that.
+// Fetch the jars here, because Maven's repository does not support two test files doing so at once.
 if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
 if (mayRun('clients')) {
   const found = fetchClients();
   env.KTS_TEST_CLIENTS = JSON.stringify(found.clients);
   leftOut.push(...found.leftOut);
 }
-// These are only tried where they are named: their libraries are large.
+// These run only when they are named, because their libraries are large.
 const HEAVY_APPLICATIONS = ['flink', 'spring'];
 const wanted = ['streams', ...HEAVY_APPLICATIONS].filter((name) => {
   return files.some((file) => file.includes(name)) || (files.length === 0 && !HEAVY_APPLICATIONS.includes(name));

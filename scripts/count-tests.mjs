@@ -5,7 +5,7 @@ import process from 'node:process';
 function counts(file) {
   try {
     const report = JSON.parse(fs.readFileSync(file, 'utf8'));
-    // A file that could not be loaded, or whose preparation failed, has no test that failed.
+    // A file that failed to load, or whose setup failed, reports no failed test.
     const hasFailure = (file) => file.assertionResults.some((one) => one.status === 'failed');
     const broken = report.testResults.filter((file) => file.status === 'failed' && !hasFailure(file)).length;
     return [report.numPassedTests, report.numFailedTests + broken];

@@ -1,7 +1,6 @@
 /**
- * Applications that others build on Kafka's transactions, which the conformance checks run against a broker: a program and
- * the libraries that its pom.xml names, in test/e2e/conformance/applications. Maven brings the libraries into the user's
- * cache, once for each content of the folder.
+ * Builds the transactional applications in test/e2e/conformance/applications. Maven downloads the libraries of each
+ * pom.xml into the user's cache, once per version of the folder.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -16,7 +15,7 @@ function succeeds(command: string, args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: ['ignore', 2, 2], timeout: TIMEOUT_MS }).status === 0;
 }
 
-/** The class path of an application, or null where it cannot be had. */
+/** Returns the class path of an application, or null if it is unavailable. */
 export function fetchApplication(name: string): string | null {
   if (!runs('javac', '-version') || !runs('mvn', '-v')) return null;
   const folder = path.join(APPLICATIONS, name);
@@ -36,7 +35,7 @@ export function fetchApplication(name: string): string | null {
   return isThere ? classPath : null;
 }
 
-/** Puts the class path of each into the environment of the checks; returns those that are not here. */
+/** Adds each application's class path to the environment, and returns the unavailable ones. */
 export function fetchApplications(names: readonly string[], env: NodeJS.ProcessEnv): string[] {
   return names.filter((name) => {
     const classPath = fetchApplication(name);

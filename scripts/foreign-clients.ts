@@ -1,7 +1,7 @@
 /**
- * Kafka clients that others wrote, each in its newest version and in that of two years ago (of kafkajs both are one).
- * They are brought from their registries into the user's cache, once; what cannot be had here is left out, which the
- * caller says. The programs that they run lie in test/e2e/conformance/clients and take the address of a broker and a prefix.
+ * Installs third-party Kafka clients into the user's cache, each in its newest version and one from two years ago (the
+ * same for kafkajs). Their test programs are in test/e2e/conformance/clients and take a broker address and a name
+ * prefix.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,7 +17,7 @@ interface Program {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** What runs a day of it, and where there is one the program that logs in. */
+/** The command that runs the client's workload, and optionally the one that tests authentication. */
 export interface ForeignClient extends Program {
   readonly name: string;
   readonly login?: Program;
@@ -26,11 +26,11 @@ export interface ForeignClient extends Program {
 interface Wanted {
   readonly name: string;
   readonly needs: string;
-  /** The programs that are compiled into the directory, which is then made anew when they change. */
+  /** The programs that are compiled into the directory. It is rebuilt when they change. */
   readonly compiles?: readonly string[];
-  /** The tools that bring it are there. */
+  /** Whether the tools for installing the client are available. */
   readonly isPossible: () => boolean;
-  /** Fills an empty directory; false where that fails. */
+  /** Installs into an empty directory. Returns false on failure. */
   readonly install: (directory: string) => boolean;
   readonly start: (directory: string) => Omit<ForeignClient, 'name'>;
 }
@@ -94,7 +94,7 @@ function java(version: string): Wanted {
 const GO_TASKS = ['day', 'login'] as const;
 const GO_STEPS = 'steps.go';
 
-/** `modules` are what its programs import, with the versions of those beside it. */
+/** `modules` lists the Go modules that the programs import, with their versions. */
 function go(name: string, version: string, ...modules: readonly string[]): Wanted {
   const tasks = GO_TASKS.filter((task) => fs.existsSync(path.join(PROGRAMS, `${name}-${task}.go`)));
   return {
@@ -134,7 +134,7 @@ function franzGo(version: string, adminVersion: string): Wanted {
 const sarama = (version: string) => go('sarama', version, `github.com/IBM/sarama@v${version}`);
 const kafkaGo = (version: string) => go('kafka-go', version, `github.com/segmentio/kafka-go@v${version}`);
 
-/** It is among the development dependencies. */
+/** kafkajs is a development dependency. */
 function kafkajs(): ForeignClient {
   const { version } = createRequire(import.meta.url)('kafkajs/package.json') as { version: string };
   const program = (task: string): Program => {
@@ -170,7 +170,7 @@ function directoryOf({ name, compiles }: Wanted): string {
   return `${directory}-${hash.digest('hex').slice(0, 8)}`;
 }
 
-/** The client, or why it is not here. */
+/** Returns the client, or the reason why it is unavailable. */
 function provide(wanted: Wanted): ForeignClient | string {
   const directory = directoryOf(wanted);
   const complete = `${directory}.complete`;
@@ -185,7 +185,7 @@ function provide(wanted: Wanted): ForeignClient | string {
   return { name: wanted.name, ...wanted.start(directory) };
 }
 
-/** The clients that are here, and a line for each that is not. */
+/** Returns the available clients, and a message for each unavailable one. */
 export function fetchClients(): { readonly clients: readonly ForeignClient[]; readonly leftOut: readonly string[] } {
   const clients: ForeignClient[] = [kafkajs()];
   const leftOut: string[] = [];

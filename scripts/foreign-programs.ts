@@ -1,6 +1,6 @@
 /**
- * The programs of others that kts is held against: kcat and Apache Kafka's jars. Each is brought where that is allowed
- * (kcat by apt, the jars by Maven into the user's cache), once; the caller says what it leaves out otherwise.
+ * Installs the reference programs once: kcat with apt, and Apache Kafka's jars with Maven into the user's cache. The
+ * caller reports what is unavailable.
  */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import path from 'node:path';
 import process from 'node:process';
 
 export const KAFKA_VERSION = '4.4.0';
-/** The last release before it, the first one of KRaft, and one with ZooKeeper. */
+/** The previous release, the first KRaft release, and one with ZooKeeper. */
 export const FORMER_KAFKAS = ['4.3.1', '3.3.2', '2.4.1'] as const;
 const POMS = path.resolve(import.meta.dirname, '..', 'test', 'e2e', 'conformance', 'kafka');
 
@@ -28,7 +28,7 @@ export function installKcat(): boolean {
   return apt('update', '-q') && apt('install', '-y', '-q', 'kcat') && runs('kcat', '-V');
 }
 
-/** Where the programs of others are kept. */
+/** The cache directory for third-party programs. */
 export function cacheDirectory(): string {
   return path.join(process.env['XDG_CACHE_HOME'] || path.join(os.homedir(), '.cache'), 'kts-conformance');
 }

@@ -1,8 +1,8 @@
 /**
- * Brings the facts about a version of Apache Kafka that kts is held against, out of its jars (java and, once, mvn):
- * messages and records, error codes, config keys, options of its tools. The tests then say what has to follow.
+ * Extracts the messages, records, error codes, config keys and tool options of an Apache Kafka version from its jars.
+ * The tests then show what kts has to update. Needs java and mvn.
  *
- *   node scripts/kafka-facts.ts 4.4.0
+ *  node scripts/kafka-facts.ts 4.4.0
  */
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ interface Definition {
 const TESTS = path.resolve(import.meta.dirname, '..', 'test');
 const PROGRAM = path.join(import.meta.dirname, 'facts', 'KafkaFacts.java');
 
-/** Which jar defines what a file of facts holds. */
+/** The jars that define the content of each output file. */
 const MESSAGES: Readonly<Record<string, readonly string[]>> = {
   rpc: ['kafka-clients'],
   'metadata-records': ['kafka-metadata'],
@@ -40,17 +40,17 @@ function ask(jars: string, what: string): string {
   return stdout;
 }
 
-/** Definitions are JSON with comments on lines of their own; what they say in words is left out. */
+/** Parses a definition, which is JSON with whole-line comments, and drops its descriptions. */
 function definition(text: string): Definition {
   const bare = text.replace(/^\s*\/\/.*$/gm, '');
   const parsed = JSON.parse(bare, (key, value) => (key === 'about' ? undefined : value)) as Definition;
-  // Those that Kafka has removed say nothing of fields.
+  // Removed messages have no fields.
   return { ...parsed, fields: parsed.fields ?? [] };
 }
 
 const KINDS = ['request', 'response'];
 
-/** By API or record key, a request before its response; what has no key comes last, by name. */
+/** Sorts by API or record key, with a request before its response. Entries without a key come last, by name. */
 function compare(one: Definition, other: Definition): number {
   const byKey = (one.apiKey ?? Number.MAX_SAFE_INTEGER) - (other.apiKey ?? Number.MAX_SAFE_INTEGER);
   if (byKey !== 0) return byKey;

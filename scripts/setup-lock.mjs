@@ -1,5 +1,5 @@
-// A lock between processes of one clone: a directory, because making one is atomic everywhere. It is stale when its holder
-// is gone (same machine, no such process), when it never got an owner, or after a quarter of an hour.
+// A lock between processes of one clone. It is a directory, because creating one is atomic on every platform. The lock
+// is stale if its holder on this machine has exited, if it never got an owner, or after fifteen minutes.
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -39,7 +39,7 @@ function isStale(directory) {
   return ageMs > STALE_MS || (host === os.hostname() && !isAlive(Number(pid)));
 }
 
-/** Moves a stale lock away. When another process was quicker and the lock is a new one, it is put back. */
+/** Moves a stale lock away. If another process has just replaced it with a new lock, that lock is restored. */
 function removeStale(directory) {
   const owner = ownerOf(directory);
   const aside = `${directory}-${process.pid}`;
@@ -63,7 +63,7 @@ function tryTake(directory) {
   return true;
 }
 
-/** Runs `work` while holding the lock; waits for another holder as long as that one lives. */
+/** Runs `work` while holding the lock. Waits as long as another holder is alive. */
 export async function withLock(directory, say, work) {
   for (let round = 0; !tryTake(directory); round++) {
     if (round === 10) say('Another set-up of this clone is running; waiting for it ...');

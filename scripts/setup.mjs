@@ -1,11 +1,12 @@
-// Makes a clone ready: packages, then the build; each only when its inputs changed. Plain JavaScript for Node 18 and newer,
-// because it runs before the pinned Node is there.
-//   node scripts/setup.mjs          set up, nothing else (npm test)
-//   node scripts/setup.mjs start    set up, then run the node in the foreground (npm start)
-//   node scripts/setup.mjs built    no output; exit code 0 where dist/ is the build of these sources
-//   node scripts/setup.mjs package  build what is packed, with types (prepare and prepack: npm pack, an install from git)
-// Two of them may start at once: the first takes the lock, the second waits and then finds everything done. When nothing
-// has changed nothing is written, so that a read-only clone works.
+// Prepares a clone: installs the packages and builds, each only if its inputs changed. This is plain JavaScript for
+// Node 18, because it runs before the pinned Node is installed.
+//
+//  setup.mjs: set up only (npm test)
+//   setup.mjs start: set up, then run a node in the foreground (npm start)
+//   setup.mjs built: exit with 0 if dist/ is up to date
+//   setup.mjs package: build the package with types (npm pack, or an install from git)
+//
+// Concurrent runs are serialized by a lock. If nothing changed nothing is written, so a read-only clone works.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -39,14 +40,14 @@ function read(file) {
   }
 }
 
-/** What the installed packages depend on. */
+/** Returns a hash of the inputs that determine the installed packages. */
 function packagesKey() {
   const hash = createHash('sha256').update(`${process.platform} ${process.arch}\n`);
   for (const name of ['package-lock.json', '.npmrc']) hash.update(read(path.join(root, name)) ?? '');
   return hash.digest('hex');
 }
 
-/** What dist/ was built from: names, sizes and times of the sources, which is enough to notice an edit and cheap. */
+/** Returns a hash of the names, sizes and modification times of the build's inputs. */
 function sourcesKey() {
   const hash = createHash('sha256').update(read(path.join(root, 'scripts', 'build.mjs')) ?? '');
   hash.update(read(path.join(root, 'package.json')) ?? '');
@@ -72,7 +73,7 @@ function majorOf(node) {
   return result.status === 0 ? Number.parseInt(result.stdout, 10) : 0;
 }
 
-/** The Node that npm itself runs on: the one under node_modules goes away while npm works. */
+/** Returns the Node that runs npm. The one in node_modules disappears while npm reinstalls. */
 function machineNode() {
   const named = process.env.npm_node_execpath;
   return named && !named.startsWith(modules) && fs.existsSync(named) ? named : process.execPath;
@@ -80,25 +81,25 @@ function machineNode() {
 
 function runNpm(args) {
   const script = process.env.npm_execpath;
-  // npm runs the prepare script behind its work; the build that follows here is enough.
-  // An install for the whole machine that asked for this is no reason to put our own packages there.
+  // KTS_SETUP skips the prepare script, since a build follows here. The settings of an enclosing global install must
+  // not apply to our own packages.
   const { npm_config_global: _, npm_config_omit: __, ...env } = process.env;
   const options = { cwd: root, stdio: ['ignore', 2, 2], env: { ...env, KTS_SETUP: '1' } };
   if (script && /npm-cli\.c?js$/.test(script)) return spawnSync(machineNode(), [script, ...args], options).status;
   return spawnSync('npm', args, { ...options, shell: windows }).status;
 }
 
-/** A machine that forbids install scripts leaves the pinned Node out; this one script is needed. */
-function bringNode() {
+/** Runs the install script of the pinned Node, which is skipped on machines that disable install scripts. */
+function installPinnedNode() {
   if (!fs.existsSync(pinnedNode)) runNpm(['rebuild', 'node', '--ignore-scripts=false', '--loglevel=error']);
 }
 
 function installPackages() {
   say('Installing packages (first run, or package-lock.json has changed) ...');
   const install = ['ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'];
-  if (runNpm(install) === 0) bringNode();
+  if (runNpm(install) === 0) installPinnedNode();
   else {
-    // Where the pinned Node does not exist for the platform, its install script is what failed.
+    // If the pinned Node does not exist for this platform, its install script failed. Retry without scripts.
     if (process.versions.node.split('.')[0] < NEEDED || runNpm([...install, '--ignore-scripts']) !== 0) {
       give('npm ci failed, its output is above; with a working network and registry run the same command again');
     }
@@ -106,12 +107,12 @@ function installPackages() {
   fs.writeFileSync(packagesStamp, packagesKey());
 }
 
-/** The Node that runs everything from here on. */
+/** Returns the Node that runs all further steps. */
 function chooseNode() {
   if (majorOf(pinnedNode) >= NEEDED) return pinnedNode;
   const own = machineNode();
   if (majorOf(own) >= NEEDED) {
-    // npm puts node_modules/.bin first in PATH; a Node that does not run must not stand there.
+    // npm puts node_modules/.bin first in PATH, so remove a Node that cannot run here.
     for (const name of ['node', 'node.cmd', 'node.ps1']) fs.rmSync(path.join(modules, '.bin', name), { force: true });
     return own;
   }
@@ -134,16 +135,16 @@ function buildSources(node) {
   fs.writeFileSync(buildStamp, key);
 }
 
-/** npm has installed the development packages before it asks for this, but for an install that is for the whole machine. */
+/** Builds the package. npm has already installed the development packages, except in a global install. */
 function buildPackage() {
-  // The set-up builds by itself; npm pack runs both scripts, and one build is enough.
+  // The setup builds on its own, and npm pack runs both prepare and prepack, so skip the redundant build.
   if (process.env.KTS_SETUP || (process.env.npm_lifecycle_event === 'prepare' && process.env.npm_command === 'pack'))
     return;
   if (!fs.existsSync(path.join(modules, 'esbuild'))) {
     if (process.env._PACOTE_NO_PREPARE_) installPackages();
     else return say('kts: not built, since the development packages are left out');
   }
-  if (majorOf(process.execPath) < NEEDED) bringNode();
+  if (majorOf(process.execPath) < NEEDED) installPinnedNode();
   runBuild(chooseNode(), ['--clean', '--types']);
 }
 
@@ -163,7 +164,7 @@ async function setUp() {
 /** Runs the node in the foreground. The terminal and npm both deliver Ctrl-C; bin/kts.js takes the two as one. */
 function runNode(node) {
   const bin = path.join(root, 'bin', 'kts.js');
-  // What to type in another terminal of this folder.
+  // The command that the node suggests for use in a second terminal.
   const env = { ...process.env, KTS_COMMAND: windows ? 'node bin/kts.js' : 'bin/kts.js' };
   const child = spawn(node, [bin, 'server-start', ...process.argv.slice(3)], { stdio: 'inherit', env });
   let asked = false;
@@ -174,7 +175,7 @@ function runNode(node) {
     });
   }
   child.on('error', (error) => give(error.message));
-  // A node that was asked to stop and did has done what was wanted: npm would call 130 an error.
+  // A requested stop is a success, although npm would report exit code 130 as an error.
   child.on('exit', (code, signal) => {
     const stopped = asked && (code === 130 || code === 143 || signal !== null);
     process.exitCode = stopped ? 0 : (code ?? 1);

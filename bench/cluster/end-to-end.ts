@@ -1,6 +1,6 @@
 /**
- * From the moment a record is due at a producer to the moment a consumer has it: one record a request, open loop, 2,000 a
- * second, to a partition with three replicas. The producer does not wait for answers, the consumer asks again at once.
+ * Measures end-to-end latency on a partition with three replicas: from the time a record is due at the producer until a
+ * consumer has it. The producer sends 2,000 single-record requests per second in an open loop.
  */
 
 import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
@@ -13,7 +13,7 @@ const PER_SECOND = 2_000;
 const WARM_UP = 2_000;
 const FETCH_WAIT_MS = 500;
 
-/** Sorted, in ms. */
+/** Returns the latencies in milliseconds, sorted. */
 export async function endToEnd(cluster: TestCluster, topic: string, records: number, line: string): Promise<number[]> {
   const leader = await leaderOf(cluster, topic);
   const producer = await WireConnection.connect(Number(leader.split(':')[1]));
@@ -54,7 +54,7 @@ export async function endToEnd(cluster: TestCluster, topic: string, records: num
   return times.sort((a, b) => a - b);
 }
 
-/** The broker that is asked may not have heard of the topic yet. */
+/** Retries, because the broker may not know the topic yet. */
 async function leaderOf(cluster: TestCluster, topic: string): Promise<string> {
   for (;;) {
     const leader = await cluster.probe.leaderAddress(topic, 0);

@@ -1,4 +1,4 @@
-/** What is measured of a cluster of three: the rows, and how each figure comes about on the cluster that it is given. */
+/** The measurements of a three-node cluster: their rows and how each value is obtained. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AckedProducers } from '../../test/e2e/cluster/support/acked-producer.ts';
 import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
@@ -9,7 +9,7 @@ import { endToEnd } from './end-to-end.ts';
 
 export interface ClusterBench {
   readonly cluster: TestCluster;
-  /** Of Kafka's tools. */
+  /** The directory with the jars of Kafka's tools. */
   readonly jars: string;
   readonly isQuick: boolean;
   readonly record: (key: string, value: number) => void;
@@ -86,7 +86,9 @@ const latency: ClusterLoad = {
   },
 };
 
-/** kill -9 of the node that leads the partition and is the active controller, to the next acknowledgement. */
+/**
+ * The time from killing the node that is both partition leader and active controller until the next acknowledgement.
+ */
 const failover: ClusterLoad = {
   runs: 3,
   rows: [
@@ -111,14 +113,14 @@ const failover: ClusterLoad = {
     const killed = performance.now();
     await controller.kill();
     const before = producers.acknowledged;
-    // What was on its way when the node died is answered in the same instant.
+    // Skip the responses that were already in flight when the node died.
     await producers.progress(60);
     bench.record('failover', Math.max(producers.longestGapMs, 0));
     bench.say(`${producers.acknowledged - before} acknowledged ${Math.round(performance.now() - killed)} ms after`);
     await producers.stop();
     controller.start();
     await controller.untilReady();
-    await cluster.probe.untilWhole(3);
+    await cluster.probe.untilHealthy(3);
     await cluster.probe.deleteTopic(name);
   },
 };
@@ -198,7 +200,9 @@ const topics: ClusterLoad = {
   },
 };
 
-/** On top of the topics before: the controller is killed, and the next topic that is acknowledged ends it. */
+/**
+ * The time from killing the controller, with the earlier topics still present, until the next topic creation succeeds.
+ */
 const controllerFailover: ClusterLoad = {
   runs: 1,
   rows: [
@@ -222,7 +226,7 @@ const controllerFailover: ClusterLoad = {
       bench.record('controller-failover', (performance.now() - killed) / 1_000);
       controller.start();
       await controller.untilReady(120_000);
-      await cluster.probe.untilWhole(3, 180_000);
+      await cluster.probe.untilHealthy(3, 180_000);
     }
   },
 };

@@ -1,6 +1,6 @@
 /**
- * A broker under measurement: kts from the build, or Apache Kafka, each with its own directory on the same disk and the
- * same properties. It is ready when it answers Metadata with at least one broker.
+ * A broker under measurement: the kts build or Apache Kafka, each with its own directory on the same disk and the same
+ * properties. It is ready when its Metadata response lists a broker.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -21,11 +21,11 @@ import {
 } from '../../src/protocol/messages/incremental-alter-configs.ts';
 import { metadataRequest, metadataResponse } from '../../src/protocol/messages/metadata.ts';
 import { freePort } from '../../test/support/free-port.ts';
-import { cpuSeconds, javaArguments, plainEnvironment, residentMegabytes, run, sleep } from './programs.ts';
-import { brokerProperties, FORMAT_USER, type ProtectedListener, type Protection } from './protection.ts';
+import { cleanEnvironment, cpuSeconds, javaArguments, residentMegabytes, run, sleep } from './programs.ts';
+import { brokerProperties, FORMAT_USER, type ProtectedListener, type SecuritySetup } from './security-setup.ts';
 import { type Api, WireConnection } from './wire.ts';
 
-/** `former` is another build of kts, which takes Kafka's place. */
+/** `former` is another kts build that is measured instead of Kafka. */
 export type EngineName = 'kts' | 'kafka' | 'former';
 
 export const KTS_BIN = path.resolve(import.meta.dirname, '../../bin/kts.js');
@@ -49,7 +49,7 @@ export interface Engine {
   readonly jars: string;
   /** The `kts.js` of a build of kts; unused for Kafka. */
   readonly bin: string;
-  /** Options of Node for the kts broker, such as --cpu-prof. */
+  /** Node.js options for the kts broker, such as --cpu-prof. */
   readonly nodeOptions: readonly string[];
 }
 
@@ -61,7 +61,7 @@ async function freePorts(listeners: readonly string[]): Promise<Ports> {
   return ports;
 }
 
-function properties(data: string, ports: Ports, protection?: Protection): string {
+function properties(data: string, ports: Ports, protection?: SecuritySetup): string {
   const keys = {
     'process.roles': 'broker,controller',
     'node.id': '1',
@@ -77,7 +77,7 @@ function properties(data: string, ports: Ports, protection?: Protection): string
     'share.coordinator.state.topic.replication.factor': '1',
     'share.coordinator.state.topic.min.isr': '1',
     'group.initial.rebalance.delay.ms': '0',
-    // What a finished load has left on the disk goes at once instead of after a minute.
+    // Delete the files of a finished load promptly instead of after a minute.
     'log.segment.delete.delay.ms': '1000',
     ...(protection === undefined ? {} : brokerProperties(protection)),
   };
@@ -92,8 +92,8 @@ export class Broker {
   readonly data: string;
   readonly #home: string;
   readonly #file: string;
-  /** Its answers are told from those of a stranger that got the port meanwhile. */
-  // What begins with a dash is taken for an option.
+  /** Distinguishes this broker's responses from those of another process that took the port. */
+  // An id that starts with a dash would be parsed as an option.
   readonly #clusterId = randomBytes(16).toString('base64url').replace(/^-/, 'A');
   #child: ChildProcess | null = null;
   #exited: Promise<unknown> = Promise.resolve();
@@ -106,8 +106,8 @@ export class Broker {
     this.#file = path.join(home, 'server.properties');
   }
 
-  /** A formatted directory below `parent`; nothing runs yet. */
-  static async make(engine: Engine, parent: string, protection?: Protection): Promise<Broker> {
+  /** Formats a directory under `parent` without starting the broker. */
+  static async make(engine: Engine, parent: string, protection?: SecuritySetup): Promise<Broker> {
     const home = fs.mkdtempSync(path.join(parent, `${engine.name}-`));
     const ports = await freePorts(['PLAINTEXT', 'CONTROLLER', ...(protection?.listeners ?? [])]);
     const broker = new Broker(engine, home, ports);
@@ -117,7 +117,7 @@ export class Broker {
     return broker;
   }
 
-  /** That of the open listener. */
+  /** The port of the plaintext listener. */
   get port(): number {
     return this.portOf('PLAINTEXT');
   }
@@ -150,12 +150,12 @@ export class Broker {
     return residentMegabytes(this.pid);
   }
 
-  /** Starts the process; resolves with the milliseconds to the first Metadata answer. */
+  /** Starts the process and returns the milliseconds until the first Metadata response. */
   async start(): Promise<number> {
     const log = fs.openSync(path.join(this.#home, 'server.log'), 'a');
     const [command, args] = this.#command('server-start', [this.#file]);
     const started = performance.now();
-    const child = spawn(command, args, { stdio: ['ignore', log, log], env: plainEnvironment(), cwd: this.#home });
+    const child = spawn(command, args, { stdio: ['ignore', log, log], env: cleanEnvironment(), cwd: this.#home });
     fs.closeSync(log);
     this.#child = child;
     this.#exited = new Promise((resolve) => child.once('close', resolve));
@@ -169,7 +169,7 @@ export class Broker {
     return performance.now() - started;
   }
 
-  /** SIGTERM, and SIGKILL for one that does not go. */
+  /** Sends SIGTERM, and SIGKILL if the process does not exit. */
   async stop(): Promise<void> {
     const child = this.#child;
     if (child === null) return;
@@ -223,7 +223,7 @@ export class Broker {
     if (failed !== undefined) throw new Error(`${name} was not configured: ${failed.errorMessage}`);
   }
 
-  /** Creates rules, a thousand in a request. */
+  /** Creates ACLs, a thousand per request. */
   async createAcls(acls: CreateAclsRequest['creations']): Promise<void> {
     for (let at = 0; at < acls.length; at += 1_000) {
       const answer = await this.#call(CREATE_ACLS, { creations: acls.slice(at, at + 1_000) });

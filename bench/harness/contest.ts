@@ -1,4 +1,4 @@
-/** Whole programs against each other on the kts broker. Each row names its rival, which stands in the other column. */
+/** Compares whole programs on the kts broker. Each row names the rival that is shown in the second column. */
 import process from 'node:process';
 import { type Broker, KTS_BIN } from './broker.ts';
 import { javaArguments, type KafkaTool, run, settleDisk } from './programs.ts';
@@ -19,11 +19,11 @@ export interface Contest {
   readonly own: () => Promise<number>;
   readonly rivals: readonly Rival[];
   readonly digits?: number;
-  /** A share of the rival's figure, where the rival does less than we do. */
+  /** Report a fraction of the rival's value, for a rival that does less work. */
   readonly isShare?: boolean;
 }
 
-/** All in turns, once unmeasured; the order changes each time. */
+/** Runs the programs alternately in changing order, after one warm-up run. */
 export async function hold(session: Session, contest: Contest): Promise<void> {
   const all = [
     { key: contest.key, name: 'kts', run: contest.own },
@@ -56,7 +56,7 @@ export async function hold(session: Session, contest: Contest): Promise<void> {
 
 const quoted = (words: readonly string[]) => words.map((word) => `'${word}'`).join(' ');
 
-/** Seconds of a program; `pipe`: its input or output is one. */
+/** Returns the run time of a program in seconds. With `pipe`, its input or output is a pipe. */
 export async function seconds(
   words: readonly string[],
   { inputFile, through }: { readonly inputFile?: string; readonly through?: 'cat |' | '| cat' } = {},

@@ -1,6 +1,6 @@
 /**
- * Connections that log in as Kafka's clients do: ApiVersions, SaslHandshake, and SCRAM in two steps. The password is salted once
- * for all of them, which is what a client spends most of its time on, so that the broker is what is measured.
+ * Opens connections that authenticate like Kafka's clients: ApiVersions, SaslHandshake and two SCRAM steps. The
+ * password is salted only once, so that the client's main cost does not hide the broker's.
  */
 import { randomBytes } from 'node:crypto';
 import { apiVersionsRequest, apiVersionsResponse } from '../../src/protocol/messages/api-versions.ts';
@@ -16,7 +16,7 @@ import {
   type ServerFirst,
 } from '../../src/security/sasl/scram-messages.ts';
 import type { Broker } from './broker.ts';
-import { USER } from './protection.ts';
+import { USER } from './security-setup.ts';
 import { WireConnection } from './wire.ts';
 
 const VERSIONS = { request: apiVersionsRequest, response: apiVersionsResponse, version: 3 };
@@ -58,7 +58,7 @@ async function logIn(connection: WireConnection): Promise<void> {
   );
 }
 
-/** A connection whose user has logged in. */
+/** Returns an authenticated connection. */
 export async function connectAsUser(broker: Broker, listener: 'SASL_SSL' | 'SASL_PLAINTEXT'): Promise<WireConnection> {
   const port = broker.portOf(listener);
   const connection = await (listener === 'SASL_SSL' ? WireConnection.connectTls(port) : WireConnection.connect(port));

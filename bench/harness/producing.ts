@@ -1,4 +1,4 @@
-/** Produce requests from ready-made frames: the bench's load generator, which spends next to nothing per record. */
+/** The load generator. It sends prebuilt Produce frames, so its own cost per record is negligible. */
 import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { decodeResponseFrame, encodeRequestFrame } from '../../src/protocol/frames.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
@@ -8,7 +8,7 @@ import { WireConnection } from './wire.ts';
 const VERSION = 9;
 const NOT_LEADER = 6;
 
-/** One line of `bytes` bytes that does not repeat itself much. */
+/** Returns a line of `bytes` bytes with little repetition. */
 export function lineOf(bytes: number, index: number): string {
   const text = `{"id":${index},"name":"customer ${(index * 7919) % 99_991}","amount":${(index * 104_729) % 1_000_003},"note":"`;
   return `${text}${'abcdefghijklmnopqrstuvwxyz '.repeat(Math.ceil(bytes / 27))}`.slice(0, bytes);
@@ -19,7 +19,7 @@ export interface BatchShape {
   readonly partition?: number;
   readonly records: number;
   readonly recordBytes: number;
-  /** Without keys when it is left out. */
+  /** If omitted, the records have no keys. */
   readonly keyOf?: (index: number) => string;
 }
 
@@ -56,7 +56,7 @@ export function checkProduced(answer: Buffer): void {
   if (code !== 0) throw new Error(`a Produce was answered with error ${code}`);
 }
 
-/** Sends `frame` once, and again while the broker has not yet taken up the partition that its metadata already tell of. */
+/** Sends `frame`, and retries while the broker lists the partition in its metadata but does not serve it yet. */
 export async function produceFirst(connection: WireConnection, frame: Buffer): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     const code = await Promise.race([
@@ -69,7 +69,7 @@ export async function produceFirst(connection: WireConnection, frame: Buffer): P
   }
 }
 
-/** Sends `frame` `count` times with up to `inFlight` unanswered; resolves when all are answered. */
+/** Sends `frame` `count` times with up to `inFlight` requests outstanding, and waits for all responses. */
 export function produceTimes(
   connection: WireConnection,
   frame: Buffer,
@@ -78,7 +78,7 @@ export function produceTimes(
   return produceInTurn(connection, [frame], options);
 }
 
-/** Sends `count` frames, those that are given in turn. */
+/** Sends `count` frames, cycling through the given ones. */
 export function produceInTurn(
   connection: WireConnection,
   frames: readonly Buffer[],
@@ -87,7 +87,7 @@ export function produceInTurn(
   let sent = 0;
   let answered = 0;
   const done = new Promise<void>((resolve, reject) => {
-    const onAnswer = (answer: Buffer) => {
+    const onResponse = (answer: Buffer) => {
       try {
         checkProduced(answer);
       } catch (error) {
@@ -97,7 +97,7 @@ export function produceInTurn(
       else if (sent < count) send();
     };
     const send = () => {
-      connection.send(frames[sent++ % frames.length] as Buffer, onAnswer);
+      connection.send(frames[sent++ % frames.length] as Buffer, onResponse);
     };
     while (sent < Math.min(count, inFlight)) send();
   });

@@ -1,4 +1,4 @@
-/** Runs programs and reads what the system knows of them: wall time, CPU seconds, resident memory. */
+/** Runs programs and reads their wall time, CPU time and resident memory. */
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,7 +21,7 @@ const CLASSES = {
 } as const;
 export type KafkaTool = keyof typeof CLASSES;
 
-/** What Kafka's own scripts give each of them. */
+/** The heap sizes that Kafka's scripts use. */
 const HEAPS: Readonly<Record<KafkaTool, readonly string[]>> = {
   'server-start': ['-Xms1G', '-Xmx1G'],
   storage: ['-Xmx256M'],
@@ -39,15 +39,15 @@ const JVM = [
   ...['-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15', '-Djava.awt.headless=true'],
 ];
 
-/** The words after `java` that run one of Kafka's programs as its scripts do. */
+/** Returns the `java` arguments that run a Kafka program as its script does. */
 export function javaArguments(jars: string, tool: KafkaTool, args: readonly string[]): string[] {
   const level = tool === 'server-start' ? 'INFO' : 'WARN';
   const log = [`-Dlog4j2.configurationFile=${LOG4J}`, `-Dkts.log.level=${level}`];
   return [...HEAPS[tool], ...JVM, ...log, '-cp', `${jars}/*`, CLASSES[tool], ...args];
 }
 
-/** Neither engine is to be configured by what happens to stand in the environment. */
-export function plainEnvironment(): NodeJS.ProcessEnv {
+/** Returns an environment without variables that would configure either engine. */
+export function cleanEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => !/^(KAFKA_|KTS_|NODE_OPTIONS$|JAVA_TOOL)/.test(name));
   return Object.fromEntries(kept);
 }
@@ -60,7 +60,7 @@ export interface Finished {
 export interface RunOptions {
   /** A file as standard input. */
   readonly inputFile?: string;
-  /** Where the output is of no interest it goes nowhere at all, so that reading it costs nothing. */
+  /** Send the output to /dev/null, so that reading it costs nothing. */
   readonly discard?: boolean;
   readonly timeoutMs?: number;
 }
@@ -71,7 +71,7 @@ export async function run(command: string, args: readonly string[], options: Run
   const started = performance.now();
   const child = spawn(command, args, {
     stdio: [input, options.discard ? 'ignore' : 'pipe', 'pipe'],
-    env: plainEnvironment(),
+    env: cleanEnvironment(),
     timeout: options.timeoutMs ?? 300_000,
   });
   if (typeof input === 'number') fs.closeSync(input);
@@ -92,7 +92,7 @@ export async function run(command: string, args: readonly string[], options: Run
   return { stdout, wallMs };
 }
 
-/** User and system time of a process so far, in hundredths of a second precisely. */
+/** Returns the user and system time of a process in seconds, with a resolution of 10 ms. */
 export function cpuSeconds(pid: number): number {
   const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -104,7 +104,7 @@ export function residentMegabytes(pid: number): number {
   return Number(line?.[1]) / 1024;
 }
 
-/** Writes out what is dirty, so that one measurement does not pay for the one before. */
+/** Flushes dirty pages, so that a measurement does not pay for the previous one. */
 export function settleDisk(): void {
   spawnSync('sync');
 }
@@ -112,8 +112,8 @@ export function settleDisk(): void {
 const TOUCHED_BYTES = 1.25 * 1024 ** 3;
 
 /**
- * Leaves as much free memory as a load's records take. A virtual machine gives free memory back to its host, and the first write to
- * each page that it then gets again costs either broker up to three times as much.
+ * Touches and frees as much memory as a load's records need. A virtual machine returns free memory to its host, and the
+ * first write to a reclaimed page costs up to three times as much.
  */
 export function touchMemory(directory: string): void {
   const file = path.join(directory, 'touched');
@@ -127,8 +127,8 @@ export function touchMemory(directory: string): void {
   }
 }
 
-/** Makes the page cache forget the files (posix_fadvise(DONTNEED), which needs them written out before). */
-export function forgetCached(files: readonly string[]): void {
+/** Drops the files from the page cache with posix_fadvise(DONTNEED). They must have been flushed. */
+export function dropFromPageCache(files: readonly string[]): void {
   for (const file of files) {
     const result = spawnSync('dd', [`of=${file}`, 'oflag=nocache', 'conv=notrunc,fdatasync', 'count=0'], {
       stdio: ['ignore', 'ignore', 'pipe'],
@@ -137,8 +137,8 @@ export function forgetCached(files: readonly string[]): void {
   }
 }
 
-/** Has the page cache hold the files: a system that is short of memory, or gives it back to its host, may have forgotten them. */
-export function keepCached(files: readonly string[]): void {
+/** Reads the files into the page cache, from which the system may have evicted them. */
+export function loadIntoPageCache(files: readonly string[]): void {
   const chunk = Buffer.allocUnsafe(1024 * 1024);
   for (const file of files) {
     const handle = fs.openSync(file, 'r');

@@ -1,10 +1,10 @@
-/** The rows of the table: what is claimed of each figure, whether it was reached, and how that is printed. */
+/** The rows of the result table: each measurement's target, whether it was met, and its formatting. */
 import type { EngineName } from './broker.ts';
 
-/** Each may be missing: a limit for the ratio to Kafka's figure, and bounds for the figure itself. */
+/** A target for the ratio to Kafka's value, and bounds for the value itself. All are optional. */
 export interface Limit {
   readonly ratio?: number;
-  /** At most. */
+  /** The upper bound. */
   readonly value?: number;
   readonly atLeast?: number;
 }
@@ -13,7 +13,7 @@ export interface Row {
   readonly key: string;
   readonly title: string;
   readonly better: 'less' | 'more';
-  /** `times`: how many times better than Kafka, at least. `share`: the part of Kafka's figure, at most. */
+  /** `times` is a minimum factor by which kts is better. `share` is a maximum fraction of Kafka's value. */
   readonly ratio: 'times' | 'share';
   readonly digits?: number;
   readonly must?: Limit;
@@ -27,7 +27,7 @@ export interface Outcome {
   readonly row: Row;
   readonly runs: Runs;
   readonly kts: number | null;
-  /** The figure of Kafka, or of what stands in its column. */
+  /** The value of Kafka or the other rival. */
   readonly rival: number | null;
   readonly ratio: number | null;
   readonly verdict: 'aim' | 'met' | 'MISSED' | '';
@@ -57,7 +57,7 @@ export function judge(row: Row, runs: Runs): Outcome {
     ratio = row.ratio === 'times' && row.better === 'less' ? rival / kts : kts / rival;
   }
   let verdict: Outcome['verdict'] = '';
-  // What is required of a row is said of Kafka, not of another build.
+  // Targets refer to Kafka and do not apply to a comparison with another build.
   if (kts !== null && row.must !== undefined && runs.former === undefined) {
     const must = reached(row, row.must, kts, ratio);
     const aim = row.aim === undefined ? null : reached(row, row.aim, kts, ratio);

@@ -1,14 +1,14 @@
 /**
- * One run of the bench: which engines there are, the two brokers that the loads share, and how a load is measured: once
- * on each broker unmeasured, then in turns, so that a disturbance of the machine meets both.
+ * One benchmark run: its engines, the two brokers that loads share, and the measuring procedure. A load runs once per
+ * broker as a warm-up and then alternately, so that noise affects both.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { Broker, type Engine, type EngineName } from './broker.ts';
 import { settleDisk, sleep, touchMemory } from './programs.ts';
-import type { Protection } from './protection.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Row, type Runs } from './rows.ts';
+import type { SecuritySetup } from './security-setup.ts';
 
 export interface Settings {
   readonly engines: readonly Engine[];
@@ -16,7 +16,7 @@ export interface Settings {
   readonly jars: string | null;
   readonly runs: number;
   readonly quick: boolean;
-  /** Where everything of this run lies. */
+  /** The directory for all files of this run. */
   readonly directory: string;
 }
 
@@ -51,7 +51,7 @@ export class Session {
     return this.settings.jars;
   }
 
-  /** Part of a full load in a quick run. */
+  /** Scales a count down for a quick run. */
   count(full: number): number {
     return this.settings.quick ? Math.round(full / 5) : full;
   }
@@ -78,8 +78,8 @@ export class Session {
     return this.#shared;
   }
 
-  /** Brokers of a load's own, all up at once; gone afterwards. */
-  async withBrokers(use: (brokers: readonly Broker[]) => Promise<void>, protection?: Protection): Promise<void> {
+  /** Runs `use` with dedicated brokers, which are removed afterwards. */
+  async withBrokers(use: (brokers: readonly Broker[]) => Promise<void>, protection?: SecuritySetup): Promise<void> {
     const brokers = await this.#startAll(protection);
     try {
       await use(brokers);
@@ -91,14 +91,14 @@ export class Session {
     }
   }
 
-  async makeBroker(engine: Engine, protection?: Protection): Promise<Broker> {
+  async makeBroker(engine: Engine, protection?: SecuritySetup): Promise<Broker> {
     const broker = await Broker.make(engine, this.settings.directory, protection);
     this.#made.push(broker);
     return broker;
   }
 
-  /** A broker of its own for something that restarts it; gone afterwards. */
-  async withBroker<T>(engine: Engine, use: (broker: Broker) => Promise<T>, protection?: Protection): Promise<T> {
+  /** Runs `use` with one dedicated broker, for loads that restart it. */
+  async withBroker<T>(engine: Engine, use: (broker: Broker) => Promise<T>, protection?: SecuritySetup): Promise<T> {
     const broker = await this.makeBroker(engine, protection);
     try {
       return await use(broker);
@@ -108,7 +108,7 @@ export class Session {
     }
   }
 
-  /** Does `use` with each engine; what fails on one is noted and leaves the other. */
+  /** Runs `use` for each engine. A failure is recorded and does not affect the other engine. */
   async eachEngine(what: string, use: (engine: Engine) => Promise<void>): Promise<void> {
     for (const engine of this.settings.engines) {
       try {
@@ -128,12 +128,12 @@ export class Session {
     settleDisk();
   }
 
-  /** On the brokers that the loads share, or on those that are given. */
+  /** Measures a load on the given brokers, or on the shared ones. */
   async measure(what: string, load: SharedLoad, given?: readonly Broker[]): Promise<void> {
     const brokers = given ?? (await this.shared());
     const broken = new Set<EngineName>();
     for (let round = 0; round <= this.settings.runs; round++) {
-      // The one that went last goes first next time.
+      // Reverse the order in every round.
       for (const broker of round % 2 === 0 ? brokers : [...brokers].reverse()) {
         if (broken.has(broker.name)) continue;
         this.say(round === 0 ? `${what}: ${broker.name}, to warm up` : `${what}: ${broker.name}, run ${round}`);
@@ -174,7 +174,7 @@ export class Session {
     }
   }
 
-  /** Stops what runs and removes what lies about. */
+  /** Stops all brokers and removes their files. */
   async close(): Promise<void> {
     for (const broker of this.#made) await broker.stop();
     fs.rmSync(this.settings.directory, { recursive: true, force: true });
@@ -193,7 +193,7 @@ export class Session {
     return file;
   }
 
-  async #startAll(protection?: Protection): Promise<Broker[]> {
+  async #startAll(protection?: SecuritySetup): Promise<Broker[]> {
     const started: Broker[] = [];
     for (const engine of this.settings.engines) {
       const broker = await this.makeBroker(engine, protection).catch((error) => this.#failed(engine, error));

@@ -1,7 +1,6 @@
 /**
- * The bench's own client: frames over one socket, answers in the order of the requests, no retries and no cluster view,
- * so that what is measured is the broker. A request frame is encoded once and sent many times: the broker echoes the
- * correlation id, whatever it is.
+ * A minimal client without retries or cluster metadata, so that only the broker is measured. A request frame is encoded
+ * once and sent many times, because the broker echoes any correlation id.
  */
 import net from 'node:net';
 import tls from 'node:tls';
@@ -11,8 +10,8 @@ import type { Message } from '../../src/protocol/schema.ts';
 const HEADER = { correlationId: 1, clientId: 'bench' };
 
 /**
- * It looks into no certificate, so that the broker is what is measured, and offers the key exchange of Java's clients: what
- * OpenSSL would offer in its place costs several times as much.
+ * Skips certificate verification and offers the key exchange that Java clients use. OpenSSL's default costs several
+ * times as much.
  */
 const LIGHT = tls.createSecureContext({ ca: [], ecdhCurve: 'X25519' });
 
@@ -22,7 +21,10 @@ export interface Api<In, Out> {
   readonly version: number;
 }
 
-/** All connections read into this memory: without it the pieces of a long answer cost the client more than its broker. */
+/**
+ * All connections read into this buffer. Otherwise the chunks of a long response would cost the client more than the
+ * broker.
+ */
 const SCRATCH = Buffer.allocUnsafe(64 * 1024);
 
 class Reads {
@@ -40,11 +42,11 @@ export class WireConnection {
   readonly #socket: net.Socket;
   readonly #waiting: ((frame: Buffer) => void)[] = [];
   #waitingAt = 0;
-  /** What has come of an answer that is not whole yet; the memory serves the next one too. */
+  /** The received part of an incomplete response. The buffer is reused. */
   #begun = Buffer.allocUnsafe(64);
   #size = 0;
   #fail: (error: Error) => void = () => {};
-  /** How those who wait for an answer learn that none will come. A race with `closed` for each call costs as much as the call. */
+  /** The rejection callbacks of pending calls. Racing each call against `closed` would double its cost. */
   readonly #calls = new Set<(error: Error) => void>();
   readonly closed: Promise<never>;
 
@@ -75,7 +77,7 @@ export class WireConnection {
     });
   }
 
-  /** With a whole handshake: nothing of a former connection is taken up again. */
+  /** Connects with a full handshake, without session resumption. */
   static connectTls(port: number): Promise<WireConnection> {
     return new Promise((resolve, reject) => {
       const reads = new Reads();
@@ -90,9 +92,9 @@ export class WireConnection {
     });
   }
 
-  /** Sends a whole frame; `onAnswer` gets the answer without its size bytes, good until it returns. */
-  send(frame: Buffer, onAnswer: (answer: Buffer) => void): void {
-    this.#waiting.push(onAnswer);
+  /** Sends a frame. The callback gets the response without its size prefix, valid only until it returns. */
+  send(frame: Buffer, onResponse: (answer: Buffer) => void): void {
+    this.#waiting.push(onResponse);
     this.#socket.write(frame);
   }
 
@@ -130,7 +132,9 @@ export class WireConnection {
     }
   }
 
-  /** Adds bytes to the answer that has begun, and hands it over once it is whole. Returns how many were its own. */
+  /**
+   * Appends bytes to the incomplete response and delivers it once it is complete. Returns the number of bytes consumed.
+   */
   #keep(bytes: Buffer): number {
     const needed = this.#size < 4 ? 4 : 4 + this.#begun.readInt32BE(0);
     if (needed > this.#begun.length) {
@@ -148,16 +152,16 @@ export class WireConnection {
   }
 
   #answer(frame: Buffer): void {
-    const onAnswer = this.#waiting[this.#waitingAt++];
-    if (onAnswer === undefined) {
+    const onResponse = this.#waiting[this.#waitingAt++];
+    if (onResponse === undefined) {
       this.#fail(new Error('an answer without a request'));
       return;
     }
-    // Taken from the front without moving the rest each time.
+    // Compact the queue occasionally instead of shifting it for every response.
     if (this.#waitingAt === 4096) {
       this.#waiting.splice(0, 4096);
       this.#waitingAt = 0;
     }
-    onAnswer(frame);
+    onResponse(frame);
   }
 }

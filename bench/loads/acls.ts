@@ -1,14 +1,14 @@
 /**
- * What an authorizer with 10,000 ACLs adds to small batches. Each engine is compared with itself: two brokers, alike but for the
- * authorizer, take turns in short slices, so that a disturbance of the machine meets both.
+ * Measures what an authorizer with 10,000 ACLs adds to small batches. Each engine is compared with itself: two brokers
+ * that differ only in the authorizer alternate in short slices, so that noise affects both.
  */
 import type { CreateAclsRequest } from '../../src/protocol/messages/create-acls.ts';
 import { Operation, ResourceType } from '../../src/security/authorizer/acl.ts';
 import type { Broker, Engine } from '../harness/broker.ts';
 import { connectAsUser } from '../harness/log-in.ts';
 import { settleDisk } from '../harness/programs.ts';
-import { type Protection, USER } from '../harness/protection.ts';
 import { median, type Row } from '../harness/rows.ts';
+import { type SecuritySetup, USER } from '../harness/security-setup.ts';
 import type { Session } from '../harness/session.ts';
 import { smallBatches } from './produce.ts';
 
@@ -20,9 +20,9 @@ const LITERAL = 3;
 const PREFIXED = 4;
 const ALLOW = 3;
 
-const OPEN: Protection = { listeners: ['SASL_PLAINTEXT'] };
-/** The bench's own requests, and the node's, come over listeners without a log-in. */
-const RULED: Protection = {
+const OPEN: SecuritySetup = { listeners: ['SASL_PLAINTEXT'] };
+/** The benchmark's setup requests and the node's own requests use unauthenticated listeners. */
+const WITH_ACLS: SecuritySetup = {
   listeners: ['SASL_PLAINTEXT'],
   properties: {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -36,7 +36,7 @@ const ROWS = {
   cpu: { key: 'acls-cpu', title: '  its CPU of the broker, 1 = no authorizer', ...shared },
 } satisfies Record<string, Row>;
 
-/** Four for each team; the user of the bench is in the seventh. */
+/** Returns four ACLs per team. The benchmark's user belongs to the seventh team. */
 function rules(): CreateAclsRequest['creations'] {
   return Array.from({ length: TEAMS }, (_, team) => {
     const rule = { host: '*', permissionType: ALLOW, principal: `User:${team === 7 ? USER.name : `team-${team}`}` };
@@ -66,8 +66,8 @@ async function slice(broker: Broker, requests: number): Promise<Cost> {
 }
 
 /**
- * How much more the slices with the rules cost than those without. A disturbance meets the time of single slices, hence the median;
- * their CPU is told in hundredths of a second, hence the sum.
+ * Returns the cost of the slices with ACLs relative to those without. Wall time uses the median, because noise hits
+ * single slices. CPU time uses the sum, because its resolution is 10 ms.
  */
 async function compare(
   { open, ruled }: { readonly open: Broker; readonly ruled: Broker },
@@ -87,7 +87,7 @@ async function compare(
   return { seconds: median(ratios), cpu: cpuWithRules / cpuWithout };
 }
 
-/** One run, on two brokers that have just been made. */
+/** Performs one run on two new brokers. */
 async function withRules(
   session: Session,
   engine: Engine,
@@ -107,12 +107,13 @@ async function withRules(
 
 export async function acls(session: Session): Promise<void> {
   await session.eachEngine('acls', async (engine) => {
-    // Two processes that are alike differ by some percent for as long as they live, which is as much as is to be measured.
+    // Use new brokers for each run: two identical processes can differ by a few percent, which is the size of the
+    // effect.
     for (let run = 1; run <= session.settings.runs; run++) {
       session.say(`acls: ${engine.name}, run ${run}`);
       await session.withBroker(
         engine,
-        (open) => session.withBroker(engine, (ruled) => withRules(session, engine, { open, ruled }), RULED),
+        (open) => session.withBroker(engine, (ruled) => withRules(session, engine, { open, ruled }), WITH_ACLS),
         OPEN,
       );
     }

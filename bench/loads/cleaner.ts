@@ -1,6 +1,6 @@
 /**
- * The log cleaner: a topic is filled with many updates of few keys, and then told to be compacted. The time counts from there until
- * the cleaner has written its checkpoint; another topic is written to meanwhile.
+ * Measures the log cleaner. A topic is filled with many updates of few keys and switched to compaction. The time runs
+ * until the cleaner writes its checkpoint, while another topic receives writes.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ const SEGMENT_BYTES = 100 * 1024 * 1024;
 const MEGABYTE = 1024 * 1024;
 const POLL_MS = 20;
 const TIMEOUT_MS = 600_000;
-/** Prime to the number of keys, so that every key has its turn. */
+/** Coprime with the number of keys, so that every key is used. */
 const STRIDE = 7919;
 
 interface Shape {
@@ -70,7 +70,7 @@ function isClean(broker: Broker, topic: string, upTo: number): boolean {
   return fs.readFileSync(file, 'utf8').includes(`\n${topic} 0 ${upTo}\n`);
 }
 
-/** One small request after the other until `isOver`; the times in milliseconds, ascending. */
+/** Sends small requests one at a time until `isOver`, and returns their sorted latencies in milliseconds. */
 async function ping(broker: Broker, topic: string, isOver: () => boolean): Promise<number[]> {
   const connection = await WireConnection.connect(broker.port);
   const times: number[] = [];

@@ -1,4 +1,4 @@
-/** The codec's row, from bench/codec.ts; its rival are the closures, not Kafka. */
+/** The codec row, from bench/codec.ts. Its rival is the closure-based codec. */
 import path from 'node:path';
 import process from 'node:process';
 import { run } from '../harness/programs.ts';

@@ -1,14 +1,11 @@
-/**
- * The commands as whole processes, on the kts broker: beside kcat, Kafka's own tools and a bare Node. Each row names its
- * rival, which stands in the other column.
- */
+/** Compares commands, as whole processes on the kts broker, with kcat, Kafka's tools and an empty Node.js process. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import type { Broker } from '../harness/broker.ts';
 import { hold, java, kts, onNewTopic, ownBroker, seconds } from '../harness/contest.ts';
-import { type KafkaTool, plainEnvironment, run } from '../harness/programs.ts';
+import { cleanEnvironment, type KafkaTool, run } from '../harness/programs.ts';
 import type { Session } from '../harness/session.ts';
 
 const LINES = 2_000_000;
@@ -66,7 +63,7 @@ async function consuming(session: Session, broker: Broker): Promise<void> {
   });
 }
 
-/** User and system time of a whole process, in milliseconds; the best of a few, since only disturbances add to it. */
+/** Returns the CPU milliseconds of a process as the minimum of a few runs, since noise only adds time. */
 function cpuMs(words: readonly string[], env: NodeJS.ProcessEnv): number {
   const [command, ...args] = words as [string, ...string[]];
   const times: number[] = [];
@@ -83,7 +80,7 @@ async function shortCommands(session: Session, broker: Broker): Promise<void> {
   const server = ['--bootstrap-server', broker.bootstrap];
   const bare = [process.execPath, '-e', '0'];
   const cache = path.join(session.settings.directory, 'compiled');
-  const env = { ...plainEnvironment(), NODE_COMPILE_CACHE: cache };
+  const env = { ...cleanEnvironment(), NODE_COMPILE_CACHE: cache };
   const wall = async (words: readonly string[]) => {
     const started = performance.now();
     spawnSync(words[0] as string, words.slice(1), { env, stdio: 'ignore' });

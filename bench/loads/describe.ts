@@ -4,7 +4,7 @@ import { type Broker, type EngineName, KTS_BIN } from '../harness/broker.ts';
 import { javaArguments, run } from '../harness/programs.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
 
-/** Milliseconds of one describe of everything on `broker` with the tool of `tool`. */
+/** Returns the milliseconds that `tool` takes to describe all topics on `broker`. */
 export async function describeOnce(session: Session, tool: EngineName, broker: Broker): Promise<number> {
   const words = ['--bootstrap-server', broker.bootstrap, '--describe'];
   const [command, args] =

@@ -1,9 +1,12 @@
-/** Consumers: Kafka's performance tool with warm and cold files, and kcat with its queue raised and as it comes. */
+/**
+ * Consumer loads: Kafka's performance tool with a warm and a cold page cache, and kcat with default and raised queue
+ * limits.
+ */
 import type { Broker } from '../harness/broker.ts';
 import { type BatchShape, fill } from '../harness/producing.ts';
-import { forgetCached, javaArguments, keepCached, run } from '../harness/programs.ts';
-import { type JavaClient, overPlaintext, overTls } from '../harness/protection.ts';
+import { dropFromPageCache, javaArguments, loadIntoPageCache, run } from '../harness/programs.ts';
 import type { Limit, Row } from '../harness/rows.ts';
+import { type JavaClient, overPlaintext, overTls } from '../harness/security-setup.ts';
 import type { Readings, Session, SharedLoad } from '../harness/session.ts';
 
 interface Data {
@@ -25,7 +28,7 @@ export async function filled(broker: Broker, session: Session, { topic, records,
   return count;
 }
 
-/** The tool's own figure for fetching, which leaves out the time that joining the group takes. */
+/** Returns the tool's fetch rate, which excludes the time for joining the group. */
 async function consumerPerf(
   { bootstrap, properties }: JavaClient,
   session: Session,
@@ -76,8 +79,8 @@ function consume({ key, title, data, cold = false, client = overPlaintext, must,
     run: async (broker, session) => {
       const records = await filled(broker, session, data);
       const segments = broker.segments(data.topic);
-      if (cold) forgetCached(segments);
-      else keepCached(segments);
+      if (cold) dropFromPageCache(segments);
+      else loadIntoPageCache(segments);
       const before = broker.cpuSeconds();
       const rate = await consumerPerf(client(broker), session, { topic: data.topic, records });
       return { [key]: rate, [`${key}-cpu`]: broker.cpuSeconds() - before };

@@ -1,6 +1,6 @@
 /**
- * A broker with millions of group commits behind it: how long it takes to answer for all groups, and how large
- * `__consumer_offsets` is, before and after the log cleaner has been there. The commits are written into the stopped broker's logs.
+ * Measures a broker with millions of offset commits: the time until it serves all groups, and the size of
+ * `__consumer_offsets` before and after compaction. The commits are written directly into the stopped broker's logs.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -96,8 +96,8 @@ async function write(broker: Broker, commits: number): Promise<void> {
   await logs.shutdown(logs.previousBrokerEpoch);
 }
 
-/** Until a group of each partition gets its offsets. */
-async function untilAnswered(broker: Broker): Promise<void> {
+/** Waits until one group in each partition can fetch its offsets. */
+async function untilServed(broker: Broker): Promise<void> {
   const connection = await WireConnection.connect(broker.port);
   try {
     for (let partition = 0; partition < PARTITIONS; partition++) {
@@ -135,7 +135,7 @@ async function measure(session: Session, engine: Engine, broker: Broker): Promis
   const started = async (): Promise<number> => {
     const begin = performance.now();
     await broker.start();
-    await untilAnswered(broker);
+    await untilServed(broker);
     return performance.now() - begin;
   };
   await started();

@@ -1,7 +1,6 @@
 /**
- * The time of one-record requests at 5,000 a second, open loop: each is sent when it is due, whether the ones before are
- * answered or not, and its time counts from when it was due. The generator spins, because a timer is a hundred times
- * coarser than what is measured.
+ * Measures the latency of 5,000 single-record requests per second in an open loop: each is sent when it is due, and
+ * timed from then. The generator spins, because timers are a hundred times coarser than the latency.
  */
 import type { Broker } from '../harness/broker.ts';
 import { checkProduced, produceFirst, produceFrame } from '../harness/producing.ts';
@@ -21,7 +20,7 @@ async function openLoop(broker: Broker, topic: string, requests: number): Promis
     let sent = 0;
     let answered = 0;
     const done = new Promise<void>((resolve, reject) => {
-      const onAnswer = (answer: Buffer) => {
+      const onResponse = (answer: Buffer) => {
         times[answered] = performance.now() - dueAt(answered);
         answered++;
         try {
@@ -33,7 +32,7 @@ async function openLoop(broker: Broker, topic: string, requests: number): Promis
       const turn = () => {
         while (sent < requests && dueAt(sent) <= performance.now()) {
           sent++;
-          connection.send(frame, onAnswer);
+          connection.send(frame, onResponse);
         }
         if (answered === requests) resolve();
         else setImmediate(turn);

@@ -7,7 +7,7 @@ import type { Row } from '../harness/rows.ts';
 import type { Session } from '../harness/session.ts';
 
 const BENCH = path.resolve(import.meta.dirname, '../library.ts');
-/** Times as quick as the rival: required, aimed at. */
+/** The required and the desired speed-up over each rival. */
 const CLAIMS: Readonly<Record<string, Readonly<Record<string, readonly [number, number]>>>> = {
   produce: { kafkajs: [5, 10], platformatic: [2, 3] },
   consume: { kafkajs: [2, 3], platformatic: [2, 3] },

@@ -1,6 +1,6 @@
 /**
- * Starting, dying and being large: time to the first Metadata answer of a fresh node, after a clean stop and after
- * kill -9, resident memory and `topics --describe`, with 1 to 5,000 partitions. Each on a broker of its own.
+ * Measures the time to the first Metadata response of a new node, after a clean stop and after kill -9, plus memory and
+ * `topics --describe`, with 1 to 5,000 partitions. Each uses a dedicated broker.
  */
 import type { Broker, Engine } from '../harness/broker.ts';
 import { produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';

@@ -1,7 +1,7 @@
 /**
- * Many consumers that are started at once, and many groups: how long it takes until every member owns its partitions. Members
- * hear of a rebalance as Java's do, with their next heartbeat: a classic one sends it every three seconds, the others when the
- * coordinator has told them to.
+ * Measures how long many simultaneously started consumers, or many groups, take until every member owns its partitions.
+ * Like Java consumers, members learn of a rebalance from their next heartbeat: every three seconds in the classic
+ * protocol, and when the coordinator says in the consumer protocol.
  */
 import { randomBytes } from 'node:crypto';
 import { randomUuid } from '../../src/base/uuid.ts';
@@ -35,7 +35,7 @@ const SYNC = { request: syncGroupRequest, response: syncGroupResponse, version: 
 const BEAT = { request: heartbeatRequest, response: heartbeatResponse, version: 4 };
 const CONSUMER_BEAT = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse, version: 1 };
 
-/** Partitions by their owners, until all have one. */
+/** Tracks the owner of each partition until all have one. */
 class Owned {
   readonly #wanted: number;
   readonly #members = new Map<object, number>();
@@ -81,7 +81,7 @@ function subscription(topic: string): Buffer {
   return Buffer.concat([head, Buffer.from(topic), Buffer.alloc(4, 255)]);
 }
 
-/** One partition for each member, by the leader. */
+/** Computes the leader's assignment of one partition per member. */
 function assignments({ leader, memberId, members }: JoinGroupResponse, topic: string) {
   if (leader !== memberId) return [];
   return members.map((one, partition) => {
@@ -129,7 +129,7 @@ async function joinConsumer(member: Member): Promise<void> {
   }
 }
 
-/** The coordinator's partition may still have to be made, or loaded. Then it knows that there is no such member. */
+/** Waits until the coordinator's partition is created and loaded, which an unknown-member error shows. */
 async function untilCoordinated(connection: WireConnection, groupId: string): Promise<void> {
   const nobody = { groupId, memberId: 'nobody', generationId: 0, groupInstanceId: null };
   for (;;) {
@@ -139,7 +139,7 @@ async function untilCoordinated(connection: WireConnection, groupId: string): Pr
   }
 }
 
-/** From the first connection on: a broker that is slow to accept 200 at once keeps the whole group waiting. */
+/** Includes the time to connect, because a broker that accepts 200 connections slowly delays the whole group. */
 async function joined(broker: Broker, topic: string, join: (member: Member) => Promise<void>): Promise<number> {
   const owned = new Owned(MEMBERS);
   const groupId = `${topic}-${join.name}`;

@@ -1,4 +1,4 @@
-/** Resident memory of the brokers that all loads share: taken when they were fresh, and at the end. */
+/** The resident memory of the shared brokers, after their start and after all loads. */
 import type { Row } from '../harness/rows.ts';
 import type { Session } from '../harness/session.ts';
 

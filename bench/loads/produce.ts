@@ -2,8 +2,8 @@
 import type { Broker } from '../harness/broker.ts';
 import { lineOf, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
-import { type JavaClient, overPlaintext } from '../harness/protection.ts';
 import type { Row } from '../harness/rows.ts';
+import { type JavaClient, overPlaintext } from '../harness/security-setup.ts';
 import type { Readings, Session, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 
@@ -55,7 +55,7 @@ async function producerPerf(
   return { recordsPerSecond: Number(found[2]), megabytesPerSecond: Number(found[3]) };
 }
 
-/** Records of 1 KB in batches of 64 KB, over the open listener or as `client` says. */
+/** Produces 1 KB records in 64 KB batches, over plaintext unless `client` says otherwise. */
 export function ofKilobytes(
   rows: readonly [rate: Row, cpu: Row],
   client: (broker: Broker) => JavaClient = overPlaintext,
@@ -128,7 +128,10 @@ export const kcatProduce: SharedLoad = {
     }),
 };
 
-/** `connections` producers with batches of 4 KB, each with five requests in flight; seconds until all are answered. */
+/**
+ * Runs `connections` producers with 4 KB batches and five requests in flight each. Returns the seconds until the last
+ * response.
+ */
 export async function smallBatches(
   broker: Broker,
   {

@@ -1,7 +1,7 @@
 /**
- * What protection costs: producing and consuming over TLS, connections that log in, each beside Apache Kafka, on brokers of
- * their own with the same certificate and user. Java's tools spend more on TLS than either broker, and so they say little of
- * its throughput: that is measured with the bench's own client, and with kcat.
+ * Measures producing, consuming and authenticating over TLS, on dedicated brokers with the same certificate and user.
+ * Java's tools spend more CPU on TLS than either broker, so throughput is also measured with the load generator and
+ * kcat.
  */
 
 import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
@@ -11,9 +11,9 @@ import { certificatePath } from '../../test/support/certificates/certificates.ts
 import type { Broker } from '../harness/broker.ts';
 import { connectAsUser } from '../harness/log-in.ts';
 import { lineOf, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
-import { keepCached, run } from '../harness/programs.ts';
-import { overTls } from '../harness/protection.ts';
+import { loadIntoPageCache, run } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';
+import { overTls } from '../harness/security-setup.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 import { consumeTls, filled, OF_1_KB } from './fetch.ts';
@@ -35,7 +35,7 @@ const produceTls = ofKilobytes(
   overTls,
 );
 
-/** Of a client over TLS that can keep a broker busy: megabytes a second, and the CPU of the broker for them. */
+/** Returns the rows for a client that can saturate a broker: MB/s and the broker's CPU time. */
 function throughputRows(key: string, what: string): readonly [rate: Row, cpu: Row] {
   const rate: Row = {
     key,
@@ -123,7 +123,7 @@ async function fetchAll(connection: WireConnection, topic: string, records: numb
   return bytes;
 }
 
-/** The offset behind the last whole batch. */
+/** Returns the offset after the last complete batch. */
 function nextOffset(batches: Buffer): number {
   let next = -1;
   forEachBatch(batches, (_, at) => {
@@ -132,14 +132,14 @@ function nextOffset(batches: Buffer): number {
   return next;
 }
 
-/** One pass takes little more than half a second, of which the system counts hundredths. */
+/** One pass takes only about half a second, and CPU time has a resolution of 10 ms. */
 const PASSES = 4;
 
 const fetchRate: SharedLoad = {
   rows: [FETCHED, FETCHED_CPU],
   run: async (broker, session) => {
     const records = await filled(broker, session, OF_1_KB);
-    keepCached(broker.segments(OF_1_KB.topic));
+    loadIntoPageCache(broker.segments(OF_1_KB.topic));
     const connection = await WireConnection.connectTls(broker.portOf('SSL'));
     try {
       const cpuBefore = broker.cpuSeconds();
@@ -154,7 +154,7 @@ const fetchRate: SharedLoad = {
   },
 };
 
-/** Enough to keep a broker busy while others wait for their answers. */
+/** Enough concurrent connections to keep the broker busy. */
 const AT_ONCE = 32;
 
 const LOG_INS: Row = {
@@ -172,7 +172,7 @@ const LOG_INS_CPU: Row = {
   digits: 2,
 };
 
-/** Each connection ends once its user has logged in. */
+/** Closes each connection as soon as it has authenticated. */
 async function connectInTurn(broker: Broker, count: number): Promise<void> {
   let left = count;
   const one = async () => {
@@ -208,6 +208,6 @@ export function kcatOverTls(session: Session): Promise<void> {
   return session.withBrokers((brokers) => session.measure('TLS, kcat', kcatRate, brokers), { listeners: ['SSL'] });
 }
 
-export function logInRate(session: Session): Promise<void> {
+export function authenticationRate(session: Session): Promise<void> {
   return session.withBrokers((brokers) => session.measure('log-ins', logIns, brokers), { listeners: ['SASL_SSL'] });
 }

@@ -1,4 +1,4 @@
-/** The tools that carry much: measuring producers and consumers, reading logs offline, copying topics. */
+/** Benchmarks the high-volume tools: the perf tests, dump-log and copy. */
 import type { Broker } from '../harness/broker.ts';
 import { hold, java, kts, onNewTopic, ownBroker, seconds } from '../harness/contest.ts';
 import { fill } from '../harness/producing.ts';
@@ -7,7 +7,7 @@ import type { Session } from '../harness/session.ts';
 
 const MILLION = 1_000_000;
 
-/** Seconds for a million records, as the tool itself tells its rate. */
+/** Returns the seconds per million records, from the rate that the tool prints. */
 async function ofMillion(words: readonly string[], rateIn: RegExp): Promise<number> {
   const [command, ...args] = words as [string, ...string[]];
   const { stdout } = await run(command, args);

@@ -1,7 +1,4 @@
-/**
- * Transactions one after the other, with the library's producer on both brokers. The time of a commit is that of the call, as a
- * program sees it.
- */
+/** Measures sequential transactions with the kts producer on both brokers. Commit time is the duration of the call. */
 import { connect } from '../../src/entry/client.ts';
 import { lineOf } from '../harness/producing.ts';
 import type { Row } from '../harness/rows.ts';

@@ -1,16 +1,16 @@
-/** What the bench says of a figure: the ratio in the sense of its row, and whether the claim holds. */
+/** The ratio of a benchmark row and the verdict on its target. */
 import { describe, expect, it } from 'vitest';
 import { judge, median, outcomeLine, type Row } from '../../bench/harness/rows.ts';
 
 const row = (rest: Partial<Row>): Row => ({ key: 'k', title: 'a row', better: 'less', ratio: 'share', ...rest });
 
-describe('a row of the bench', () => {
+describe('a benchmark row', () => {
   it('takes the median', () => {
     expect(median([3, 1, 2])).toBe(2);
     expect(median([4, 1, 2, 3])).toBe(2.5);
   });
 
-  it('counts times better in the direction of the figure', () => {
+  it("computes the speed-up in the row's direction", () => {
     const faster = judge(row({ ratio: 'times', better: 'more', must: { ratio: 1.1 }, aim: { ratio: 1.5 } }), {
       kts: [120],
       kafka: [100],
@@ -23,20 +23,20 @@ describe('a row of the bench', () => {
     expect([sooner.ratio, sooner.verdict]).toEqual([40, 'met']);
   });
 
-  it('counts a share of the other figure, at most', () => {
+  it("computes an upper bound as a fraction of the rival's value", () => {
     const limits = { must: { ratio: 0.6 }, aim: { ratio: 0.4 } };
     expect(judge(row(limits), { kts: [0.61], kafka: [1] }).verdict).toBe('MISSED');
     expect(judge(row(limits), { kts: [0.6], kafka: [1] }).verdict).toBe('met');
     expect(judge(row(limits), { kts: [0.4], kafka: [1] }).verdict).toBe('aim');
   });
 
-  it('without Kafka judges only what stands alone', () => {
+  it('checks only absolute targets without Kafka', () => {
     expect(judge(row({ must: { ratio: 0.6 } }), { kts: [1] }).verdict).toBe('');
     expect(judge(row({ must: { value: 90 }, aim: { value: 60 } }), { kts: [76] }).verdict).toBe('met');
     expect(judge(row({ must: { value: 90 } }), { kts: [91] }).verdict).toBe('MISSED');
   });
 
-  it('judges nothing that was not measured', () => {
+  it('gives no verdict without a measurement', () => {
     expect(outcomeLine(judge(row({ must: { ratio: 1 } }), { kafka: [2] }))).toMatch(/^a row +- +2 +- +<= 1$/);
   });
 });

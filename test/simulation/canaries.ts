@@ -1,7 +1,4 @@
-/**
- * Planted bugs, one or more for each checker: a checker that finds nothing in a sick cluster is worth nothing. They are
- * wrapped around methods of the product in the process of the simulation, for the length of one run.
- */
+/** Planted bugs that prove that each checker can fail. They wrap methods of the product for the duration of one run. */
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaFetchers } from '../../src/broker/replication/replica-fetchers.ts';
 import { TxnMarkerSender } from '../../src/broker/transactions/txn-marker-sender.ts';
@@ -16,13 +13,13 @@ import { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import { ProducerState } from '../../src/storage/producers/producer-state.ts';
 import { GROUP_CANARIES } from './group-canaries.ts';
 import { NEWER_GROUP_CANARIES } from './groups/canaries.ts';
-import { type Canary, replace } from './planting.ts';
+import { type Canary, replace } from './planted-bug.ts';
 
 function noDuplicates(): () => void {
   return replace(ProducerState.prototype, 'check', { value: () => null });
 }
 
-/** `isKept`: whether the offsets count, by the marker's offset and what it says. */
+/** `isKept` decides from the marker's offset and type whether the transaction's offsets are applied. */
 function endOffsets(isKept: (offset: number, isCommit: boolean) => boolean): () => void {
   const { endTransaction } = OffsetStore.prototype;
   return replace(OffsetStore.prototype, 'endTransaction', {
@@ -55,7 +52,7 @@ export const CANARIES: readonly Canary[] = [
     plant: () => {
       const { isCommitted } = Partition.prototype;
       return replace(Partition.prototype, 'isCommitted', {
-        // A coordinator that loads its log goes on asking until the high watermark is really there.
+        // A loading coordinator keeps checking until the real high watermark arrives.
         value(this: Partition, offset: number) {
           return !isInternalTopic(this.topic) || isCommitted.call(this, offset);
         },
@@ -106,7 +103,7 @@ export const CANARIES: readonly Canary[] = [
       const { appendAsFollower } = UnifiedLog.prototype;
       return replace(UnifiedLog.prototype, 'appendAsFollower', {
         value(this: UnifiedLog, bytes: Buffer) {
-          // One bit at the end of the first batch.
+          // Flip one bit at the end of the first batch.
           const at = batchSizeAt(bytes, 0) - 1;
           if (this.topic === 'records' && baseOffsetAt(bytes, 0) > 20) bytes[at] = (bytes[at] as number) ^ 1;
           return appendAsFollower.call(this, bytes);

@@ -57,7 +57,7 @@ export async function main(words: readonly string[]): Promise<number> {
   return failed === 0 ? 0 : 1;
 }
 
-/** Services whose instances are deployed, instead of clusters in trouble. */
+/** Runs the deployment simulation instead of the fault simulation. */
 async function teams(first: number, runs: number, trace: Trace | null): Promise<number> {
   let failed = 0;
   for (let seed = first; seed < first + runs; seed++) {
@@ -81,7 +81,7 @@ function describe(result: RunResult): string {
   return `seed ${seed} (${shape}): ${failure === null ? 'passed' : `FAILED: ${failure}`}\n  hash ${hash}, ${events} events, ${Math.round(virtualMs)} ms; ${words.join(', ')}`;
 }
 
-/** The same run again, with its last lines. */
+/** Repeats a run and prints its last lines. */
 async function replay(seed: string, which: Pick<RunOptions, 'shape' | 'transactions' | 'groups'>): Promise<void> {
   const lines: string[] = [];
   await simulate(seed, {

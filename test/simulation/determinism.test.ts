@@ -1,8 +1,8 @@
-/** A seed is a run: everything that happens in it happens again, or no failure could be looked into. */
+/** A seed always produces the same run. Otherwise no failure could be debugged. */
 import { expect, test } from 'vitest';
 import { simulate } from './scenario.ts';
 
-/** Two whole runs, also on a machine that has much else to do. */
+/** Enough for two runs on a heavily loaded machine. */
 const TIMEOUT_MS = 120_000;
 
 test.each(['1', '2', '3'])('seed %s runs the same twice', { timeout: TIMEOUT_MS }, async (seed) => {
@@ -12,11 +12,11 @@ test.each(['1', '2', '3'])('seed %s runs the same twice', { timeout: TIMEOUT_MS 
   expect(once.events).toBeGreaterThan(1_000);
 });
 
-test('another seed is another run', { timeout: TIMEOUT_MS }, async () => {
+test('different seeds produce different runs', { timeout: TIMEOUT_MS }, async () => {
   expect((await simulate('1')).hash).not.toBe((await simulate('2')).hash);
 });
 
-test('to look at a run does not change it', { timeout: TIMEOUT_MS }, async () => {
+test('tracing does not change a run', { timeout: TIMEOUT_MS }, async () => {
   const lines: string[] = [];
   const traced = await simulate('3', { trace: (line) => lines.push(line) });
   expect(traced.hash).toBe((await simulate('3')).hash);

@@ -1,4 +1,4 @@
-/** What goes wrong during a simulation, and when: drawn from the seed, until the time of quiet. */
+/** Injects the faults of a simulation, chosen by the seed, until the quiet phase begins. */
 import type { CrashKind } from '../support/sim/disk.ts';
 import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimHost } from '../support/sim/sim-host.ts';
@@ -10,22 +10,22 @@ export interface FaultOptions {
   readonly world: World;
   readonly network: SimNetwork;
   readonly nodes: readonly SimNode[];
-  /** Whether the node may lose pages that were not synced, if the power went now. */
+  /** Whether the node may lose unsynced pages if the power fails now. */
   readonly mayLosePages: (node: SimNode) => boolean;
-  /** Lost pages bind the others: they may not crash before the node is back, or they count as lost too. */
+  /** Whether this node's data loss forbids other crashes until it is back, since those would count as losses too. */
   readonly lossBinds: (node: SimNode) => boolean;
-  /** It runs again, and nothing depends on what it lost. */
+  /** Whether the node runs again and nothing depends on the data that it lost. */
   readonly isRecovered: (node: SimNode) => boolean;
   readonly clients: readonly SimHost[];
-  /** Who leads the quorum, as far as anybody has said. */
+  /** The last known leader of the quorum. */
   readonly controller: () => number;
-  /** Another consumer of the group dies, or comes. */
+  /** Kills or starts a consumer of the group. */
   readonly reader: () => void;
   /** Another process takes over the transactional ids. */
   readonly transactors: () => void;
   /** No fault begins after this. */
   readonly untilMs: number;
-  /** Which kinds, with their weights. */
+  /** The relative frequency of each kind of fault. */
   readonly weights: Readonly<Partial<Record<FaultKind, number>>>;
 }
 
@@ -52,11 +52,11 @@ export class Faults {
   readonly #options: FaultOptions;
   readonly #random: Seeded;
   readonly counts = new Map<FaultKind, number>();
-  /** A seed has some kinds of faults and none of the others, and few or many of them: rare meetings become common. */
+  /** Each seed enables only some kinds of faults, at varying rates, so that rare combinations become likely. */
   readonly #kinds: readonly (readonly [FaultKind, number])[];
   readonly #pace: number;
   #quiet = false;
-  /** It has lost pages, and the controller may not know yet. */
+  /** A node that has lost pages, which the controller may not know yet. */
   #lossy: SimNode | null = null;
 
   constructor(options: FaultOptions) {
@@ -78,8 +78,8 @@ export class Faults {
     this.#keepUp();
   }
 
-  /** Everything is mended; nodes that are down come back. */
-  mend(): void {
+  /** Repairs all faults and restarts stopped nodes. */
+  repair(): void {
     this.#quiet = true;
     const { network, nodes } = this.#options;
     network.heal(0.5);
@@ -149,7 +149,8 @@ export class Faults {
   }
 
   /**
-   * Not the one that everything depends on: a controller that was just elected may take the dead for living, and let it go.
+   * Never stops the only node with all data: a newly elected controller may consider dead nodes alive and grant the
+   * shutdown.
    */
   #stop(node: SimNode): void {
     if (!this.#isBound(node)) node.stop();
@@ -221,7 +222,7 @@ export class Faults {
     return this.#random.pick(others);
   }
 
-  /** Between two groups of hosts, or out of one host only, or into it. */
+  /** Cuts the network between two groups of hosts, or only out of or into one host. */
   #partition(): void {
     const { network, nodes, clients } = this.#options;
     const hosts = [...nodes.map((node) => node.host), ...clients];

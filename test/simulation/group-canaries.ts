@@ -3,7 +3,7 @@ import { ConsumerGroup } from '../../src/coordinator/group/consumer/consumer-gro
 import { assignmentValue } from '../../src/coordinator/group/consumer/consumer-member.ts';
 import { GroupReconciler } from '../../src/coordinator/group/consumer/group-reconciler.ts';
 import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
-import { type Canary, replace } from './planting.ts';
+import { type Canary, replace } from './planted-bug.ts';
 
 export const GROUP_CANARIES: readonly Canary[] = [
   {

@@ -1,11 +1,11 @@
 /**
- * What the clients of a simulation were told: every acknowledgement, every record that was read, every commit. Each new
- * piece is held against the earlier ones at once; the first contradiction fails the run.
+ * Records every acknowledgement, consumed record and commit that the simulated clients see, and checks each against the
+ * earlier ones. The first contradiction fails the run.
  */
 import type { World } from '../support/sim/world.ts';
 
 export interface Sent {
-  /** Producer, partition and the number within them: unique, and in order. */
+  /** A record is identified by its producer, partition and sequence number. */
   readonly producer: string;
   readonly partition: number;
   readonly number: number;
@@ -28,20 +28,20 @@ function parse(value: string): Sent | null {
   return { producer, partition: Number(partition), number: Number(number) };
 }
 
-/** The first words of a value: enough to know it by. */
+/** Returns the prefix of a value that identifies the record. */
 export function idOf(value: string): string {
   const parts = value.split(':', 3);
   return parts.join(':');
 }
 
 class PartitionLedger {
-  /** By offset: what a client was told that stands there. */
+  /** The record that a client saw at each offset. */
   readonly known = new Map<number, string>();
-  /** By id: where it was acknowledged. */
+  /** The acknowledged offset of each record, by id. */
   readonly acked = new Map<string, number>();
   /** One past the highest record that a consumer was given. */
   consumed = 0;
-  /** The highest end that whoever asks for ends was told. */
+  /** The highest end offset that the offset checker received. */
   end = 0;
   /** One past the highest acknowledged record. */
   ackedEnd = 0;
@@ -50,7 +50,7 @@ class PartitionLedger {
 
 export class Ledger {
   readonly #world: World;
-  /** There is one node: no other could answer out of its past. */
+  /** With a single node, no other node can return stale data. */
   readonly #isAlone: boolean;
   readonly #partitions = new Map<string, PartitionLedger>();
   sent = 0;
@@ -79,7 +79,7 @@ export class Ledger {
     this.acked++;
     const ledger = this.#of(topic, partition);
     const id = idOf(value);
-    // An offset may be unknown to the broker too; the record must be there all the same.
+    // The broker may not know the offset, but the record must still exist.
     if (offset >= 0) this.#stands(topic, partition, offset, id, 'acknowledged');
     const before = ledger.acked.get(id);
     if (before !== undefined && before !== offset) {
@@ -98,8 +98,8 @@ export class Ledger {
   }
 
   /**
-   * What the one who asks for ends may rely on. A leader that does not know yet that it is none any more may tell others
-   * an older one: then only what this client was told before binds.
+   * Returns the lowest end offset that the offset checker may receive. A deposed leader can return a stale one, so with
+   * several nodes only this client's earlier responses count.
    */
   endBefore(topic: string, partition: number): number {
     const { end, consumed, ackedEnd } = this.#of(topic, partition);
@@ -111,14 +111,14 @@ export class Ledger {
     return this.#of(topic, partition).consumed;
   }
 
-  /** Where the partition must end at last. */
+  /** Returns the minimum final end offset of the partition. */
   knownEnd(topic: string, partition: number): number {
     const { end, consumed, ackedEnd } = this.#of(topic, partition);
     return Math.max(end, consumed, ackedEnd);
   }
 
-  /** The answer to a question that was asked when `atLeast` was known. */
-  toldEnd(topic: string, partition: number, end: number, atLeast: number): void {
+  /** Checks an end offset that was requested when `atLeast` was already known. */
+  checkEndOffset(topic: string, partition: number, end: number, atLeast: number): void {
     this.ends++;
     if (end < atLeast) {
       this.#world.fail(`the end of ${topic}-${partition} went back for a client: ${atLeast} was told before ${end}`);
@@ -137,8 +137,8 @@ export class Ledger {
     ledger.committed = Math.max(ledger.committed, offset);
   }
 
-  /** The group's offset as the coordinator tells it, asked when `atLeast` was acknowledged. */
-  toldCommitted(topic: string, partition: number, offset: number, atLeast: number): void {
+  /** Checks a committed offset that was requested when `atLeast` was already acknowledged. */
+  checkCommittedOffset(topic: string, partition: number, offset: number, atLeast: number): void {
     if (offset >= atLeast || !this.#isAlone) return;
     this.#world.fail(
       `the group's offset of ${topic}-${partition} went back: ${atLeast} was acknowledged, now ${offset}`,
@@ -154,7 +154,7 @@ export class Ledger {
     }
   }
 
-  /** The whole partition as it stands in the end, from its first record on. */
+  /** Checks the final content of a whole partition. */
   checkContent(topic: string, partition: number, records: readonly StoredRecord[]): void {
     const wrong = this.#contradiction(topic, partition, records);
     if (wrong !== null) this.#world.fail(`${topic}-${partition}: ${wrong}`);
@@ -185,7 +185,7 @@ export class Ledger {
       if (at === undefined) return `${id} was acknowledged at ${offset} and is lost (${until})`;
       if (offset >= 0 && at !== offset) return `${id} was acknowledged at ${offset} and stands at ${at}`;
     }
-    // It was read up to an end behind all that was known by then; a broker that hung until now may append something more.
+    // The read covered everything known when it began. A broker that was paused may have appended more since.
     for (const [offset, id] of known)
       if (offset <= last && found.get(id) !== offset) return `${id} was read at ${offset} and is gone (${until})`;
     return null;

@@ -1,4 +1,6 @@
-/** What clients do during a simulation: the real producer, consumers in a group, and questions about ends and offsets. */
+/**
+ * The client workload of a simulation: the real producer, a consumer group, and requests for end and committed offsets.
+ */
 
 import { Admin } from '../../src/client/admin/admin.ts';
 import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
@@ -26,12 +28,12 @@ export interface LoadOptions {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly topicConfigs: Readonly<Record<string, string>>;
-  /** Ids of the brokers among which replicas are moved; none: nothing is administered. */
+  /** The brokers among which replicas are moved. If empty, no admin operations run. */
   readonly administered: readonly number[];
   /** The log directories of each broker. */
   readonly directories: readonly string[];
   readonly joining: readonly number[];
-  /** Who has the replicas of a partition of the topic, as committed last. */
+  /** Returns the last committed replica assignment of a partition. */
   readonly placementOf: (partition: number) => Placement | undefined;
 }
 
@@ -40,10 +42,10 @@ export class Load {
   readonly #process: SimProcess;
   /** No more records are sent. */
   #stopped = false;
-  /** Nothing is done any more. */
+  /** All activity has ended. */
   #finished = false;
   readonly #unanswered = new Set<Promise<unknown>>();
-  /** What was sent by now is settled, and nothing more comes. */
+  /** Whether production has stopped and every record has its outcome. */
   get settled(): boolean {
     return this.topicMade && this.#sending === 0;
   }
@@ -52,7 +54,7 @@ export class Load {
   operations: Operations | null = null;
   topicMade = false;
   checked = false;
-  /** As found in the end. */
+  /** The final end offsets. */
   ends: readonly PartitionEnd[] = [];
   /** By partition: every record. */
   content: ReadonlyMap<number, readonly StoredRecord[]> = new Map();
@@ -67,12 +69,12 @@ export class Load {
     this.#keep('topic', () => this.#makeTopic(producers, consumers));
   }
 
-  /** One more consumer of the group, and nothing else. */
+  /** Starts only one more consumer in the group. */
   startReader(name: number): void {
     this.#keep('reader', () => this.#consume(name));
   }
 
-  /** Sends no more, and settles what is under way. */
+  /** Stops producing and waits for the records in flight. */
   stopSending(): void {
     this.#stopped = true;
   }
@@ -81,7 +83,7 @@ export class Load {
     this.#finished = true;
   }
 
-  /** An error of one of these loops that it did not expect fails the run. */
+  /** Runs a loop. An unexpected error in it fails the run. */
   #keep(what: string, run: () => Promise<void>): void {
     run().catch((error: unknown) => {
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -105,7 +107,7 @@ export class Load {
         .createTopics([{ name: topic, partitions, replicationFactor, configs: topicConfigs }])
         .catch(() => null);
       const error = outcome?.get(topic);
-      // Its first answer may have been lost.
+      // The response to an earlier attempt may have been lost.
       if (outcome !== null && (error === null || error?.code === 36)) break;
       await this.#pause(200);
     }
@@ -193,7 +195,7 @@ export class Load {
       const answers = await admin.listOffsets(wanted).catch(() => null);
       if (answers === null) continue;
       for (const { partition, errorCode, offset } of answers.values()) {
-        if (errorCode === 0) ledger.toldEnd(topic, partition, offset, known[partition] ?? 0);
+        if (errorCode === 0) ledger.checkEndOffset(topic, partition, offset, known[partition] ?? 0);
       }
     }
   }
@@ -209,13 +211,13 @@ export class Load {
       if (answer === null) continue;
       for (const [partition, atLeast] of known.entries()) {
         const told = [...answer.values()].find((one) => one.topic === topic && one.partition === partition);
-        if (told === undefined) ledger.toldCommitted(topic, partition, -1, atLeast);
-        else ledger.toldCommitted(topic, partition, told.offset, atLeast);
+        if (told === undefined) ledger.checkCommittedOffset(topic, partition, -1, atLeast);
+        else ledger.checkCommittedOffset(topic, partition, told.offset, atLeast);
       }
     }
   }
 
-  /** Every partition is read from its beginning to its end, and held against the ledger; then `checked` is true. */
+  /** Reads every partition completely, compares it with the ledger, and then sets `checked`. */
   check(): void {
     this.#keep('the last reading', async () => {
       const { topic, ledger } = this.#options;
@@ -228,7 +230,7 @@ export class Load {
       for (;;) {
         const wanted = this.#all().map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
         const answers = await admin.listOffsets(wanted).catch(() => null);
-        // Whoever was cut off until now may still take itself for the leader.
+        // A broker that was isolated until now may still believe that it is the leader.
         const isKnown = (one: { readonly partition: number; readonly errorCode: number; readonly offset: number }) =>
           one.errorCode === 0 && one.offset >= ledger.knownEnd(topic, one.partition);
         if (answers !== null && [...answers.values()].every(isKnown)) {
@@ -241,7 +243,7 @@ export class Load {
       for (const [partition, records] of this.content) ledger.checkContent(topic, partition, records);
       while (!this.#caughtUp(ends)) await this.#pause(50);
       this.#checkGroup();
-      while (!(await this.#isWhole(admin))) await this.#pause(100);
+      while (!(await this.#isHealthy(admin))) await this.#pause(100);
       while (!(await this.#hasCommits(admin))) await this.#pause(100);
       this.ends = [...ends.values()].map(({ partition, offset: end }) => ({ topic, partition, end }));
       this.checked = true;
@@ -260,10 +262,10 @@ export class Load {
   }
 
   /**
-   * Every replica is in sync, and every partition has a leader. A broker tells what it knows of the metadata, in Kafka too:
-   * whoever was cut off until now may still tell of replicas that have moved, and is asked again until it knows.
+   * Whether every partition has a leader and all replicas are in sync. A recently isolated broker can return stale
+   * metadata, as in Kafka, so it is asked again until it has caught up.
    */
-  async #isWhole(admin: Admin): Promise<boolean> {
+  async #isHealthy(admin: Admin): Promise<boolean> {
     const { topic, placementOf } = this.#options;
     const found = (await admin.describeTopics([topic]).catch(() => null))?.get(topic);
     if (found === undefined || found instanceof KafkaError) return false;
@@ -280,7 +282,7 @@ export class Load {
     return [...ends.values()].every(({ partition, offset }) => ledger.consumedEnd(topic, partition) >= offset);
   }
 
-  /** Between all that its members have read and committed, the group has left nothing out. */
+  /** Checks that the group's members together have skipped no record. */
   #checkGroup(): void {
     const { topic, members } = this.#options;
     for (const [partition, records] of this.content) {

@@ -1,4 +1,4 @@
-/** A member of the group that reads everything: it polls, takes its time, and commits what it has read. */
+/** A consumer group member that polls, pauses, and commits what it has read. */
 import { Consumer } from '../../src/client/consumer/consumer.ts';
 import { groupMetadata } from '../../src/client/consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../src/client/offsets.ts';
@@ -10,7 +10,7 @@ import type { Ledger } from './ledger.ts';
 import type { MembersLedger } from './members-ledger.ts';
 
 export const GROUP = 'readers';
-/** The longest time that a member takes for what it was given. */
+/** The possible maximum processing times of a member. */
 const PAUSES_MS = [0, 50, 200];
 
 export interface MemberOptions {
@@ -69,11 +69,11 @@ export class Member {
     return partitions.map(({ partition }) => partition);
   }
 
-  /** False when there was nothing. */
+  /** Returns false if the poll was empty. */
   async #read(): Promise<boolean> {
     const { process, topic, ledger, members } = this.#options;
     const records = await this.#consumer.poll(500).catch(() => {
-      // It says so, and goes on.
+      // Log the error and continue.
       return pause(process.runtime, 100).then(() => []);
     });
     for (const { partition, offset, value } of records) {

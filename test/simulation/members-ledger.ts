@@ -1,7 +1,7 @@
 /**
- * Which partitions of a group each member was given, and what the coordinator has taken from it since. A member that stood
- * still or was cut off may believe that it has a partition which the group has given to another one; but then the
- * coordinator takes no commits from it any more. So of two members that have a partition, only one goes on committing.
+ * Tracks the partitions assigned to each member and the commits that the coordinator accepted. A paused or isolated
+ * member may believe that it still owns a reassigned partition, but its commits must then be rejected. Of two apparent
+ * owners, only one may keep committing.
  */
 export interface Membership {
   readonly memberId?: string;
@@ -13,13 +13,13 @@ interface Holding {
   readonly member: string;
   readonly sinceMs: number;
   readonly partition: number;
-  /** As the coordinator last took a commit of it. */
+  /** The generation of the member's last accepted commit. */
   generation: number;
-  /** Who else was given the partition meanwhile, and when. */
+  /** Another member that was assigned the partition meanwhile, and when. */
   rival: { readonly member: string; readonly atMs: number } | null;
 }
 
-/** A commit that is on its way. */
+/** A commit in flight. */
 export interface SentCommit {
   readonly atMs: number;
   readonly generation: number;
@@ -29,7 +29,7 @@ export interface SentCommit {
 export class MembersLedger {
   readonly #fail: (reason: string) => void;
   readonly #holdings = new Map<string, Holding>();
-  /** By partition: the last member that had it while the coordinator took its commit. */
+  /** For each partition, the last member whose commit was accepted while it owned the partition. */
   readonly #owners = new Map<number, { readonly member: string; readonly atMs: number }>();
   /** By partition: the offsets that were read by any member. */
   readonly #read = new Map<number, Set<number>>();
@@ -54,8 +54,8 @@ export class MembersLedger {
   }
 
   /**
-   * The coordinator has answered a heartbeat that was sent at this time: the member is one, and has never said that it gives
-   * up what it has.
+   * Records a successful heartbeat sent at `sentMs`, which proves that the member still owns the partitions that it has
+   * not released.
    */
   confirmed(member: string, sentMs: number): void {
     for (const { partition, rival, member: holder } of this.#holdings.values()) {
@@ -69,7 +69,10 @@ export class MembersLedger {
     return { atMs: nowMs, generation, holdings };
   }
 
-  /** The coordinator has taken the commit: the member is one, in this epoch, and has what it had before and has still. */
+  /**
+   * Records an accepted commit, which proves that the member owns, in this epoch, the partitions that it held
+   * throughout.
+   */
   committed({ atMs, generation, holdings }: SentCommit): void {
     for (const holding of holdings) {
       const { member, partition, sinceMs } = holding;
@@ -95,7 +98,7 @@ export class MembersLedger {
     offsets.add(offset);
   }
 
-  /** The first record that no member was given, of those that are there in the end. */
+  /** Returns the first of the final offsets that no member received. */
   skipped(partition: number, offsets: readonly number[]): number | undefined {
     const read = this.#read.get(partition);
     return offsets.find((offset) => read?.has(offset) !== true);

@@ -1,4 +1,4 @@
-/** What is too long for every run of `npm test`. */
+/** More seeds, which are too slow for `npm test`. */
 import { checkSeeds } from './fixed-seeds.ts';
 
 checkSeeds('2', '3');

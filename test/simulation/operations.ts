@@ -1,6 +1,6 @@
 /**
- * What an administrator does meanwhile: replicas are moved, also between the directories of a broker, leaders elected, other
- * topics made, grown and deleted.
+ * Admin operations during a simulation: moving replicas between brokers and directories, electing leaders, and
+ * creating, extending and deleting topics.
  */
 import type { Admin } from '../../src/client/admin/admin.ts';
 import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
@@ -21,7 +21,7 @@ export interface OperationsOptions {
   readonly topic: string;
   readonly partitions: number;
   readonly brokers: readonly number[];
-  /** Those of each broker. */
+  /** The log directories of each broker. */
   readonly directories: readonly string[];
   readonly replicationFactor: number;
   /** Waits; false when it is time to end. */
@@ -67,7 +67,7 @@ export class Operations {
         await this.#operations[kind]();
         this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
       } catch (error) {
-        // Nobody answered in time, or it was refused: an administrator tries something else.
+        // After a timeout or rejection, continue with another operation.
         this.#options.say(`${kind}: ${String(error)}`);
       }
     }

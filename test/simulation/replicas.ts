@@ -1,4 +1,4 @@
-/** The replicas of a partition as they lie on the disks of their hosts, batch by batch. */
+/** Reads the replicas of a partition from the simulated disks, batch by batch. */
 import { baseOffsetAt, batchSizeAt, LOG_OVERHEAD_BYTES, lastOffsetAt } from '../../src/protocol/batch/batch.ts';
 import { DiskDirectory } from '../support/sim/disk.ts';
 import { DiskFile } from '../support/sim/disk-file.ts';

@@ -1,4 +1,4 @@
-/** What a seed does not ask of a cluster: Kafka does not promise it either. */
+/** Behaviour that the simulation must tolerate, because Kafka does not rule it out either. */
 import { afterEach, expect, test } from 'vitest';
 import { Admin } from '../../src/client/admin/admin.ts';
 import type { TopicDescription } from '../../src/client/admin/topics.ts';
@@ -10,8 +10,8 @@ afterEach(() => {
   Admin.prototype.describeTopics = describeTopics;
 });
 
-/** As it was before a replica moved away from a broker that has none now. */
-function ofThePast(topic: TopicDescription): TopicDescription {
+/** Returns the topic as it was before a replica moved off a broker. */
+function staleDescription(topic: TopicDescription): TopicDescription {
   const partitions = topic.partitions.map((partition) => {
     const [moved] = partition.replicas;
     const before = [1, 2, 3, 4].find((id) => !partition.replicas.includes(id));
@@ -27,7 +27,7 @@ test('a broker that does not know yet where replicas have moved is asked again',
     const found = await describeTopics.call(this, names);
     if (asked++ > 0) return found;
     return new Map(
-      [...found].map(([name, topic]) => [name, topic instanceof KafkaError ? topic : ofThePast(topic)] as const),
+      [...found].map(([name, topic]) => [name, topic instanceof KafkaError ? topic : staleDescription(topic)] as const),
     );
   };
   const { failure } = await simulate('1', { shape: 'oneController' });

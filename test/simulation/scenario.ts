@@ -1,4 +1,7 @@
-/** One seed: a cluster, its clients and its faults, then quiet, then the check that everything acknowledged is there. */
+/**
+ * Runs one seed: a cluster with clients and faults, then a quiet phase, then the check that all acknowledged data
+ * exists.
+ */
 import type { SimHost } from '../support/sim/sim-host.ts';
 import { SimNetwork } from '../support/sim/sim-network.ts';
 import type { SimNode } from '../support/sim/sim-node.ts';
@@ -16,9 +19,9 @@ import { Watch } from './watch.ts';
 export interface RunOptions {
   readonly trace?: Trace | null;
   readonly shape?: Shape | undefined;
-  /** Whether there are transactions, and logs that are cleaned; left out, the seed decides. */
+  /** Whether to use transactions and compaction. By default the seed decides. */
   readonly transactions?: boolean | undefined;
-  /** The newer groups that there are besides the classic and the consumer protocol; left out, the seed decides. */
+  /** The kinds of groups to add to the consumer groups. By default the seed decides. */
   readonly groups?: readonly GroupKind[] | undefined;
 }
 
@@ -32,17 +35,17 @@ export interface RunResult {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** The part of the seeds that have transactions, and logs that are cleaned. */
+/** The fraction of seeds with transactions and compaction. */
 const TRANSACTIONS_SHARE = 0.6;
-/** How long things go wrong. */
-const TROUBLES_MS = [5_000, 10_000, 20_000];
-/** Within this time after the last fault everything works again, and everybody is up to date. */
+/** The possible durations of the fault phase. */
+const FAULT_PHASE_MS = [5_000, 10_000, 20_000];
+/** The cluster must fully recover within this time after the last fault. */
 const HEAL_MS = 60_000;
-/** And within this, every replica is the same. */
-const SAME_MS = 5_000;
+/** All replicas must then become identical within this time. */
+const CONVERGE_MS = 5_000;
 const TOPIC = 'records';
-/** How long a member of the group stands still: its session lasts for 6 seconds. */
-const HELD_MS = [500, 4_000, 9_000];
+/** The possible pauses of a group member. Its session timeout is 6 seconds. */
+const PAUSE_DURATIONS_MS = [500, 4_000, 9_000];
 
 const WEIGHTS: Partial<Record<FaultKind, number>> = {
   kill: 3,
@@ -68,7 +71,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   const world = new World(seed, options.trace ?? null);
   const network = new SimNetwork(world);
   const random = world.random.fork('setup');
-  const troubleMs = random.pick(TROUBLES_MS);
+  const troubleMs = random.pick(FAULT_PHASE_MS);
   const shape = options.shape ?? world.random.fork('shape').pick(SHAPES);
   const cluster = buildCluster(network, shape, random);
   const { nodes } = cluster;
@@ -131,7 +134,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   faults.start();
   world.run(troubleMs);
   if (world.failure === null) {
-    faults.mend();
+    faults.repair();
     heal({ world, load, ledger, cluster, watch, transactions: scene, groups });
   }
   load.finish();
@@ -168,7 +171,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   };
 }
 
-/** Members of the group that come and go, one at a time: they die, stand still for a while, or leave. */
+/** Runs one group member at a time. Members crash, pause or leave, and are replaced. */
 function readersOn(host: SimHost, options: Omit<LoadOptions, 'process' | 'random'>) {
   const random = host.world.random.fork('readers');
   let load: Load | null = null;
@@ -191,7 +194,8 @@ function readersOn(host: SimHost, options: Omit<LoadOptions, 'process' | 'random
     change: () => {
       const { process, world } = host;
       if (load === null) begin();
-      else if (process !== null && random.chance(0.4)) process.heldUntilMs = world.nowMs + random.pick(HELD_MS);
+      else if (process !== null && random.chance(0.4))
+        process.heldUntilMs = world.nowMs + random.pick(PAUSE_DURATIONS_MS);
       else end();
     },
     finish: () => load?.finish(),
@@ -199,21 +203,20 @@ function readersOn(host: SimHost, options: Omit<LoadOptions, 'process' | 'random
 }
 
 /**
- * acks=all is not fsync: where records are not synced one by one, a replica may lose pages only while another one that runs
- * has everything too. (When the only replica in sync loses pages, Kafka elects it all the same: it is the last known leader.
- * To a controller every crash may have lost pages: of several replicas that crashed, it believes the last that is left.)
- * What a controller commits is always synced.
+ * acks=all does not imply fsync. Unless every record is synced, a replica may lose pages only while another running
+ * replica has all data. Kafka elects the last known leader even if it lost pages, and after several crashes the
+ * controller trusts the last remaining replica. Committed metadata is always synced.
  */
 function mayLosePages(node: SimNode, cluster: Cluster, watch: Watch): boolean {
   if (cluster.syncsEach || !cluster.brokers.includes(node)) return true;
   if (node !== cluster.victim) return false;
-  // A node whose disk fails ends by itself.
+  // A node with a failing disk exits by itself.
   const isWell = ({ host }: SimNode) => host.disk.fault === null && !Number.isFinite(host.disk.capacity);
   if (!cluster.brokers.every(isWell)) return false;
   return everyIsr(cluster, watch, (other) => other !== node);
 }
 
-/** Every partition has such a broker in sync, and it runs. */
+/** Whether the ISR of every partition contains a running broker that matches. */
 function everyIsr(cluster: Cluster, watch: Watch, isMeant: (node: SimNode) => boolean): boolean {
   const running = (id: number) =>
     cluster.brokers.some((node) => isMeant(node) && node.config.nodeId === id && node.state === 'running');
@@ -261,7 +264,7 @@ function heal({ world, load, ledger, cluster, watch, transactions, groups }: Sce
     if (!reached(() => groups.isChecked, shared)) return;
   }
   const ends = [...load.ends, ...(transactions?.ends ?? []), ...(groups?.ends ?? [])];
-  const until2 = world.nowMs + SAME_MS;
+  const until2 = world.nowMs + CONVERGE_MS;
   let difference = differenceBetweenReplicas(ends, cluster, watch);
   while (difference !== null && world.nowMs < until2) {
     world.run(world.nowMs + 200);
@@ -273,7 +276,7 @@ function heal({ world, load, ledger, cluster, watch, transactions, groups }: Sce
 /** Null when every partition's replicas are the same bytes. */
 function differenceBetweenReplicas(ends: readonly PartitionEnd[], cluster: Cluster, watch: Watch): string | null {
   for (const { topic, partition, end } of ends) {
-    // Not as a broker has told: replicas may have moved since.
+    // Use the committed assignment, because a broker's metadata may be stale.
     const ids = watch.placementOf(topic, partition)?.replicas ?? [];
     const holders = cluster.brokers.filter(({ config }) => ids.includes(config.nodeId));
     const replicas = holders.map((node) => readReplica(node, topic, partition));
@@ -288,7 +291,7 @@ function differenceBetweenReplicas(ends: readonly PartitionEnd[], cluster: Clust
   return null;
 }
 
-/** In a turn of the loop of its own; what nobody catches in it fails the seed. */
+/** Runs the seed in its own event-loop turn. An uncaught error fails it. */
 export function simulate(seed: string, options: RunOptions = {}): Promise<RunResult> {
   return new Promise((resolve, reject) => {
     setImmediate(() => {

@@ -9,7 +9,7 @@ export type Shape = 'one' | 'combined' | 'oneController' | 'separate' | 'dynamic
 interface Member {
   readonly id: number;
   readonly roles: 'broker,controller' | 'broker' | 'controller';
-  /** In a dynamic quorum: no voter from the start on. */
+  /** In a dynamic quorum: the node is not an initial voter. */
   readonly joins?: boolean;
 }
 
@@ -37,13 +37,13 @@ export interface Cluster {
   readonly directories: readonly string[];
   readonly bootstrapServers: string;
   readonly replicationFactor: number;
-  /** Controllers that may become voters, and cease to be; their listener is nID:9093. */
+  /** Controllers that can join and leave the quorum. Their listener is nID:9093. */
   readonly joining: readonly number[];
-  /** Every record is synced before it is acknowledged: then every node may lose the rest. */
+  /** Every record is synced before it is acknowledged, so any node may lose unsynced pages. */
   readonly syncsEach: boolean;
-  /** Else this broker alone may: min.insync.replicas - 1 of them. */
+  /** Otherwise only this broker may lose pages, which is min.insync.replicas - 1 brokers. */
   readonly victim: SimNode | null;
-  /** What clients may speak: 2 where brokers add partitions to transactions themselves (KIP-890). */
+  /** The transaction protocol that clients may use. In version 2, brokers add partitions themselves (KIP-890). */
   readonly transactionProtocol: 1 | 2;
 }
 
@@ -92,7 +92,7 @@ function ownProperties(id: number, roles: Member['roles'], directories: readonly
     'process.roles': roles,
     'node.id': String(id),
     listeners: listeners.join(','),
-    // The metadata log lies in the first.
+    // The first directory holds the metadata log.
     'log.dirs': directories.join(','),
   };
 }
@@ -133,7 +133,7 @@ function commonProperties(random: Seeded, shape: Shape): Record<string, string> 
   };
 }
 
-/** Few sessions and small answers: then partitions have to take turns. */
+/** Allows few sessions and small responses, so that partitions have to take turns. */
 function fetchProperties(random: Seeded): Record<string, string> {
   return {
     'max.incremental.fetch.session.cache.slots': String(random.pick([2, 1_000, 1_000])),
@@ -142,7 +142,7 @@ function fetchProperties(random: Seeded): Record<string, string> {
   };
 }
 
-/** Of share groups and streams groups. */
+/** Returns the properties for share and streams groups. */
 function groupProperties(random: Seeded, replicas: string): Record<string, string> {
   const times = ['share', 'streams'].flatMap((kind) => [
     [`group.${kind}.min.session.timeout.ms`, '6000'],

@@ -1,4 +1,4 @@
-/** Which node leads which partition, as the nodes themselves take it. A term lasts as long as the epoch in one process. */
+/** Tracks which node believes that it leads each partition. A term is one leader epoch in one process. */
 import type { Partition } from '../../src/broker/partition/partition.ts';
 
 export interface Term {
@@ -22,7 +22,7 @@ export class Terms {
     this.#latest.set(name, Math.max(epoch, this.#latest.get(name) ?? -1));
   }
 
-  /** Undefined when the node does not lead the partition, or does not know yet that a later term has begun. */
+  /** Returns undefined if the node does not lead the partition or a later term has begun elsewhere. */
   of(name: string, node: number): Term | undefined {
     const term = this.#terms.get(`${name} ${node}`);
     return term !== undefined && term.epoch === this.#latest.get(name) ? term : undefined;

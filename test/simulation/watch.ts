@@ -1,7 +1,6 @@
 /**
- * Looks into the nodes of a simulation while they run: what each of them takes for committed in the metadata log, whom it
- * takes for the leader, and who appends to a partition as its leader. Product code knows nothing of it: the methods are
- * wrapped in this process, once.
+ * Observes the running nodes: the metadata that each considers committed, its quorum leader, and who appends to a
+ * partition as leader. The methods are wrapped once in this process, without support from product code.
  */
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
@@ -33,7 +32,7 @@ export class Watch {
   readonly terms = new Terms();
   committedOffset = -1;
   leaders = 0;
-  /** Of the latest epoch. */
+  /** The leader of the latest epoch. */
   leader = -1;
   #epoch = -1;
 
@@ -75,12 +74,12 @@ export class Watch {
     }
   }
 
-  /** Of every partition. */
+  /** The ISR of every partition. */
   get isrs(): (readonly number[])[] {
     return [...this.#placements.values()].map(({ isr }) => isr);
   }
 
-  /** As committed last, which a broker may not know yet. */
+  /** Returns the last committed assignment, which a broker may not know yet. */
   placementOf(topic: string, partition: number): Placement | undefined {
     return this.#placements.get(`${this.#topicIds.get(topic)}-${partition}`);
   }
@@ -140,7 +139,7 @@ function install(): void {
     current?.onLeader(leader);
     onLeaderChange.call(this, leader);
   };
-  // What a node has put down about an epoch before it acts on it, also when it does not get as far as committing anything.
+  // Observe the quorum state that a node persists, even if it never commits anything in that epoch.
   const { write } = QuorumStateFile.prototype;
   QuorumStateFile.prototype.write = function (state, ...rest) {
     current?.onLeader({ leaderId: state.leaderId, epoch: state.epoch });

@@ -1,4 +1,4 @@
-/** The simulated machine itself: what it keeps, what it loses, and that the dead stay dead. */
+/** The simulated machine: what survives a power cut, and that dead processes do nothing. */
 import { expect, test } from 'vitest';
 import type { Connection } from '../../src/runtime/runtime.ts';
 import { DiskDirectory } from '../support/sim/disk.ts';
@@ -26,7 +26,7 @@ test('a power cut takes what was not synced, or a part of it, and nothing else',
   for (const text of left) expect(text).toMatch(/^[Xs]ynced(\+?m?o?r?e?|\0*)$/);
 });
 
-test('what is written while a sync is under way is not synced by it', () => {
+test('data written during a sync is not made durable by it', () => {
   const file = new DiskFile();
   file.write(bytes('one'), 0);
   const mark = file.startSync();
@@ -37,7 +37,7 @@ test('what is written while a sync is under way is not synced by it', () => {
   expect(left.every((text) => text.startsWith('one'))).toBe(true);
 });
 
-test('a name is lost with its directory unless that was synced', () => {
+test('a directory entry is lost unless its directory was synced', () => {
   const directory = new DiskDirectory();
   directory.set('kept', new DiskFile());
   directory.sync();
@@ -77,7 +77,7 @@ test('nothing of a process happens after its death', async () => {
   });
 });
 
-test('bytes of a connection arrive in order, through slow links, cuts and processes that stand still', async () => {
+test('bytes arrive in order despite slow links, cuts and paused processes', async () => {
   await outside(() => {
     const world = new World('2');
     const network = new SimNetwork(world);

@@ -1,6 +1,6 @@
 /**
- * Answers read as strictly as our own encoders are held to: not a byte may follow the message. The product's reader
- * ignores such bytes, as Kafka does.
+ * Decodes responses strictly, with no bytes allowed after the message. The product's decoder ignores such bytes, as
+ * Kafka does.
  */
 import { decodeExactly, decodePrefix } from '../../src/protocol/codec.ts';
 import { responseHeaderVersion } from '../../src/protocol/frames.ts';

@@ -1,6 +1,6 @@
 /**
- * Properties are tried with the same cases in every run, since a change is judged by what it does. KTS_TEST_SEED draws others, and
- * a property that fails prints its seed.
+ * Runs property tests with the same cases every time, so that results are reproducible. KTS_TEST_SEED selects other
+ * cases, and a failing property prints its seed.
  */
 import process from 'node:process';
 import fc from 'fast-check';

@@ -1,9 +1,9 @@
 /**
- * Ports for nodes that must be found where their configuration says. They lie below the ports of outgoing connections, so that
- * a node that is away for a while finds its port free when it comes back.
+ * Allocates ports for nodes with fixed addresses. They are below the ephemeral range, so a restarted node finds its
+ * port free.
  *
- * A port is chosen long before its node listens on it, and again while the node is away. So each test file takes blocks of ports,
- * and holds one by listening on its first port: files that run at the same time, also those of other runs, never choose the same.
+ * A port is unused between its allocation and the node's start. Each test file therefore reserves whole blocks by
+ * listening on their first port, so concurrent files and runs never collide.
  */
 import net from 'node:net';
 
@@ -42,7 +42,7 @@ async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
-/** The first of some ports in a row, at most a block of them. */
+/** Returns the first of `count` consecutive ports, at most one block. */
 export async function freePortsInARow(count: number): Promise<number> {
   for (;;) {
     while (left < count) await takeBlock();

@@ -1,4 +1,4 @@
-/** The container image without Docker (image.sh), where the machine lets a test have folders and a network of its own. */
+/** Runs the container image without Docker (image.sh), in private mount and network namespaces. */
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -8,13 +8,13 @@ import { KTS_SOURCE } from './kts-source.ts';
 
 const REPOSITORY = path.resolve(import.meta.dirname, '../..');
 const UNSHARE = ['--mount', '--pid', '--fork', '--kill-child', '--net'];
-/** As in node's own image; platforms choose others. */
+/** The user id of the official Node.js image. Platforms may choose another. */
 const USER = 1000;
 
 /** Each command of a script may start from the sources. */
 export const IMAGE_TIMEOUT_MS = 120_000;
 
-/** What the Dockerfile says of a container, in its last stage. */
+/** Reads the container settings from the last stage of the Dockerfile. */
 function dockerfile() {
   const stage = fs
     .readFileSync(path.join(REPOSITORY, 'Dockerfile'), 'utf8')
@@ -37,8 +37,8 @@ function quoted(word: string): string {
 }
 
 /**
- * `as_user WORDS`, `container [NAME=VALUE…] -- [COMMAND]` as `docker run` starts it, `healthy` as Docker asks, and
- * `until_said TEXT` for what waits for a line of `docker logs`.
+ * Defines the shell functions `as_user ARGS`, `container [NAME=VALUE…] -- [COMMAND]` (like `docker run`), `healthy`
+ * (the health check), and `until_said TEXT` (waits for a log line).
  */
 function prelude(): string {
   const { variables, folder, entryPoint, command, health } = dockerfile();
@@ -69,11 +69,11 @@ until_said() {
 
 export interface ImageRun {
   readonly exitCode: number | null;
-  /** Both outputs. */
+  /** The combined stdout and stderr. */
   readonly text: string;
 }
 
-/** Runs a bash script as root in the laid-out image. Nothing of it is left. */
+/** Runs a bash script as root inside the image layout, and cleans up afterwards. */
 export async function inImage(script: string): Promise<ImageRun> {
   const root = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'kts-image-')));
   const scenario = `${root}.sh`;
@@ -97,7 +97,7 @@ export async function inImage(script: string): Promise<ImageRun> {
   return { exitCode, text };
 }
 
-/** Root on a Linux that allows it; a container without privileges does not. */
+/** Whether namespaces are available, which needs root on Linux outside an unprivileged container. */
 export function hasImage(): boolean {
   const mount = 'mount -t tmpfs kts /mnt && mkdir /mnt/a /mnt/b /mnt/c && ip link set lo up && ';
   const overlay = 'mount -t overlay kts -o lowerdir=/,upperdir=/mnt/a,workdir=/mnt/b /mnt/c';

@@ -1,6 +1,6 @@
 /**
- * What the processes that a test starts shall run: the build, which starts in a fifth of the time, or the sources where one
- * of them has changed since. It is the value of the environment's KTS_SOURCE.
+ * The value of KTS_SOURCE for processes that tests start. It selects the build, which starts five times faster, unless
+ * a source file is newer.
  */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';

@@ -1,17 +1,16 @@
 /**
- * Finds secrets in what a program has said or written, also where they are part of something that was encoded: in base64
- * at each of the three places at which they can begin, in hexadecimal, in the text of an address, of JSON and of a
- * properties file.
+ * Finds secrets in a program's output or files, including encoded forms: base64 at each of its three alignments,
+ * hexadecimal, URL encoding, JSON and properties escapes.
  */
 import { inspect } from 'node:util';
 
 export interface Secret {
-  /** What the secret is, for a report that does not repeat it. */
+  /** A label for reports, which must not repeat the secret. */
   readonly name: string;
   readonly value: string;
 }
 
-/** The characters that the bytes have in base64 whatever stands before and behind them. */
+/** Returns the base64 characters of the bytes that do not depend on the surrounding data. */
 function base64Forms(bytes: Buffer): string[] {
   return [0, 1, 2].map((before) => {
     const text = Buffer.concat([Buffer.alloc(before), bytes])
@@ -37,7 +36,7 @@ function formsOf(value: string): Set<string> {
   ]);
 }
 
-/** Answers for any text which of the secrets it gives away, by their names. */
+/** Returns a function that lists the names of the secrets in a text. */
 export function leakFinder(secrets: readonly Secret[]): (text: string) => string[] {
   const all = secrets.map(({ name, value }) => {
     if (value.length < 12) throw new Error(`${name} is so short that it could be found by chance`);

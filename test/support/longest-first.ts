@@ -1,6 +1,6 @@
 /**
- * The order of test files: named ones are begun first, because one of them would run alone at the end. Files that share the modules
- * of their worker come last, one behind the other, since another file between them would end that worker.
+ * Orders the test files. The named slow files start first, so that none runs alone at the end. Files that share modules
+ * run last and consecutively, because another file in between would end their worker.
  */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 

@@ -1,4 +1,4 @@
-/** A clock that stands still and timers that fire when the test moves it. */
+/** A manual clock whose timers fire when the test advances it. */
 import type { Clock, TimerHandle, Timers } from '../../src/runtime/runtime.ts';
 
 interface Waiting {
@@ -36,12 +36,12 @@ export class ManualTime implements Clock, Timers {
     return this.#waiting.size;
   }
 
-  /** Time passes without the loop: nothing fires until the next `advance`. */
+  /** Advances the time without firing timers until the next `advance`. */
   sleep(ms: number): void {
     this.#nowMs += ms;
   }
 
-  /** Fires what falls due on the way, in order. */
+  /** Advances the time and fires the timers that become due, in order. */
   advance(ms: number): void {
     const end = this.#nowMs + ms;
     for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Sockets without a network: what one side writes, the other receives at once, or when the test says so. `stalled`
- * stands for a peer that does not read: its output stays buffered until `release`.
+ * In-memory sockets. Writes arrive immediately, unless `stalled` simulates a peer that does not read; they are then
+ * buffered until `release`.
  */
 import type { Connection, ListenerHandle, Sockets } from '../../src/runtime/runtime.ts';
 
@@ -12,7 +12,7 @@ export class MemoryConnection implements Connection {
   peer!: MemoryConnection;
   isPaused = false;
   isClosed = false;
-  /** The peer of this side takes nothing. */
+  /** Whether the peer has stopped reading. */
   stalled = false;
   bufferedBytes = 0;
   writes = 0;
@@ -53,7 +53,7 @@ export class MemoryConnection implements Connection {
     if (!this.stalled) this.release();
   }
 
-  /** The peer takes everything that is buffered. */
+  /** Delivers all buffered bytes to the peer. */
   release(): void {
     this.stalled = false;
     const wasLarge = this.bufferedBytes > 65_536;
@@ -112,7 +112,7 @@ export class MemoryConnection implements Connection {
   }
 }
 
-/** The test's end of a connection to a server, with whole frames cut out of what came. */
+/** The client end of a connection, which splits the received bytes into frames. */
 export class MemoryClient {
   readonly own: MemoryConnection;
   readonly server: MemoryConnection;
@@ -134,7 +134,7 @@ export class MemoryClient {
     this.own.write(bytes);
   }
 
-  /** Takes the whole frames that came so far, without their sizes. */
+  /** Removes and returns the complete frames received so far, without their size prefixes. */
   frames(): Buffer[] {
     const frames: Buffer[] = [];
     while (this.received.length >= 4 && this.received.length >= 4 + this.received.readInt32BE(0)) {

@@ -5,7 +5,7 @@ type Attributes = Readonly<Record<string, string | number | boolean>>;
 export interface PushedMetric {
   readonly name: string;
   readonly value: number;
-  /** An integer, where the client has one. */
+  /** Encode the value as an integer. */
   readonly isInteger?: boolean;
   /** Default: a gauge. */
   readonly sum?: 'total' | 'delta';

@@ -1,4 +1,4 @@
-/** One connection to a node, which writes what it is told and reads answers in order: independent of src/client. */
+/** A raw connection that sends requests and reads responses in order, without using src/client. */
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeRequestFrame } from '../../src/protocol/frames.ts';
@@ -50,7 +50,7 @@ export class RawConnection {
     return settle.promise as Promise<Decoded<Res>>;
   }
 
-  /** Bytes as they are, right or wrong. */
+  /** Sends arbitrary bytes. */
   sendBytes(bytes: Uint8Array): void {
     this.#socket.write(bytes);
   }

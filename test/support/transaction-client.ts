@@ -1,7 +1,7 @@
 /**
- * A transactional producer that is small enough to be believed: one request at a time over the codec, with nothing of
- * `src/client/producer`. It speaks as clients do before and after KIP-890. Each call ends with its answer or throws; what a
- * transaction has come to after an error is for its caller to judge.
+ * A minimal transactional producer that sends one request at a time and does not use `src/client/producer`. It supports
+ * the protocols from before and after KIP-890. Each call returns or throws, and the caller decides what an error means
+ * for the transaction.
  */
 import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
@@ -56,7 +56,7 @@ export interface InputOffset {
 }
 
 export interface TransactionalClient {
-  /** Ends what is open under the transactional id, and shuts out who had it before. */
+  /** Aborts any open transaction of this id and fences its previous producer. */
   init(): Promise<void>;
   /** Appends the records as one batch; returns the offset of the first, or -1 where the broker does not know it. */
   send(topic: string, partition: number, records: readonly KeyedRecord[]): Promise<number>;
@@ -177,7 +177,7 @@ export class TransactionClient implements TransactionalClient {
       if (leaderOf() < 0) return [ErrorCode.LEADER_NOT_AVAILABLE, -1];
       const options = { node: leaderOf(), deadline, maxVersion, once: true, operation: 'produce' };
       const answer = (await cluster.call(PRODUCE, request, options)).responses[0]?.partitionResponses[0];
-      // It is there from an earlier attempt, too long ago for the broker to know where.
+      // An earlier attempt wrote the batch, too long ago for the broker to know its offset.
       if (answer?.errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return [0, -1];
       return [answer?.errorCode ?? -1, answer?.baseOffset ?? -1];
     });
@@ -193,7 +193,7 @@ export class TransactionClient implements TransactionalClient {
     });
   }
 
-  /** Until an answer is final, or the time is over. */
+  /** Retries until the response is final or the deadline passes. */
   async #repeat<Out>(
     { request }: { readonly request: { readonly name: string } },
     run: (deadline: Deadline, attempt: number) => Promise<readonly [number, Out]>,

@@ -1,6 +1,6 @@
 /**
- * Recorded runs of Kafka's tools (test/fixtures/transcripts): their reader, and the comparison of what was printed with
- * what was recorded, where placeholders stand for ids, times and addresses.
+ * Reads the recorded runs of Kafka's tools (test/fixtures/transcripts) and compares output with them. Placeholders
+ * match ids, times and addresses.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 export interface TranscriptCase {
   readonly id: string;
   readonly argv: readonly string[];
-  /** How it was ended from outside. */
+  /** How the run was terminated from outside. */
   readonly end: string | undefined;
   readonly stdin: Buffer;
   readonly files: ReadonlyMap<string, string>;
@@ -78,7 +78,7 @@ export function readTranscript(tool: string): TranscriptCase[] {
   return readFileSync(path, 'utf8').split(/^=== /m).slice(1).map(parseCase);
 }
 
-/** What a placeholder stands for in every run; `<BOOTSTRAP>` and the like are replaced before. */
+/** The pattern for each placeholder. `<BOOTSTRAP>` and similar ones are substituted earlier. */
 const PLACEHOLDERS: Readonly<Record<string, string>> = {
   UUID: '[A-Za-z0-9_-]{22}',
   UUID36: '[0-9a-f-]{36}',
@@ -98,7 +98,7 @@ const PLACEHOLDERS: Readonly<Record<string, string>> = {
 
 export type Substitutions = Readonly<Record<string, string>>;
 
-/** `<NAME>` by what it stands for in this run. */
+/** Replaces each `<NAME>` with its value in this run. */
 export function substitute(text: string, values: Substitutions): string {
   return text.replace(/<([A-Z0-9_]+)>/g, (whole, name: string) => {
     if (/^[NZ]\d+$/.test(name)) return name[0]!.toLowerCase().repeat(Number(name.slice(1)));
@@ -108,7 +108,7 @@ export function substitute(text: string, values: Substitutions): string {
 
 function pattern(line: string, values: Substitutions): RegExp {
   const escaped = substitute(line, values).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  // Columns were padded to the real values: blanks compare as runs.
+  // Columns were padded for the original values, so any run of spaces matches.
   const source = escaped
     .replace(/<([A-Z0-9_]+)>/g, (whole, name: string) => PLACEHOLDERS[name] ?? whole)
     .replace(/ +/g, ' +');
@@ -119,11 +119,11 @@ function pattern(line: string, values: Substitutions): RegExp {
 const NOISE = /^<(?:USAGE|DESCRIPTION|REBALANCE-HINT|HELP)|^\t<STACK>|^Caused by: |^ at \[Source/;
 const STACK_HEAD = /^(?:Exception in thread "main" )?(?:[a-z]+\.)+[A-Z]\w+(?:Exception|Error): /;
 
-/** The lines of stderr that we print too: one line where Kafka prints a stack trace. */
+/** Returns the stderr lines that kts must print too. A stack trace counts as its first line. */
 export function expectedErrors(lines: readonly string[]): string[] {
   const kept = lines.filter((line) => !NOISE.test(line));
   while (kept.at(-1) === '') kept.pop();
-  // The message, and then the same again as the head of its stack trace.
+  // Drop a message that is repeated as the head of its stack trace.
   return kept.filter(
     (line, i) =>
       !(
@@ -139,7 +139,7 @@ export interface Difference {
   readonly actual: readonly string[];
 }
 
-/** Undefined when they agree. `anyOrder`: the lines may come in any order. */
+/** Returns the difference, or undefined if the lines match. */
 export function compareLines(
   expected: readonly string[],
   actual: readonly string[],

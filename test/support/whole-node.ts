@@ -1,6 +1,6 @@
 /**
- * All code of a node. A node loads its halves as it starts, and the rest behind that. Tests that import this file have the
- * code beforehand: it takes longer here than in the build, and a simulation has no turn of the loop for it.
+ * Preloads all the code of a node, which normally loads it lazily. Loading is slower from the sources than from the
+ * build, and a simulation has no event-loop turn for it.
  */
 import '../../src/broker/handlers/admin-apis.ts';
 import '../../src/controller/handlers/controller-handlers.ts';

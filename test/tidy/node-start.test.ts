@@ -1,11 +1,11 @@
 /**
- * What a plain node loads before it answers its first client. Each kilobyte of code costs every start of every node; what
- * clients ask for later is loaded behind the start (docs/internals/architecture.md, "Start and stop").
+ * Checks what a plain node loads before it serves its first client. Every kilobyte slows every start, so code for later
+ * requests is loaded afterwards (docs/internals/architecture.md, "Start and stop").
  */
 import { expect, it } from 'vitest';
 import { readSource } from './tree.ts';
 
-/** The command, and what `server/node` imports for a node of both roles. */
+/** The command, and the modules that `server/node` imports for a combined node. */
 const ENTRIES = [
   'src/entry/start.ts',
   'src/commands/server-start/command.ts',
@@ -13,10 +13,10 @@ const ENTRIES = [
   'src/server/controller/controller-node.ts',
 ];
 
-/** A ratchet, in kilobytes of code: it only goes down. */
+/** The budget for the start path, in kilobytes of source code. */
 const MOST_KILOBYTES = 1_450;
 
-/** Each is asked for by a listener, a client or a group. */
+/** Code that is needed only by particular listeners, clients or groups. */
 const LATER = [
   /^src\/coordinator\/(?:group|transaction|share)\//,
   /^src\/broker\/handlers\/(?:group|transaction|share)\//,
@@ -37,12 +37,12 @@ function loadedWith(entries: readonly string[]): ReadonlyMap<string, readonly st
   return loaded;
 }
 
-/** Without comments and space, which the build leaves out. */
+/** Counts the bytes without comments and whitespace, which the build removes. */
 function codeBytes(name: string): number {
   return readSource(name).text.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*|^\s+/gm, '').length;
 }
 
-it('a node starts without what somebody has to ask for', () => {
+it('a node starts without loading optional code', () => {
   const loaded = loadedWith(ENTRIES);
   const early = [...loaded].filter(([name]) => LATER.some((pattern) => pattern.test(name)));
   expect(early.map(([name, way]) => [...way.slice(-2), name].join(' → '))).toEqual([]);

@@ -1,10 +1,10 @@
 /**
- * The rules about the tree, as data: who may import whom, what is banned outside its home, how long a file may get.
- * tidy.test.ts holds the tree against them. A rule is changed here, with its reason, or not at all.
+ * The structural rules of the source tree as data: allowed imports, banned calls and size limits. tidy.test.ts enforces
+ * them. Give a reason when you change a rule.
  */
 
 const LOWER = ['base', 'runtime', 'protocol', 'config'] as const;
-/** What speaks over connections. */
+/** The layers that can use the network. */
 const SPEAKING = [...LOWER, 'security', 'network'] as const;
 const ENGINE = ['storage', 'raft', 'metadata', 'controller', 'coordinator', 'broker', 'server'] as const;
 
@@ -33,17 +33,17 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   commands: [...SPEAKING, 'client', 'admin', 'sources', 'web', 'console', 'zookeeper'],
 };
 
-/** Folders of which only the types may be imported: metadata listens to raft through raft's own interface. */
+/** Folders from which only types may be imported. Metadata implements raft's listener interface. */
 export const TYPES_OF: Readonly<Record<string, readonly string[]>> = { metadata: ['raft'] };
 
-/** What a part of a folder may import beyond the rest of it: handlers are rows of the listener's table. */
+/** Additional imports allowed for a subfolder. Request handlers need the network's row types. */
 export const BEYOND: Readonly<Record<string, readonly string[]>> = {
   'src/controller/handlers/': ['network', 'handlers'],
   // The metadata shell shows the image that these two read from files.
   'src/commands/metadata-shell/': ['metadata', 'raft'],
 };
 
-/** Files beside the folders: the command path and the public modules. */
+/** The folders that each file in src/entry may import. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
   'client.ts': [...SPEAKING, 'client', 'admin'],
@@ -58,7 +58,7 @@ export const ENGINE_COMMANDS: ReadonlySet<string> = new Set([
   'storage',
   // Formats the nodes of a new cluster; its other subcommands load nothing of it.
   'cluster',
-  // Names levels as releases of Kafka do.
+  // Needs the mapping from Kafka releases to feature levels.
   'features',
   'dump-log',
   'metadata-shell',
@@ -70,9 +70,9 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol'],
   snappy: ['protocol'],
   'lz4-napi': ['protocol'],
-  // consumer-groups says whether brokers would take an expression.
+  // consumer-groups validates regexes as the brokers would.
   re2js: ['runtime', 'coordinator', 'commands'],
-  // Its parts: the whole takes half as long again to load.
+  // Imported by module, because the whole package takes 50% longer to load.
   '@oclif/core/command': ['console'],
   '@oclif/core/config': ['console'],
   '@oclif/core/flags': ['console'],
@@ -87,7 +87,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ora: ['console', 'commands'],
 };
 
-/** Node's modules without a door to the outside; every other one belongs to src/runtime. */
+/** Built-in modules without I/O. All others may be imported only in src/runtime. */
 export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
   'node:path',
   'node:buffer',
@@ -98,7 +98,10 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
   'node:url',
 ]);
 
-/** Doors outside src/runtime: the console's output and input are the descriptors of the terminal; native codecs are required. */
+/**
+ * Exceptions that allow I/O modules outside src/runtime: the console uses the standard descriptors, and native codecs
+ * need `require`.
+ */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/console/output.ts': ['node:fs', 'node:tty'],
   'src/console/input.ts': ['node:fs'],
@@ -152,7 +155,7 @@ export const BANS: readonly Ban[] = [
 
 export const MAX_LINES = 600;
 
-/** Data, where a file is as long as its facts. */
+/** Data files, which are exempt from the size limit. */
 export const DATA_FILES: readonly RegExp[] = [
   /^src\/protocol\/messages\//,
   /^src\/protocol\/records\//,
@@ -162,13 +165,13 @@ export const DATA_FILES: readonly RegExp[] = [
   /\/(?:fixtures|golden|facts)\//,
 ];
 
-/** A ratchet: files that crossed the limit, with the length they have. They may shrink, never grow. */
+/** Files above the limit, with their current length. They may shrink but not grow. */
 export const LONG_FILES: Readonly<Record<string, number>> = {};
 
-/** What others can do with a class is what a reader has to learn of it. */
+/** The limit on public members keeps a class easy to learn. */
 export const MAX_PUBLIC_MEMBERS = 20;
 
-/** A ratchet, by class: these may lose public members, never gain any. */
+/** Classes above the limit, with their current count. They may lose public members but not gain any. */
 export const WIDE_CLASSES: Readonly<Record<string, number>> = {
   Admin: 37,
   BrokerConfig: 40,
@@ -186,14 +189,14 @@ export const WIDE_CLASSES: Readonly<Record<string, number>> = {
   UnifiedLog: 49,
 };
 
-/** What `start` loads before it knows the command must stay small: none of these on its static imports. */
+/** Modules that `start` must not import statically, because it runs before the command is known. */
 export const NOT_AT_START: readonly RegExp[] = [
   /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora)$/,
   /^node:(?:crypto|zlib|sqlite|child_process|worker_threads|tls|http|https)$/,
   /^src\/(?:client|network|protocol\/messages|storage|server|broker|controller|zookeeper)\//,
 ];
 
-/** Traces of one machine. Spelled apart, so that this file does not hold them itself. */
+/** Paths and hosts of a particular machine. The patterns are split so that this file does not match them. */
 export const MACHINE_TRACES: readonly RegExp[] = [
   new RegExp(['', 'work', '(?:main|shared|\\.library|\\.mirror)'].join('/')),
   new RegExp(['', 'tmp', 'team'].join('/')),

@@ -1,4 +1,4 @@
-/** The tree keeps its own rules: layers, bans, sizes, names. Each message says what to do instead. */
+/** Enforces the layers, bans, sizes and names in rules.ts. Each failure says what to do instead. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -61,7 +61,7 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('packages and Node modules are imported at their home only', () => {
+  it('packages and Node modules are imported only where they are allowed', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       const own = folderOf(file.path);
@@ -138,7 +138,7 @@ function findCycles(): string[] {
 }
 
 describe('bans', () => {
-  it('the outside is reached through src/runtime', () => {
+  it('I/O, time and randomness go through src/runtime', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       for (const ban of BANS) {
@@ -152,7 +152,7 @@ describe('bans', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('each ban catches what it names and lets its neighbours be', () => {
+  it('each ban matches its target and not similar code', () => {
     const banned = [
       'Date.now()',
       'new Date()',
@@ -174,7 +174,7 @@ describe('bans', () => {
     expect(free.filter(hit)).toEqual([]);
   });
 
-  it('no file of the tree holds traces of one machine', () => {
+  it('no file contains machine-specific paths or hosts', () => {
     const text =
       /\.(?:ts|js|mjs|json|md|yml|yaml|xml|sh|txt)$|(?:^|\/)(?:Dockerfile|run|\.npmrc|\.gitignore|\.dockerignore)$/;
     const wrong: string[] = [];
@@ -214,8 +214,8 @@ describe('files', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('are not torn in two to stay under it', () => {
-    // A piece that one file alone imports, and that needs that file in turn, is a part of it.
+  it('are not split artificially to meet the limit', () => {
+    // A file that has one importer and imports it back is really a part of that importer.
     const importersOf = (name: string) =>
       sources.filter((file) => file.imports.some(({ target }) => target === name)).map((file) => file.path);
     const wrong: string[] = [];
@@ -231,7 +231,7 @@ describe('files', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('have classes that a reader can learn', () => {
+  it('have classes with a limited number of public members', () => {
     const wrong: string[] = [];
     const widths = new Map<string, number>();
     for (const file of sources) {
@@ -259,7 +259,7 @@ describe('files', () => {
     );
   });
 
-  it('are no barrels, but for the public modules', () => {
+  it('are not barrels, except for the entry points', () => {
     const isBarrel = (file: SourceFile) => {
       const rest = file.code.replace(/^export\s+(?:type\s+)?(?:\*|\{[^}]*\})[^;]*;/gm, '').trim();
       return rest === '' && /^export\s/m.test(file.text);
@@ -269,7 +269,7 @@ describe('files', () => {
   });
 });
 
-describe('the reader of the tree', () => {
+describe('the source reader', () => {
   it('blanks comments, strings and patterns, and keeps the lines', () => {
     const text = "const a = 'process.exit'; // Date.now()\nconst b = /console.log/;\n/* eval(\n */ f(a / b, c / d);\n";
     expect(blank(text).split('\n').length).toBe(text.split('\n').length);
@@ -284,7 +284,7 @@ describe('the reader of the tree', () => {
     expect(publicMembers(text)).toEqual([{ name: 'A', members: ['a', 'b', 'c', 'd'] }]);
   });
 
-  it('tells value, type and dynamic imports apart', () => {
+  it('distinguishes value, type and dynamic imports', () => {
     const text = [
       "import { a } from './a.ts';",
       "import type { B } from '../b/b.ts';",

@@ -44,7 +44,7 @@ export function listFiles(directory: string): string[] {
 const TOKEN =
   /\/\/[^\n]*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`|(?<=[(,=:[!&|?{};+]\s*|\breturn\s+|^\s*)\/(?![*/])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+\/[a-z]*/gm;
 
-/** Template literals are blanked with what they interpolate: a ban hidden there is for the reader to find. */
+/** Replaces comments, strings and regexes with spaces. Template literals are blanked including their interpolations. */
 export function blank(text: string): string {
   return text.replace(TOKEN, (token) => token.replace(/[^\n]/g, ' '));
 }
@@ -91,7 +91,7 @@ const CLASS = /^(?:export )?(?:default )?(?:abstract )?class (\w+)[\s\S]*?^\}/gm
 const MEMBER =
   /^ {2}(?:(?:static|readonly|async|override|abstract|get|set|accessor|declare) )*\*?([A-Za-z_]\w*)(?=[?!]?\s*[(:<=;])/gm;
 
-/** The classes at the top of a file, as the formatter lays them out, with the names of what is neither `#own` nor the constructor. */
+/** Returns the top-level classes of a formatted file with their members, except `#private` ones and the constructor. */
 export function publicMembers(code: string): { readonly name: string; readonly members: readonly string[] }[] {
   return [...code.matchAll(CLASS)].map(([body, name]) => {
     const names = new Set([...body.matchAll(MEMBER)].map((match) => match[1] as string));

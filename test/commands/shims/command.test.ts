@@ -6,7 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
-import { KTS } from '../../support/own-user.ts';
+import { KTS } from '../../support/process-isolation.ts';
 
 let root: string;
 

@@ -1,4 +1,4 @@
-/** Three real processes, of which one after the other is killed while an administrator goes on. */
+/** Three real nodes are killed in turn while an admin client keeps working. */
 import process from 'node:process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/entry/client.ts';
@@ -20,11 +20,11 @@ afterAll(async () => {
   await cluster?.close();
 });
 
-it('goes on with what the controller does when that broker is killed', { timeout: 120_000 }, async () => {
+it('retries controller operations when the chosen broker is killed', { timeout: 120_000 }, async () => {
   const { admin } = client;
   await client.createTopics([{ name: 'moved', partitions: 3, replicationFactor: 3 }]);
   for (let round = 0; round < 3; round++) {
-    // Whom the client takes for the controller: the broker that it asks for elections.
+    // The client treats the broker that it sends elections to as the controller.
     await admin.electLeaders('preferred', null);
     const victim = cluster.nodes.find(({ id }) => id === admin.cluster.metadata.controllerId);
     if (victim === undefined) throw new Error(`no node ${admin.cluster.metadata.controllerId}`);

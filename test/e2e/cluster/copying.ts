@@ -1,6 +1,6 @@
 /**
- * Copiers read one topic and write another in transactions, while they and the nodes are killed one after the other. In
- * the end the copy has every record of the original exactly once, and nothing else.
+ * Copiers read one topic and write another in transactions while they and the nodes are killed in turn. The copy must
+ * contain every original record exactly once.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
@@ -19,7 +19,7 @@ const PROPERTIES = {
   'transaction.state.log.min.isr': '2',
 };
 /** Longer than any transaction and session lasts. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export interface CopyingOptions {
   readonly minutes: number;
@@ -70,7 +70,7 @@ function seeded(seed: number): (limit: number) => number {
   };
 }
 
-/** Numbers in order until it is told to stop; returns how many. */
+/** Produces consecutive numbers until stopped, and returns their count. */
 async function produce(client: Client, isOver: () => boolean): Promise<number> {
   const producer = client.producer();
   let next = 0;
@@ -90,9 +90,9 @@ async function copies(client: Client, count: number): Promise<Map<string, number
   const reader = client.consumer({ readCommitted: true });
   reader.assign(Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: 'copies', partition, offset: 0 })));
   const found = new Map<string, number>();
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = Date.now() + TIMEOUT_MS;
   let quietSince = Date.now();
-  // Copies that are too many would come behind the last one that is missing.
+  // Keep reading for a while, because duplicates would follow the last missing copy.
   while (Date.now() < deadline && (found.size < count || Date.now() - quietSince < 5_000)) {
     const records = await reader.poll(500);
     if (records.length > 0) quietSince = Date.now();
@@ -127,7 +127,7 @@ export async function copying({ minutes, seed, engines, say }: CopyingOptions): 
         await sleep(random(2_000));
         node?.start();
         await node?.untilReady();
-        await cluster.probe.untilWhole(cluster.brokers.length, 90_000);
+        await cluster.probe.untilHealthy(cluster.brokers.length, 90_000);
       }
       kills++;
     }

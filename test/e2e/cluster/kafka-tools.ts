@@ -1,7 +1,7 @@
 /**
- * Apache Kafka's own tools on a cluster of three: describe with its filters while a node is away, reassignment from plan
- * to cancel, elections, quorum, features, log directories, verifiable clients through a rolling restart, and the tool
- * that compares replicas. On Kafka's engine the same script says whether the script is right.
+ * Runs Apache Kafka's tools on a three-node cluster: describe filters with a node down, reassignment, elections,
+ * quorum, features, log directories, verifiable clients during a rolling restart, and replica verification. Running it
+ * on Kafka validates the script.
  */
 
 import { spawn } from 'node:child_process';
@@ -14,11 +14,11 @@ import { type Engine, kafkaJars, TestCluster } from './support/nodes.ts';
 import { Window } from './support/terminal.ts';
 import { verifyBytes } from './support/verify.ts';
 
-type Say = (line: string) => void;
+type AcknowledgeType = (line: string) => void;
 
 type JavaArguments = (tool: string, words: readonly string[]) => string[];
 
-const PATIENCE_MS = 40_000;
+const TIMEOUT_MS = 40_000;
 const BACKGROUND = {
   'verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
   'verifiable-consumer': 'org.apache.kafka.tools.VerifiableConsumer',
@@ -27,12 +27,12 @@ const BACKGROUND = {
 
 class Bench {
   readonly cluster: TestCluster;
-  readonly say: Say;
+  readonly say: AcknowledgeType;
   readonly #tools: ToolLoop;
   readonly #windows: Window[] = [];
   readonly #javaArguments: JavaArguments;
 
-  constructor(cluster: TestCluster, tools: ToolLoop, say: Say, javaArguments: JavaArguments) {
+  constructor(cluster: TestCluster, tools: ToolLoop, say: AcknowledgeType, javaArguments: JavaArguments) {
     this.#javaArguments = javaArguments;
     this.cluster = cluster;
     this.#tools = tools;
@@ -62,13 +62,13 @@ class Bench {
     return { code, text: `${stdout}${stderr}` };
   }
 
-  /** Until it prints what is wanted, and ends well; shows the last time. */
+  /** Repeats the tool until it succeeds with the expected output, and shows the last run. */
   async run(tool: string, words: string, wanted: RegExp | ((text: string) => boolean) = /(?:)/): Promise<string> {
-    const isSo = typeof wanted === 'function' ? wanted : (text: string) => wanted.test(text);
-    const deadline = Date.now() + PATIENCE_MS;
+    const condition = typeof wanted === 'function' ? wanted : (text: string) => wanted.test(text);
+    const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
       const { code, text } = await this.once(tool, words);
-      if (code === 0 && isSo(text)) {
+      if (code === 0 && condition(text)) {
         this.say(`$ kafka-${tool}.sh ${words}`);
         if (text.trim() !== '') this.say(text.trimEnd());
         return text;
@@ -78,7 +78,7 @@ class Bench {
     }
   }
 
-  /** In a machine of its own, since it goes on. */
+  /** Starts a long-running tool in its own JVM. */
   start(tool: keyof typeof BACKGROUND, words: string): Window {
     this.say(`$ kafka-${tool}.sh ${words}          # goes on`);
     const named = tool === 'replica-verification' ? '--broker-list' : '--bootstrap-server';
@@ -94,7 +94,7 @@ class Bench {
   }
 }
 
-/** One partition's line of describe. */
+/** Returns the line of one partition in the describe output. */
 function line(topic: string, partition: number): string {
   return `Topic: ${topic}\tPartition: ${partition}\t`;
 }
@@ -167,7 +167,7 @@ async function reassignment(bench: Bench): Promise<void> {
   await bench.run('topics', '--describe --topic moved', (text) =>
     [...text.matchAll(/Isr: ([\d,]+)/g)].every(([, isr]) => [...(isr as string).split(',')].sort().join() === '2,3'),
   );
-  // Slow enough that it is still going on when it is called off.
+  // Slow enough to be still in progress when it is cancelled.
   const back = bench.file('back.json', {
     version: 1,
     partitions: [0, 1].map((partition) => ({ topic: 'moved', partition, replicas: [1, 2] })),
@@ -211,7 +211,7 @@ async function rollingRestart(bench: Bench): Promise<void> {
     const stopped = performance.now();
     node.start();
     await node.untilReady();
-    await cluster.probe.untilWhole(3);
+    await cluster.probe.untilHealthy(3);
     const [down, up] = [stopped - began, performance.now() - stopped].map((ms) => (ms / 1000).toFixed(1));
     bench.say(`# ${node.name} stopped in ${down} s, was back and in every Isr ${up} s later`);
   }
@@ -219,7 +219,7 @@ async function rollingRestart(bench: Bench): Promise<void> {
   const sent = eventsOf(producer.stdout);
   const acked = sent.find(({ name }) => name === 'tool_data')?.acked ?? 0;
   const errors = sent.filter(({ name }) => name === 'producer_send_error').length;
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = Date.now() + TIMEOUT_MS;
   const consumed = () =>
     eventsOf(consumer.stdout)
       .filter(({ name }) => name === 'records_consumed')
@@ -228,7 +228,7 @@ async function rollingRestart(bench: Bench): Promise<void> {
   const read = consumed();
   await consumer.close();
   bench.say(`# ${acked} records acknowledged, ${errors} refused, ${read} consumed`);
-  // It does not try again by itself: a record that met a moved leader is refused, and said to be.
+  // The producer does not retry, so it reports an error for a record that met a leader change.
   if (acked + errors !== VERIFIED || read < acked) throw new Error('records were lost');
   if (errors > VERIFIED / 50) throw new Error('too many records were refused');
 }
@@ -236,7 +236,7 @@ async function rollingRestart(bench: Bench): Promise<void> {
 async function replicaVerification(bench: Bench): Promise<void> {
   bench.say('\n## replica-verification\n');
   const running = bench.start('replica-verification', '--topics-include rolled|moved|r3 --report-interval-ms 500');
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = Date.now() + TIMEOUT_MS;
   let text = '';
   while ((text.match(/max lag is 0 /g)?.length ?? 0) < 3) {
     if (Date.now() > deadline) throw new Error(`no clean report: ${text}`);
@@ -248,9 +248,9 @@ async function replicaVerification(bench: Bench): Promise<void> {
   if (/has same number of|differs|mismatch|checksum/i.test(text)) throw new Error(`replicas differ: ${text}`);
 }
 
-export async function kafkaTools(engines: readonly Engine[], say: Say): Promise<void> {
+export async function kafkaTools(engines: readonly Engine[], say: AcknowledgeType): Promise<void> {
   process.env['KTS_TEST_KAFKA_JARS'] = kafkaJars();
-  // They look for the jars when they are loaded.
+  // These modules look for the jars when they are loaded.
   const { ToolLoop } = await import('../conformance/support/tool-loop.ts');
   const { javaArguments } = await import('../conformance/support/tools.ts');
   const cluster = await TestCluster.start({ nodes: engines.map((engine, at) => ({ id: at + 1, engine })) });

@@ -1,8 +1,7 @@
 /**
- * Clusters of kts and Apache Kafka together, in the order in which a cluster would be moved: brokers of Kafka under a kts
- * controller, a kts broker in a quorum of Kafka, a kts voter in a quorum of Kafka. In each the nodes are killed one after
- * the other under producers, consumers and groups; then every acknowledgement is there, and all replicas and metadata
- * logs are the same, byte by byte.
+ * Mixed clusters in the order of a migration: Kafka brokers with a kts controller, a kts broker with a Kafka quorum,
+ * and a kts voter in a Kafka quorum. Nodes are killed in turn under load. Every acknowledged record must survive, and
+ * all replicas and metadata logs must be identical.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AckedProducers } from './support/acked-producer.ts';
@@ -14,13 +13,13 @@ import { TailReaders } from './support/tail-reader.ts';
 import { TransactionLoad } from './support/transaction-load.ts';
 import { verifyBytes } from './support/verify.ts';
 
-type Say = (line: string) => void;
+type AcknowledgeType = (line: string) => void;
 
 const TOPICS = [{ name: 'mixed', partitions: 4 }];
 const PROPERTIES = {
   'min.insync.replicas': '2',
   'replica.lag.time.max.ms': '10000',
-  // Of both, some partitions are led by kts and some by Kafka.
+  // Both internal topics get partitions that kts leads and partitions that Kafka leads.
   'offsets.topic.num.partitions': '4',
   'transaction.state.log.num.partitions': '4',
 };
@@ -30,11 +29,11 @@ export interface MixedDrill {
   readonly name: string;
   readonly what: string;
   readonly plan: ClusterPlan;
-  /** Changes the nodes' files before they start. What it returns is called whenever all nodes are up. */
-  readonly prepare?: (cluster: TestCluster) => Promise<(say: Say) => Promise<void>>;
+  /** Edits the nodes' files before they start. The returned function runs whenever all nodes are up. */
+  readonly prepare?: (cluster: TestCluster) => Promise<(say: AcknowledgeType) => Promise<void>>;
 }
 
-/** The leaders of the topic's partitions by engine, so that it is seen that both engines lead. */
+/** Counts the partition leaders per engine, to show that both engines lead. */
 async function leaders(cluster: TestCluster): Promise<string> {
   const partitions = await cluster.probe.partitions(TOPICS.map(({ name }) => name));
   const count = (engine: string) => partitions.filter(({ leader }) => cluster.node(leader).engine === engine).length;
@@ -46,17 +45,17 @@ async function killAndReturn(cluster: TestCluster, node: ClusterNode, producers:
   const began = performance.now();
   await node.kill();
   await sleep(1_500);
-  // Without it, those that are left must do.
+  // The remaining nodes must keep serving.
   if (cluster.brokers.filter(({ isRunning }) => isRunning).length >= 2) await producers.progress().catch(() => {});
   node.start();
   await node.untilReady();
-  await cluster.probe.untilWhole(cluster.brokers.length);
+  await cluster.probe.untilHealthy(cluster.brokers.length);
   await producers.progress();
   const gap = seconds(producers.longestGapMs);
   return `${node.name} was killed and is back in every Isr after ${seconds(performance.now() - began)} s, longest wait ${gap} s`;
 }
 
-async function drill({ name, what, plan, prepare }: MixedDrill, rounds: number, say: Say): Promise<void> {
+async function drill({ name, what, plan, prepare }: MixedDrill, rounds: number, say: AcknowledgeType): Promise<void> {
   say(`\n## ${name}: ${what}\n`);
   const cluster = await TestCluster.make(plan);
   try {
@@ -65,7 +64,7 @@ async function drill({ name, what, plan, prepare }: MixedDrill, rounds: number, 
     const { probe } = cluster;
     const replicas = Math.min(3, cluster.brokers.length);
     await probe.createTopics(TOPICS.map((topic) => ({ ...topic, replicas })));
-    await probe.untilWhole(cluster.brokers.length);
+    await probe.untilHealthy(cluster.brokers.length);
     const producers = new AckedProducers({ probe, topics: TOPICS, pauseMs: 20, recordBytes: 200 });
     const readers = new TailReaders(probe, TOPICS);
     const groups = new GroupLedgers(probe, 'mixed', 3);
@@ -187,6 +186,6 @@ export const MIXED: readonly MixedDrill[] = [
   },
 ];
 
-export async function mixed(only: readonly string[] | undefined, rounds: number, say: Say): Promise<void> {
+export async function mixed(only: readonly string[] | undefined, rounds: number, say: AcknowledgeType): Promise<void> {
   for (const one of MIXED) if (only === undefined || only.includes(one.name)) await drill(one, rounds, say);
 }

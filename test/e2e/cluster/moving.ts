@@ -13,7 +13,7 @@ import { verifyAcknowledged } from './support/read-back.ts';
 import { TailReaders } from './support/tail-reader.ts';
 import { verifyBytes } from './support/verify.ts';
 
-type Say = (line: string) => void;
+type AcknowledgeType = (line: string) => void;
 
 const PAGE = path.resolve(import.meta.dirname, '../../../docs/guides/migration.md');
 const TOPICS = [{ name: 'moving', partitions: 4 }];
@@ -37,10 +37,10 @@ function commandsOf(heading: string): string[] {
 
 class Mover {
   readonly cluster: TestCluster;
-  readonly say: Say;
+  readonly say: AcknowledgeType;
   readonly #bin: string;
 
-  constructor(cluster: TestCluster, say: Say) {
+  constructor(cluster: TestCluster, say: AcknowledgeType) {
     this.cluster = cluster;
     this.say = say;
     this.#bin = path.join(cluster.directory, 'bin');
@@ -55,7 +55,7 @@ class Mover {
     fs.writeFileSync(path.join(this.#bin, name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
   }
 
-  /** Runs the commands below a heading; `start` and `stop` are what they mean in this drill. */
+  /** Runs the commands under a heading. `start` and `stop` replace the commands that manage processes. */
   async follow(
     heading: string,
     variables: Readonly<Record<string, string>>,
@@ -83,7 +83,7 @@ class Mover {
 
   async #shell(script: string, variables: Readonly<Record<string, string>>): Promise<void> {
     const env = { ...process.env, ...variables, PATH: `${this.#bin}:${process.env['PATH']}` };
-    // One terminal: what was set before is there.
+    // Preserve shell variables between commands, as in one terminal.
     const memory = path.join(this.cluster.directory, 'terminal');
     const whole = `[ -f '${memory}' ] && . '${memory}'\n${script}\ndeclare -p DIRECTORY > '${memory}' 2> /dev/null || :`;
     const child = spawn('bash', ['-euo', 'pipefail', '-c', whole], {
@@ -125,7 +125,7 @@ async function replace(mover: Mover, old: ClusterNode, newId: number, engine: En
   cluster.forget(old);
 }
 
-/** The other program goes on with a node's directories. */
+/** Restarts a node's directories with the other engine. */
 async function exchange(mover: Mover, node: ClusterNode, engine: Engine): Promise<void> {
   const { cluster, say } = mover;
   say(`\n# ${node.name} is exchanged in place for ${engine}`);
@@ -139,7 +139,7 @@ async function exchange(mover: Mover, node: ClusterNode, engine: Engine): Promis
     },
   } as unknown as ClusterNode;
   await mover.follow('In place', variables, { start: node, stop });
-  await cluster.probe.untilWhole(cluster.brokers.length);
+  await cluster.probe.untilHealthy(cluster.brokers.length);
 }
 
 async function exchangeAll(mover: Mover, engine: Engine): Promise<void> {
@@ -148,7 +148,7 @@ async function exchangeAll(mover: Mover, engine: Engine): Promise<void> {
   for (const node of order) await exchange(mover, node, engine);
 }
 
-export async function moving(say: Say): Promise<void> {
+export async function moving(say: AcknowledgeType): Promise<void> {
   const cluster = await TestCluster.start({
     properties: { 'min.insync.replicas': '2' },
     nodes: [1, 2, 3].map((id) => ({ id, engine: 'kafka' as const })),
@@ -156,7 +156,7 @@ export async function moving(say: Say): Promise<void> {
   try {
     const { probe } = cluster;
     await probe.createTopics(TOPICS.map((topic) => ({ ...topic, replicas: 3 })));
-    await probe.untilWhole(3);
+    await probe.untilHealthy(3);
     const producers = new AckedProducers({ probe, topics: TOPICS, pauseMs: 20, recordBytes: 200 });
     const readers = new TailReaders(probe, TOPICS);
     const groups = new GroupLedgers(probe, 'moving', 3);

@@ -1,4 +1,4 @@
-/** The comparison of replicas sees a byte that differs, a batch too many, and replicas that begin later. */
+/** The replica comparison detects a differing byte and an extra batch, and tolerates different start offsets. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -15,7 +15,7 @@ beforeEach(() => {
 
 afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
-/** A record a batch, with the offsets from `first` to before `end`. */
+/** Writes one record per batch, with offsets from `first` up to but excluding `end`. */
 function replica(name: string, first: number, end: number, change: (bytes: Buffer) => void = () => {}) {
   const directory = path.join(root, name);
   fs.mkdirSync(directory);
@@ -26,7 +26,7 @@ function replica(name: string, first: number, end: number, change: (bytes: Buffe
   });
   const whole = Buffer.concat(batches);
   change(whole);
-  // Zeros behind the last batch: space that was taken before it was needed.
+  // Preallocated zeros after the last batch.
   fs.writeFileSync(
     path.join(directory, `${String(first).padStart(20, '0')}.log`),
     Buffer.concat([whole, Buffer.alloc(100)]),
@@ -34,20 +34,20 @@ function replica(name: string, first: number, end: number, change: (bytes: Buffe
   return { name, path: directory };
 }
 
-describe('replicas are compared', () => {
-  it('and are the same from where the last of them begins', () => {
+describe('the replica comparison', () => {
+  it('starts at the highest start offset', () => {
     expect(compareReplicas([replica('a', 0, 10), replica('b', 4, 10)], ALL).batches).toBe(6);
   });
 
-  it('up to the end that is given', () => {
+  it('stops at the given end offset', () => {
     expect(compareReplicas([replica('a', 0, 10), replica('b', 0, 8)], 8).batches).toBe(8);
   });
 
-  it('and one that lacks a batch is seen', () => {
+  it('detects a missing batch', () => {
     expect(() => compareReplicas([replica('a', 0, 10), replica('b', 0, 9)], ALL)).toThrow(/b none/);
   });
 
-  it('and one that differs in a byte is seen', () => {
+  it('detects a differing byte', () => {
     const changed = replica('b', 0, 10, (bytes) =>
       bytes.writeUInt8(bytes.readUInt8(bytes.length - 2) ^ 1, bytes.length - 2),
     );

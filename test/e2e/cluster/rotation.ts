@@ -1,6 +1,6 @@
 /**
- * Faults in rotation over a cluster of three real processes, while idempotent producers, consumers, groups and an
- * administrator go on; at the end every acknowledgement is held against the cluster, and the replicas against each other.
+ * Applies faults in rotation to three real nodes while producers, consumers, groups and an admin client run. At the end
+ * it verifies every acknowledgement and compares the replicas.
  */
 import process from 'node:process';
 import { AckedProducers } from './support/acked-producer.ts';
@@ -17,9 +17,9 @@ import { verifyBytes } from './support/verify.ts';
 export interface RotationOptions {
   readonly minutes: number;
   readonly seed: number;
-  /** Of node 1, 2, 3 and so on. */
+  /** The engine of each node, by id. */
   readonly engines: readonly Engine[];
-  /** Of each node; all are broker and controller when it is left out. */
+  /** The roles of each node. By default every node is both broker and controller. */
   readonly roles?: readonly Roles[] | undefined;
   readonly quorum?: 'static' | 'dynamic';
   /** Only faults whose names contain one of these. */
@@ -85,8 +85,8 @@ async function rotate(options: RotationOptions, context: FaultContext, producers
     const what = await fault.strike(context);
     const struck = performance.now();
     await producers.progress();
-    await cluster.probe.untilWhole(cluster.brokers.length, 90_000);
-    // Every other time the preferred leaders take over again, so that leaders are spread when the next fault comes.
+    await cluster.probe.untilHealthy(cluster.brokers.length, 90_000);
+    // Sometimes elect the preferred leaders, so that leadership is spread before the next fault.
     if (random() < 0.5) await cluster.probe.electPreferred();
     count++;
     const healed = seconds(performance.now() - struck);
@@ -98,7 +98,7 @@ async function rotate(options: RotationOptions, context: FaultContext, producers
   return count;
 }
 
-/** Rejects with the first thing that does not hold. */
+/** Rejects with the first violated guarantee. */
 export async function rotation(options: RotationOptions): Promise<void> {
   const { say, seed } = options;
   const { engines, roles, quorum = 'dynamic' } = options;
@@ -112,7 +112,7 @@ export async function rotation(options: RotationOptions): Promise<void> {
     cluster = await makeCluster(options, disk);
     const { probe } = cluster;
     await probe.createTopics(TOPICS.map(({ name, partitions }) => ({ name, partitions, replicas: 3 })));
-    await probe.untilWhole(cluster.brokers.length);
+    await probe.untilHealthy(cluster.brokers.length);
     const producers = new AckedProducers({ probe, topics: TOPICS, pauseMs: 30, recordBytes: 100 });
     const readers = new TailReaders(probe, TOPICS);
     const groups = new GroupLedgers(probe, 'strict', 4);
@@ -146,7 +146,7 @@ function keepForLater(cluster: TestCluster, say: (line: string) => void): void {
   for (const node of cluster.nodes) say(`${node.name}: ${node.story()}`);
   const keep = process.env['KTS_DRILL_KEEP'];
   if (keep === undefined) return;
-  // A whole copy, for whoever wants to know what happened.
+  // Keep a full copy for debugging.
   for (const node of cluster.nodes) node.copyTo(`${keep}/node-${node.id}`);
   say(`kept in ${keep}`);
 }

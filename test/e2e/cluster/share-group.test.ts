@@ -1,4 +1,4 @@
-/** A share group over three real processes: each broker is killed in turn, with what it leads and coordinates. */
+/** A share group on three real nodes, each of which is killed in turn. */
 import process from 'node:process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { alterConfigs, ResourceType } from '../../../src/client/admin/configs.ts';
@@ -44,7 +44,7 @@ function connect(): ClusterClient {
   return client;
 }
 
-/** Reads until it is told to stop, and counts how often each value came. */
+/** Consumes until stopped, and counts the deliveries of each value. */
 async function read(seen: Map<string, number>, isOver: () => boolean): Promise<void> {
   const member = new ShareConsumer(connect(), { groupId: 'shared' });
   member.subscribe(['shared']);
@@ -81,7 +81,7 @@ it('delivers every record while one broker after the other is killed', { timeout
     await untilSeen();
     node.start();
     await node.untilReady();
-    await probe.untilWhole(3);
+    await probe.untilHealthy(3);
   }
   isOver = true;
   await Promise.all(members);

@@ -1,6 +1,6 @@
 /**
- * The drills of a textbook, typed as the textbook has them: Kafka's scripts, here those of `kts shims`. Each prints what
- * was typed and what came of it, and ends with an error where that is not what the textbook promises.
+ * Runs a textbook's exercises with the scripts from `kts shims`. Each prints its commands and their output, and fails
+ * if the result differs from the textbook's.
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -9,10 +9,10 @@ import process from 'node:process';
 import { KTS_BIN } from './support/nodes.ts';
 import { Terminal, type Window } from './support/terminal.ts';
 
-/** Leaders go back to where they belong every five minutes, which nobody waits for in a drill. */
+/** Shorten the preferred leader election interval from its default of five minutes. */
 const REBALANCE = 'leader.imbalance.check.interval.seconds=2';
 
-type Say = (line: string) => void;
+type AcknowledgeType = (line: string) => void;
 
 interface Desk {
   readonly terminal: Terminal;
@@ -25,13 +25,13 @@ interface NodeRow {
   readonly broker: string | null;
 }
 
-/** A cluster of its own, gone afterwards. */
-async function withCluster(say: Say, words: string, use: (desk: Desk) => Promise<void>): Promise<void> {
+/** Runs `use` with a new cluster, which is removed afterwards. */
+async function withCluster(say: AcknowledgeType, words: string, use: (desk: Desk) => Promise<void>): Promise<void> {
   const home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-textbook-'));
   const bin = path.join(home, 'bin');
   const env = { ...process.env, PATH: `${bin}:${process.env['PATH']}`, XDG_DATA_HOME: home, KTS_STRICT: undefined };
   const terminal = new Terminal({ env, directory: home, say });
-  // `kts` by its name, as an installation has it.
+  // Put `kts` on the PATH, as an installation does.
   fs.mkdirSync(bin);
   fs.writeFileSync(path.join(bin, 'kts'), `#!/bin/sh\nexec '${process.execPath}' '${KTS_BIN}' "$@"\n`, { mode: 0o755 });
   const silent = new Terminal({ env, directory: home, say: () => {} });
@@ -152,7 +152,7 @@ async function anyOneThenTwo({ terminal, brokers }: Desk): Promise<void> {
   await terminal.until(describe, (text) => isrIn(text).length === 3);
 }
 
-export async function textbook(say: Say): Promise<void> {
+export async function textbook(say: AcknowledgeType): Promise<void> {
   say('# Three brokers, a topic with three replicas: the leader is killed');
   await withCluster(say, `--nodes 3 --override ${REBALANCE}`, leaderIsKilled);
   say('\n# Three brokers beside a controller: two of them are killed, one after the other');

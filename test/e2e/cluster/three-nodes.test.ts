@@ -1,4 +1,4 @@
-/** Three real processes: the leader that is also the active controller is killed under producers, and nothing is lost. */
+/** Three real nodes lose nothing when the leader that is also the active controller is killed under load. */
 import process from 'node:process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
@@ -25,7 +25,7 @@ afterAll(() => cluster?.close());
 it('loses nothing when the active controller and then every other node is killed', { timeout: 120_000 }, async () => {
   const { probe } = cluster;
   await probe.createTopics(TOPICS.map((topic) => ({ ...topic, replicas: 3 })));
-  await probe.untilWhole(3);
+  await probe.untilHealthy(3);
   const producers = new AckedProducers({ probe, topics: TOPICS });
   const readers = new TailReaders(probe, TOPICS);
   const groups = new GroupLedgers(probe, 'three', 2);
@@ -36,7 +36,7 @@ it('loses nothing when the active controller and then every other node is killed
     await producers.progress(50);
     node.start();
     await node.untilReady();
-    await probe.untilWhole(3);
+    await probe.untilHealthy(3);
   }
   await producers.stop();
   await groups.stop();

@@ -12,25 +12,25 @@ import { verifyAcknowledged } from './support/read-back.ts';
 import { TailReaders } from './support/tail-reader.ts';
 import { verifyBytes } from './support/verify.ts';
 
-type Say = (line: string) => void;
+type AcknowledgeType = (line: string) => void;
 
 const FROM = { version: '4.3.1', release: '4.3', level: '4.3-IV0' } as const;
 const TO = { version: KAFKA_VERSION, release: '4.4', level: '4.4-IV2' } as const;
 const TOPICS = [{ name: 'upgraded', partitions: 4 }];
 const PROPERTIES = { 'min.insync.replicas': '2', 'replica.lag.time.max.ms': '10000' };
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 function features(cluster: TestCluster, ...words: readonly string[]): string {
   const main = ['-Xmx128M', '-cp', `${kafkaJars(TO.version)}/*`, 'org.apache.kafka.tools.FeatureCommand'];
   const args = [...main, '--bootstrap-server', cluster.bootstrap().join(','), ...words];
-  const { status, stdout, stderr } = spawnSync('java', args, { encoding: 'utf8', timeout: PATIENCE_MS });
+  const { status, stdout, stderr } = spawnSync('java', args, { encoding: 'utf8', timeout: TIMEOUT_MS });
   if (status !== 0) throw new Error(`features ${words.join(' ')} ended with ${status}: ${stdout}${stderr}`);
   return stdout.trim();
 }
 
-/** Waits until all nodes have told of their new ranges, which they do after they have registered. */
+/** Waits until all nodes have reported their new feature ranges, which happens after they register. */
 async function expectLevel(cluster: TestCluster, level: string): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = Date.now() + TIMEOUT_MS;
   for (;;) {
     const text = features(cluster, 'describe');
     if (text.includes(`FinalizedVersionLevel: ${level}`)) return;
@@ -39,7 +39,7 @@ async function expectLevel(cluster: TestCluster, level: string): Promise<void> {
   }
 }
 
-async function restartAll(cluster: TestCluster, producers: AckedProducers, say: Say): Promise<void> {
+async function restartAll(cluster: TestCluster, producers: AckedProducers, say: AcknowledgeType): Promise<void> {
   for (const node of cluster.nodes) {
     producers.forgetGaps();
     const before = node.name;
@@ -47,13 +47,13 @@ async function restartAll(cluster: TestCluster, producers: AckedProducers, say: 
     if (node.engine === 'kafka') node.kafkaVersion = TO.version;
     node.start();
     await node.untilReady();
-    await cluster.probe.untilWhole(cluster.brokers.length, 90_000);
+    await cluster.probe.untilHealthy(cluster.brokers.length, 90_000);
     await producers.progress();
     say(`${before} is back as ${node.name}; longest wait of a producer ${Math.round(producers.longestGapMs)} ms`);
   }
 }
 
-export async function upgrade(say: Say): Promise<void> {
+export async function upgrade(say: AcknowledgeType): Promise<void> {
   const cluster = await TestCluster.start({
     properties: PROPERTIES,
     format: ['--release-version', FROM.release],
@@ -66,7 +66,7 @@ export async function upgrade(say: Say): Promise<void> {
   try {
     const { probe } = cluster;
     await probe.createTopics(TOPICS.map((topic) => ({ ...topic, replicas: 3 })));
-    await probe.untilWhole(cluster.brokers.length);
+    await probe.untilHealthy(cluster.brokers.length);
     await expectLevel(cluster, FROM.level);
     const producers = new AckedProducers({ probe, topics: TOPICS, pauseMs: 20, recordBytes: 200 });
     const readers = new TailReaders(probe, TOPICS);

@@ -1,7 +1,7 @@
 /**
- * Client libraries that others wrote, each in two versions, doing what their users do all day: make, list and delete
- * topics, write and read with every codec, subscribe by a regular expression, share a group, ask and change offsets and
- * configs. The programs lie in `clients/`; scripts/foreign-clients.ts brings the libraries.
+ * Runs a typical workload with third-party client libraries, each in two versions: managing topics, producing and
+ * consuming with every codec, regex subscriptions, groups, offsets and configs. The programs are in `clients/`, and
+ * scripts/foreign-clients.ts installs the libraries.
  */
 import { spawn } from 'node:child_process';
 import process from 'node:process';
@@ -10,11 +10,11 @@ import type { ForeignClient } from '../../../scripts/foreign-clients.ts';
 import { type Home, makeHome, type RunningNode, startNode, TARGET } from './support/node.ts';
 
 const CLIENTS = JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly ForeignClient[];
-const PATIENCE_MS = 240_000;
+const TIMEOUT_MS = 240_000;
 const LEAST_STEPS = 10;
 
 function dayOf({ command, args, env }: ForeignClient, words: readonly string[]): Promise<string> {
-  const child = spawn(command, [...args, ...words], { env: { ...process.env, ...env }, timeout: PATIENCE_MS });
+  const child = spawn(command, [...args, ...words], { env: { ...process.env, ...env }, timeout: TIMEOUT_MS });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (bytes: Buffer) => {
@@ -27,7 +27,7 @@ function dayOf({ command, args, env }: ForeignClient, words: readonly string[]):
   });
 }
 
-describe.skipIf(CLIENTS.length === 0)('a day of', () => {
+describe.skipIf(CLIENTS.length === 0)('a typical workload', () => {
   let home: Home;
   let node: RunningNode;
   const counts: string[] = [];
@@ -44,7 +44,7 @@ describe.skipIf(CLIENTS.length === 0)('a day of', () => {
   });
 
   it.concurrent.each(CLIENTS.map((client, i) => [client.name, client, i] as const))(
-    '%s is like one with Kafka',
+    'of %s behaves as with Kafka',
     async (name, client, i) => {
       const start = performance.now();
       const output = await dayOf(client, [home.bootstrap, `day-${i}`]);
@@ -56,6 +56,6 @@ describe.skipIf(CLIENTS.length === 0)('a day of', () => {
       expect(failed, output.slice(-4000)).toEqual([]);
       expect(done).toBeGreaterThanOrEqual(LEAST_STEPS);
     },
-    PATIENCE_MS + 10_000,
+    TIMEOUT_MS + 10_000,
   );
 });

@@ -1,6 +1,6 @@
 /**
- * The same compacted log is cleaned by kts and by Kafka: both keep the same records and batches, read what the other has left, and
- * go on from there.
+ * kts and Kafka compact the same log. Both keep the same records and batches, and each can continue from the other's
+ * result.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,7 +15,7 @@ import { KAFKA_JARS, kafkaOk } from './support/tools.ts';
 const TOPIC = 'table';
 const SEED = Number(process.env['KTS_TEST_SEED'] ?? 1);
 
-/** Records of several producers, in transactions that end either way, over many small segments. */
+/** Writes records from several producers, in committed and aborted transactions, across many small segments. */
 async function fill(directory: string): Promise<void> {
   const random = new SeededRandom(SEED);
   const context = { ...testContext(), verifiesTransactions: false };
@@ -59,7 +59,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a compacted log', () => {
   let home: Home;
   let node: RunningNode | null = null;
   const run = (tool: string, args: readonly string[]) => kafkaOk(tool, ['--bootstrap-server', home.bootstrap, ...args]);
-  /** All records up to the value that was written last. On a busy machine the tool may give up before the first one comes. */
+  /** Reads all records up to the last value. On a busy machine the tool can time out before the first record. */
   async function consume(last: string): Promise<string> {
     for (let silenceMs = 5_000; ; silenceMs *= 2) {
       const text = await run('console-consumer', [
@@ -73,7 +73,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a compacted log', () => {
   beforeAll(async () => {
     home = await makeHome({ 'log.cleaner.backoff.ms': '200', 'log.segment.delete.delay.ms': '100' });
     await on('kts', async () => {
-      // No log is dirtier than this.
+      // Disable compaction with a dirty ratio that no log exceeds.
       const configs = ['cleanup.policy=compact', 'min.cleanable.dirty.ratio=1', 'delete.retention.ms=600000'];
       await run('topics', ['--create', '--topic', TOPIC, ...configs.flatMap((config) => ['--config', config])]);
     });
@@ -117,13 +117,13 @@ describe.skipIf(KAFKA_JARS === undefined)('a compacted log', () => {
     return { dumped: await kafkaOk('dump-log', ['--print-data-log', '--files', paths]), consumed };
   }
 
-  /** Without what may differ: sizes and positions behind another compression, the time of the cleaning, checksums. */
+  /** Removes what may differ: sizes and positions after recompression, the cleaning time, and checksums. */
   function comparable(dumped: string): string[] {
     const lines = dumped.split('\n').filter((line) => /^(?:baseOffset|\| offset)/.test(line));
     return lines.map((line) => line.replace(/ (?:position|size|crc|deleteHorizonMs|CreateTime): \S+/g, ''));
   }
 
-  it('is cleaned by kts as by Kafka', async () => {
+  it('is compacted by kts as by Kafka', async () => {
     const saved = `${home.logDirectory}.saved`;
     fs.cpSync(home.logDirectory, saved, { recursive: true });
     const byKts = await clean('kts', 'of all');
@@ -136,7 +136,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a compacted log', () => {
     expect(byKts.consumed).toBe(byKafka.consumed);
   });
 
-  it('is served and cleaned on by kts after Kafka, and by Kafka after kts', async () => {
+  it('is served and further compacted by kts after Kafka, and by Kafka after kts', async () => {
     const produce = async (text: string): Promise<void> => {
       const words = ['--topic', TOPIC, '--property', 'parse.key=true', '--property', 'key.separator=='];
       await kafkaOk('console-producer', ['--bootstrap-server', home.bootstrap, ...words], text);
@@ -146,7 +146,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a compacted log', () => {
       return consume('and another');
     });
     expect(before).toContain('one more');
-    // The last segment is cleaned as soon as there is another one: not by Kafka, which leaves it to kts.
+    // The last segment becomes cleanable once another one exists. Kafka leaves it for kts here.
     await on('kafka', async () => {
       expect(await consume('and another')).toBe(before);
       const configs = 'segment.ms=1,min.cleanable.dirty.ratio=1';

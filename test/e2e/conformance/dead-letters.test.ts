@@ -1,4 +1,4 @@
-/** What share groups give up, as records of their dead-letter topic (KIP-1191). Apache Kafka writes the same ones. */
+/** Share groups write rejected records to their dead-letter topic (KIP-1191), in the same form as Apache Kafka. */
 import { describe, expect, it } from 'vitest';
 import { alterConfigs, ResourceType } from '../../../src/client/admin/configs.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
@@ -51,8 +51,8 @@ async function deadLetters(cluster: ClusterClient): Promise<string[]> {
   return letters.sort();
 }
 
-describe('a share group that gives up records', () => {
-  it('writes dead letters that name their record and why it was given up', async () => {
+describe('a share group with a dead-letter topic', () => {
+  it('writes dead letters that identify the record and the cause', async () => {
     const home = await makeHome({ 'errors.deadletterqueue.auto.create.topics.enable': 'true' }, TARGET, 'static');
     const node = await startNode(home);
     const cluster = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: home.bootstrap } });

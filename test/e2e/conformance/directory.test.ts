@@ -1,4 +1,6 @@
-/** One directory, two engines: each continues what the other wrote, and refuses it while the other runs. */
+/**
+ * Both engines use one directory in turn. Each continues from the other's data and cannot start while the other runs.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -40,7 +42,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     return paths.filter((file) => fs.statSync(file).size > 0);
   }
 
-  it('kts writes it first, and Kafka is refused meanwhile', async () => {
+  it('is first written by kts, which locks Kafka out', async () => {
     await on(TARGET, async () => {
       await run('topics', ['--create', '--topic', 'shared', '--config', 'retention.ms=86400000']);
       await produce('one\ntwo\n');
@@ -67,7 +69,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     expect(dumped).not.toMatch(/Found timestamp mismatch|Mismatches in|Non-secutive|isvalid: false|corrupt/i);
   });
 
-  it('Kafka serves every record, config and offset, writes more, and kts is refused meanwhile', async () => {
+  it('is served and extended by Kafka, which locks kts out', async () => {
     await on('kafka', async () => {
       expect(await consume(2)).toBe('one\ntwo\n');
       expect(await run('topics', ['--describe', '--topic', 'shared'])).toContain('retention.ms=86400000');
@@ -78,7 +80,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     });
   });
 
-  it('kts goes on from there', async () => {
+  it('is continued by kts', async () => {
     await on(TARGET, async () => {
       expect(await consume(3)).toBe('one\ntwo\nthree\n');
       expect(await run('consumer-groups', ['--describe', '--group', 'g'])).toMatch(/^g +shared +0 +2 +3 +1/m);

@@ -1,7 +1,7 @@
 /**
- * A small disk fills under a producer that knows its acknowledgements: it is told so, the node stays up, consumers go
- * on, and once there is space again everything that was acknowledged is there, once and in order. (Apache Kafka takes a
- * full directory offline and, when it was the last, stops.)
+ * A small disk fills up under a producer that tracks acknowledgements. The producer gets errors, the node and consumers
+ * keep running, and all acknowledged records exist once and in order after space is freed. Apache Kafka takes a full
+ * directory offline instead.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -17,7 +17,7 @@ import { createTopic, readNumbers, upTo } from './support/raw-reader.ts';
 const SIZE_MB = 64;
 const VALUE = 'x'.repeat(1000);
 
-/** Why there can be no small disk here; null when there is one. */
+/** Mounts a small disk. Returns null on success, or the reason why it is not possible. */
 function mountSmallDisk(at: string): string | null {
   if (process.platform !== 'linux') return 'a tmpfs of a given size needs Linux';
   if (process.getuid?.() !== 0) return 'mounting a tmpfs needs root';
@@ -78,7 +78,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
     return raw;
   }
 
-  it('is told to producers as a storage error that they may try again', async () => {
+  it('gives producers a retriable storage error', async () => {
     producer = await fill('kept', Number.POSITIVE_INFINITY);
     await expect
       .poll(() => producer.refusals.get(ErrorCode.KAFKA_STORAGE_ERROR) ?? 0, { timeout: 60_000 })
@@ -87,7 +87,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
     expect(node.child.exitCode).toBeNull();
   });
 
-  it('may be filled to its last byte by others, and stay so', async () => {
+  it('can be filled completely by other programs', async () => {
     const hog = fs.openSync(path.join(disk, 'hog'), 'w');
     const fillUp = () => {
       for (const size of [1 << 20, 1 << 12]) {
@@ -98,7 +98,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
         }
       }
     };
-    // What a refused write of the node had taken until then is free again behind it.
+    // A failed write of the node releases the space that it had taken.
     const waits = () => {
       fillUp();
       return node.output().includes('Metadata changes are paused until space is available');
@@ -107,7 +107,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
     fs.closeSync(hog);
   });
 
-  it('does not stop consumers, nor what asks for metadata, for as long as it lasts', async () => {
+  it('does not stop consumers or metadata requests', async () => {
     const acknowledged = producer.acknowledged;
     expect((await readNumbers(home.bootstrap, 'kept')).slice(0, acknowledged)).toEqual(upTo(acknowledged));
     await new Promise((resolve) => setTimeout(resolve, 12_000));
@@ -118,7 +118,7 @@ describe.skipIf(reason !== null)('a disk that fills', () => {
     fs.rmSync(path.join(disk, 'hog'));
   });
 
-  it('is over when a topic is deleted: the producer goes on where it was refused', async () => {
+  it('recovers when a topic is deleted, and the producer continues', async () => {
     const before = producer.acknowledged;
     const goesOn = () => producer.acknowledged > before + 5000;
     // The space is used up again soon, perhaps before the command has ended.

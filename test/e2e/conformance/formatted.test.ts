@@ -1,6 +1,6 @@
 /**
- * Directories that one engine has formatted, opened by the others: which features a new cluster has then. 4.4.0 keeps them in
- * the first snapshot of the metadata log, which 4.3.1 does not read. KTS_TEST_FORMER names an older `kts.js` to try as well.
+ * Each engine opens directories that another has formatted, and reports the expected features. 4.4.0 stores them in the
+ * first metadata snapshot, which 4.3.1 does not read. KTS_TEST_FORMER names an older `kts.js` to include.
  */
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
@@ -13,9 +13,9 @@ const FORMER = process.env['KTS_TEST_FORMER'];
 
 interface Program {
   readonly engine: Engine;
-  /** Of Apache Kafka. */
+  /** The Apache Kafka version. */
   readonly kafkaVersion?: string;
-  /** Of kts, where it is not this one. */
+  /** Another kts build to use. */
   readonly ktsBin?: string;
 }
 
@@ -30,7 +30,7 @@ const COMMON = { 'eligible.leader.replicas.version': 1, 'group.version': 1, 'str
 const OF_4_4 = { ...COMMON, 'metadata.version': 33, 'share.version': 2, 'transaction.version': 2 };
 const OF_4_3 = { ...COMMON, 'metadata.version': 30, 'share.version': 1, 'transaction.version': 2 };
 
-/** By who formats and who opens. */
+/** Returns the expected features for a formatting and an opening engine. */
 function expected(writer: string, opener: string): Readonly<Record<string, number>> {
   const isOld = (name: string) => name === 'Kafka 4.3' || name === 'former kts';
   if (isOld(writer)) return OF_4_3;

@@ -1,4 +1,7 @@
-/** Drawn games of a group, played to Kafka's own coordinator as well: the same answers and the same records after every step. */
+/**
+ * Plays random group scenarios against kts and Kafka's coordinator, and compares responses and records after every
+ * step.
+ */
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { differenceOf } from '../../coordinator/group/games/differences.ts';
@@ -8,7 +11,7 @@ import { KAFKA_JARS } from './support/tools.ts';
 const GAMES = Number(process.env['KTS_TEST_RUNS'] ?? 100);
 const FIRST = Number(process.env['KTS_TEST_SEED'] ?? 0);
 
-describe.skipIf(KAFKA_JARS === undefined)('a group, whatever happens to it,', () => {
+describe.skipIf(KAFKA_JARS === undefined)('a group in random scenarios', () => {
   let kafka: KafkaCoordinator;
 
   beforeAll(() => {

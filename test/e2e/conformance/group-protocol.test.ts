@@ -1,4 +1,4 @@
-/** Our consumer in groups of the consumer protocol (KIP-848), whose partitions the brokers assign, Apache Kafka's and ours. */
+/** The kts consumer in consumer-protocol groups (KIP-848), against Apache Kafka and kts. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';

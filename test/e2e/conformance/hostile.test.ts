@@ -1,7 +1,6 @@
 /**
- * Bad input against a running node: every attack ends in an answer or in a closed connection, the memory of the node
- * stays where it was, and a client that does nothing wrong notices nothing.
- *   KTS_TEST_SEED, KTS_TEST_RUNS (12)
+ * Sends malformed input to a running node. Every attempt must end in a response or a closed connection, memory must
+ * stay flat, and a well-behaved client must be unaffected. Variables: KTS_TEST_SEED, KTS_TEST_RUNS (12).
  */
 import net from 'node:net';
 import process from 'node:process';
@@ -26,12 +25,12 @@ import { RawProducer } from './support/raw-producer.ts';
 import { createTopic, readNumbers, upTo } from './support/raw-reader.ts';
 
 const SEED = Number(process.env['KTS_TEST_SEED'] ?? 1);
-/** What the attacks of one test may add to the node's memory, in MB. */
+/** The allowed memory growth of the node per test, in MB. */
 const MAX_GROWTH_MB = 220;
 const MAX_REQUEST_BYTES = 100 * 1024 * 1024;
 const AT_ONCE = 8;
-/** For an answer or a close that has to come. */
-const PATIENCE_MS = 30_000;
+/** The timeout for an expected response or close. */
+const TIMEOUT_MS = 30_000;
 /** Requests of each API and version. */
 const RUNS = Number(process.env['KTS_TEST_RUNS'] ?? 12);
 
@@ -72,7 +71,7 @@ afterAll(async () => {
   home?.remove();
 });
 
-/** Runs an attack many times, some at once, and then looks at the node. */
+/** Repeats a malformed exchange, partly concurrently, and then checks the node. */
 async function survives(times: number, strike: (n: number) => Promise<unknown>): Promise<void> {
   memory.takePeakMb();
   const before = memory.look();
@@ -87,7 +86,7 @@ async function survives(times: number, strike: (n: number) => Promise<unknown>):
   peaks.push(Math.round(peak));
   expect(peak - before, `seed ${SEED}: memory went from ${before} MB to ${peak} MB`).toBeLessThan(MAX_GROWTH_MB);
   const acknowledged = witness.acknowledged;
-  await expect.poll(() => witness.acknowledged, { timeout: PATIENCE_MS }).toBeGreaterThan(acknowledged);
+  await expect.poll(() => witness.acknowledged, { timeout: TIMEOUT_MS }).toBeGreaterThan(acknowledged);
   expect(witness.refusals.size).toBe(0);
   const alarms = node
     .output()
@@ -109,59 +108,59 @@ const versionsFrame = (version = 3) =>
 describe.each(['broker', 'controller'])('the listener of the %s', (role) => {
   const address = () => (role === 'broker' ? home.bootstrap : home.controller);
 
-  it('ends connections that send noise', async () => {
+  it('closes connections that send random frames', async () => {
     await survives(300, async () => {
       const outcome = await attack({
         address: address(),
         bytes: framed(randomBytes(1 + random(3000))),
-        patienceMs: PATIENCE_MS,
+        timeoutMs: TIMEOUT_MS,
       });
       expect(outcome.closed || outcome.answer.length > 0).toBe(true);
     });
   });
 
-  it('outlives noise without frames', async () => {
+  it('survives random bytes without framing', async () => {
     await survives(200, () => attack({ address: address(), bytes: randomBytes(1 + random(3000)), end: true }));
   });
 
   it.each([-1, -2_147_483_648, MAX_REQUEST_BYTES + 1, 2_147_483_647, 0x16030100])(
-    'ends a connection that announces %i bytes',
+    'closes a connection that announces %i bytes',
     async (size) => {
       const bytes = Buffer.alloc(100);
       bytes.writeInt32BE(size);
-      expect((await attack({ address: address(), bytes, patienceMs: PATIENCE_MS })).closed).toBe(true);
+      expect((await attack({ address: address(), bytes, timeoutMs: TIMEOUT_MS })).closed).toBe(true);
     },
   );
 
-  it('ends connections that ask for what there is not', async () => {
+  it('closes connections that request an unknown API', async () => {
     await survives(400, async (n) => {
       const header = Buffer.alloc(10);
       header.writeInt16BE(n < 200 ? n - 20 : random(65536) - 32768, 0);
       header.writeInt16BE([-1, 99, 0x7fff, -0x8000][n % 4] as number, 2);
       if (header.readInt16BE(0) === 18) return;
-      expect((await attack({ address: address(), bytes: framed(header), patienceMs: PATIENCE_MS })).closed).toBe(true);
+      expect((await attack({ address: address(), bytes: framed(header), timeoutMs: TIMEOUT_MS })).closed).toBe(true);
     });
   });
 
-  it('answers an unknown version of ApiVersions in version 0', async () => {
+  it('responds to an unknown ApiVersions version in version 0', async () => {
     const bytes = versionsFrame();
     bytes.writeInt16BE(99, 6);
-    const { answer } = await attack({ address: address(), bytes, patienceMs: PATIENCE_MS });
+    const { answer } = await attack({ address: address(), bytes, timeoutMs: TIMEOUT_MS });
     expect(answer.readInt32BE(4)).toBe(9);
     expect(answer.readInt16BE(8)).toBe(ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  it('outlives a request that is cut at every byte', async () => {
+  it('survives a request that is truncated at every byte', async () => {
     const whole = versionsFrame();
     await survives(whole.length, (n) => attack({ address: address(), bytes: whole.subarray(0, n), end: true }));
     await survives(whole.length - 4, async (n) => {
-      await attack({ address: address(), bytes: framed(whole.subarray(4, 4 + n)), patienceMs: PATIENCE_MS });
+      await attack({ address: address(), bytes: framed(whole.subarray(4, 4 + n)), timeoutMs: TIMEOUT_MS });
     });
   });
 });
 
 describe('memory', () => {
-  it('is not given to those who only announce large requests', async () => {
+  it('is not allocated for requests that only announce a large size', async () => {
     const sockets: net.Socket[] = [];
     await survives(300, async () => {
       const [host, port] = home.bootstrap.split(':') as [string, string];
@@ -175,7 +174,7 @@ describe('memory', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('is not filled by answers that nobody takes', async () => {
+  it('is not filled by responses that the client does not read', async () => {
     const value = Buffer.alloc(900_000, 0x78);
     const filler = await RawConnection.open(home.bootstrap);
     for (let i = 0; i < 20; i++) {
@@ -208,7 +207,7 @@ describe('memory', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('is not taken by counts that lie', async () => {
+  it('is not allocated for false element counts', async () => {
     // An array of 2^31-1 topics, in the old encoding and in the compact one.
     const header = { correlationId: 1, clientId: 'x' };
     const old = encodeRequestFrame(metadataRequest, 4, header, { topics: [], allowAutoTopicCreation: false });
@@ -219,7 +218,7 @@ describe('memory', () => {
     );
     await survives(200, async (n) => {
       expect(
-        (await attack({ address: home.bootstrap, bytes: n % 2 === 0 ? old : lying, patienceMs: PATIENCE_MS })).closed,
+        (await attack({ address: home.bootstrap, bytes: n % 2 === 0 ? old : lying, timeoutMs: TIMEOUT_MS })).closed,
       ).toBe(true);
     });
   });
@@ -235,26 +234,26 @@ describe('produced batches', () => {
     return answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
   }
 
-  it.each(['gzip', 'lz4', 'zstd'] as const)('that are %s bombs are refused', async (codec) => {
+  it.each(['gzip', 'lz4', 'zstd'] as const)('that are %s bombs are rejected', async (codec) => {
     const value = Buffer.alloc(100 * 1024 * 1024);
     const bomb = buildBatch([{ value, timestamp: Date.now() }], { compression: CODEC[codec] });
     expect(bomb.length).toBeLessThan(1_000_000);
     await survives(24, async () => expect(await produce(bomb)).toBe(ErrorCode.MESSAGE_TOO_LARGE));
   });
 
-  it('that were damaged anywhere are refused, or as good as before', async () => {
+  it('that are corrupted anywhere are rejected or still valid', async () => {
     const values = Array.from({ length: 5 }, (_, i) => ({ value: randomBytes(50 + i), timestamp: Date.now() }));
     await survives(600, async (n) => {
       const codec = [CODEC.none, CODEC.gzip, CODEC.snappy, CODEC.lz4, CODEC.zstd][n % 5] as number;
       const batch = Buffer.from(buildBatch(values, { compression: codec }));
       batch[random(batch.length)] = random(256);
-      // Half of them with a checksum that fits: what lies behind it is looked at too.
+      // Half of them get a matching checksum, so that the later validation runs too.
       if (n % 2 === 0) sealCrc(batch, 0);
       expect([0, 2, 10, 17, 18, 32, 42, 45, 47, 53, 59, 67, 76, 87, 90]).toContain(await produce(batch));
     });
   });
 
-  it('whose counts lie are refused', async () => {
+  it('with false record counts are rejected', async () => {
     const fresh = () => Buffer.from(buildBatch([{ value: Buffer.from('a'), timestamp: Date.now() }]));
     for (const count of [0, -1, 2, 0x7fffffff]) {
       const batch = fresh();
@@ -272,7 +271,7 @@ describe('produced batches', () => {
 describe('requests that are almost right', () => {
   const skipped = new Set(['ApiVersionsRequest']);
 
-  it('of every API and version end in an answer, a close or a wait', { timeout: 300_000 }, async () => {
+  it('of every API and version end in a response, a close or a wait', { timeout: 300_000 }, async () => {
     const connection = await RawConnection.open(home.bootstrap);
     const versions = await connection.send(apiVersionsRequest, apiVersionsResponse, 0, {});
     connection.close();
@@ -286,7 +285,7 @@ describe('requests that are almost right', () => {
         for (const value of fc.sample(messageArbitrary(fact, version), { seed: SEED, numRuns: RUNS })) {
           const header = { correlationId: 7, clientId: 'fuzz' };
           const bytes = Buffer.from(encodeRequestFrame(schema, version, header, value as never));
-          // The first of each version stays whole, others get wrong bytes behind the header.
+          // The first request of each version is intact. The others are corrupted after the header.
           const wrong = cases.length % 6;
           for (let i = 0; i < wrong && bytes.length > 24; i++) bytes[20 + random(bytes.length - 20)] = random(256);
           cases.push({ bytes });
@@ -294,12 +293,12 @@ describe('requests that are almost right', () => {
       }
     }
     await survives(cases.length, async (n) => {
-      await attack({ address: home.bootstrap, bytes: cases[n]?.bytes as Buffer, patienceMs: 100 });
+      await attack({ address: home.bootstrap, bytes: cases[n]?.bytes as Buffer, timeoutMs: 100 });
     });
   });
 });
 
-it('did not harm the witness', async () => {
+it('did not affect the well-behaved client', async () => {
   witness.stop();
   await witnessing;
   expect(witness.acknowledged).toBe(witness.sent);

@@ -1,4 +1,4 @@
-/** Apache Kafka's own tools against the node: what they print is what they print against Apache Kafka. */
+/** Apache Kafka's tools print the same against kts as against Apache Kafka. */
 import fs from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Home, makeHome, type RunningNode, startNode } from './support/node.ts';
@@ -49,7 +49,7 @@ describe.skipIf(KAFKA_JARS === undefined)("Kafka's own tools", () => {
     expect(`${bad.stdout}${bad.stderr}`).toContain('retention.ms');
   });
 
-  it('console tools with a group, and what consumer-groups tells of it', async () => {
+  it('console tools with a group, and consumer-groups', async () => {
     await run('topics', ['--create', '--topic', 'console']);
     await run(
       'console-producer',

@@ -1,4 +1,4 @@
-/** kafkajs, a client that others wrote in JavaScript: admin calls, compression, a group whose members come and go. */
+/** kafkajs against the node: admin calls, compression, and a group with changing members. */
 import kafkajs, { type Admin, type Consumer, type Kafka } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, connect, startBroker } from '../../../src/entry/index.ts';
@@ -29,8 +29,8 @@ async function produce(topic: string, values: readonly string[], partitions = 1)
   await producer.disconnect();
 }
 
-describe('the administrator', () => {
-  it('creates, widens, lists and deletes topics', async () => {
+describe('the admin client', () => {
+  it('creates, extends, lists and deletes topics', async () => {
     expect(await admin.createTopics({ topics: [{ topic: 'wide', numPartitions: 1 }] })).toBe(true);
     await admin.createPartitions({ topicPartitions: [{ topic: 'wide', count: 4 }] });
     const { topics } = await admin.fetchTopicMetadata({ topics: ['wide'] });
@@ -54,10 +54,10 @@ describe('the administrator', () => {
     expect(described.resources[0]?.configEntries[0]?.configValue).toBe('86400000');
   });
 
-  it('tells offsets and deletes records', async () => {
+  it('lists offsets and deletes records', async () => {
     await admin.createTopics({ topics: [{ topic: 'cut' }] });
     await produce('cut', ['1', '2', '3', '4']);
-    // It knows no leader of the topic before it has asked for something else.
+    // kafkajs knows the topic's leader only after another request.
     expect(await admin.fetchTopicOffsets('cut')).toEqual([{ partition: 0, offset: '4', high: '4', low: '0' }]);
     await admin.deleteTopicRecords({ topic: 'cut', partitions: [{ partition: 0, offset: '3' }] });
     expect(await admin.fetchTopicOffsets('cut')).toEqual([{ partition: 0, offset: '4', high: '4', low: '3' }]);
@@ -115,7 +115,7 @@ describe('a group of three', () => {
 
   const values = (from: number, count: number) => Array.from({ length: count }, (_, i) => `value ${from + i}`);
 
-  it('shares the partitions, hands them on, and loses nothing', async () => {
+  it('shares and hands over the partitions without losing records', async () => {
     await admin.createTopics({ topics: [{ topic: 'spread', numPartitions: 6 }] });
     await Promise.all([join(), join(), join()]);
     await assignedAre([2, 2, 2]);

@@ -19,7 +19,7 @@ describe.skipIf(!HAS_KCAT)('kcat', () => {
     home?.remove();
   });
 
-  it('lists the broker and a topic that it creates by asking for it', async () => {
+  it('lists the broker and an auto-created topic', async () => {
     await kcatOk(at('-P', '-t', 'seen', '-p', '0'), 'one\n');
     const text = await kcatOk(at('-L', '-t', 'seen'));
     expect(text).toContain(`broker 1 at ${home.bootstrap}`);
@@ -28,7 +28,7 @@ describe.skipIf(!HAS_KCAT)('kcat', () => {
   });
 
   for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
-    it(`brings back what it sent, compressed with ${codec}`, async () => {
+    it(`reads back records compressed with ${codec}`, async () => {
       const lines = Array.from({ length: 5000 }, (_, i) => `line ${i} ${'abc'.repeat(i % 40)}`);
       const text = `${lines.join('\n')}\n`;
       const codecs = codec === 'none' ? [] : ['-z', codec];
@@ -55,7 +55,7 @@ describe.skipIf(!HAS_KCAT)('kcat', () => {
     expect(await kcatOk(at('-Q', '-t', 'timed:0:1'))).toContain('timed [0] offset 0');
   });
 
-  it('reads as a group, and goes on where the group was', async () => {
+  it('reads in a group and resumes from its offsets', async () => {
     const group = ['-G', 'kcat-group', 'grouped'];
     const settings = ['-X', 'auto.offset.reset=earliest', '-e', '-q'];
     await kcatOk(at('-P', '-t', 'grouped', '-p', '0'), 'one\ntwo\n');

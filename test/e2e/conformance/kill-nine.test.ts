@@ -1,7 +1,7 @@
 /**
- * kill -9 at random moments, start-up included, under an idempotent producer: every acknowledged record is there once,
- * in order. Segments are small and recovery points fresh, so that kills meet rolls and checkpoints.
- *   KTS_TEST_KILLS (10), KTS_TEST_SEED
+ * Kills the node at random moments, including start-up, under an idempotent producer. Every acknowledged record must
+ * exist once and in order. Small segments and frequent checkpoints make kills coincide with both. Variables:
+ * KTS_TEST_KILLS (10), KTS_TEST_SEED.
  */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
@@ -43,7 +43,7 @@ function seeded(seed: number): () => number {
   };
 }
 
-/** A start that does not get far. */
+/** Kills the node during its start. */
 async function killWhileStarting(afterMs: number): Promise<void> {
   const child = spawn(process.execPath, [BIN, 'server-start', home.properties], { stdio: 'ignore' });
   const gone = new Promise((resolve) => child.once('close', resolve));

@@ -1,6 +1,6 @@
 /**
- * What Kafka lets pass, and what it does not: requests and record batches that are a little wrong, as clients in use send
- * them. `KTS_TEST_TARGET=kafka` shows that each is judged as Kafka judges it.
+ * Slightly malformed requests and batches, as real clients send them, are accepted or rejected as by Kafka.
+ * `KTS_TEST_TARGET=kafka` verifies the expectations.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeVarint } from '../../../src/base/varint.ts';
@@ -43,7 +43,7 @@ describe('a request', () => {
   const header = { correlationId: 7, clientId: 'x' };
   const request = (version: number) =>
     encodeRequestFrame(metadataRequest, version, header, { topics: null }).subarray(4);
-  /** Behind the client id of a flexible request stands the count of its tagged fields. */
+  /** In a flexible request, the count of tagged fields follows the client id. */
   const taggedHeader = (tag: number[]) => {
     const bytes = request(12);
     return Buffer.concat([bytes.subarray(0, 11), Buffer.from([1, ...tag]), bytes.subarray(12)]);
@@ -53,18 +53,18 @@ describe('a request', () => {
     ['with bytes behind it', Buffer.concat([request(1), Buffer.alloc(3)])],
     ['of a flexible version with bytes behind it', Buffer.concat([request(12), Buffer.alloc(300, 255)])],
     ['with a tagged field that nobody knows', taggedHeader([100, 2, 1, 1])],
-  ])('%s is answered', async (_what, bytes) => {
-    const { answer } = await attack({ address: home.bootstrap, bytes: framed(bytes), patienceMs: 10_000 });
+  ])('%s gets a response', async (_what, bytes) => {
+    const { answer } = await attack({ address: home.bootstrap, bytes: framed(bytes), timeoutMs: 10_000 });
     expect(answer.readInt32BE(4)).toBe(7);
   });
 
-  it('that is cut off ends the connection', async () => {
+  it('that is truncated closes the connection', async () => {
     const bytes = framed(request(12).subarray(0, -1));
-    expect((await attack({ address: home.bootstrap, bytes, patienceMs: 10_000 })).closed).toBe(true);
+    expect((await attack({ address: home.bootstrap, bytes, timeoutMs: 10_000 })).closed).toBe(true);
   });
 });
 
-/** A record with the value "v" and nothing else; `tail` lies within it, behind its headers. */
+/** Builds a record with only the value "v". `tail` is appended inside it, after the headers. */
 function record(offsetDelta: number, tail: readonly number[] = []): Buffer {
   const body = Buffer.alloc(32);
   let end = writeVarint(body, 2, offsetDelta);
@@ -73,7 +73,7 @@ function record(offsetDelta: number, tail: readonly number[] = []): Buffer {
   return Buffer.concat([length.subarray(0, writeVarint(length, 0, end)), body.subarray(0, end)]);
 }
 
-/** A batch with a right header around two records. */
+/** Builds a batch with a valid header around two records. */
 function batch(records: Uint8Array, codec: number = CODEC.none): Buffer {
   const header = buildBatch([{ value: null, timestamp: Date.now() }]).subarray(0, BATCH_HEADER_BYTES);
   const bytes = Buffer.concat([header, records]);
@@ -102,7 +102,7 @@ describe('a batch', () => {
     const connection = await RawConnection.open(home.bootstrap);
     const topicData = [{ name: 'lenient', partitionData: [{ index: 0, records }] }];
     let code: number | undefined = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    // A new topic comes to Kafka's brokers by and by.
+    // Kafka's brokers learn of a new topic with a delay.
     while (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
       const answer = await connection.send(produceRequest, produceResponse, 9, {
         acks: -1,

@@ -1,7 +1,4 @@
-/**
- * One group of a consumer of ours and one of Java's: they understand each other's subscriptions and assignments, whoever
- * leads, and between them read each record once.
- */
+/** A kts consumer and a Java consumer share a group. Either can lead, and together they read each record once. */
 import { spawn } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type Client, type Consumer, connect } from '../../../src/entry/client.ts';
@@ -53,7 +50,7 @@ function javaMember(group: string, topic: string, assignor: string) {
     return gone;
   };
   ends.push(stop);
-  // A piece of output may end within a line.
+  // A chunk of output can end in the middle of a line.
   return { values: () => output.split('\n').slice(0, -1), stop };
 }
 
@@ -71,7 +68,7 @@ function ownMember(group: string, topic: string, assignor: string): Consumer {
 }
 
 /** Apache Kafka needs a plugin for it. */
-it.skipIf(KAFKA_JARS === undefined || TARGET === 'kafka')("a member of Java's tells the node how it does", async () => {
+it.skipIf(KAFKA_JARS === undefined || TARGET === 'kafka')('a Java member pushes its metrics to the node', async () => {
   const ask = (...words: string[]) => kts(['client-metrics', ...words, '--bootstrap-server', home.bootstrap]);
   await client.createTopics([{ name: 'told', partitions: 4 }]);
   await ask('--alter', 'all', '--metrics', 'org.apache.kafka.consumer.coordinator.', '--interval', '500');
@@ -126,7 +123,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a group of both', () => {
       }
       const other = foreign;
       await poll(consumer, () => consumer.assignment.length === 2);
-      // Java's second round of a cooperative rebalance may still be under way: the records come when it is through.
+      // The second round of Java's cooperative rebalance may still be in progress. The records arrive after it.
       await write(400, 'r');
       await poll(consumer, () => seen.length + other.values().length >= (first === 'java' ? 404 : 400));
       const all = [...seen, ...other.values()].filter((value) => value.startsWith('r'));

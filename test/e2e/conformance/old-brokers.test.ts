@@ -1,6 +1,6 @@
 /**
- * The library and the commands against brokers of Apache Kafka before 4.0, which docs/guides/client.md promises to speak to.
- * KTS_TEST_OLD_KAFKA names the versions (`2.4.1,3.3.2`); Maven brings their jars once.
+ * The library and the commands against Apache Kafka brokers before 4.0. KTS_TEST_OLD_KAFKA selects the versions
+ * (`2.4.1,3.3.2`), and Maven downloads their jars once.
  */
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ import { type Admin, type Client, connect, ErrorCode, OffsetSpec, ResourceType }
 import { kts } from './support/node.ts';
 import { OlderCluster } from './support/older-cluster.ts';
 
-/** The oldest, with ZooKeeper, and the first of KRaft. */
+/** The oldest supported version, with ZooKeeper, and the first KRaft version. */
 const DEFAULT_VERSIONS = '2.4.1,3.3.2';
 const versions = (process.env['KTS_TEST_OLD_KAFKA'] ?? DEFAULT_VERSIONS).split(',').map((version) => version.trim());
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
@@ -47,10 +47,10 @@ function checks(version: string, jars: string): void {
     return result.stdout;
   }
 
-  /** Brokers hear of a change a moment after it was answered, in ZooKeeper's time and in KRaft mode. */
+  /** Brokers learn of a change shortly after the response, with ZooKeeper and with KRaft. */
   const soon = (...words: string[]) => expect.poll(() => command(...words), { timeout: 30_000 });
 
-  it('makes, grows, describes and deletes topics', async () => {
+  it('creates, extends, describes and deletes topics', async () => {
     await client.createTopics([{ name: 'plain' }, { name: 'b', partitions: 2, configs: { 'retention.ms': '5000' } }]);
     expect((await admin.createPartitions([{ name: 'b', count: 3 }])).get('b')).toBeNull();
     const sizes = async () => (await client.describeTopics(['plain', 'b'])).map((topic) => topic.partitions.length);
@@ -65,7 +65,7 @@ function checks(version: string, jars: string): void {
     await expect.poll(names, { timeout: 30_000 }).not.toContain('b');
   });
 
-  it('brings back what it has produced, with every codec', async () => {
+  it('reads back produced records with every codec', async () => {
     const wanted: string[] = [];
     for (const compression of CODECS) {
       const values = Array.from({ length: 200 }, (_, i) => `${compression} ${i}`);
@@ -86,12 +86,12 @@ function checks(version: string, jars: string): void {
     await consumer.close();
   });
 
-  it('writes transactions, with the progress of their consumer', async () => {
+  it('writes transactions that include consumer offsets', async () => {
     await client.createTopics([{ name: 'orders' }, { name: 'bills', partitions: 2 }]);
     await client.producer().sendAll('orders', [{ value: '1' }, { value: '2' }, { value: '3' }]);
     const producer = client.producer({ transactionalId: 'biller' });
     const offsets = [{ topic: 'orders', partition: 0, offset: 3 }];
-    // Up to 2.4 a group cannot tell a member from its successor, so that only the group may be named.
+    // Up to 2.4, transactional offset commits carry only the group id and no member metadata.
     const consumer = client.consumer({ groupId: 'billers', autoCommit: false, offsetReset: 'earliest' });
     consumer.subscribe(['orders']);
     const from = isSince(version, 2, 5) ? consumer : { groupId: 'billers' };
@@ -109,7 +109,7 @@ function checks(version: string, jars: string): void {
       true,
     );
     await expect(bill(['neither'], false)).rejects.toThrow('taken back');
-    // Kafka's coordinator takes the offsets over a moment after the transaction is complete.
+    // Kafka's coordinator applies the offsets shortly after the transaction completes.
     const progress = async () => (await admin.groupOffsets('billers')).get('orders-0')?.offset;
     await expect.poll(progress, { timeout: 30_000 }).toBe(3);
     await consumer.close();
@@ -122,7 +122,7 @@ function checks(version: string, jars: string): void {
     expect(found.toSorted()).toEqual(['1', '2', '3']);
   });
 
-  it('shares a topic among a group, and looks after the group', async () => {
+  it('consumes in a group and administers the group', async () => {
     await client.createTopics([{ name: 'shared', partitions: 2 }]);
     const members = ['one', 'two'].map((groupInstanceId) => {
       const consumer = client.consumer({ groupId: 'sharers', groupInstanceId, heartbeatIntervalMs: 50 });
@@ -145,7 +145,7 @@ function checks(version: string, jars: string): void {
     expect((await admin.deleteGroups(['sharers'])).get('sharers')).toBeNull();
   });
 
-  it('changes configs, cuts logs, and tells of the cluster', async () => {
+  it('changes configs, deletes records and describes the cluster', async () => {
     await client.alterTopicConfigs('plain', { 'max.message.bytes': '2000000' });
     const limit = async () => {
       const [topic] = await admin.describeConfigs([{ type: ResourceType.topic, name: 'plain' }], { synonyms: true });

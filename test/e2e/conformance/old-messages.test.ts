@@ -1,4 +1,4 @@
-/** Kafka's own dump-log finds the same records in a segment from before Kafka 0.11 and in the one that is written anew from it. */
+/** Kafka's dump-log finds the same records in a segment from before Kafka 0.11 and in its converted form. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -13,7 +13,7 @@ const recordsIn = (text: string) =>
     found.slice(1),
   );
 
-it.skipIf(KAFKA_JARS === undefined)('Kafka reads the same in old messages and in what they become', async () => {
+it.skipIf(KAFKA_JARS === undefined)('Kafka reads the same records before and after the conversion', async () => {
   const directory = temporaryDirectory();
   try {
     const [old, today] = ['old', 'today'].map((name) => path.join(directory, name)) as [string, string];

@@ -1,4 +1,4 @@
-/** Quotas of clients, held by the broker whatever the client does: librdkafka under a limit of bytes, before and after a restart. */
+/** The broker enforces a byte-rate quota on librdkafka, before and after a restart. */
 import { performance } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Home, kts, makeHome, type RunningNode, startNode } from './support/node.ts';
@@ -37,7 +37,7 @@ describe.skipIf(!HAS_KCAT)('clients with a quota', () => {
   const produce = (clientId: string) => timed(clientId, ['-P', '-X', 'batch.size=50000'], TEXT);
   const consume = (clientId: string) => timed(clientId, ['-C', '-e', '-q', '-o', '-250']);
 
-  it('produce and fetch no quicker than it allows', async () => {
+  it('produce and fetch no faster than the quota allows', async () => {
     expect(await produce('slow')).toBeGreaterThan(LEAST_MS);
     expect(await consume('slow')).toBeGreaterThan(LEAST_MS);
   });

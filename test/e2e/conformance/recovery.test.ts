@@ -1,4 +1,4 @@
-/** Damage and crashes as somebody at a terminal meets them; Kafka's own tools judge what a recovered directory is worth. */
+/** Corruption and crashes as a user sees them. Kafka's tools verify the recovered directory. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -29,7 +29,7 @@ async function start(at: Home): Promise<RunningNode> {
 const record = (n: number) => `record ${n} ${'x'.repeat(300)}`;
 const lines = (text: string) => text.split('\n').filter((line) => line !== '');
 
-describe.skipIf(TARGET === 'kafka')('a start on files that cannot be', () => {
+describe.skipIf(TARGET === 'kafka')('a start with invalid files', () => {
   it.each([
     'meta.properties',
     '__cluster_metadata-0/quorum-state',
@@ -64,13 +64,13 @@ describe('a torn end of a log after a kill', () => {
     await node.kill();
     const log = path.join(at.logDirectory, 't-0', '00000000000000000000.log');
     const bytes = fs.readFileSync(log);
-    // The beginning of one more batch, and an index of which the end is missing.
+    // Append a partial batch and truncate the index.
     fs.appendFileSync(log, bytes.subarray(0, 40));
     fs.writeFileSync(log.replace('.log', '.index'), 'torn');
     return { at, log };
   }
 
-  it('is cut off, said, and nothing else is lost', async () => {
+  it('is truncated and logged, and nothing else is lost', async () => {
     const { at, log } = await torn();
     const node = await start(at);
     const topic = ['--bootstrap-server', at.bootstrap, '--topic', 't'];

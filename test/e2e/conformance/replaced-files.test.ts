@@ -1,4 +1,4 @@
-/** An upgrade replaces the files of kts while a node runs from them. The node goes on, also with what nobody has asked for yet. */
+/** An upgrade replaces the package's files under a running node, which must keep serving every API. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -32,8 +32,8 @@ async function answered(args: readonly string[], input?: string): Promise<string
   return stdout;
 }
 
-it.skipIf(TARGET === 'kafka')('a node without its files serves what it has never served before', async () => {
-  // The coordinators, which answer this, are loaded last.
+it.skipIf(TARGET === 'kafka')('a node whose files were removed serves APIs that it has not used yet', async () => {
+  // This needs the coordinators, which are loaded last.
   await answered(['consumer-groups', '--list']);
   fs.rmSync(path.join(copy, 'dist'), { recursive: true });
   await answered(['topics', '--create', '--topic', 't']);

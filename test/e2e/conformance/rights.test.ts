@@ -1,6 +1,5 @@
 /**
- * What people see who lack a right: a producer, a consumer that may read the topic but not join the group, an
- * administrator who may only look. Their programs say the same as with Apache Kafka (KTS_TEST_TARGET=kafka).
+ * The errors that clients print when they lack a permission are the same as with Apache Kafka (KTS_TEST_TARGET=kafka).
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,13 +14,13 @@ import { finish, HAS_KCAT, KAFKA_JARS, kafka, kafkaOk } from './support/tools.ts
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const USERS = ['nobody', 'reader', 'looker'];
-/** All that they may do with the topic. */
+/** Each user's only permission on the topic. */
 const RIGHTS = { reader: Operation.READ, looker: Operation.DESCRIBE };
 
 let home: Home;
 let node: RunningNode;
 let bootstrap: string;
-/** A listener without log-ins, whose clients may do everything. */
+/** An unauthenticated listener whose clients have all permissions. */
 let ownAddress: string;
 
 const propertiesOf = (user: string) => path.join(path.dirname(home.properties), `${user}.properties`);
@@ -59,7 +58,7 @@ async function prepareTopic(): Promise<void> {
   connection.close();
 }
 
-describe.skipIf(KAFKA_JARS === undefined)('a client without the right', () => {
+describe.skipIf(KAFKA_JARS === undefined)('a client without the permission', () => {
   beforeAll(async () => {
     home = await makeSecuredHome();
     ({ bootstrap } = home);
@@ -96,7 +95,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a client without the right', () => {
     expect(stdout + stderr).toContain('GroupAuthorizationException: Not authorized to access group: team');
   });
 
-  it('cannot change what it may look at, and does not see the rest', async () => {
+  it('cannot alter what it may describe, and does not see other topics', async () => {
     const args = ['--bootstrap-server', bootstrap, '--command-config', propertiesOf('looker')];
     expect((await kafkaOk('topics', [...args, '--list'])).trim()).toBe('orders');
     const deleted = await kafka('topics', [...args, '--delete', '--topic', 'orders']);

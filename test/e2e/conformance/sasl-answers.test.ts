@@ -1,4 +1,4 @@
-/** The same log-ins, right and wrong, go to kts and to Apache Kafka; their answers are the same, word for word. */
+/** Sends the same valid and invalid SASL exchanges to kts and Apache Kafka, and expects identical responses. */
 import fs from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { metadataRequest, metadataResponse } from '../../../src/protocol/messages/metadata.ts';
@@ -66,7 +66,7 @@ async function answers(address: string, steps: readonly Step[]): Promise<unknown
 const PLAIN: Step = ['handshake', 'PLAIN'];
 const ALICE: Step = ['message', '\0alice\0a'];
 
-describe.skipIf(KAFKA_JARS === undefined)('a log-in', () => {
+describe.skipIf(KAFKA_JARS === undefined)('an authentication', () => {
   it.each<[string, readonly Step[]]>([
     ['with a password', [PLAIN, ALICE, ['metadata']]],
     ['with a wrong one', [PLAIN, ['message', '\0alice\0b']]],
@@ -89,7 +89,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a log-in', () => {
     ['that is repeated', [PLAIN, ALICE, PLAIN, ALICE, ['metadata']]],
     ['that is repeated by another user', [PLAIN, ALICE, PLAIN, ['message', '\0bob\0b']]],
     ['that is repeated with another mechanism', [PLAIN, ALICE, ['handshake', 'SCRAM-SHA-256'], ['message', 'x']]],
-  ])('%s is answered as by Kafka', async (_what, steps) => {
+  ])('%s gets the same response as from Kafka', async (_what, steps) => {
     const [ours, theirs] = await Promise.all(started.map(({ users }) => answers(users, steps)));
     expect(ours).toHaveLength(steps.length);
     expect(ours).toEqual(theirs);

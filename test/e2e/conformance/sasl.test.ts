@@ -1,6 +1,6 @@
 /**
- * Log-ins of clients that others wrote, with each mechanism, right and wrong: librdkafka through kcat, kafkajs, and Kafka's
- * own tools. With KTS_TEST_TARGET=kafka they log in to Apache Kafka instead.
+ * Authenticates librdkafka (kcat), kafkajs and Kafka's tools with each mechanism, with valid and invalid credentials.
+ * KTS_TEST_TARGET=kafka runs them against Apache Kafka.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -62,7 +62,9 @@ describe.skipIf(KAFKA_JARS === undefined)('users of', () => {
       ...['-X', 'sasl.username=alice', '-X', `sasl.password=${password}`],
     ];
 
-    /** kcat tries a wrong password for as long as it may: resolves with what it has printed by the time that it is refused. */
+    /**
+     * kcat retries a wrong password until its timeout, so this returns its output as soon as it reports the failure.
+     */
     function refused(args: readonly string[]): Promise<string> {
       const child = spawn('kcat', [...args, '-m', '60'], { stdio: ['ignore', 'pipe', 'pipe'] });
       let printed = '';
@@ -113,7 +115,7 @@ describe.skipIf(KAFKA_JARS === undefined)('users of', () => {
       return kafka('topics', ['--bootstrap-server', users, '--command-config', file, '--list']);
     };
 
-    it('log in with a password and with a token, and are told when they may not', async () => {
+    it('authenticate with a password and a token, and report denials', async () => {
       const [right, wrong, token] = await Promise.all([
         listTopics('SCRAM-SHA-256', `${SCRAM} username="alice" password="secret, 1"`),
         listTopics('SCRAM-SHA-512', `${SCRAM} username="nobody" password="x"`),

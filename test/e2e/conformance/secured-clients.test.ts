@@ -1,6 +1,6 @@
 /**
- * Client libraries that others wrote, over TLS and with log-ins: the right ones, and each kind of wrong ones. What their
- * users are told is the same with Apache Kafka (KTS_TEST_TARGET=kafka). The programs lie in `clients/`.
+ * Third-party client libraries over TLS and SASL, with valid and each kind of invalid credentials. They report the same
+ * errors as with Apache Kafka (KTS_TEST_TARGET=kafka). The programs are in `clients/`.
  */
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -16,9 +16,9 @@ import {
 } from './support/secured-node.ts';
 import { finish } from './support/tools.ts';
 
-const PATIENCE_MS = 110_000;
+const TIMEOUT_MS = 110_000;
 
-/** One of each library, the newest: those come first. */
+/** The newest version of each library, which comes first in the list. */
 const CLIENTS = (JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly ForeignClient[]).filter(
   ({ name, login }, i, all) => {
     const library = `${name.split(' ')[0]} `;
@@ -26,10 +26,10 @@ const CLIENTS = (JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly
   },
 );
 
-/** How a user comes in; the programs in `clients/` read it. */
+/** The connection settings that the programs in `clients/` read. */
 interface Way {
   readonly listener: SecuredListener;
-  /** Who is trusted, and whose certificate is shown: names of the tests' certificates. */
+  /** The names of the test certificates to trust and to present. */
   readonly trusts?: string;
   readonly shows?: string;
   readonly mechanism?: (typeof MECHANISMS)[number];
@@ -61,7 +61,7 @@ const RIGHT: Readonly<Record<string, Way>> = {
   OAUTHBEARER: withToken(tokenUntil(NOW_S + DAY_S)),
 };
 
-/** With what their users are told. kafka-python sees no more of a refused log-in than the end of its connection. */
+/** Invalid settings with the expected errors. kafka-python sees a failed authentication only as a closed connection. */
 const WRONG: readonly (readonly [name: string, Way, RegExp])[] = [
   ['wrong password', withPassword('PLAIN', 'alice', 'secret'), /Invalid username or password|socket disconnected/],
   [
@@ -100,7 +100,7 @@ const WRONG: readonly (readonly [name: string, Way, RegExp])[] = [
   ],
 ];
 
-describe.skipIf(CLIENTS.length === 0)('what users are told by', () => {
+describe.skipIf(CLIENTS.length === 0)('the errors reported by', () => {
   let node: SecuredNode;
 
   beforeAll(async () => {
@@ -113,7 +113,7 @@ describe.skipIf(CLIENTS.length === 0)('what users are told by', () => {
     const own = { certificate: certificatePath(`${shows}.pem`), key: certificatePath(`${shows}.key`) };
     return {
       name,
-      // A group for each: members of programs that have ended stay for a while.
+      // Use a separate group each time, because members of exited programs linger.
       group: `${library} ${name}`,
       topic: TOPIC,
       does: ['write', 'read'],
@@ -140,6 +140,6 @@ describe.skipIf(CLIENTS.length === 0)('what users are told by', () => {
         expected,
       );
     },
-    PATIENCE_MS,
+    TIMEOUT_MS,
   );
 });

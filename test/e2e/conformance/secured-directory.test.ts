@@ -1,6 +1,6 @@
 /**
- * The certificates of kts in the hands of Java and librdkafka, and a directory with delegation tokens that both engines
- * open: a token of one logs in at the other.
+ * Java and librdkafka use certificates from kts, and a delegation token from one engine works on the other after it
+ * opens the same directory.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -84,7 +84,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a node with TLS, users and tokens', (
       '--list',
     );
 
-  it('is one whichever engine runs it, and keeps its tokens', async () => {
+  it('behaves the same with either engine and keeps its tokens', async () => {
     const first = await on('kts', async () => {
       const token = await newToken();
       await run(

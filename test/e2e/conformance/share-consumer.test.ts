@@ -1,4 +1,4 @@
-/** Our share consumer, and Kafka's, as members of share groups of kts and of Apache Kafka. */
+/** The kts and Kafka share consumers in share groups on kts and Apache Kafka. */
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { alterConfigs, ResourceType } from '../../../src/client/admin/configs.ts';

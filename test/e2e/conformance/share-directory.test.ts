@@ -1,4 +1,4 @@
-/** A share group in one directory that two engines take turns on: each goes on where the other has stopped. */
+/** Both engines take turns on one directory with a share group, and each continues from the other's state. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { alterConfigs, ResourceType } from '../../../src/client/admin/configs.ts';
 import { describeShareGroup, shareGroupOffsets } from '../../../src/client/admin/share-groups.ts';
@@ -32,7 +32,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a share group in a directory', () => 
     await producer.close();
   }
 
-  /** Takes the next records, and gives all that come with them back. */
+  /** Accepts the next records and releases the others that were fetched with them. */
   async function work(cluster: ClusterClient): Promise<number[]> {
     const consumer = new ShareConsumer(cluster, { groupId: 'workers', acknowledgement: 'explicit' });
     consumer.subscribe(['jobs']);
@@ -48,27 +48,24 @@ describe.skipIf(KAFKA_JARS === undefined)('a share group in a directory', () => 
     return done;
   }
 
-  it.each(TURNS.map((engine, turn) => [engine, turn] as const))(
-    '%s goes on with it (turn %i)',
-    async (engine, turn) => {
-      const node = await startNode(home, engine);
-      const cluster = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: home.bootstrap } });
-      const coordinators = new Coordinators(cluster, 'group');
-      const lag = async () => (await shareGroupOffsets(coordinators, 'workers'))[0]?.lag;
-      try {
-        if (turn === 0) await prepare(cluster);
-        else {
-          const { state, groupEpoch } = await describeShareGroup(cluster, coordinators, 'workers');
-          expect(state).toBe('Empty');
-          expect(groupEpoch).toBeGreaterThan(turn);
-          expect(await lag()).toBe(EACH * (TURNS.length - turn));
-        }
-        expect(await work(cluster)).toEqual(Array.from({ length: EACH }, (_, i) => EACH * turn + i));
-        await expect.poll(lag, { timeout: 30_000 }).toBe(EACH * (TURNS.length - turn - 1));
-      } finally {
-        cluster.close();
-        await node.stop();
+  it.each(TURNS.map((engine, turn) => [engine, turn] as const))('%s continues it (turn %i)', async (engine, turn) => {
+    const node = await startNode(home, engine);
+    const cluster = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: home.bootstrap } });
+    const coordinators = new Coordinators(cluster, 'group');
+    const lag = async () => (await shareGroupOffsets(coordinators, 'workers'))[0]?.lag;
+    try {
+      if (turn === 0) await prepare(cluster);
+      else {
+        const { state, groupEpoch } = await describeShareGroup(cluster, coordinators, 'workers');
+        expect(state).toBe('Empty');
+        expect(groupEpoch).toBeGreaterThan(turn);
+        expect(await lag()).toBe(EACH * (TURNS.length - turn));
       }
-    },
-  );
+      expect(await work(cluster)).toEqual(Array.from({ length: EACH }, (_, i) => EACH * turn + i));
+      await expect.poll(lag, { timeout: 30_000 }).toBe(EACH * (TURNS.length - turn - 1));
+    } finally {
+      cluster.close();
+      await node.stop();
+    }
+  });
 });

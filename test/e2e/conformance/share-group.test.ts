@@ -1,4 +1,4 @@
-/** A share group of five Java consumers, two of which are killed at work. */
+/** A share group of five Java consumers, two of which are killed while processing. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -69,7 +69,7 @@ describe.runIf(KAFKA_JARS !== undefined)('a share group of Java consumers', () =
     home?.remove();
   });
 
-  it('processes every record, also those of members that crash, and gives up what nobody can process', async () => {
+  it('processes every record despite crashes, and archives records that always fail', async () => {
     const topic = 'work';
     const resource = { type: ResourceType.group, name: topic };
     await alterConfigs(cluster, [{ resource, name: 'share.auto.offset.reset', operation: SET, value: 'earliest' }]);
@@ -85,14 +85,14 @@ describe.runIf(KAFKA_JARS !== undefined)('a share group of Java consumers', () =
       );
     };
     const processed = () => members.reduce((sum, one) => sum + one.processed.length, 0);
-    // Each of the doomed has to be at work when it is killed.
+    // Each member must be processing when it is killed.
     while (!doomed.every((one) => one.processed.length > 0)) {
       await send();
       await expect.poll(processed, { timeout: 60_000 }).toBeGreaterThanOrEqual(sent);
     }
     await send();
     await Promise.all(doomed.map((one) => one.kill()));
-    // A killed member would take deliveries of it with it.
+    // Send the poison record only now, because a killed member would use up its deliveries.
     const poisoned = sent;
     await send('poison');
     for (let more = 0; more < 10; more++) await send();
@@ -105,10 +105,10 @@ describe.runIf(KAFKA_JARS !== undefined)('a share group of Java consumers', () =
       }
       return counts;
     };
-    // The members' lines may come later than the broker's answer.
+    // The members' output can arrive after the broker's response.
     await expect.poll(() => deliveries().size, { timeout: 30_000 }).toBe(sent);
     await expect.poll(() => deliveries().get(poisoned), { timeout: 30_000 }).toEqual([1, 2, 3, 4, 5]);
-    // Nobody is told the same delivery twice: a killed member may have taken a delivery with it.
+    // No delivery count appears twice. Some may be missing because of killed members.
     for (const of of deliveries().values()) expect(new Set(of).size).toBe(of.length);
   });
 

@@ -1,4 +1,4 @@
-/** The state of share partitions in one directory that two engines take turns on: each goes on with what the other has written. */
+/** Both engines take turns on one directory with share partition state, and each continues from the other's records. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -111,7 +111,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the state of share partitions in a di
     }
   }
 
-  /** What snapshots have made redundant is deleted now and then. */
+  /** Waits until the records that snapshots made redundant are deleted. */
   async function untilPruned(connection: RawConnection): Promise<void> {
     const topics = [{ name: '__share_group_state', partitions: [{ partitionIndex: 0, timestamp: EARLIEST }] }];
     const start = async () => {
@@ -122,7 +122,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the state of share partitions in a di
   }
 
   it.each(TURNS.map((engine, turn) => [engine, turn] as const))(
-    '%s serves and goes on (turn %i)',
+    '%s serves and continues it (turn %i)',
     async (engine, turn) => {
       const node = await startNode(home, engine);
       const connection = await RawConnection.open(home.bootstrap);
@@ -152,7 +152,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the state of share partitions in a di
     },
   );
 
-  it('is printed alike by both', async () => {
+  it('is printed identically by both engines', async () => {
     const log = path.join(home.logDirectory, '__share_group_state-0/00000000000000000000.log');
     const words = ['--share-group-state-decoder', '--files', log];
     const { stdout } = await runTool(['dump-log', ...words], { mode: 'strict' });

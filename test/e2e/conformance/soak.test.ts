@@ -1,8 +1,7 @@
 /**
- * The soak: a broker that is killed and started again every 20 seconds, an idempotent producer, a consumer in a group that
- * is itself abandoned now and then. The log holds each acknowledged record once; the consumer skips none, and repeats only
- * from its last committed offset; memory stays flat.
- *   KTS_TEST_SOAK_MS (45000), KTS_TEST_SOAK_RATE (3000 records a second)
+ * A soak test with a broker that is killed every 20 seconds, an idempotent producer, and a group consumer that is
+ * sometimes abandoned. Each acknowledged record must exist once, the consumer may repeat only from its last commit, and
+ * memory must stay flat. Variables: KTS_TEST_SOAK_MS (45000), KTS_TEST_SOAK_RATE (3000 records per second).
  */
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +18,7 @@ const TICK_MS = 20;
 const PARTITIONS = 3;
 const TOPIC = 'soak';
 const SESSION_MS = 6_000;
-/** What a steady client may still gain: caches, compiled code, the noise of the collector. */
+/** The allowed memory growth, for caches, compiled code and garbage collection noise. */
 const FLAT_BYTES = 24 * 1024 * 1024;
 
 v8.setFlagsFromString('--expose-gc');
@@ -43,7 +42,7 @@ async function killAndRestart(): Promise<void> {
   node = await startNode(home);
 }
 
-/** What was acknowledged, in memory that does not grow: by record its partition and offset. */
+/** The partition and offset of each acknowledged record, in preallocated memory. */
 class Ledger {
   readonly #places = new Float64Array(Math.ceil((SOAK_MS / 1_000 + 30) * RATE * 1.5)).fill(-1);
   acknowledged = 0;
@@ -74,7 +73,7 @@ class Writing {
     const began = Date.now();
     while (Date.now() < untilMs) {
       const due = Math.min(((Date.now() - began) / 1_000) * RATE, this.ledger.capacity);
-      // Behind a broker that is away nothing piles up but what the producer's memory holds.
+      // Bound the records that accumulate while the broker is down.
       while (this.sent < due && this.#open < 20_000) this.#send(producer);
       await sleep(TICK_MS);
     }
@@ -98,7 +97,7 @@ class Writing {
   }
 }
 
-/** Reads on whatever happens, and holds each offset against what it saw before. */
+/** Keeps consuming through failures, and compares each offset with what it saw before. */
 class Reading {
   readonly faults: string[] = [];
   readonly next = new Array<number>(PARTITIONS).fill(0);
@@ -129,7 +128,7 @@ class Reading {
     return consumer;
   }
 
-  /** Without a word to the group: the next one begins at the last commit. */
+  /** Stops without leaving the group, so the next consumer starts at the last commit. */
   abandon(): void {
     this.#current?.abort();
     this.#current = undefined;

@@ -1,4 +1,4 @@
-/** Kafka's own dump-log reads every kind of file that the partition log writes, over many segments, and finds no fault. */
+/** Kafka's dump-log reads every kind of file that a partition log writes, across many segments, without errors. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -31,7 +31,7 @@ describe.skipIf(KAFKA_JARS === undefined)("the partition log's files", () => {
     let log = openLog(testContext(), directory, { config });
     const sequences = [0, 0, 0];
     for (let i = 0; i < 1500; i++) {
-      // Once in the middle the log is cut, left as by a crash, recovered, and goes on.
+      // Halfway through, truncate the log, simulate a crash, recover and continue.
       if (i === 700) {
         log.truncateTo(log.logEndOffset - 40);
         log.abandon();
@@ -66,7 +66,7 @@ describe.skipIf(KAFKA_JARS === undefined)("the partition log's files", () => {
     expect(text).not.toMatch(/isvalid: false|invalid|corrupt/i);
   });
 
-  it('index them rightly', async () => {
+  it('have correct indexes', async () => {
     const indexes = filesOf(/\.(?:index|timeindex)$/).filter((file) => fs.statSync(file).size > 0);
     const checked = await dump(indexes, '--index-sanity-check');
     expect(checked.match(/passed sanity check\./g)).toHaveLength(indexes.length);
@@ -74,7 +74,7 @@ describe.skipIf(KAFKA_JARS === undefined)("the partition log's files", () => {
     expect(text).not.toMatch(/mismatch|out of order/i);
   });
 
-  it('tell the state of the producers', async () => {
+  it('contain the producer state', async () => {
     const [last] = filesOf(/\.snapshot$/)
       .toSorted()
       .slice(-1);

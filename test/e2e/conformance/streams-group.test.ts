@@ -1,6 +1,6 @@
 /**
- * The word count of Kafka Streams with group.protocol=streams, whose tasks the broker assigns: scaled from one instance to
- * three and back while lines come in. Every word has each of its counts once, in order.
+ * A Kafka Streams word count with group.protocol=streams is scaled from one instance to three and back under load.
+ * Every word must get each count once, in order.
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -19,9 +19,9 @@ import { RawProducer } from './support/raw-producer.ts';
 
 const CLASS_PATH = classPathOf('streams');
 const GROUP = 'word-count';
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const WORDS = 20;
-/** Lines that are worked through between two changes. */
+/** The number of lines processed between two changes. */
 const STEP = 60;
 const PROPERTIES = {
   'transaction.state.log.num.partitions': '3',
@@ -62,9 +62,9 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
     instances.push(new Application(CLASS_PATH as string, 'WordCount', args));
   };
 
-  async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + PATIENCE_MS;
-    while (!(await isSo())) {
+  async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
+    const deadline = Date.now() + TIMEOUT_MS;
+    while (!(await condition())) {
       const output = () => instances.map((instance) => instance.output.slice(-1500)).join('\n');
       if (Date.now() > deadline) throw new Error(`waited in vain for ${what}: ${output()}`);
       await sleep(100);
@@ -77,7 +77,7 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
     return offsets?.get('lines-0')?.offset ?? 0;
   }
 
-  /** As many members as that have tasks, and have all that they are to have. */
+  /** Whether `among` members have tasks and have reached their target assignment. */
   async function isShared(among: number): Promise<boolean> {
     const connection = await RawConnection.open(home.bootstrap);
     const request = { groupIds: [GROUP], includeAuthorizedOperations: false };
@@ -88,7 +88,7 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
     return group?.groupState === 'Stable' && group.members.length === among && working === among;
   }
 
-  it('counts every word exactly while it is scaled', { timeout: 4 * PATIENCE_MS }, async () => {
+  it('counts every word exactly while it is scaled', { timeout: 4 * TIMEOUT_MS }, async () => {
     const producer = new RawProducer({
       ...{ bootstrap: home.bootstrap, topic: 'lines', pauseMs: 20 },
       batchSize: () => 3,
@@ -118,7 +118,7 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
     ];
     const how = ['--bootstrap-server', home.bootstrap, '--formatter-property', 'print.key=true'];
     let printed: string[] = [];
-    // The last transaction may still be ending: its offsets can be there before its records.
+    // The offsets of the last transaction can be visible before its records.
     await until('all counts', async () => {
       printed = (await kts(['console-consumer', ...how, ...read])).stdout.trim().split('\n');
       return printed.length >= 2 * producer.acknowledged;
@@ -133,7 +133,7 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
     for (const [word, each] of counts) expect(each, word).toEqual(each.map((_, at) => at + 1));
   });
 
-  it.skipIf(TARGET === 'kafka')('tells its topology', async () => {
+  it.skipIf(TARGET === 'kafka')('reports its topology', async () => {
     const how = ['--bootstrap-server', home.bootstrap, '--group', GROUP];
     const { stdout } = await kts(['streams-groups', '--describe', '--topology', ...how]);
     expect(stdout).toContain('(topic: counts)');

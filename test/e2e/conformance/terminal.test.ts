@@ -1,6 +1,6 @@
 /**
- * Commands in a real terminal (tmux): Kafka's recorded ones in strict mode, and what default mode adds where somebody
- * looks on: questions, tables, colours, a resize, Ctrl-C, completion by a real shell.
+ * Runs commands in a real terminal (tmux): Kafka's recorded runs in strict mode, and default mode's prompts, tables,
+ * colours, resizing, Ctrl-C and shell completion.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -14,12 +14,12 @@ import { runTool } from '../../support/run-tool.ts';
 
 const BIN = path.resolve(import.meta.dirname, '../../../bin/kts.js');
 const HAS_TMUX = spawnSync('tmux', ['-V']).status === 0;
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 let broker: Broker;
 let directory: string;
 
-/** A terminal of its own. */
+/** One tmux session. */
 class Terminal {
   readonly #socket = `kts-test-${process.pid}-${Math.random().toString(36).slice(2)}`;
   readonly #environment: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ class Terminal {
     return execFileSync('tmux', ['-L', this.#socket, '-f', '/dev/null', ...words], { encoding: 'utf8' });
   }
 
-  /** Runs a line of a shell; what it prints stays on the screen, with its exit code behind it. */
+  /** Runs a shell line. Its output stays on the screen, followed by the exit code. */
   run(line: string, shell = 'bash'): void {
     const all = {
       KTS_BOOTSTRAP_SERVER: broker.bootstrapServers,
@@ -53,7 +53,7 @@ class Terminal {
     this.#tmux('send-keys', ...keys);
   }
 
-  /** What is seen from now on was drawn after it. */
+  /** Clears the screen. */
   clear(): void {
     this.#tmux('send-keys', '-R');
   }
@@ -62,13 +62,13 @@ class Terminal {
     this.#tmux('resize-window', '-x', String(columns), '-y', String(rows));
   }
 
-  /** `coloured`: with the sequences that colour it. */
+  /** Returns the screen contents, with colour sequences if `coloured` is set. */
   screen(coloured = false): string {
     return this.#tmux('capture-pane', '-p', ...(coloured ? ['-e'] : [])).trimEnd();
   }
 
   async until(text: string | RegExp): Promise<string> {
-    const deadline = Date.now() + PATIENCE_MS;
+    const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
       const screen = this.screen();
       if (typeof text === 'string' ? screen.includes(text) : text.test(screen)) return screen;
@@ -133,7 +133,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
       expect(await one.until('[exit')).toBe('>^C[exit 130]');
     });
 
-    it('the producer refuses a line without a key', async () => {
+    it('the producer rejects a line without a key', async () => {
       const reader = '--reader-property parse.key=true --reader-property key.separator=:';
       const one = terminal(`kts console-producer ${server} --topic p-kv ${reader}`, strict);
       await one.until('>');
@@ -143,7 +143,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
       expect(screen).toMatch(/\[exit 1\]$/);
     });
 
-    it('the consumer prints the same as without one, and its totals at ^C', async () => {
+    it('the consumer prints the same as in a pipe, and its totals on ^C', async () => {
       const one = terminal(`kts console-consumer ${server} --topic orders --from-beginning`, strict);
       await one.until('world');
       one.keys('C-c');
@@ -190,7 +190,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
       expect(new Set(starts).size).toBe(1);
     });
 
-    it('draws what is watched anew when the terminal becomes another', async () => {
+    it('redraws a watched table when the terminal is resized', async () => {
       const one = terminal('kts topics --list --watch 1', { NO_COLOR: '1' });
       await one.until('TOPIC');
       one.resize(60, 12);
@@ -200,7 +200,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
       expect(await one.until('[exit')).toMatch(/\[exit (?:0|130)\]$/);
     });
 
-    it('ends quietly when nobody reads on', async () => {
+    it('exits quietly when the reader closes the pipe', async () => {
       const one = terminal(
         'kts console-consumer chinese --from-beginning | head -1; kts topics --list | true; echo end',
       );
@@ -235,7 +235,7 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
         zsh: 'PS1="$ "; autoload -U compinit; compinit -u; source <(kts completion zsh)',
         fish: 'kts completion fish | source',
       }[name];
-      // The quotation marks tell the word that is printed from the one that is typed.
+      // The quotes distinguish the printed word from the typed one.
       one.keys(`${load}; clear; echo rea""dy`, 'Enter');
       return one;
     }
@@ -247,10 +247,10 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
     ] as const;
 
     it.each(shells.filter(([name]) => spawnSync(name, ['--version']).status === 0))(
-      '%s knows options and the names of topics',
+      '%s completes options and topic names',
       async (name, start) => {
         const one = shell(name, start);
-        // Its next prompt stands below the word.
+        // Wait for the next prompt.
         await one.until(/^ready\n\S/m);
         one.keys('kts topics --descr', 'Tab');
         await one.until('kts topics --describe');

@@ -1,4 +1,7 @@
-/** Foreign clients against a listener with SSL that wants certificates: key stores of Java and OpenSSL, right and wrong ones. */
+/**
+ * Third-party clients against an SSL listener that requires certificates, with valid and invalid Java and OpenSSL key
+ * stores.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -50,18 +53,15 @@ describe('a listener with SSL', () => {
     return properties;
   };
 
-  it.skipIf(KAFKA_JARS === undefined)(
-    'serves the tools of Kafka, and not with the certificate of a stranger',
-    async () => {
-      const at = ['--bootstrap-server', home.bootstrap, '--command-config'];
-      const alice = clientOf('client');
-      await kafkaOk('console-producer', [...at, alice, '--topic', 'tls'], 'one\ntwo\n');
-      const read = ['--topic', 'tls', '--from-beginning', '--max-messages', '2', '--timeout-ms', '60000'];
-      expect(await kafkaOk('console-consumer', [...at, alice, ...read])).toBe('one\ntwo\n');
-      const stranger = await kafka('get-offsets', [...at, clientOf('untrusted'), '--topic', 'tls']);
-      expect(stranger.code).not.toBe(0);
-    },
-  );
+  it.skipIf(KAFKA_JARS === undefined)("serves Kafka's tools, but not with an untrusted certificate", async () => {
+    const at = ['--bootstrap-server', home.bootstrap, '--command-config'];
+    const alice = clientOf('client');
+    await kafkaOk('console-producer', [...at, alice, '--topic', 'tls'], 'one\ntwo\n');
+    const read = ['--topic', 'tls', '--from-beginning', '--max-messages', '2', '--timeout-ms', '60000'];
+    expect(await kafkaOk('console-consumer', [...at, alice, ...read])).toBe('one\ntwo\n');
+    const stranger = await kafka('get-offsets', [...at, clientOf('untrusted'), '--topic', 'tls']);
+    expect(stranger.code).not.toBe(0);
+  });
 
   it.skipIf(!HAS_KCAT)('serves librdkafka', async () => {
     const file = (name: string, key: string): string[] => ['-X', `ssl.${key}.location=${certificatePath(name)}`];
@@ -71,7 +71,7 @@ describe('a listener with SSL', () => {
     expect(await kcatOk([...at, '-C', '-t', 'librdkafka', '-p', '0', '-e', '-q'])).toBe('three\n');
   });
 
-  it('shows OpenSSL a certificate that it verifies, and refuses versions that are not enabled', async () => {
+  it('presents a certificate that OpenSSL verifies, and rejects disabled protocol versions', async () => {
     const probe = (...more: string[]) =>
       finish('openssl', ['s_client', '-connect', home.bootstrap, '-CAfile', certificatePath('authority.pem'), ...more]);
     expect((await probe('-verify_ip', '127.0.0.1')).stdout).toContain('Verify return code: 0 (ok)');

@@ -1,12 +1,11 @@
 /**
- * Kafka's own tools print against kts what they print against Apache Kafka, case by case. The cases and Kafka's answers
- * are the scripts in tool-parity/; each script has a fresh node. Recording runs the same against Apache Kafka and
- * writes what it prints into the scripts:
+ * Kafka's tools print the same against kts as against Apache Kafka. The scripts in tool-parity/ hold the cases and
+ * Kafka's output, and each script gets a new node. To record the output again:
  *
- *     KTS_TEST_TARGET=kafka KTS_TEST_RECORD=1 npm run conformance -- tool-parity
+ *    KTS_TEST_TARGET=kafka KTS_TEST_RECORD=1 npm run conformance -- tool-parity
  *
- * A case in which kts is meant to differ says why (`differs:`) and holds both; KTS_TEST_RECORD=1 without the target
- * writes kts's side of those cases, and of those only. A script's name behind `-t` picks it.
+ * A case where kts deliberately differs gives the reason in `differs:` and holds both outputs. KTS_TEST_RECORD=1
+ * without the target records only kts's side of those cases. `-t NAME` selects a script.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -20,7 +19,7 @@ import { type Case, type Outcome, parseScript, printScript } from './support/too
 
 const SCRIPTS = path.join(import.meta.dirname, 'tool-parity');
 const RECORD = process.env['KTS_TEST_RECORD'] !== undefined;
-/** Kafka's broker tells of a change a moment after the answer; a recording must not catch it in between. */
+/** Kafka's broker applies a change shortly after the response. A recording must wait for that. */
 const RECORD_PAUSE_MS = 400;
 
 function expectation(one: Case): Outcome {
@@ -29,7 +28,7 @@ function expectation(one: Case): Outcome {
   return outcome;
 }
 
-/** A topic that goes while it is fetched: whether its id is asked for once more before its name is missed is chance. */
+/** If a topic is deleted during a fetch, timing decides whether the client logs this warning. */
 const BY_CHANCE = /^.*Received unknown topic ID error in fetch for partition .*\n/gm;
 
 function atAnyInstant(printed: Outcome): Outcome {
@@ -73,7 +72,7 @@ describe.skipIf(!available)("Kafka's tools, case by case", () => {
 
     afterAll(async () => {
       if (RECORD) fs.writeFileSync(file, printScript(script));
-      // A node of Kafka's that has failed inside does not stop by itself.
+      // A Kafka node with an internal failure does not stop by itself.
       if (RECORD) await node?.kill();
       await node?.stop();
       home?.remove();
@@ -83,7 +82,7 @@ describe.skipIf(!available)("Kafka's tools, case by case", () => {
       if (RECORD) return record(one, runner);
       const expected = expectation(one);
       const printed = atAnyInstant(await runner.run(one, expected));
-      // Now and then the log of a tool loses its line in the loop that runs them all: then it is asked once more.
+      // A tool's log line is sometimes lost in the shared JVM. The case is then repeated once.
       const isLost = printed.stderr === '' && expected.stderr !== '' && printed.stdout === expected.stdout;
       expect(isLost ? atAnyInstant(await runner.run(one, expected)) : printed).toEqual(expected);
     });

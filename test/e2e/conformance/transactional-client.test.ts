@@ -44,7 +44,7 @@ describe.each([2, 1])('with transaction.version %i', (level) => {
     await client.createTopics([{ name: topic, partitions: 1 }]);
   });
 
-  it('a producer that comes back shuts out the former one, also in the middle of a transaction', async () => {
+  it('a new producer fences the previous one, also in the middle of a transaction', async () => {
     const transactionalId = `fenced-${level}`;
     const former = client.producer({ transactionalId });
     expect(await outcomeOf(write(former, 'a'))).toBe('committed');
@@ -72,7 +72,7 @@ describe.each([2, 1])('with transaction.version %i', (level) => {
     expect(outcome).toBe(level === 2 ? 'committed' : 'over');
   });
 
-  it('readers of committed records have seen what was committed, and nothing else', async () => {
+  it('read_committed consumers see exactly the committed records', async () => {
     const reader = client.consumer({ readCommitted: true });
     reader.assign([{ topic, partition: 0, offset: 0 }]);
     const wanted = level === 2 ? ['a', 'b', 'c', 'd'] : ['a', 'b', 'c'];

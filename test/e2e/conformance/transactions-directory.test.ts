@@ -1,4 +1,4 @@
-/** Transactions in one directory that two engines take turns on: each serves what the other has written. */
+/** Both engines take turns on one directory with transactions, and each serves what the other wrote. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/entry/client.ts';
 import { type Engine, type Home, makeHome, startNode } from './support/node.ts';
@@ -8,7 +8,7 @@ const TURNS: readonly Engine[] = ['kts', 'kafka', 'kts'];
 
 describe.skipIf(KAFKA_JARS === undefined)('transactions in a directory', () => {
   let home: Home;
-  /** Of all committed transactions so far. */
+  /** The values of all committed transactions so far. */
   const committed: string[] = [];
   let all = 0;
 
@@ -44,7 +44,7 @@ describe.skipIf(KAFKA_JARS === undefined)('transactions in a directory', () => {
   }
 
   it.each(TURNS.map((engine, turn) => [engine, turn] as const))(
-    '%s serves and goes on (turn %i)',
+    '%s serves and continues them (turn %i)',
     async (engine, turn) => {
       const node = await startNode(home, engine);
       try {

@@ -1,7 +1,4 @@
-/**
- * Transactions and cleaned logs that one engine has left behind, open, prepared and committed, and the other one goes on
- * with: kts after Apache Kafka, and Apache Kafka after kts.
- */
+/** Each engine continues the open, prepared and committed transactions and the compacted logs that the other left. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -56,7 +53,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     home?.remove();
   });
 
-  /** What a reader of committed records is given of the partition up to its end; null in place of a deleted value. */
+  /** Returns what a read_committed consumer gets from the partition. A deleted value is null. */
   async function committed(topic: string): Promise<[string | null, string | null][]> {
     await using client = connect({ bootstrapServers: home.bootstrap, logger: null });
     const consumer = client.consumer({ readCommitted: true });
@@ -64,7 +61,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     const found: [string | null, string | null][] = [];
     for (let quiet = 0; quiet < 3; ) {
       const records = await consumer.poll(500);
-      // A node that has just started takes a moment for its first answer.
+      // A node that has just started needs a moment for its first response.
       const isAnswered = consumer.currentLag(topic, 0) !== undefined;
       quiet = records.length > 0 || !isAnswered ? 0 : quiet + 1;
       for (const { key, value } of records) found.push([key && String(key), value && String(value)]);
@@ -78,7 +75,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
   const valuesBecome = (topic: string, expected: readonly string[]) =>
     expect.poll(() => values(topic), { timeout: 60_000 }).toEqual(expected);
 
-  /** Until all markers of its transaction are written, and the coordinator's word that they are. */
+  /** Waits until all markers and the coordinator's completion record are written. */
   async function isComplete(transactionalId: string): Promise<void> {
     const state = async () =>
       (await listTransactions(cluster)).find((one) => one.transactionalId === transactionalId)?.state;
@@ -94,7 +91,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     new TransactionClient({ cluster, transactionalId, timeoutMs: 600_000, protocol: 2 });
   const record = (value: string) => [{ key: null, value }];
 
-  it('transactions go on where they were', async () => {
+  it('transactions continue from their state', async () => {
     await createTopics(['prepared', 'open', 'ended']);
     const [open, ended, prepared] = [producerOf('open'), producerOf('ended'), producerOf('prepared')];
     for (const producer of [open, ended, prepared]) await producer.init();
@@ -113,7 +110,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     await valuesBecome('prepared', ['decided']);
     await isComplete('prepared');
     await node.kill();
-    // What the power cut left: the decision, and neither the marker nor the word that all markers are there.
+    // Simulate a power cut that kept the decision but lost the marker and the completion record.
     expect(cutLastBatch(home, 'prepared-0')).toEqual({ isControl: true });
     expect(cutLastBatch(home, '__transaction_state-0')).toEqual({ isControl: false });
     node = await startNode(home, second);
@@ -129,7 +126,8 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     await next.end(false);
     await valuesBecome('open', ['before', 'after']);
     await valuesBecome('ended', ['committed', 'committed too', 'later']);
-    // A coordinator of Apache Kafka that loads before its broker knows the partition takes it for deleted: no marker is written.
+    // If a Kafka coordinator loads before its broker knows the partition, it considers the partition deleted and writes
+    // no marker.
     if (second === 'kts') await valuesBecome('prepared', ['decided']);
     await using client = connect({ bootstrapServers: home.bootstrap, logger: null });
     const offsets = await client.admin.groupOffsets('group', { requireStable: true });
@@ -144,7 +142,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     await producer.close();
   }
 
-  /** Until the log has become small; the active segment stays as it is. */
+  /** Waits until the log is compacted. The active segment stays unchanged. */
   async function cleaned(): Promise<Map<string | null, string | null>> {
     for (const deadline = Date.now() + 60_000; Date.now() < deadline; await sleep(300)) {
       const records = await committed('latest');
@@ -153,7 +151,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     throw new Error(`the log was not cleaned: ${node.output().slice(-2000)}`);
   }
 
-  it('cleaned logs stay what they are, and are cleaned on', async () => {
+  it('compacted logs keep their content and are compacted further', async () => {
     await createTopics(['latest'], COMPACTED);
     const latest = (round: number) => new Map(Array.from({ length: KEYS }, (_, key) => [`k${key}`, `${round}`]));
     for (const begin of [0, ROUNDS]) {

@@ -1,7 +1,4 @@
-/**
- * The recorded runs of Kafka's tools, played by our commands in strict mode against Apache Kafka as the broker: with
- * the groups of the consumer protocol, which only it has.
- */
+/** Replays the recorded runs of Kafka's tools with the kts commands in strict mode, against an Apache Kafka broker. */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,7 +17,7 @@ import type { TranscriptCase } from '../../support/transcripts.ts';
 import { makeHome, startNode } from './support/node.ts';
 import { javaArguments, KAFKA_JARS } from './support/tools.ts';
 
-/** A consumer of Java's in a group of the newer protocol. */
+/** Starts a Java consumer in a consumer-protocol group. */
 async function newGroupMember(bootstrap: string, group: string, topic: string, clientId: string) {
   const words = ['--bootstrap-server', bootstrap, '--topic', topic, '--group', group, '--from-beginning'];
   const properties = ['group.protocol=consumer', `client.id=${clientId}`, 'auto.commit.interval.ms=100'];
@@ -33,7 +30,7 @@ async function newGroupMember(bootstrap: string, group: string, topic: string, c
   };
 }
 
-/** A producer of Java's that sends twice a second, and would end its transaction after an hour. */
+/** Starts a Java producer that sends twice a second in a transaction that stays open for an hour. */
 async function openTransaction(bootstrap: string, id: string, topic: string) {
   const rate = ['--num-records', '100000', '--record-size', '10', '--throughput', '2'];
   const transaction = ['--transactional-id', id, '--transaction-duration-ms', '3600000'];
@@ -66,7 +63,7 @@ async function kafkaWorld(): Promise<World> {
   };
 }
 
-/** Kafka's broker hears of a change a moment after the controller has answered: what only looks is asked again. */
+/** Kafka's broker learns of a change shortly after the controller responds, so read-only cases are retried. */
 const LOOKS = 20;
 const BETWEEN_LOOKS_MS = 100;
 
@@ -80,7 +77,7 @@ async function replayed(test: TranscriptCase, world: World) {
   return difference;
 }
 
-/** Those that a second broker with other properties would be needed for. */
+/** Excludes the cases that need a second broker with other properties. */
 const isPlayable = ({ argv }: TranscriptCase) => !argv.includes('<NO_AUTO>') && !argv.includes('<NO_AUTHORIZER>');
 
 describe.runIf(KAFKA_JARS !== undefined)('the recorded runs, with Apache Kafka as the broker', () => {

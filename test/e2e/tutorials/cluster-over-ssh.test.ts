@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { isolation } from '../../support/own-user.ts';
+import { isolation } from '../../support/process-isolation.ts';
 import { Tutorial } from './tutorial.ts';
 
 const HOSTS = ['hadoop102', 'hadoop103', 'hadoop104'];

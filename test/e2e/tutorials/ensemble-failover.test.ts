@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { isolation } from '../../support/own-user.ts';
+import { isolation } from '../../support/process-isolation.ts';
 import { KAFKA_JARS, kafkaOk } from '../conformance/support/tools.ts';
 import { Tutorial } from './tutorial.ts';
 
@@ -33,8 +33,8 @@ async function install(): Promise<Tutorial> {
   return made;
 }
 
-/** To Kafka's own tools it is a cluster like any other. */
-async function lookWithKafka(made: Tutorial): Promise<void> {
+/** Checks the cluster with Kafka's own tools. */
+async function checkWithKafkaTools(made: Tutorial): Promise<void> {
   const server = ['--bootstrap-server', `localhost:${made.port(9092)}`];
   const status = await kafkaOk('metadata-quorum', [...server, 'describe', '--status']);
   for (const [at, port] of [2887, 2888, 2889].entries()) {
@@ -61,8 +61,11 @@ describe.skipIf(isolated === undefined)('the tutorial of an ensemble and three b
     const made = await install();
     const looks = KAFKA_JARS !== undefined;
     const run = made.run('ensemble-failover.sh', 270_000, { KAFKA_LOOKS: looks ? '1' : '' });
-    // The script comes to its end whatever was seen.
-    const [looked] = await Promise.allSettled([looks && made.whenPaused('whole', () => lookWithKafka(made)), run]);
+    // Let the script finish even if the check fails.
+    const [looked] = await Promise.allSettled([
+      looks && made.whenPaused('whole', () => checkWithKafkaTools(made)),
+      run,
+    ]);
     if (looked.status === 'rejected') throw looked.reason;
     const shown = Object.fromEntries(await run);
     const jps = shown['jps']?.filter((line) => !line.startsWith('Jps'));

@@ -1,6 +1,6 @@
 /**
- * A tutorial as a script: its lines as people type them, between headings. Only their paths, hosts and ports are replaced
- * by those of the machine. What each step printed comes out by its heading.
+ * Runs a tutorial as a shell script with headings between its steps. Only paths, hosts and ports are replaced. The
+ * output is returned by heading.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -10,14 +10,14 @@ import path from 'node:path';
 import process from 'node:process';
 import { freePort } from '../../support/free-port.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
-import { type Isolation, KTS, runScript } from '../../support/own-user.ts';
+import { type Isolation, KTS, runScript } from '../../support/process-isolation.ts';
 
 const HERE = import.meta.dirname;
 
 export class Tutorial {
   readonly root = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tutorial-')));
   readonly #isolation: Isolation;
-  /** What stands in the texts, and what stands for it here. */
+  /** Maps text in the tutorial to its local replacement. */
   readonly #replacements = new Map<string, string>([['@ROOT@', this.root]]);
 
   constructor(isolation: Isolation) {
@@ -28,12 +28,12 @@ export class Tutorial {
     fs.rmSync(this.root, { recursive: true, force: true });
   }
 
-  /** Free ports for those of the tutorial, wherever they stand. */
+  /** Replaces the tutorial's ports with free ones. */
   async replacePorts(ports: readonly number[]): Promise<void> {
     for (const port of ports) this.#replacements.set(String(port), String(await freePort()));
   }
 
-  /** The same for ports of hosts that are all this one: `HOST:PORT` becomes `localhost:FREE`. */
+  /** Replaces each `HOST:PORT` of the tutorial with a free port on localhost. */
   async replaceAddresses(hosts: readonly string[], ports: readonly number[]): Promise<void> {
     for (const host of hosts) {
       await this.replacePorts(ports);
@@ -44,7 +44,7 @@ export class Tutorial {
     }
   }
 
-  /** The address here that stands for one of the tutorial, and its port. */
+  /** Returns the local address and port for an address in the tutorial. */
   address(host: string, port: number): { readonly text: string; readonly port: string } {
     const text = this.#replacements.get(`${host}:${port}`) as string;
     return { text, port: text.slice(text.indexOf(':') + 1) };
@@ -58,12 +58,12 @@ export class Tutorial {
     this.#replacements.set(theirs, path.join(this.root, ours));
   }
 
-  /** The port here that stands for one of the tutorial. */
+  /** Returns the local port for a port in the tutorial. */
   port(theirs: number): string {
     return this.#replacements.get(String(theirs)) as string;
   }
 
-  /** In one pass, so that what was put in is not replaced again. */
+  /** Replaces in one pass, so that replacements are not replaced again. */
   localText(text: string): string {
     const words = [...this.#replacements.keys()].sort((a, b) => b.length - a.length);
     const pattern = new RegExp(
@@ -73,7 +73,7 @@ export class Tutorial {
     return text.replace(pattern, (word) => this.#replacements.get(word) as string);
   }
 
-  /** Writes a file below the root, its text made local. */
+  /** Writes a file under the root, with the replacements applied. */
   write(name: string, text: string, mode = 0o644): void {
     const file = path.join(this.root, name);
     fs.mkdirSync(path.dirname(file), { recursive: true });
@@ -84,7 +84,7 @@ export class Tutorial {
     return fs.readFileSync(path.join(this.root, name), 'utf8');
   }
 
-  /** The scripts of Kafka and of ZooKeeper, for each of these folders. */
+  /** Installs the Kafka and ZooKeeper scripts in each folder. */
   install(...folders: readonly string[]): void {
     const [first, ...others] = folders.map((folder) => path.join(this.root, folder, 'bin')) as [string, ...string[]];
     const env = { ...process.env, KTS_SOURCE };
@@ -93,7 +93,7 @@ export class Tutorial {
     for (const other of others) fs.cpSync(first, other, { recursive: true, verbatimSymlinks: true });
   }
 
-  /** For a script that waits for the test: at `pause NAME` it goes on once `look` has seen enough. */
+  /** Runs `look` when the script reaches `pause NAME`, and then lets the script continue. */
   async whenPaused<Seen>(name: string, look: () => Promise<Seen>): Promise<Seen> {
     const [reached, over] = ['reached', 'over'].map((word) => path.join(this.root, `${name}.${word}`)) as [
       string,
@@ -107,7 +107,7 @@ export class Tutorial {
     }
   }
 
-  /** The lines of each step, by its heading; what a step printed twice under one heading is joined. */
+  /** Returns the output lines by heading. Output under a repeated heading is joined. */
   async run(
     script: string,
     timeoutMs: number,

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { isolation } from '../../support/own-user.ts';
+import { isolation } from '../../support/process-isolation.ts';
 import { Tutorial } from './tutorial.ts';
 
 const isolated = isolation();
@@ -33,7 +33,7 @@ async function install(): Promise<Tutorial> {
 describe.skipIf(isolated === undefined)('zkServer.sh', () => {
   afterEach(() => tutorial?.remove());
 
-  it('says of a member what ZooKeeper said', { timeout: 90_000 }, async () => {
+  it("prints ZooKeeper's messages for a member", { timeout: 90_000 }, async () => {
     const made = await install();
     const shown = Object.fromEntries(await made.run('zk-server.sh', 80_000));
     const home = `${made.root}/zookeeper`;

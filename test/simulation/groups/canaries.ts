@@ -2,7 +2,7 @@
 import { InFlight } from '../../../src/broker/share/in-flight.ts';
 import { SharePartition } from '../../../src/broker/share/share-partition.ts';
 import { TaskOwners } from '../../../src/coordinator/group/streams/task-owners.ts';
-import { type Canary, replace } from '../planting.ts';
+import { type Canary, replace } from '../planted-bug.ts';
 
 export const NEWER_GROUP_CANARIES: readonly Canary[] = [
   {

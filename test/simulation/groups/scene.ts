@@ -8,9 +8,9 @@ import type { PartitionEnd } from '../ledger.ts';
 import { MembersLedger } from '../members-ledger.ts';
 import type { Cluster } from '../shapes.ts';
 import type { Terms } from '../terms.ts';
-import { Seat } from './seat.ts';
+import { Seat } from './member-host.ts';
 import { ShareLedger } from './share-ledger.ts';
-import { SHARED, Sharer } from './sharer.ts';
+import { SHARED, Sharer } from './share-member.ts';
 import { STREAMS_GROUP, StreamsMember } from './streams-member.ts';
 import { Supplier } from './supplier.ts';
 
@@ -18,7 +18,7 @@ export type GroupKind = 'share' | 'streams';
 export const GROUP_KINDS: readonly GroupKind[] = ['share', 'streams'];
 const SEATS = 3;
 
-/** The part of the seeds that have each of them. */
+/** The fraction of seeds that have each kind of group. */
 const SHARE_OF_SEEDS = 0.15;
 
 export function drawnKinds(random: Seeded): readonly GroupKind[] {
@@ -45,7 +45,7 @@ export class GroupScene {
   readonly #streams: readonly Seat<StreamsMember>[];
   isSettled = false;
   #isAllShared = false;
-  /** Nothing more is written: members do not dawdle over what is left. */
+  /** Set once production has stopped, so that members process the rest without pauses. */
   #isHurried = false;
 
   constructor(network: SimNetwork, options: GroupSceneOptions) {
@@ -89,7 +89,7 @@ export class GroupScene {
     this.hosts = [...this.#sharers, ...this.#streams].map(({ host }) => host);
   }
 
-  /** With a state its tasks have standbys, and a changelog that the broker makes. */
+  /** A stateful topology has standby tasks and a changelog topic that the broker creates. */
   #topology(hasState: boolean) {
     const { replicationFactor } = this.#options.cluster;
     const changelog = { name: `${STREAMS_GROUP}-store-changelog`, partitions: 0, replicationFactor, topicConfigs: [] };

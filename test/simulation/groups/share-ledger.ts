@@ -1,16 +1,16 @@
 /**
- * What the members of a share group were told by the leaders of its partitions, each answer held against the earlier ones.
+ * Checks each response that share group members get against the earlier ones.
  *
- * A leader that was cut off may go on giving out records that another one has taken over, and Kafka's does too. So an answer
- * counts only where its leader led from the question on, and no later term of the partition had begun anywhere.
+ * An isolated leader can keep delivering records that a new leader has taken over, as in Kafka. A response therefore
+ * counts only if its broker was the leader throughout the request and no later term had begun anywhere.
  */
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { ShareFetchResponse } from '../../../src/protocol/messages/share-fetch.ts';
 import type { Term } from '../terms.ts';
 
-/** What a member says of records. */
-const Say = { accept: 1, release: 2, reject: 3, renew: 4 } as const;
-/** A fetch that its member has given up may still reach a broker that stood still, or was cut off. */
+/** The acknowledgement types. */
+const AcknowledgeType = { accept: 1, release: 2, reject: 3, renew: 4 } as const;
+/** An abandoned fetch can still reach a paused or isolated broker for this long. */
 const LATE_MS = 20_000;
 const FIRST_EPOCH = 0;
 
@@ -24,12 +24,15 @@ export interface ShareLedgerOptions {
   readonly fail: (reason: string) => void;
 }
 
-/** A member at one broker, until an error ends it. */
+/** A member's share session with one broker, which lasts until an error. */
 interface Session {
   readonly member: string;
   readonly node: number;
   isOver: boolean;
-  /** Another one was given what this member has. It is wrong if this session has lasted until now. */
+  /**
+   * Set when another member acquired this member's record. That is a violation if this session turns out to be still
+   * alive.
+   */
   doubt: { readonly sinceMs: number; readonly text: string } | null;
 }
 
@@ -48,8 +51,8 @@ interface Said {
   readonly lock: Lock | null;
 }
 
-/** A request of a member to a leader. */
-export interface Question {
+/** A member's request to a leader. */
+export interface ShareRequest {
   readonly session: Session;
   readonly sentMs: number;
   readonly terms: readonly (Term | undefined)[];
@@ -78,18 +81,21 @@ export interface PartitionOutcome extends Partial<Delivered> {
 }
 
 class SharedRecord {
-  /** Undefined while its producer has no answer. */
+  /** Undefined until the producer has its acknowledgement. */
   value: string | undefined;
   lock: Lock | null = null;
-  /** The highest delivery count that a member was told, and when; else when the record came. */
+  /**
+   * The highest delivery count that a member received, and its time. Initially the time at which the record was
+   * produced.
+   */
   told = 0;
   toldMs = 0;
-  /** The delivery behind which the leader has taken it back. */
+  /** The delivery count at which the record was last released. */
   released = 0;
   releasedMs = 0;
-  /** A member was answered that the group is done with it. */
+  /** When a member got confirmation that the record is finished. */
   finishedMs = Number.POSITIVE_INFINITY;
-  /** A member has accepted or rejected it, whether the leader has heard it or not. */
+  /** Whether a member accepted or rejected the record, even if the leader did not receive that. */
   isDecided = false;
 }
 
@@ -97,8 +103,8 @@ export class ShareLedger {
   readonly #options: ShareLedgerOptions;
   readonly #records: Map<number, SharedRecord>[];
   readonly #sessions = new Map<string, Session>();
-  /** Fetches without an answer, with the time at which their members gave them up. */
-  readonly #unanswered = new Map<Question, number>();
+  /** Fetches without a response, with the time at which they were abandoned. */
+  readonly #unanswered = new Map<ShareRequest, number>();
   delivered = 0;
   again = 0;
   finished = 0;
@@ -135,7 +141,7 @@ export class ShareLedger {
     record.value = value;
   }
 
-  asks({ member, node, epoch, isFetch, batches }: Asking): Question {
+  asks({ member, node, epoch, isFetch, batches }: Asking): ShareRequest {
     const { nowMs, termOf, partitions } = this.#options;
     const key = `${member} ${node}`;
     let session = this.#sessions.get(key);
@@ -156,20 +162,20 @@ export class ShareLedger {
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
       const record = this.#record(partition, offset);
       const type = types[types.length === 1 ? 0 : offset - firstOffset] as number;
-      if (type === Say.accept || type === Say.reject) record.isDecided = true;
+      if (type === AcknowledgeType.accept || type === AcknowledgeType.reject) record.isDecided = true;
       const lock = record.lock?.session === session ? record.lock : null;
-      // From here on the leader may give it to others.
+      // From now on the leader may deliver the record to other members.
       if (lock !== null) record.lock = null;
       yield { partition, offset, type, lock };
     }
   }
 
-  unanswered(question: Question): void {
+  unanswered(question: ShareRequest): void {
     question.session.isOver = true;
     if (this.#unanswered.has(question)) this.#unanswered.set(question, this.#options.nowMs());
   }
 
-  answered(question: Question, errorCode: number, outcomes: readonly PartitionOutcome[]): void {
+  answered(question: ShareRequest, errorCode: number, outcomes: readonly PartitionOutcome[]): void {
     this.#unanswered.delete(question);
     const { session, said, sentMs } = question;
     if (errorCode !== ErrorCode.NONE) {
@@ -192,8 +198,8 @@ export class ShareLedger {
     }
   }
 
-  /** A member may say what has become of its records as long as its locks last. */
-  #refused({ session, said }: Question, partition: number): void {
+  /** A member's acknowledgements must be accepted as long as its locks last. */
+  #refused({ session, said }: ShareRequest, partition: number): void {
     const { termOf, nowMs, lockMs, fail } = this.#options;
     const term = termOf(partition, session.node);
     const isInTime = ({ lock }: Said) =>
@@ -204,12 +210,12 @@ export class ShareLedger {
     fail(`${session.member} had the shared records ${partition}/${offsets.join()} and could not acknowledge them`);
   }
 
-  #heard({ session, sentMs }: Question, { partition, offset, type, lock }: Said): void {
+  #heard({ session, sentMs }: ShareRequest, { partition, offset, type, lock }: Said): void {
     const record = this.#record(partition, offset);
     const nowMs = this.#options.nowMs();
-    if (type === Say.renew) {
+    if (type === AcknowledgeType.renew) {
       if (lock !== null && !session.isOver) record.lock = { ...lock, sentMs, answeredMs: nowMs };
-    } else if (type !== Say.release || (lock !== null && lock.deliveryCount >= this.#options.limit)) {
+    } else if (type !== AcknowledgeType.release || (lock !== null && lock.deliveryCount >= this.#options.limit)) {
       if (record.finishedMs === Number.POSITIVE_INFINITY) this.finished++;
       record.finishedMs = Math.min(record.finishedMs, nowMs);
     } else if (lock !== null) {
@@ -218,7 +224,7 @@ export class ShareLedger {
     }
   }
 
-  #acquired(question: Question, { partition, offset, deliveryCount }: Acquired): void {
+  #acquired(question: ShareRequest, { partition, offset, deliveryCount }: Acquired): void {
     const { session, sentMs, terms } = question;
     const { nowMs, termOf, limit, fail } = this.#options;
     const record = this.#record(partition, offset);
@@ -243,7 +249,7 @@ export class ShareLedger {
     }
   }
 
-  /** The one who has it is asked by its next answer whether it was still there. */
+  /** Compares two locks on one record. The holder's next response shows whether its session was still alive. */
   #compare(before: Lock | null, now: Lock, where: string): void {
     if (before === null || before.session.isOver || before.term !== now.term) return;
     const isHeld = before.answeredMs < now.sentMs && now.answeredMs < before.sentMs + this.#options.lockMs;
@@ -252,7 +258,7 @@ export class ShareLedger {
     before.session.doubt ??= { sinceMs: now.answeredMs, text };
   }
 
-  /** A record of which the group says that it is done with it, although no member was. */
+  /** Describes a record that the group finished although no member did, or returns null. */
   lost(): string | null {
     const { limit } = this.#options;
     for (const [partition, records] of this.#records.entries()) {
@@ -265,7 +271,7 @@ export class ShareLedger {
     return null;
   }
 
-  /** How many deliveries there may have been that no member has seen. */
+  /** Returns how many deliveries may have happened without reaching a member. */
   #unseenSince(ms: number): number {
     let count = 0;
     for (const givenUpMs of this.#unanswered.values()) if (givenUpMs + LATE_MS > ms) count++;

@@ -1,6 +1,6 @@
 /**
- * A member of a streams group that is small enough to be believed: it takes the tasks that it is told, commits offsets for
- * them, and gives them up before it says so. It does one thing after the other.
+ * A minimal, sequential streams group member. It takes its assigned tasks, commits their offsets, and releases them
+ * before it reports doing so.
  */
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
@@ -29,7 +29,7 @@ const COMMIT_VERSION = 9;
 const LEAVE_EPOCH = -1;
 const STATIC_LEAVE_EPOCH = -2;
 const REQUEST_MS = 3_000;
-/** The member is none any more, or another one has its place. */
+/** The errors that mean that the member was removed or replaced. */
 const LOST: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_MEMBER_EPOCH,
@@ -50,7 +50,7 @@ export interface StreamsMemberOptions {
   readonly ledger: MembersLedger;
   readonly topology: StreamsGroupHeartbeatRequest['topology'];
   readonly topic: string;
-  /** Null for a member that is not known by its name when it comes back. */
+  /** Null for a dynamic member. */
   readonly instanceId: string | null;
 }
 
@@ -62,8 +62,8 @@ export class StreamsMember {
   readonly #coordinators: Coordinators;
   #epoch = 0;
   #tasks = NO_TASKS;
-  /** The coordinator has to hear all of them again. */
-  #mustTell = true;
+  /** Whether the next heartbeat must list all tasks. */
+  #mustReportTasks = true;
   #commits = 0;
 
   constructor(options: StreamsMemberOptions, name: string) {
@@ -91,15 +91,15 @@ export class StreamsMember {
     }
     const isStatic = this.#options.instanceId !== null && this.#random.chance(0.7);
     const leaving = { ...this.#news(), ...NOTHING_NEW, memberEpoch: isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH };
-    if (this.#epoch > 0) await this.#send(leaving).catch(ignorePassing);
+    if (this.#epoch > 0) await this.#send(leaving).catch(ignoreTransient);
   }
 
-  /** Returns after how long the next one is due. */
+  /** Sends a heartbeat and returns the delay until the next one. */
   async #beat(): Promise<number> {
     const { ledger, process } = this.#options;
     const sentMs = process.world.nowMs;
-    const answer = await this.#send(this.#news()).catch(ignorePassing);
-    this.#mustTell = answer === undefined || answer.errorCode !== ErrorCode.NONE;
+    const answer = await this.#send(this.#news()).catch(ignoreTransient);
+    this.#mustReportTasks = answer === undefined || answer.errorCode !== ErrorCode.NONE;
     if (answer === undefined) return 0;
     if (answer.errorCode !== ErrorCode.NONE) {
       this.#refused(answer);
@@ -109,10 +109,10 @@ export class StreamsMember {
     this.#epoch = answer.memberEpoch;
     const { activeTasks, standbyTasks, warmupTasks } = answer;
     if (activeTasks === null || standbyTasks === null || warmupTasks === null) return answer.heartbeatIntervalMs;
-    // What it has to give up is committed once more.
+    // Sometimes commit once more before releasing tasks.
     if (this.#random.chance(0.5)) await this.#commit();
     this.#take({ activeTasks, standbyTasks, warmupTasks });
-    this.#mustTell = true;
+    this.#mustReportTasks = true;
     return 0;
   }
 
@@ -124,7 +124,7 @@ export class StreamsMember {
       ...{ endpointInformationEpoch: -1, rackId: null, userEndpoint: null, shutdownApplication: false },
       ...{ taskOffsets: null, taskEndOffsets: null, rebalanceTimeoutMs: isNew ? 10_000 : -1 },
       ...{ topology: isNew ? topology : null, processId: isNew ? this.#name : null, clientTags: isNew ? [] : null },
-      ...(this.#mustTell || isNew ? this.#tasks : NOTHING_NEW),
+      ...(this.#mustReportTasks || isNew ? this.#tasks : NOTHING_NEW),
     };
   }
 
@@ -170,7 +170,7 @@ export class StreamsMember {
         maxVersion: COMMIT_VERSION,
         codeOf: ({ topics }) => topics[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE,
       })
-      .catch(ignorePassing);
+      .catch(ignoreTransient);
     const isTaken = answer?.topics.every((one) => one.partitions.every(({ errorCode }) => errorCode === 0));
     if (isTaken === true) ledger.committed(sent);
   }
@@ -185,8 +185,8 @@ export class StreamsMember {
   }
 }
 
-/** The coordinator was not found or gave no answer in time. */
-function ignorePassing(error: unknown): undefined {
+/** Ignores a missing coordinator and timeouts. */
+function ignoreTransient(error: unknown): undefined {
   const isPassing = isUnreachable(error) || (error instanceof KafkaError && errorRow(error.code).retriable);
   if (!isPassing) throw error;
 }

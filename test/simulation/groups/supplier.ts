@@ -1,4 +1,4 @@
-/** Makes the topic that share groups and streams groups read, writes to it, and asks in the end how far the share group is. */
+/** Creates and fills the topic that share and streams groups read, and finally checks the share group's progress. */
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
 import { shareGroupOffsets } from '../../../src/client/admin/share-groups.ts';
@@ -10,7 +10,7 @@ import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';
 import type { ShareLedger } from './share-ledger.ts';
-import { POISON, SHARE_GROUP, SHARED } from './sharer.ts';
+import { POISON, SHARE_GROUP, SHARED } from './share-member.ts';
 
 const TOPIC_EXISTS = 36;
 const POISON_SHARE = 0.02;
@@ -40,7 +40,9 @@ export class Supplier {
     this.#cluster = clusterClient({ runtime: process.runtime, random: this.#random, bootstrapServers }, 'supplier');
   }
 
-  /** The group reads from the first record on: every leader of the topic knows that setting, which is older. */
+  /**
+   * Makes the group start at the first record. The setting is made before the topic exists, so every leader knows it.
+   */
   async prepare(): Promise<void> {
     const { partitions, replicationFactor } = this.#options;
     const admin = new Admin(this.#cluster);
@@ -50,7 +52,7 @@ export class Supplier {
     const topic = { name: SHARED, partitions, replicationFactor };
     await this.#until(async () => {
       const error = (await admin.createTopics([topic])).get(SHARED);
-      // The first answer may have been lost.
+      // The response to an earlier attempt may have been lost.
       return error === null || error?.code === TOPIC_EXISTS;
     });
   }

@@ -1,4 +1,4 @@
-/** An instance of a service that handles the records of its group, in one of the ways in which applications do. */
+/** A service instance that processes its group's records in one of several typical styles. */
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
@@ -27,7 +27,7 @@ export interface InstanceOptions {
   readonly workMs: number;
   readonly settings: Partial<ConsumerSettings>;
   readonly counts: Map<string, number>;
-  /** A part of the records takes so long that the group goes on without the instance. */
+  /** The fraction of records that take so long that the instance is removed from the group. */
   readonly slowShare: number;
 }
 
@@ -65,7 +65,7 @@ export class Instance {
     this.#over = this.#run();
   }
 
-  /** As a deployment does: the instance is asked to end, and is given the time. */
+  /** Stops gracefully, as in a deployment. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     if (this.#options.style.startsWith('loop')) await this.consumer.close();
@@ -74,7 +74,7 @@ export class Instance {
 
   #run(): Promise<void> {
     const { style, topics, process } = this.#options;
-    // Where not each batch is committed, the rest is when partitions are given up.
+    // If not every batch is committed, commit the rest on revocation.
     this.consumer.subscribe(topics, style === 'pollDone' ? { onRevoked: () => this.#commit() } : {});
     return this.#work().catch((error: unknown) => {
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -89,7 +89,7 @@ export class Instance {
         await (style.startsWith('loop') ? this.#loop() : this.#poll());
         return;
       } catch (error) {
-        // The group has to notice first that the former life of a static member was killed.
+        // The group must first notice that the previous instance of a static member was killed.
         if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNRELEASED_INSTANCE_ID) throw error;
         await pause(process.runtime, 1_000);
       }
@@ -100,7 +100,7 @@ export class Instance {
     const { style } = this.#options;
     let records: readonly ConsumerRecord[] = [];
     while (!this.#isStopping) {
-      if (style === 'restless') this.#fidget();
+      if (style === 'restless') this.#pauseAndSeek();
       records = await this.consumer.poll(500);
       for (const record of records) {
         if (style === 'pollDone' && this.#isStopping) break;
@@ -111,13 +111,13 @@ export class Instance {
       if (style === 'pollCommit' || (style === 'pollDone' && this.#random.chance(0.5))) await this.#commit();
     }
     if (style === 'pollDone') await this.#commit();
-    // No further poll will say that the last ones are done, and the end of the consumer does not.
+    // Mark the last records as done, because no further poll will and close() does not.
     else for (const record of records) this.consumer.done(record);
     await this.consumer.close();
   }
 
-  /** Pauses partitions, goes on with others, and seeks to where it is. */
-  #fidget(): void {
+  /** Pauses and resumes partitions, and seeks to the current position. */
+  #pauseAndSeek(): void {
     const { consumer } = this;
     const random = this.#random;
     const { assignment, paused } = consumer;

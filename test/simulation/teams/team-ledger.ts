@@ -1,6 +1,6 @@
 /**
- * What the instances of a service have done with the records of their group. While nothing goes wrong each record is
- * handled once, by one instance, and no commit is ahead of what was handled.
+ * Tracks the records that a service's instances process. Without faults, each record is processed once by one instance,
+ * and no commit is ahead of processing.
  */
 
 interface Handling {
@@ -13,7 +13,7 @@ class Partition {
   readonly handled = new Map<number, Handling>();
   /** Everything before it was handled. */
   end = 0;
-  /** Records before it may come again: an instance has died, or was too slow. */
+  /** Records before this offset may be redelivered, because an instance crashed or was too slow. */
   excusedTo = 0;
 }
 
@@ -30,8 +30,8 @@ export class TeamLedger {
   readonly #produced = new Map<string, number>();
   handled = 0;
   again = 0;
-  /** Members die, or are too slow: then records may come again. */
-  isRough = false;
+  /** Whether members crash or stall, which permits redelivery. */
+  allowsRedelivery = false;
   slowestMs = 0;
   slowest = '';
 
@@ -40,7 +40,7 @@ export class TeamLedger {
     this.#nowMs = nowMs;
   }
 
-  /** What is still under way of a deleted topic does not count. */
+  /** Records in flight from these deleted topics are ignored. */
   readonly #deleted = new Set<string>();
 
   #partition({ topic, partition }: Omit<TeamRecord, 'offset'>): Partition {
@@ -53,7 +53,7 @@ export class TeamLedger {
     return known;
   }
 
-  /** A record may be handled before its producer has its answer. */
+  /** A record can be processed before its producer gets the acknowledgement. */
   produced({ topic, partition, offset }: TeamRecord): void {
     if (this.#partition({ topic, partition }).handled.has(offset)) return;
     this.#produced.set(`${topic}-${partition}/${offset}`, this.#nowMs());
@@ -67,7 +67,7 @@ export class TeamLedger {
     const before = state.handled.get(offset);
     if (before !== undefined) {
       this.again++;
-      if (!this.isRough && offset >= state.excusedTo) {
+      if (!this.allowsRedelivery && offset >= state.excusedTo) {
         const was =
           before.endedMs === undefined ? 'is still at it' : `was done with it at ${before.endedMs.toFixed(0)}`;
         this.#fail(`${where} is handled by ${instance}, and ${before.instance} ${was}`);
@@ -103,13 +103,13 @@ export class TeamLedger {
     if (offset > end) this.#fail(`${instance} has committed ${offset} of ${topic}-${partition}, handled up to ${end}`);
   }
 
-  /** What was handled so far may come again. */
+  /** Permits redelivery of everything processed so far. */
   excuse(): void {
     for (const state of this.#partitions.values())
       state.excusedTo = Math.max(state.excusedTo, Math.max(-1, ...state.handled.keys()) + 1);
   }
 
-  /** Records of deleted topics never come. */
+  /** Stops expecting the records of a deleted topic. */
   forget(topic: string): void {
     this.#deleted.add(topic);
     for (const where of this.#produced.keys()) if (where.startsWith(`${topic}-`)) this.#produced.delete(where);

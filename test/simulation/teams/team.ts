@@ -1,6 +1,6 @@
 /**
- * A service as a team runs it: instances of one group are deployed one after the other, scaled, and changed to another
- * protocol, while topics get partitions and topics come and go. Nothing fails here, so that much can be asked for.
+ * Simulates a service whose instances are deployed in turn, scaled and switched to another protocol, while topics are
+ * added, extended and deleted. There are no infrastructure faults, so the checks can be strict.
  */
 import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
@@ -71,12 +71,12 @@ class Team {
       () => world.nowMs,
     );
     this.#network = new SimNetwork(world);
-    this.ledger.isRough = this.random.chance(0.5);
-    const shape = this.ledger.isRough && this.random.chance(0.4) ? 'combined' : 'one';
+    this.ledger.allowsRedelivery = this.random.chance(0.5);
+    const shape = this.ledger.allowsRedelivery && this.random.chance(0.4) ? 'combined' : 'one';
     const cluster = buildCluster(this.#network, shape, world.random.fork('setup'));
     this.#bootstrapServers = cluster.bootstrapServers;
     this.#nodes = cluster.nodes;
-    this.#slowShare = this.ledger.isRough && this.random.chance(0.4) ? 0.001 : 0;
+    this.#slowShare = this.ledger.allowsRedelivery && this.random.chance(0.4) ? 0.001 : 0;
     for (const node of cluster.nodes) node.start();
     this.isStatic = this.random.chance(0.3);
     this.#hasPattern = this.random.chance(0.3);
@@ -129,7 +129,7 @@ class Team {
         const end =
           (await admin.listOffsets([{ topic, partition, timestamp: -1 }])).get(`${topic}-${partition}`)?.offset ?? -1;
         const committed = [...offsets.values()].find((one) => one.topic === topic && one.partition === partition);
-        if (end > 0 && committed?.offset !== end && !this.ledger.isRough)
+        if (end > 0 && committed?.offset !== end && !this.ledger.allowsRedelivery)
           this.world.fail(`${topic}-${partition} ends at ${end}, and the group has committed ${committed?.offset}`);
       }
     }
@@ -168,7 +168,7 @@ class Team {
 
   async #change(admin: Admin, wait: (ms: number) => Promise<void>): Promise<void> {
     const { random } = this;
-    const what = random.pick(this.ledger.isRough ? ROUGH : CALM);
+    const what = random.pick(this.ledger.allowsRedelivery ? ROUGH : CALM);
     this.count(what);
     this.say(what);
     if (what === 'up' && this.#seats.length < 8) await this.#deploy(this.#seats.length);
@@ -183,7 +183,7 @@ class Team {
       this.#topics.set(topic, count);
     } else if (what === 'topic' && this.#hasPattern) await this.#makeTopic(admin, `orders-${this.#topicCount++}`);
     else if (what === 'mode' && !this.isStatic) {
-      // Those are what a deployment may change one instance at a time.
+      // Only these settings can be changed one instance at a time.
       const isClassic = this.#mode.protocol === 'classic';
       const next = isClassic ? MODES.find(({ protocol }) => protocol === 'consumer') : MODES[0];
       this.#mode = next as Mode;
@@ -220,7 +220,7 @@ class Team {
     await this.#deploy(seat);
   }
 
-  /** One after the other, each stopped cleanly. */
+  /** Restarts the brokers cleanly, one at a time. */
   async #rollBrokers(wait: (ms: number) => Promise<void>): Promise<void> {
     for (const node of this.#nodes) {
       this.say(`${node.name} restarts`);
@@ -293,7 +293,7 @@ function runTeam(seed: string, trace: Trace | null): TeamResult {
   }
   const { handled, again, slowestMs, slowest } = team.ledger;
   if (team.isStatic) team.count('static');
-  if (team.ledger.isRough) team.count('rough');
+  if (team.ledger.allowsRedelivery) team.count('rough');
   return {
     seed,
     failure: world.failure,
@@ -301,7 +301,7 @@ function runTeam(seed: string, trace: Trace | null): TeamResult {
   };
 }
 
-/** In a turn of the loop of its own; see World. */
+/** Runs the seed in its own event-loop turn; see World. */
 export function simulateTeam(seed: string, trace: Trace | null = null): Promise<TeamResult> {
   return new Promise((resolve, reject) => {
     setImmediate(() => {

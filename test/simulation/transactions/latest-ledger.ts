@@ -1,6 +1,6 @@
 /**
- * The last value of each key in a compacted topic: whatever the cleaner has taken away, a reader from the start ends with
- * it. Writes whose outcome is unknown may have been the last ones; all others bind.
+ * Checks that a full read of a compacted topic ends with the last value of each key. A write with an unknown outcome
+ * may or may not be the last.
  */
 import type { StoredRecord } from '../ledger.ts';
 
@@ -16,11 +16,11 @@ export interface KeyedStoredRecord extends Omit<StoredRecord, 'value'> {
   readonly value: string | null;
 }
 
-/** A partition as a reader from the start has found it. */
+/** The result of reading a partition from the start. */
 export interface Reading {
   readonly partition: number;
   readonly records: readonly KeyedStoredRecord[];
-  /** It has read up to here. */
+  /** The offset at which the read ended. */
   readonly end: number;
 }
 
@@ -36,9 +36,9 @@ export class LatestLedger {
   /** By partition and key: writes that may be in the log, and are not known to be. */
   readonly #unclear = new Map<string, Set<Write>>();
   written = 0;
-  /** Writes are under way. */
+  /** Whether writes are still in progress. */
   isWritten = true;
-  /** In the last complete reading. */
+  /** The number of records in the last complete read. */
   left = 0;
 
   constructor(fail: (reason: string) => void) {
@@ -52,12 +52,12 @@ export class LatestLedger {
     this.#unclear.set(name, (this.#unclear.get(name) ?? new Set()).add(write));
   }
 
-  /** It will never be visible. */
+  /** Records that a write will never be visible. */
   dropped(write: Write): void {
     this.#unclear.get(nameOf(write))?.delete(write);
   }
 
-  /** It is in the log, and visible. */
+  /** Records that a write is in the log and visible. */
   acknowledged(write: Write, offset: number): void {
     if (offset < 0) return;
     const name = nameOf(write);
@@ -65,7 +65,7 @@ export class LatestLedger {
     this.dropped(write);
   }
 
-  /** What a reader that begins now has to end with. */
+  /** Returns the values with which a read that starts now must end. */
   expected(): ReadonlyMap<string, Known> {
     return new Map(this.#last);
   }
@@ -92,7 +92,7 @@ export class LatestLedger {
   #checkKey(name: string, known: Known, found: KeyedStoredRecord | undefined): void {
     const { offset, value } = known;
     const unclear = [...(this.#unclear.get(name) ?? [])];
-    // The cleaner keeps the last value there is, which may lie behind the end of this reading.
+    // The cleaner keeps only the latest value, which may be beyond the end of this read.
     if (this.#last.get(name)?.offset !== offset || (this.isWritten && unclear.length > 0)) return;
     if (found === undefined) {
       if (value === null || unclear.some((write) => write.value === null)) return;

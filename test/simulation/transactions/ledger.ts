@@ -1,11 +1,11 @@
 /**
- * What became of every transaction, as far as its client knows, held against what readers are given. A transaction whose
- * commit was never asked for may not be seen by anyone; of every other one, all records or none.
+ * Compares each transaction's outcome, as its client knows it, with what consumers receive. A transaction whose commit
+ * was never requested must be invisible, and every other one must be atomic.
  */
 import type { InputOffset } from '../../support/transaction-client.ts';
 import type { StoredRecord } from '../ledger.ts';
 
-/** Between the question and its answer a commit may have happened. */
+/** While `committing`, the commit may or may not have happened. */
 type Stage = 'open' | 'committing' | 'committed';
 
 interface Transaction {
@@ -14,7 +14,7 @@ interface Transaction {
   readonly offsets: InputOffset[];
 }
 
-/** `writer#number/record`, and behind a bar what was copied from where. */
+/** Parses `writer#number/record`, optionally followed by a bar and the source of a copy. */
 function parse(value: string): { readonly id: string; readonly transaction: string; readonly source: string } {
   const [id = '', source = ''] = value.split('|', 2);
   return { id, transaction: id.slice(0, id.lastIndexOf('/')), source };
@@ -83,8 +83,8 @@ export class TransactionLedger {
     return this.#acknowledged.get(partition) ?? -1;
   }
 
-  /** Why a committed reader may not be given this value; null when it may. */
-  objection(value: string): string | null {
+  /** Returns why a read_committed consumer must not receive this value, or null. */
+  visibilityViolation(value: string): string | null {
     const { id, transaction } = parse(value);
     const found = this.#transactions.get(transaction);
     if (found === undefined || !found.records.includes(id)) return `${value} was never sent`;
@@ -94,13 +94,13 @@ export class TransactionLedger {
   /** A read_committed reader was given this record. */
   consumed(partition: string, offset: number, value: string): void {
     this.read++;
-    const wrong = this.objection(value);
+    const wrong = this.visibilityViolation(value);
     if (wrong !== null) this.#fail(`${partition} at ${offset}: ${wrong}`);
     this.#stands(partition, offset, parse(value).id);
   }
 
-  /** The group's offset as its coordinator tells it, asked when `atLeast` was acknowledged. */
-  toldOffset(partition: number, offset: number, atLeast: number): void {
+  /** Checks a committed offset that was requested when `atLeast` was already acknowledged. */
+  checkCommittedOffset(partition: number, offset: number, atLeast: number): void {
     if (offset < atLeast) {
       this.#fail(`the copied offset of partition ${partition} went back: ${atLeast} was committed, now ${offset}`);
     }
@@ -133,7 +133,7 @@ export class TransactionLedger {
     const last = new Map<string, number>();
     for (const { offset, value } of records) {
       const { id, transaction } = parse(value);
-      const wrong = this.objection(value);
+      const wrong = this.visibilityViolation(value);
       if (wrong !== null) return wrong;
       const elsewhere = found.get(id);
       if (elsewhere !== undefined) return `${id} stands at ${elsewhere} and again at ${offset}`;

@@ -1,6 +1,6 @@
 /**
- * The product's own transactional producer under the calls of the small client of the tests. After an error it does what
- * the error says: it aborts, goes on, or takes another producer.
+ * Adapts the real transactional producer to the interface of the minimal test client. After an error it aborts,
+ * continues or creates a new producer, as the error requires.
  */
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';

@@ -1,6 +1,6 @@
 /**
- * Transactions in a simulated cluster: a process of transactional clients, now and then killed or held, and replaced by
- * another one with the same transactional ids; and onlookers that live on.
+ * Transactions in a simulated cluster. The client process is occasionally killed or paused and replaced by one with the
+ * same transactional ids, while the consumers keep running.
  */
 import { pause } from '../../../src/runtime/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
@@ -11,7 +11,7 @@ import type { World } from '../../support/sim/world.ts';
 import type { PartitionEnd, StoredRecord } from '../ledger.ts';
 import { LatestLedger } from './latest-ledger.ts';
 import { TransactionLedger } from './ledger.ts';
-import { Onlookers } from './onlookers.ts';
+import { Onlookers } from './observers.ts';
 import type { Stage, StageClient } from './stage.ts';
 import { Transactors } from './transactors.ts';
 
@@ -19,8 +19,8 @@ export interface SceneOptions extends Pick<Stage, 'input' | 'partitions' | 'repl
   readonly bootstrapServers: string;
 }
 
-/** How long a process stands still while another one takes its place. */
-const HELD_MS = [1_000, 5_000, 12_000];
+/** The possible pauses of a process while another one replaces it. */
+const PAUSE_DURATIONS_MS = [1_000, 5_000, 12_000];
 
 export class TransactionScene {
   readonly hosts: readonly SimHost[];
@@ -46,7 +46,7 @@ export class TransactionScene {
       isStopped: false,
       isFinished: false,
     };
-    // One more than can be held at a time: there is always one where the next process can begin.
+    // One more host than can be paused at once, so that the next process can always start.
     this.hosts = ['transactors', 'transactors2', 'transactors3'].map((name) => network.host(name));
     this.#onlookers = new Onlookers(this.#clientOn(network.host('onlookers').boot()));
   }
@@ -55,14 +55,14 @@ export class TransactionScene {
     this.#onlookers.start().then(() => this.replace());
   }
 
-  /** The process dies, or stands still and comes back to find another one in its place. */
+  /** Kills or pauses the process and starts its replacement. */
   replace(): void {
     const before = this.hosts[this.#at] as SimHost;
     if (this.#transactors !== null) {
       this.#transactors.isReplaced = true;
       const { process } = before;
       if (process !== null && this.#random.chance(0.5)) {
-        process.heldUntilMs = this.#world.nowMs + this.#random.pick(HELD_MS);
+        process.heldUntilMs = this.#world.nowMs + this.#random.pick(PAUSE_DURATIONS_MS);
         this.#at = (this.#at + 1) % this.hosts.length;
       }
     }

@@ -13,14 +13,14 @@ export const COPIERS = 'copiers';
 export interface Stage {
   readonly ledger: TransactionLedger;
   readonly latest: LatestLedger;
-  /** What is copied. */
+  /** The topic to copy from. */
   readonly input: string;
   readonly partitions: number;
   readonly replicationFactor: number;
   /** The protocol that the cluster allows: 2 since KIP-890. */
   readonly protocol: 1 | 2;
   readonly fail: (reason: string) => void;
-  /** No new transactions of writers. */
+  /** Writers start no new transactions. */
   isStopped: boolean;
   /** Everything was copied, and copiers end too. */
   isFinished: boolean;

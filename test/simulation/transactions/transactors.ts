@@ -1,7 +1,6 @@
 /**
- * One process of transactional clients: writers, whose transactions span partitions and topics, and copiers, which read,
- * write and commit the offsets of what they have read. The next process has the same transactional ids, so that it shuts
- * this one out, whether it is dead or only thought to be.
+ * One process of transactional clients. Writers span partitions and topics, and copiers consume, produce and commit
+ * offsets. The next process uses the same transactional ids and fences this one, whether or not it is dead.
  */
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
@@ -19,7 +18,7 @@ const MOST_QUESTIONS = 50;
 
 /** What is read at once, and so the most that one transaction copies. */
 const COPIED_AT_ONCE = 20;
-/** The longest pause behind a copy. Without any, most of a run would be the same small transaction again and again. */
+/** The possible maximum pauses after a copy. Without them, most of a run would repeat the same small transaction. */
 const COPIER_PAUSES_MS = [0, 200, 400];
 
 interface KeptWrite {
@@ -29,7 +28,7 @@ interface KeptWrite {
 
 export class Transactors {
   readonly #options: StageClient;
-  /** Another process has taken over: whoever is refused here ends. */
+  /** Set when another process has taken over. A fenced client then exits. */
   isReplaced = false;
   /** Writers that have not ended. */
   writing = WRITERS;
@@ -47,7 +46,7 @@ export class Transactors {
     for (let i = 0; i < COPIER_COUNT; i++) void this.#keep(`c${i}`, (client) => this.#copy(i, client));
   }
 
-  /** Begins again after every error, as long as the transactional id is still this process's. */
+  /** Restarts the client after every error, as long as this process owns the transactional id. */
   async #keep(transactionalId: string, run: (client: TransactionalClient) => Promise<void>): Promise<void> {
     const { random, say, pause } = this.#options;
     const client = this.#clientOf(transactionalId);
@@ -64,7 +63,7 @@ export class Transactors {
     }
   }
 
-  /** The product's own producer, or one that speaks as others do. */
+  /** Returns either the real producer or the minimal test client. */
   #clientOf(transactionalId: string): TransactionalClient {
     const { random, stage } = this.#options;
     const newCluster = () => clusterClient(this.#options, transactionalId);
@@ -88,7 +87,7 @@ export class Transactors {
         await this.#end(client, transaction, isCommitted);
         if (isCommitted) for (const { write, offset } of kept) stage.latest.acknowledged(write, offset);
       } finally {
-        // What nobody asked to commit will never be seen.
+        // A transaction whose commit was never requested can never become visible.
         if (!isAsked) for (const { write } of kept) stage.latest.dropped(write);
       }
       await pause(random.between(20, 500));
@@ -167,8 +166,8 @@ export class Transactors {
   }
 
   /**
-   * A coordinator that was cut off answers out of its past until it has learnt that another one took over, as in Kafka. So
-   * a copier asks again when it has committed more itself; only for a while, since the offsets may really be lost.
+   * An isolated coordinator returns stale offsets until it learns that it was replaced, as in Kafka. The copier
+   * therefore retries if it has committed more, but only for a while, since the offsets may really be lost.
    */
   async #committedOffsets(admin: Admin, mine: readonly { readonly topic: string; readonly partition: number }[]) {
     const { stage, pause } = this.#options;
@@ -182,7 +181,7 @@ export class Transactors {
     }
   }
 
-  /** False when the transaction was given up: then its records have to be read again. */
+  /** Returns false if the transaction was aborted, in which case its records must be read again. */
   async #copyAll(transactionalId: string, client: TransactionalClient, records: readonly ConsumerRecord[]) {
     const { random, stage } = this.#options;
     const { ledger } = stage;
@@ -207,7 +206,7 @@ export class Transactors {
   }
 }
 
-/** Nothing of it is under way any more when this ends, also when it throws. */
+/** Runs the writes sequentially or concurrently. None is in flight when this returns or throws. */
 async function inTurnOrTogether(writes: readonly (() => Promise<void>)[], together: boolean): Promise<void> {
   if (!together) {
     for (const write of writes) await write();

@@ -1,7 +1,7 @@
 /**
- * Idempotent producers that know every acknowledgement, one lane for each partition: each numbers its records, keeps up
- * to five batches in flight to the partition's leader, finds the leader again when it is lost, and sends what was not
- * acknowledged once more, in order and with the same sequences, until it is. Small enough to be believed.
+ * Minimal idempotent producers that record every acknowledgement, with one lane per partition. A lane numbers its
+ * records, keeps up to five batches in flight, finds a new leader when needed, and resends unacknowledged batches in
+ * order with the same sequences.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
@@ -11,7 +11,7 @@ import { Wire } from './wire.ts';
 
 const MAX_IN_FLIGHT = 5;
 const DUPLICATE_SEQUENCE = 46;
-/** What every producer tries again; anything else says that the cluster has lost the thread. */
+/** The retriable error codes. Any other code means that the cluster lost the producer's state. */
 const RETRIABLE = new Set([-1, 2, 3, 5, 6, 7, 8, 9, 13, 14, 15, 16, 19, 20, 56, 72, 74, 75, 89, 100]);
 
 export interface Batch {
@@ -27,8 +27,8 @@ interface LaneOptions {
   readonly recordBytes: number;
 }
 
-/** An answer that no producer tries again. */
-export class FatalRefusal extends Error {}
+/** A non-retriable produce error. */
+export class FatalProduceError extends Error {}
 
 export class Lane {
   readonly topic: string;
@@ -42,7 +42,7 @@ export class Lane {
   #producerEpoch = -1;
   sent = 0;
   acknowledged = 0;
-  /** Where each acknowledged batch is said to lie; -1 where the answer did not tell. */
+  /** The offset of each acknowledged batch, or -1 if the response had none. */
   readonly places: { readonly batch: Batch; readonly offset: number }[] = [];
   readonly refusals = new Map<number, number>();
   lost = 0;
@@ -64,7 +64,7 @@ export class Lane {
     this.#stopping = true;
   }
 
-  /** Until `stop`, and then until everything that was sent is acknowledged. Rejects with a FatalRefusal. */
+  /** Until `stop`, and then until everything that was sent is acknowledged. Rejects with a FatalProduceError. */
   async run(): Promise<void> {
     this.lastAckMs = performance.now();
     while (!this.#stopping || this.#open.length > 0) {
@@ -75,7 +75,7 @@ export class Lane {
         wire = await Wire.open(leader);
         await this.#pump(wire);
       } catch (error) {
-        if (error instanceof FatalRefusal) throw error;
+        if (error instanceof FatalProduceError) throw error;
         this.lost++;
         await sleep(25);
       } finally {
@@ -89,20 +89,20 @@ export class Lane {
     const flying: Promise<{ readonly code: number; readonly offset: number }>[] = [];
     const fly = (batch: Batch) => {
       const answered = this.#send(wire, batch);
-      // A lost connection ends them all; only the oldest is waited for.
+      // A lost connection rejects all requests, but only the oldest is awaited.
       answered.catch(() => {});
       flying.push(answered);
     };
     for (const batch of this.#open) fly(batch);
     while (!this.#stopping || flying.length > 0) {
-      // A leader takes any sequence of a producer that it does not know. Were the first batch refused because a broker of
-      // Kafka's does not lead yet, the second would take its place.
+      // A leader accepts any sequence from an unknown producer. If a Kafka broker rejected the first batch because it
+      // is not the leader yet, the second would take its place.
       const most = this.acknowledged === 0 ? 1 : MAX_IN_FLIGHT;
       while (!this.#stopping && flying.length < most) fly(this.#next());
       const { code, offset } = await (flying.shift() as (typeof flying)[number]);
       if (code !== 0 && code !== DUPLICATE_SEQUENCE) {
         this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
-        if (!RETRIABLE.has(code)) throw new FatalRefusal(`${this.name}: refused for good with code ${code}`);
+        if (!RETRIABLE.has(code)) throw new FatalProduceError(`${this.name}: refused for good with code ${code}`);
         throw new Error(`refused with ${code}`);
       }
       this.#acknowledge(code === 0 ? offset : -1);
@@ -158,7 +158,7 @@ export class Lane {
 export interface ProducersOptions {
   readonly probe: Probe;
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
-  /** Rest of a lane behind each acknowledgement. */
+  /** The pause of a lane after each acknowledgement. */
   readonly pauseMs?: number;
   readonly recordBytes?: number;
 }
@@ -187,19 +187,19 @@ export class AckedProducers {
     return Math.max(...this.lanes.map((lane) => lane.longestGapMs));
   }
 
-  /** Starts to measure gaps anew. */
+  /** Resets the measurement of gaps. */
   forgetGaps(): void {
     for (const lane of this.lanes) lane.longestGapMs = 0;
   }
 
   /** Resolves once each lane has `count` more acknowledgements than now. */
-  async progress(count = 1, patienceMs = 180_000): Promise<number> {
+  async progress(count = 1, timeoutMs = 180_000): Promise<number> {
     const began = performance.now();
     const wanted = this.lanes.map((lane) => lane.acknowledged + count);
     for (;;) {
       const slow = this.lanes.filter((lane, at) => lane.acknowledged < (wanted[at] as number));
       if (slow.length === 0) return performance.now() - began;
-      if (performance.now() - began > patienceMs) {
+      if (performance.now() - began > timeoutMs) {
         const words = slow.slice(0, 5).map((lane) => `${lane.name} (refused: ${[...lane.refusals.keys()]})`);
         throw new Error(`nothing is acknowledged any more by ${slow.length} partitions: ${words.join(', ')}`);
       }
@@ -207,14 +207,14 @@ export class AckedProducers {
     }
   }
 
-  async stop(patienceMs = 180_000): Promise<void> {
+  async stop(timeoutMs = 180_000): Promise<void> {
     for (const lane of this.lanes) lane.stop();
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
         const open = this.lanes.filter((lane) => lane.acknowledged < lane.sent).map((lane) => lane.name);
         reject(new Error(`unacknowledged to the end: ${open.join(', ')}`));
-      }, patienceMs);
+      }, timeoutMs);
     });
     try {
       await Promise.race([Promise.all(this.#running), late]);

@@ -1,4 +1,4 @@
-/** An administrator at work while a cluster fails: topics are made and deleted, and what was acknowledged of that holds. */
+/** Creates and deletes topics while a cluster has faults, and verifies that acknowledged changes last. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Probe } from './probe.ts';
 
@@ -27,7 +27,7 @@ export class AdminWork {
         else await this.#delete();
         this.changes++;
       } catch {
-        // Asked again when the cluster is back; nothing was acknowledged.
+        // Nothing was acknowledged, so retry when the cluster is back.
         this.failures++;
       }
       await sleep(REST_MS);
@@ -47,7 +47,7 @@ export class AdminWork {
     this.#gone.add(name);
   }
 
-  /** What was made is there, what was deleted is not. */
+  /** Stops, and verifies that created topics exist and deleted topics do not. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;

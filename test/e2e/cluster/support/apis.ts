@@ -1,4 +1,4 @@
-/** The requests that drills make, each at one version that every Kafka from 4.3.1 on and kts know. */
+/** The requests that drills send, each in a version that kts and Kafka 4.3.1 and later support. */
 import { createTopicsRequest, createTopicsResponse } from '../../../../src/protocol/messages/create-topics.ts';
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../../../src/protocol/messages/delete-topics.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../../../src/protocol/messages/describe-cluster.ts';

@@ -1,4 +1,4 @@
-/** What can befall a cluster of three, each with its end. A fault returns once everything is running again. */
+/** The faults of a three-node cluster. Each returns once everything is running again. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterNode, TestCluster } from './nodes.ts';
 import type { SmallDisk } from './small-disk.ts';
@@ -7,15 +7,15 @@ export interface FaultContext {
   readonly cluster: TestCluster;
   /** Seeded: in [0, 1). */
   readonly random: () => number;
-  /** Of the node that has it. */
+  /** The small disk and the node that uses it. */
   readonly disk: { readonly node: number; readonly disk: SmallDisk } | undefined;
 }
 
 export interface Fault {
   readonly name: string;
-  /** Why it cannot be had here; undefined where it can. */
+  /** Returns why the fault is unavailable here, or undefined. */
   readonly missing: (context: FaultContext) => string | undefined;
-  /** Resolves with what was done to whom. */
+  /** Applies the fault and returns a description of it. */
   readonly strike: (context: FaultContext) => Promise<string>;
 }
 
@@ -39,7 +39,7 @@ async function startAgain(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.untilReady()));
 }
 
-/** Down for a moment or for longer than a session lasts. */
+/** Returns either a brief downtime or one longer than a session. */
 function downtimeMs(random: () => number): number {
   return random() < 0.5 ? between(random, 0, 500) : between(random, 2_000, 12_000);
 }
@@ -127,7 +127,7 @@ const rolling: Fault = {
     for (const node of shuffled(cluster.nodes, random)) {
       if (!(await node.stop())) late.push(node.id);
       await startAgain([node]);
-      await cluster.probe.untilWhole(cluster.brokers.length);
+      await cluster.probe.untilHealthy(cluster.brokers.length);
     }
     return `all nodes${late.length === 0 ? '' : `; ${late.join(', ')} did not stop by themselves`}`;
   },
@@ -179,7 +179,7 @@ const cutOneWay: Fault = {
   },
 };
 
-/** Records are refused, votes go on: a full disk is no reason to stop. */
+/** A node with a full disk must reject records but keep running and voting. */
 function mustStillRun(node: ClusterNode): void {
   if (!node.isRunning) throw new Error(`${node.name} stopped because its disk was full`);
 }

@@ -1,13 +1,13 @@
 /**
- * Groups that know every acknowledgement of their commits: each commits higher and higher offsets, one at a time, and
- * what the coordinator tells is never below the last one that it acknowledged.
+ * Groups that commit increasing offsets one at a time and verify that the coordinator never returns less than the last
+ * acknowledged offset.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FIND_COORDINATOR, OFFSET_COMMIT, OFFSET_FETCH } from './apis.ts';
 import type { Probe } from './probe.ts';
 import { Wire } from './wire.ts';
 
-/** Not here, loading, not known, timed out, not enough replicas: wait, and look for the coordinator again. */
+/** Retriable errors, after which the coordinator is looked up again. */
 const LATER = new Set([-1, 3, 5, 6, 7, 14, 15, 16, 19, 20]);
 const FETCH_EVERY = 10;
 
@@ -93,7 +93,7 @@ export class GroupLedger {
     }
   }
 
-  /** After the last fault: what the cluster holds now. */
+  /** Verifies the committed offsets after the last fault. */
   async verify(): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       try {

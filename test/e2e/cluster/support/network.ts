@@ -1,6 +1,6 @@
 /**
- * Where the nodes of a drill listen: all on loopback, or each in a network namespace of its own behind a bridge, so that
- * the way between two nodes, or to one node, can be cut. Namespaces need root and Linux.
+ * The network of a drill: either loopback, or one network namespace per node on a bridge, so that links can be cut.
+ * Namespaces need root on Linux.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -8,15 +8,15 @@ import process from 'node:process';
 import { freePort } from '../../../support/free-port.ts';
 
 export interface Network {
-  /** Why no way can be cut; undefined where it can. */
+  /** Why links cannot be cut, or undefined if they can. */
   readonly uncut: string | undefined;
   hostOf(node: number): string;
-  /** The words before a command that run it where the node is. */
+  /** Returns the command prefix that runs a program in the node's namespace. */
   wrap(node: number): readonly string[];
   /** Packets of `from` to `to` are dropped; the other direction is not. */
   block(from: number, to: number): void;
   unblock(from: number, to: number): void;
-  /** A port that nothing listens on, of this node. */
+  /** Returns a free port on this node. */
   freePort(node: number): Promise<number>;
   close(): void;
 }
@@ -38,7 +38,7 @@ function ip(...words: readonly string[]): void {
   if (status !== 0) throw new Error(`ip ${words.join(' ')}: ${stderr.trim()}`);
 }
 
-/** Why there can be no namespaces here; undefined when there can. */
+/** Returns why namespaces are unavailable, or undefined. */
 export function namespacesMissing(): string | undefined {
   if (process.platform !== 'linux') return 'network namespaces need Linux';
   if (process.getuid?.() !== 0) return 'network namespaces need root';
@@ -52,7 +52,7 @@ export function namespacesMissing(): string | undefined {
   }
 }
 
-/** Names are short: an interface has fifteen letters at most. */
+/** Names are short, because an interface name has at most fifteen characters. */
 export function namespaces(nodes: readonly number[]): Network {
   const tag = `k${process.pid % 10_000}`;
   const subnet = `10.${60 + (process.pid % 100)}.${Math.floor(process.pid / 100) % 250}`;

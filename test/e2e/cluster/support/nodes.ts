@@ -1,7 +1,6 @@
 /**
- * A cluster of real processes, of kts and of Apache Kafka, in any mixture: formatted, started, killed, stopped for a
- * while, cut off, and read from outside. A node keeps its directory and ports as long as the cluster lasts, and may be
- * given to the other engine while it is down.
+ * A cluster of real kts and Apache Kafka processes that can be formatted, started, killed, paused, isolated and
+ * inspected. A node keeps its directory and ports, and can switch engines while it is down.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -21,24 +20,24 @@ export type Roles = 'broker,controller' | 'broker' | 'controller';
 export interface NodePlan {
   readonly id: number;
   readonly engine: Engine;
-  /** Of Apache Kafka; the one that kts follows unless it is given. */
+  /** The Apache Kafka version. Defaults to the one that kts follows. */
   readonly kafkaVersion?: string;
-  /** The `kts.js` to run, where it is not that of this checkout. */
+  /** The `kts.js` to run instead of this checkout's. */
   readonly ktsBin?: string;
   readonly roles?: Roles;
-  /** A controller that is no voter from the beginning: it joins the quorum. */
+  /** A controller that is not an initial voter and joins the quorum later. */
   readonly joins?: boolean;
-  /** In place of the one that the harness makes. */
+  /** Replaces the directory that the harness would create. */
   readonly dataDirectory?: string;
 }
 
 export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
   readonly properties?: Readonly<Record<string, string>>;
-  /** `static`: controller.quorum.voters, which cannot change; else a dynamic quorum. */
+  /** `static` uses controller.quorum.voters. The default is a dynamic quorum. */
   readonly quorum?: 'static' | 'dynamic';
   readonly network?: Network;
-  /** How Java runs Kafka's nodes: small and quick to start, or as its own scripts do. */
+  /** The JVM settings for Kafka nodes: small and fast to start, or those of Kafka's scripts. */
   readonly java?: 'small' | 'own';
   readonly format?: readonly string[];
 }
@@ -49,7 +48,7 @@ const READY_MS = 180_000;
 const CLASSES = { 'server-start': 'kafka.Kafka', storage: 'kafka.tools.StorageTool' } as const;
 
 const JAVA_SMALL = ['-Xmx300M', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto'];
-/** What kafka-server-start.sh gives it. */
+/** The JVM flags of kafka-server-start.sh. */
 const JAVA_OWN = [
   ...['-Xms1G', '-Xmx1G', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],
   ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
@@ -57,7 +56,7 @@ const JAVA_OWN = [
 
 const newId = () => randomBytes(16).toString('base64url').replace(/^-/, 'A');
 
-/** Kafka's jars; an error where there are none. */
+/** Returns the directory with Kafka's jars, or throws if they are unavailable. */
 export function kafkaJars(version?: string): string {
   const jars = fetchKafka(version);
   if (jars === null) throw new Error("Apache Kafka's jars are not here: they need java, and mvn once");
@@ -72,7 +71,7 @@ export class ClusterNode {
   readonly data: string;
   readonly file: string;
   engine: Engine;
-  /** That of its next start. */
+  /** The Kafka version for the next start. */
   kafkaVersion: string | undefined;
   ktsBin: string | undefined;
   readonly #cluster: TestCluster;
@@ -116,7 +115,7 @@ export class ClusterNode {
     return pid;
   }
 
-  /** For printed lines. */
+  /** The node's name in output. */
   get name(): string {
     return `node ${this.id} (${[this.engine, this.kafkaVersion].filter((word) => word !== undefined).join(' ')})`;
   }
@@ -137,7 +136,7 @@ export class ClusterNode {
     if (code !== 0) throw new Error(`format of ${this.name} ended with ${code}: ${Buffer.concat(output)}`);
   }
 
-  /** Starts the process; `untilReady` tells when it serves. */
+  /** Starts the process. Use `untilReady` to wait for it. */
   start(): void {
     if (this.#child !== undefined) throw new Error(`${this.name} runs already`);
     const log = fs.openSync(this.#log, 'a');
@@ -159,9 +158,9 @@ export class ClusterNode {
     });
   }
 
-  /** Registered and unfenced for a broker; for a controller alone, a leader that it knows. */
-  async untilReady(patienceMs = READY_MS): Promise<void> {
-    const deadline = Date.now() + patienceMs;
+  /** Waits until a broker is registered and unfenced, or a controller-only node knows a leader. */
+  async untilReady(timeoutMs = READY_MS): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
     for (;;) {
       if (!this.isRunning) throw new Error(`${this.name} has ended while it started: ${this.story()}`);
       try {
@@ -186,12 +185,12 @@ export class ClusterNode {
   }
 
   /** A controlled shutdown; false when it had to be killed. */
-  async stop(patienceMs = 60_000): Promise<boolean> {
+  async stop(timeoutMs = 60_000): Promise<boolean> {
     const child = this.#child;
     if (child === undefined) return true;
     if (this.isPaused) this.resume();
     child.kill('SIGTERM');
-    const inTime = await Promise.race([this.#exited.then(() => true), sleep(patienceMs, false, { ref: false })]);
+    const inTime = await Promise.race([this.#exited.then(() => true), sleep(timeoutMs, false, { ref: false })]);
     if (!inTime) await this.kill();
     return inTime;
   }
@@ -221,10 +220,10 @@ export class ClusterNode {
     return fs.existsSync(this.#log) ? fs.readFileSync(this.#log, 'utf8') : '';
   }
 
-  /** Its home with data and log, as they are. */
+  /** Copies the node's data and log. */
   copyTo(directory: string): void {
     fs.mkdirSync(path.join(directory, 'data'), { recursive: true });
-    // Files come and go meanwhile: what could be had is kept.
+    // Files can disappear during the copy, so errors are ignored.
     for (const [from, to] of [
       [path.dirname(this.file), directory],
       [this.data, path.join(directory, 'data')],
@@ -236,7 +235,7 @@ export class ClusterNode {
   /** The first errors of its log, and the last lines. */
   story(): string {
     const lines = this.log().split('\n');
-    // An error is told in the lines behind it.
+    // The details of an error follow on the next lines.
     const errors = lines.flatMap((line, at) => (/\b(?:ERROR|FATAL)\b/.test(line) ? lines.slice(at, at + 5) : []));
     const first = errors.slice(0, 15).map((line) => line.slice(0, 300));
     return [...first, '…', this.tail(8)].join('\n    ');
@@ -251,7 +250,7 @@ export class ClusterNode {
 export class TestCluster {
   readonly clusterId = newId();
   readonly directory: string;
-  /** Node by another name: whoever stops all nodes of this user does not mean those of a drill. */
+  /** Node.js under another name, so that `server-stop` does not find the drill's nodes. */
   readonly program: string;
   readonly network: Network;
   readonly java: 'small' | 'own';
@@ -299,7 +298,7 @@ export class TestCluster {
     return cluster;
   }
 
-  /** One more node; it is not formatted yet. */
+  /** Adds a node without formatting it. */
   async prepare(plan: NodePlan): Promise<ClusterNode> {
     const ports = { broker: await this.network.freePort(plan.id), controller: await this.network.freePort(plan.id) };
     const node = new ClusterNode(this, plan, ports);
@@ -308,7 +307,7 @@ export class TestCluster {
     return node;
   }
 
-  /** It is no part of the cluster any more. */
+  /** Removes the node from the cluster's list. */
   forget(node: ClusterNode): void {
     this.nodes.splice(this.nodes.indexOf(node), 1);
   }
@@ -333,7 +332,7 @@ export class TestCluster {
     return [...words, '--initial-controllers', voters.join(',')];
   }
 
-  /** `more` wins over what the plan says, for this node and from its next start on. */
+  /** Writes the node's properties for its next start. `more` overrides the plan. */
   writeProperties(node: ClusterNode, more: Readonly<Record<string, string>> = {}): void {
     const voters = this.#voters;
     const listeners = [
@@ -373,14 +372,14 @@ export class TestCluster {
     return this.nodes.filter(({ isBroker }) => isBroker);
   }
 
-  /** Of the brokers that run. */
+  /** Returns the addresses of the running brokers. */
   bootstrap(): string[] {
     return this.brokers.filter((node) => node.isRunning && !node.isPaused).map((node) => node.brokerAddress);
   }
 
-  async startAll(patienceMs = READY_MS): Promise<void> {
+  async startAll(timeoutMs = READY_MS): Promise<void> {
     for (const node of this.nodes) if (!node.isRunning) node.start();
-    await Promise.all(this.nodes.map((node) => node.untilReady(patienceMs)));
+    await Promise.all(this.nodes.map((node) => node.untilReady(timeoutMs)));
   }
 
   /** The node that leads the quorum. */
@@ -388,7 +387,7 @@ export class TestCluster {
     return this.node((await this.probe.quorum()).leaderId);
   }
 
-  /** Stops what runs; what it wrote goes with this process. */
+  /** Stops all nodes. Their files are removed when this process exits. */
   async halt(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()));
     this.network.close();
@@ -408,7 +407,7 @@ export class TestCluster {
     await Promise.all(this.nodes.map((node) => node.stop()));
   }
 
-  /** The drill itself ends: nothing of it stays behind. */
+  /** Cleans up when the drill process exits. */
   #abandon(): void {
     for (const node of this.nodes) if (node.isRunning) process.kill(node.pid, 'SIGKILL');
     this.network.close();

@@ -1,4 +1,4 @@
-/** What a cluster tells of itself, asked of whichever node answers: independent of src/client. */
+/** Queries a cluster through any node that responds, without using src/client. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DescribeQuorumResponse } from '../../../../src/protocol/messages/describe-quorum.ts';
 import type { MetadataResponse } from '../../../../src/protocol/messages/metadata.ts';
@@ -18,16 +18,16 @@ export interface NewTopic {
   readonly name: string;
   readonly partitions?: number;
   readonly replicas?: number;
-  /** The brokers of each partition, in place of the two above. */
+  /** The brokers of each partition, instead of the two fields above. */
   readonly assignments?: readonly (readonly number[])[];
   readonly configs?: Readonly<Record<string, string>>;
 }
 
-const PATIENCE_MS = 120_000;
-/** A request that may have been carried out although no answer came. */
+const TIMEOUT_MS = 120_000;
+/** Returned if an earlier attempt succeeded although its response was lost. */
 const TOPIC_ALREADY_EXISTS = 36;
 const UNKNOWN_TOPIC = 3;
-/** Not leader, no leader, timed out, no controller, not enough brokers, throttled: another try may succeed. */
+/** The retriable error codes. */
 const LATER: ReadonlySet<number> = new Set([-1, 5, 6, 7, 8, 13, 38, 41, 77, 89]);
 
 export function partitionsOf(metadata: MetadataResponse): PartitionInfo[] {
@@ -50,7 +50,7 @@ export class Probe {
     this.#bootstrap = bootstrap;
   }
 
-  /** One answer of one node. */
+  /** Sends one request to one node. */
   async ask<In, Out>(address: string, api: Api<In, Out>, value: NoInfer<In>, timeoutMs?: number): Promise<Out> {
     const wire = await Wire.open(address);
     try {
@@ -60,14 +60,14 @@ export class Probe {
     }
   }
 
-  /** Whoever answers first, in a random order; `isGood` refuses an answer. */
+  /** Tries the nodes in random order until one returns a response that `isGood` accepts. */
   async any<In, Out>(
     api: Api<In, Out>,
     value: NoInfer<In>,
     isGood: (answer: Out) => boolean = () => true,
-    patienceMs = PATIENCE_MS,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<Out> {
-    const deadline = Date.now() + patienceMs;
+    const deadline = Date.now() + timeoutMs;
     let last: unknown = new Error('no node runs');
     for (;;) {
       for (const address of [...this.#bootstrap()].sort(() => Math.random() - 0.5)) {
@@ -117,7 +117,7 @@ export class Probe {
 
   async createTopics(topics: readonly NewTopic[]): Promise<void> {
     let left = [...topics];
-    const deadline = Date.now() + PATIENCE_MS;
+    const deadline = Date.now() + TIMEOUT_MS;
     while (left.length > 0) {
       const answer = await this.any(CREATE_TOPICS, {
         timeoutMs: 20_000,
@@ -150,7 +150,7 @@ export class Probe {
     );
   }
 
-  /** The first replica of each partition leads again; of all partitions when none are named. */
+  /** Elects the preferred leaders of all partitions. */
   async electPreferred(): Promise<void> {
     await this.any(
       ELECT_LEADERS,
@@ -159,36 +159,36 @@ export class Probe {
     );
   }
 
-  /** Resolves with the partitions once all of them are as `isSo` wants them. */
+  /** Waits until all partitions satisfy `condition`, and returns them. */
   async until(
     what: string,
-    isSo: (partitions: readonly PartitionInfo[], brokers: ReadonlySet<number>) => boolean,
+    condition: (partitions: readonly PartitionInfo[], brokers: ReadonlySet<number>) => boolean,
     topics: readonly string[] | null = null,
-    patienceMs = 180_000,
+    timeoutMs = 180_000,
   ): Promise<PartitionInfo[]> {
-    const deadline = Date.now() + patienceMs;
+    const deadline = Date.now() + timeoutMs;
     let last: PartitionInfo[] = [];
     for (;;) {
       try {
         const metadata = await this.metadata(topics);
         last = partitionsOf(metadata);
-        if (isSo(last, new Set(metadata.brokers.map(({ nodeId }) => nodeId)))) return last;
+        if (condition(last, new Set(metadata.brokers.map(({ nodeId }) => nodeId)))) return last;
       } catch {
-        // Nobody answers yet.
+        // No node responds yet.
       }
       if (Date.now() > deadline) throw new Error(`it did not come about that ${what}: ${describePartitions(last)}`);
       await sleep(50);
     }
   }
 
-  /** All replicas of all partitions are in sync, and `brokers` brokers are there. */
-  untilWhole(brokers: number, patienceMs = 180_000): Promise<PartitionInfo[]> {
+  /** Waits until `brokers` brokers are registered and all replicas are in sync. */
+  untilHealthy(brokers: number, timeoutMs = 180_000): Promise<PartitionInfo[]> {
     const isWhole = ({ isr, replicas, leader }: PartitionInfo) => leader >= 0 && isr.length === replicas.length;
     return this.until(
       `all replicas of ${brokers} brokers are in sync`,
       (partitions, there) => there.size === brokers && partitions.every(isWhole),
       null,
-      patienceMs,
+      timeoutMs,
     );
   }
 }

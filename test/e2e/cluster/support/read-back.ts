@@ -1,4 +1,4 @@
-/** Reads partitions back from their leaders and holds them against what was acknowledged. */
+/** Reads partitions from their leaders and compares them with the acknowledgements. */
 import { RecordBatch } from '../../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../../src/protocol/batch/record.ts';
 import type { AckedProducers, Lane } from './acked-producer.ts';
@@ -8,7 +8,7 @@ import { Wire } from './wire.ts';
 
 const FETCH_BYTES = 4 << 20;
 
-/** An answer may end within a batch. */
+/** Returns the complete batches. A response can end in the middle of one. */
 export function wholeBatches(bytes: Buffer): RecordBatch[] {
   let end = 0;
   while (end + 12 <= bytes.length && end + 12 + bytes.readInt32BE(end + 8) <= bytes.length) {
@@ -85,7 +85,7 @@ function faultOf(lane: Lane, numbers: readonly number[]): string | undefined {
   return `${lane.name}: batch ${misplaced.batch.first} was acknowledged at offset ${misplaced.offset}`;
 }
 
-/** Every acknowledged record is there once, in order, where it was said to be. Resolves with how many there are. */
+/** Verifies that every acknowledged record exists once, in order, at its acknowledged offset. Returns their count. */
 export async function verifyAcknowledged(probe: Probe, producers: AckedProducers): Promise<number> {
   let count = 0;
   const faults: string[] = [];

@@ -1,4 +1,4 @@
-/** The batches of replicas as they lie on disk, held against each other byte by byte. */
+/** Compares the batches of replicas on disk byte by byte. */
 import fs from 'node:fs';
 import path from 'node:path';
 
@@ -10,7 +10,7 @@ interface DiskBatch {
 
 const HEADER_BYTES = 61;
 
-/** Whole batches in the order of their segments; a tail that is none (preallocated, torn) ends a segment. */
+/** Yields the complete batches in segment order. A preallocated or torn tail ends a segment. */
 function* batchesOf(directory: string): Generator<DiskBatch> {
   const segments = fs.readdirSync(directory).filter((name) => /^\d{20}\.log$/.test(name));
   for (const name of segments.sort()) {
@@ -27,7 +27,7 @@ function* batchesOf(directory: string): Generator<DiskBatch> {
 }
 
 export interface ReplicaDirectory {
-  /** For words: which node. */
+  /** The node's name in error messages. */
   readonly name: string;
   readonly path: string;
 }
@@ -37,15 +37,12 @@ export interface Compared {
   readonly bytes: number;
 }
 
-/** Where a replica of a partition lies among log directories; undefined where it does not. */
+/** Returns the directory of a partition's replica, or undefined if there is none. */
 export function replicaDirectory(logDirs: readonly string[], partition: string): string | undefined {
   return logDirs.map((directory) => path.join(directory, partition)).find((directory) => fs.existsSync(directory));
 }
 
-/**
- * All batches from the highest first offset to below `end` are the same in every replica. A replica may begin later, and
- * holds all of them from there on.
- */
+/** Verifies that all replicas have the same batches from the highest start offset up to `end`. */
 export function compareReplicas(replicas: readonly ReplicaDirectory[], end: number): Compared {
   const all = replicas.map(({ name, path }) => ({
     name,

@@ -1,7 +1,7 @@
 /**
- * Protects a cluster as its operator would: certificates of `kts certificates`, SASL_SSL between brokers (SCRAM) and to the
- * controllers (PLAIN), and the authorizer. Users then come to each node with the commands and the library. The plain listener
- * stays for the drill's own checkers, which speak no TLS.
+ * Secures a cluster as an operator would, with `kts certificates`, SASL_SSL between brokers (SCRAM) and to controllers
+ * (PLAIN), and the authorizer. It then checks each node with the commands and the library. A plaintext listener remains
+ * for the drill's checkers.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -23,7 +23,7 @@ const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule required'
 const passwordOf = (user: string): string => `secret-of-${user}`;
 const credentials = (user: string, password = passwordOf(user)): string => `username="${user}" password="${password}"`;
 
-/** For `storage format`: without them no broker could log in to another one. */
+/** The `storage format` arguments for the users that brokers need to authenticate to each other. */
 export const FIRST_USERS: readonly string[] = ['node', 'admin'].flatMap((user) => [
   '--add-scram',
   `SCRAM-SHA-512=[name=${user},password=${passwordOf(user)}]`,
@@ -45,7 +45,7 @@ const NODE_KEYS = {
 
 const kts = (words: readonly string[], input = '') => finish(process.execPath, [KTS_BIN, ...words], input);
 
-/** Users, rights and tokens reach a broker a moment after the controller has answered. */
+/** Retries a check, because users, ACLs and tokens reach a broker shortly after the controller responds. */
 async function soon(check: () => Promise<void>): Promise<void> {
   for (let left = 20; ; left--) {
     try {
@@ -57,8 +57,8 @@ async function soon(check: () => Promise<void>): Promise<void> {
   }
 }
 
-/** Where users come to one node. */
-class Door {
+/** The secured listener of one node. */
+class SecuredEndpoint {
   readonly node: ClusterNode;
   readonly address: string;
   readonly #folder: string;
@@ -73,7 +73,7 @@ class Door {
     return path.join(this.#folder, 'client', 'authority.pem');
   }
 
-  /** Runs a command with a log-in, which has to end with `code` and print `text`, and no password. */
+  /** Runs a command as a user. It must exit with `code`, print `text`, and print no password. */
   async expect(login: string, command: string, { code = 0, text = /(?:)/, input = '' } = {}): Promise<void> {
     const file = path.join(this.#folder, 'user.properties');
     const keys = ['security.protocol=SASL_SSL', 'sasl.mechanism=SCRAM-SHA-512', `sasl.jaas.config=${SCRAM} ${login};`];
@@ -95,8 +95,8 @@ class Door {
   }
 }
 
-/** A new user, whose topic this node leads: refused, allowed to write, and still refused all else. */
-async function withCommands(door: Door, user: string): Promise<void> {
+/** Checks a new user on a topic that this node leads: denied at first, then allowed to write and nothing else. */
+async function withCommands(door: SecuredEndpoint, user: string): Promise<void> {
   const [admin, own] = [credentials('admin'), credentials(user)];
   const noRight = { code: 4, text: /authoriz/i };
   const password = `SCRAM-SHA-512=[password=${passwordOf(user)}]`;
@@ -118,8 +118,8 @@ async function withCommands(door: Door, user: string): Promise<void> {
   await door.expect(admin, read, { text: /^allowed$/m });
 }
 
-/** A token that one node has given out has its owner's rights at the next one, until it is ended. */
-async function withToken(door: Door, next: Door, user: string): Promise<void> {
+/** Checks that a token from one node has its owner's permissions on the next node until it expires. */
+async function withToken(door: SecuredEndpoint, next: SecuredEndpoint, user: string): Promise<void> {
   await using owner = door.connect({ username: user, password: passwordOf(user) });
   const token = await createDelegationToken(owner.admin);
   const password = Buffer.from(token.hmac).toString('base64');
@@ -128,12 +128,12 @@ async function withToken(door: Door, next: Door, user: string): Promise<void> {
     return (await holder.listTopics()).map(({ name }) => name);
   };
   await soon(async () => assert.deepEqual(await listTopics(), [user]));
-  // A controller of Apache Kafka does not find a token in the first moments after it has made it.
+  // An Apache Kafka controller does not find a token immediately after creating it.
   await soon(async () => void (await expireDelegationToken(owner.admin, token)));
   await soon(() => assert.rejects(listTopics, AuthenticationError));
 }
 
-/** Writes the files of nodes that have both roles, and returns a visit of users to each of them. */
+/** Writes the files of combined nodes, and returns a function that checks each of them. */
 export async function secure(cluster: TestCluster): Promise<(say: (line: string) => void) => Promise<void>> {
   const folder = path.join(cluster.directory, 'tls');
   const made = await kts(['certificates', 'create', folder, '--host', 'localhost']);
@@ -141,19 +141,19 @@ export async function secure(cluster: TestCluster): Promise<(say: (line: string)
   const stores = Object.fromEntries(
     parseProperties(fs.readFileSync(path.join(folder, 'localhost', 'server.properties'))),
   );
-  const doors: Door[] = [];
+  const doors: SecuredEndpoint[] = [];
   for (const node of cluster.nodes) {
     const address = `${cluster.network.hostOf(node.id)}:${await cluster.network.freePort(node.id)}`;
     const listeners = `PLAINTEXT://${node.brokerAddress},SECURE://${address},CONTROLLER://${node.controllerAddress}`;
     cluster.writeProperties(node, { ...stores, ...NODE_KEYS, listeners });
-    doors.push(new Door(node, address, folder));
+    doors.push(new SecuredEndpoint(node, address, folder));
   }
   let users = 0;
   return async (say) => {
     for (const [at, door] of doors.entries()) {
       const user = `user-${++users}`;
       await withCommands(door, user);
-      await withToken(door, doors[(at + 1) % doors.length] as Door, user);
+      await withToken(door, doors[(at + 1) % doors.length] as SecuredEndpoint, user);
       await door.expect(credentials('admin'), `topics --delete --topic ${user}`);
     }
     for (const node of cluster.nodes)

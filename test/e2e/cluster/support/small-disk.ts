@@ -1,4 +1,4 @@
-/** A tmpfs of a given size, and a file in it that takes what is left. Needs root and Linux. */
+/** A tmpfs of a given size that can be filled with one file. Needs root on Linux. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -12,7 +12,7 @@ export class SmallDisk {
     this.path = at;
   }
 
-  /** A disk, or why there is none. */
+  /** Returns the disk, or the reason why it is unavailable. */
   static mount(megabytes: number): SmallDisk | string {
     if (process.platform !== 'linux') return 'a tmpfs of a given size needs Linux';
     if (process.getuid?.() !== 0) return 'mounting a tmpfs needs root';
@@ -25,7 +25,7 @@ export class SmallDisk {
 
   fill(): void {
     const { bavail, bsize } = fs.statfsSync(this.path);
-    // At once: the drill itself must not stand still meanwhile.
+    // fallocate returns immediately, so the drill is not blocked.
     spawnSync('fallocate', ['-l', String(Math.max(bsize, (bavail - 256) * bsize)), path.join(this.path, 'hog')]);
     const hog = fs.openSync(path.join(this.path, 'hog'), 'a');
     for (const size of [1 << 16, 1 << 12]) {

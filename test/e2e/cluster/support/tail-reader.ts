@@ -1,7 +1,6 @@
 /**
- * A consumer's view of partitions while a cluster fails around it: reads on from whoever leads, keeps what it saw at each
- * offset, and later holds that against the log. A record that was read and is gone, or is another one by then, was
- * never committed.
+ * Tails partitions during faults, records what it saw at each offset, and later compares that with the log. A record
+ * that was read and then changed or vanished was never committed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Probe } from './probe.ts';

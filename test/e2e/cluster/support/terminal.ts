@@ -1,4 +1,4 @@
-/** What somebody does at terminals: runs commands and sees what they print, types into one and watches another. */
+/** Simulates a user's terminals: runs commands, captures their output, and types into running ones. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -7,7 +7,7 @@ export interface Printed {
   readonly text: string;
 }
 
-/** A command that goes on in another window. */
+/** A command that keeps running in another terminal. */
 export class Window {
   readonly name: string;
   readonly #child: ChildProcess;
@@ -30,14 +30,14 @@ export class Window {
     child.stdin?.on('error', () => {});
   }
 
-  /** Without what went to stderr. */
+  /** The standard output, without stderr. */
   get stdout(): string {
     return this.#stdout;
   }
 
-  /** Resolves when the command has come to its end; rejects when it does not. */
-  async ended(patienceMs: number): Promise<void> {
-    const inTime = await Promise.race([this.#exited.then(() => true), sleep(patienceMs, false, { ref: false })]);
+  /** Waits for the command to exit, and rejects on timeout. */
+  async ended(timeoutMs: number): Promise<void> {
+    const inTime = await Promise.race([this.#exited.then(() => true), sleep(timeoutMs, false, { ref: false })]);
     if (!inTime) throw new Error(`${this.name} does not end: ${this.#text.slice(-500)}`);
   }
 
@@ -49,8 +49,8 @@ export class Window {
     this.#child.stdin?.write(`${line}\n`);
   }
 
-  async untilShows(text: string, patienceMs = 30_000): Promise<void> {
-    const deadline = Date.now() + patienceMs;
+  async untilShows(text: string, timeoutMs = 30_000): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
     while (!this.#text.includes(text)) {
       if (Date.now() > deadline) throw new Error(`${this.name} does not show "${text}": ${this.#text.slice(-500)}`);
       await sleep(20);
@@ -128,12 +128,12 @@ export class Terminal {
     return text;
   }
 
-  /** Runs a command again and again until what it prints is as wanted; only the last time is shown. */
-  async until(command: string, isSo: (text: string) => boolean, patienceMs = 45_000): Promise<string> {
-    const deadline = Date.now() + patienceMs;
+  /** Repeats a command until its output matches. Only the last run is shown. */
+  async until(command: string, condition: (text: string) => boolean, timeoutMs = 45_000): Promise<string> {
+    const deadline = Date.now() + timeoutMs;
     for (;;) {
       const { text } = await this.#once(command);
-      if (isSo(text)) {
+      if (condition(text)) {
         this.#show(command, text);
         return text;
       }

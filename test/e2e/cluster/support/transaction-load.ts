@@ -8,14 +8,14 @@ import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import type { StoredRecord } from '../../../simulation/ledger.ts';
 import { LatestLedger } from '../../../simulation/transactions/latest-ledger.ts';
 import { TransactionLedger } from '../../../simulation/transactions/ledger.ts';
-import { Onlookers } from '../../../simulation/transactions/onlookers.ts';
+import { Onlookers } from '../../../simulation/transactions/observers.ts';
 import type { Stage, StageClient } from '../../../simulation/transactions/stage.ts';
 import { Transactors } from '../../../simulation/transactions/transactors.ts';
 import { Seeded } from '../../../support/sim/seeded.ts';
 
 const INPUT = 'copied';
 const PARTITIONS = 4;
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 export class TransactionLoad {
   readonly #bootstrapServers: string;
@@ -54,14 +54,14 @@ export class TransactionLoad {
     this.replace();
   }
 
-  /** Other clients take over the transactional ids; those before find out. */
+  /** Starts new clients with the same transactional ids, which fences the previous ones. */
   replace(): void {
     if (this.#transactors !== undefined) this.#transactors.isReplaced = true;
     this.#transactors = new Transactors(this.#client(`transactors ${this.#processes++}`));
     this.#transactors.start();
   }
 
-  /** Rejects with the first thing that was wrong; resolves with what was done. */
+  /** Rejects with the first violation, or returns a summary. */
   async finish(): Promise<string> {
     const { ledger, latest } = this.#stage;
     this.#stage.isStopped = true;
@@ -72,19 +72,19 @@ export class TransactionLoad {
   }
 
   async #until(isDone: () => boolean, otherwise: string): Promise<void> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = performance.now() + TIMEOUT_MS;
     while (!isDone() && this.#failure === undefined) {
-      if (performance.now() > deadline) throw new Error(`${otherwise} within ${PATIENCE_MS} ms`);
+      if (performance.now() > deadline) throw new Error(`${otherwise} within ${TIMEOUT_MS} ms`);
       await sleep(100);
     }
     if (this.#failure !== undefined) throw new Error(this.#failure);
   }
 
-  /** What is to be copied, by partition. */
+  /** Produces the records to copy, and returns them by partition. */
   async #feed(): Promise<Map<number, StoredRecord[]>> {
     await using client = connect({ bootstrapServers: this.#bootstrapServers, logger: null });
     const content = new Map<number, StoredRecord[]>();
-    const producer = client.producer({ deliveryTimeoutMs: PATIENCE_MS });
+    const producer = client.producer({ deliveryTimeoutMs: TIMEOUT_MS });
     for (let number = 0; !this.#stage.isStopped; number++) {
       const partition = number % PARTITIONS;
       const { offset } = await producer.send({ topic: INPUT, partition, value: `${number}` });

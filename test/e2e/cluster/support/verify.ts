@@ -1,4 +1,4 @@
-/** After the last fault: a cluster that is whole again holds the same bytes everywhere. */
+/** Verifies that all replicas are identical after the cluster has recovered from the last fault. */
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LATEST } from '../../../simulation/transactions/stage.ts';
@@ -14,10 +14,10 @@ export interface VerifiedBytes {
 
 const METADATA = '__cluster_metadata-0';
 
-/** Where the high watermark of each partition is: its leader's answer to a fetch at the end. */
+/** Returns the end offset of a partition once its replicas have settled. */
 async function settledEnd(directories: readonly { readonly name: string; readonly path: string }[]): Promise<void> {
   let last: unknown;
-  // Followers write a moment after the leader: they are looked at again before they are blamed.
+  // Followers write shortly after the leader, so retry before reporting a difference.
   for (let attempt = 0; attempt < 50; attempt++) {
     try {
       compareReplicas(directories, Number.MAX_SAFE_INTEGER);
@@ -30,9 +30,9 @@ async function settledEnd(directories: readonly { readonly name: string; readonl
   throw last;
 }
 
-/** Producers are still by now: every replica of every partition of these topics is the same to its end. */
+/** Verifies that all replicas of these topics are identical. The producers must have stopped. */
 async function verifyPartitions(cluster: TestCluster, topics: readonly string[] | null): Promise<VerifiedBytes> {
-  const partitions = await cluster.probe.untilWhole(cluster.brokers.length);
+  const partitions = await cluster.probe.untilHealthy(cluster.brokers.length);
   let [count, batches, bytes] = [0, 0, 0];
   for (const { topic, partition, replicas } of partitions) {
     // Each broker cleans its own replicas.
@@ -55,7 +55,7 @@ async function verifyPartitions(cluster: TestCluster, topics: readonly string[] 
   return { partitions: count, batches, bytes, metadataBatches: 0 };
 }
 
-/** The metadata log of every node, voters and observers, up to where it is committed and all of them are. */
+/** Compares the metadata logs of all voters and observers, up to the committed offset that all have reached. */
 async function verifyMetadata(cluster: TestCluster): Promise<number> {
   const { highWatermark, currentVoters, observers } = await cluster.probe.quorum();
   const deadline = Date.now() + 30_000;
@@ -78,7 +78,7 @@ async function verifyMetadata(cluster: TestCluster): Promise<number> {
   return compareReplicas(directories, end).batches;
 }
 
-/** `topics`: these alone; null for all, internal ones too. */
+/** `topics` limits the check. Null checks all topics, including internal ones. */
 export async function verifyBytes(
   cluster: TestCluster,
   topics: readonly string[] | null = null,

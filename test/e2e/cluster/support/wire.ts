@@ -1,4 +1,4 @@
-/** One connection to a node with an end to every wait, for drills in which nodes hang, die and cannot be reached. */
+/** A connection with a timeout on every operation, for drills in which nodes hang, die or are unreachable. */
 import net from 'node:net';
 import { encodeRequestFrame } from '../../../../src/protocol/frames.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
@@ -62,7 +62,7 @@ export class Wire {
     const correlationId = this.#correlationId++;
     return new Promise((resolve, reject) => {
       if (!this.isOpen) return reject(new Error(`${this.address} closed the connection`));
-      // Whoever does not answer in time is not asked again on this connection: its answers would be guessed at.
+      // Close the connection on timeout, because later responses could no longer be matched.
       const timer = setTimeout(() => {
         this.#end(new Error(`${this.address} did not answer ${request.name} within ${timeoutMs} ms`));
       }, timeoutMs);

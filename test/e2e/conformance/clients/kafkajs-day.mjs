@@ -1,4 +1,4 @@
-/** A day of kafkajs, with the codecs that its users plug in. */
+/** A typical kafkajs workload, with the usual codec plugins. */
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
@@ -7,7 +7,7 @@ import lz4 from 'lz4-napi';
 import snappy from 'snappy';
 
 const [bootstrap, prefix] = process.argv.slice(2);
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const topics = ['a', 'b', 'c'].map((name) => `${prefix}-${name}`);
 const groupId = `${prefix}-group`;
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, CompressionCodecs, CompressionTypes } = kafkajs;
@@ -30,9 +30,9 @@ const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING, retr
 const admin = kafka.admin();
 await admin.connect();
 
-/** Waits for what comes about by and by; Kafka's brokers learn of topics after whoever has made them. */
+/** Polls for a condition, because Kafka's brokers learn of a topic after its creator does. */
 async function until(what, isDone) {
-  const end = Date.now() + PATIENCE_MS;
+  const end = Date.now() + TIMEOUT_MS;
   while (!(await isDone())) {
     if (Date.now() > end) throw new Error(`${what} did not come about`);
     await sleep(50);

@@ -1,4 +1,4 @@
-/** Ways to log in with kafkajs, over Node's TLS. What is tried and printed is told in ways.py. */
+/** Tests the authentication methods with kafkajs. ways.py describes the input and output. */
 import fs from 'node:fs';
 import process from 'node:process';
 import kafkajs from 'kafkajs';

@@ -1,6 +1,6 @@
 /**
- * An application that reads, writes and commits in transactions, under kills: of its process, of the broker, and of both. Its
- * input are numbered records, its progress the offset that its group has committed.
+ * Runs a transactional application while its process, the broker or both are killed. Its input is numbered records, and
+ * its progress is its group's committed offset.
  */
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,9 +12,9 @@ import { kafkaOk } from './tools.ts';
 
 export const PROGRESS_MS = 120_000;
 const VICTIMS = ['program', 'broker', 'both'] as const;
-/** Kafka takes so long to come back that its input would grow into hours of work meanwhile. */
+/** Produce more slowly for Kafka, whose long restarts would otherwise build up hours of input. */
 const PAUSE_MS = TARGET === 'kafka' ? 1000 : 20;
-/** Records that are worked through between two kills. */
+/** The number of records processed between two kills. */
 const STEP = 50;
 
 export interface DrillPlan {
@@ -61,7 +61,7 @@ export class ApplicationDrill {
     return new Application(this.#plan.classPath, this.#plan.main, [this.#home.bootstrap, state]);
   }
 
-  /** Resolves with the number of records of the input once the application has worked through them all. */
+  /** Returns the number of input records once the application has processed them all. */
   async run(kills: number): Promise<number> {
     const producer = new RawProducer({
       bootstrap: this.#home.bootstrap,

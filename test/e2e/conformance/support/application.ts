@@ -1,4 +1,4 @@
-/** A program on a foreign framework: started, and killed without a word. */
+/** Starts and kills a program that uses a third-party framework. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';

@@ -1,8 +1,8 @@
 /**
- * Compares dump-log and metadata-shell with Kafka's own, word for word, over all files of log directories. Nodes that
- * own them must be stopped.
+ * Compares the output of dump-log and metadata-shell with Kafka's over all files in the log directories of stopped
+ * nodes.
  *
- *   KTS_TEST_KAFKA_JARS=JARS node test/e2e/conformance/support/compare-dumps.ts DIRECTORY…
+ *  KTS_TEST_KAFKA_JARS=JARS node test/e2e/conformance/support/compare-dumps.ts DIRECTORY…
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -15,7 +15,7 @@ import type { Finished } from './tools.ts';
 
 const SHOWN_DIFFERENCES = 3;
 
-/** What each kind of file is printed with. An empty string stands for no option. */
+/** The options for each kind of file. An empty string means no option. */
 const DUMPS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/\.log$/, ['', '--deep-iteration', '--print-data-log', '--print-data-log --skip-record-metadata']],
   [/\.(?:time)?index$/, ['', '--index-sanity-check', '--verify-index-only']],
@@ -33,8 +33,8 @@ const DUMPS: readonly (readonly [RegExp, readonly string[]])[] = [
 const counts = { runs: 0, files: 0, lines: 0, differences: 0 };
 const kafka = new ToolLoop();
 
-/** Kafka's metadata-shell now and then answers before it has read the file, or waits for ever. */
-const MOST_TRIES = 5;
+/** Kafka's metadata-shell sometimes responds before it has read the file, or hangs. */
+const MAX_ATTEMPTS = 5;
 const SHELL_TIMEOUT_MS = 3000;
 
 /** Each run has a copy of the snapshot, because the shell locks the directory. */
@@ -52,7 +52,7 @@ async function askShell([option = '', snapshot = '', ...words]: readonly string[
 
 async function compare(words: readonly string[]): Promise<void> {
   const ours = await runTool(words, { mode: 'strict' });
-  for (let left = words[0] === 'metadata-shell' ? MOST_TRIES : 1; left > 0; left--) {
+  for (let left = words[0] === 'metadata-shell' ? MAX_ATTEMPTS : 1; left > 0; left--) {
     if (await isSame(words, ours, left === 1)) break;
   }
 }
@@ -71,7 +71,7 @@ async function isSame([tool = '', ...args]: readonly string[], ours: ToolRun, is
   return false;
 }
 
-/** Stack traces and the log lines of Java's libraries are no part of the answer. */
+/** Removes stack traces and the log lines of Java libraries. */
 function lines(text: string): string[] {
   return text.split('\n').filter((line) => !/^\t(?:at |\.\.\. )|^\[\d{4}-\S+ \S+] (?:WARN|ERROR) /.test(line));
 }

@@ -1,9 +1,9 @@
-/** Connections that mean no good, and the eye on what they do to the node. */
+/** Connections that send malformed input, and a monitor for the node's memory. */
 import type { ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 
-/** What became of one hostile connection: the bytes that were answered, and whether the node closed it. */
+/** The result of one connection: the response bytes, and whether the node closed it. */
 export interface Outcome {
   readonly answer: Buffer;
   readonly closed: boolean;
@@ -12,16 +12,16 @@ export interface Outcome {
 export interface Attack {
   readonly address: string;
   readonly bytes: Uint8Array;
-  /** How long to wait for an answer or a close. */
-  readonly patienceMs?: number;
-  /** Close our half behind the bytes. */
+  /** How long to wait for a response or a close. */
+  readonly timeoutMs?: number;
+  /** Half-close the connection after sending. */
   readonly end?: boolean;
-  /** Wait for the close although there was an answer. */
+  /** Wait for the close even after a response. */
   readonly untilClosed?: boolean;
 }
 
 export function attack(attacker: Attack): Promise<Outcome> {
-  const { address, bytes, patienceMs = 500, end = false, untilClosed = false } = attacker;
+  const { address, bytes, timeoutMs = 500, end = false, untilClosed = false } = attacker;
   const [host, port] = address.split(':') as [string, string];
   return new Promise((resolve) => {
     const socket = net.connect({ host, port: Number(port), allowHalfOpen: true });
@@ -31,7 +31,7 @@ export function attack(attacker: Attack): Promise<Outcome> {
       socket.destroy();
       resolve({ answer: Buffer.concat(answer), closed });
     };
-    const timer = setTimeout(() => finish(false), patienceMs);
+    const timer = setTimeout(() => finish(false), timeoutMs);
     socket.on('connect', () => (end ? socket.end(bytes) : socket.write(bytes)));
     socket.on('data', (chunk: Buffer) => {
       answer.push(chunk);
@@ -53,7 +53,7 @@ export function framed(bytes: Uint8Array): Buffer {
 const SETTLING_MS = 300;
 const SETTLED_MB = 5;
 
-/** Looks at the resident memory of a process until it is told to stop. */
+/** Samples the resident memory of a process until it is stopped. */
 export class MemoryWatch {
   readonly #pid: number | undefined;
   readonly #timer: NodeJS.Timeout;
@@ -64,7 +64,7 @@ export class MemoryWatch {
     this.#timer = setInterval(() => this.look(), 10);
   }
 
-  /** Megabytes now; 0 where the system does not tell. */
+  /** Returns the current megabytes, or 0 if the system does not report them. */
   look(): number {
     try {
       const status = fs.readFileSync(`/proc/${this.#pid}/status`, 'utf8');
@@ -76,7 +76,7 @@ export class MemoryWatch {
     }
   }
 
-  /** Until nothing grows any more: the process may still be at work on what it was sent. */
+  /** Waits until memory stops growing, since the process may still be handling its input. */
   async settle(): Promise<void> {
     for (let before = 0; Math.abs(this.look() - before) > SETTLED_MB; ) {
       before = this.look();
@@ -84,7 +84,7 @@ export class MemoryWatch {
     }
   }
 
-  /** The most since the last call. */
+  /** Returns the peak since the last call. */
   takePeakMb(): number {
     this.look();
     const peak = this.#peakMb;

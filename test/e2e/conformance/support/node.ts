@@ -31,7 +31,7 @@ export interface Home {
   remove(): void;
 }
 
-/** With a static quorum the voters stand in the properties, and kraft.version stays 0. */
+/** With a static quorum the voters are listed in the properties, and kraft.version stays 0. */
 export async function makeHome(
   extra: Readonly<Record<string, string>> = {},
   engine = TARGET,
@@ -87,7 +87,7 @@ export interface RunningNode {
   readonly child: ChildProcess;
   /** SIGTERM, then the exit code. */
   stop(): Promise<number | null>;
-  /** SIGKILL. Nothing of the node writes into its directory any more when it resolves. */
+  /** Sends SIGKILL and resolves once the node can no longer write to its directory. */
   kill(): Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Brokers of Apache Kafka before 4.0: two of them behind ZooKeeper before 3.3, so that there is one that is not the
- * controller, and one in KRaft mode from then on.
+ * Apache Kafka before 4.0. Before 3.3 it runs two brokers with ZooKeeper, so that one is not the controller. Later
+ * versions run one KRaft node.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../support/free-port.ts';
 
 const READY_MS = 180_000;
-/** A broker on a busy machine may be silent for more than Kafka's six seconds, and would lose its partitions and groups. */
+/** On a busy machine a broker can pause for longer than the default six seconds and lose its session. */
 const SESSION_MS = 60_000;
 const QUICK = ['-Xmx256M', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto'];
 const LOG4J = `log4j.rootLogger=WARN, stderr
@@ -32,7 +32,7 @@ const SMALL = {
 type Properties = Readonly<Record<string, string | number | boolean>>;
 
 export class OlderCluster {
-  /** The broker that was started last: in ZooKeeper's time it is not the controller. */
+  /** The address of the broker that started last. With ZooKeeper it is not the controller. */
   bootstrap = '';
   readonly #jars: string;
   readonly #home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-older-'));

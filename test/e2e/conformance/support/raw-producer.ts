@@ -1,7 +1,6 @@
 /**
- * An idempotent producer that knows every acknowledgement: small enough to be believed, independent of the client in
- * src/client. It numbers its records, keeps up to five batches in flight, and after a lost connection sends what was not
- * acknowledged again, in order and with the same sequences, until it is.
+ * A minimal idempotent producer that records every acknowledgement and does not use src/client. It numbers its records,
+ * keeps up to five batches in flight, and resends unacknowledged batches in order with the same sequences.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
@@ -16,10 +15,10 @@ const RETRIABLE = new Set([2, 3, 5, 6, 7, 13, 14, 15, 16, 19, 20, 56, 58]);
 export interface RawProducerOptions {
   readonly bootstrap: string;
   readonly topic: string;
-  /** Records of a batch, by its number. */
+  /** Returns the number of records for a batch. */
   readonly batchSize: (batch: number) => number;
   readonly value: (record: number) => Buffer;
-  /** Rest between batches. */
+  /** The pause between batches. */
   readonly pauseMs?: number;
 }
 
@@ -36,24 +35,24 @@ export class RawProducer {
   #batches = 0;
   #producerId = -1;
   #producerEpoch = -1;
-  /** Records made, and records acknowledged. */
+  /** The numbers of created and of acknowledged records. */
   sent = 0;
   acknowledged = 0;
-  /** Errors that were answered and tried again, by code. */
+  /** The number of retried errors, by code. */
   readonly refusals = new Map<number, number>();
 
   constructor(options: RawProducerOptions) {
     this.#options = options;
   }
 
-  /** Produces until `stop`, and then until everything that was sent is acknowledged. Rejects with a FatalRefusal. */
+  /** Produces until `stop`, and then until everything that was sent is acknowledged. Rejects with a FatalProduceError. */
   async run(): Promise<void> {
     while (!this.#stopping || this.#open.length > 0) {
       const connection = await RawConnection.open(this.#options.bootstrap);
       try {
         await this.#pump(connection);
       } catch (error) {
-        if (error instanceof FatalRefusal) throw error;
+        if (error instanceof FatalProduceError) throw error;
         await sleep(20);
       } finally {
         connection.close();
@@ -65,7 +64,7 @@ export class RawProducer {
     this.#stopping = true;
   }
 
-  /** Leaves everything as it is. */
+  /** Stops without waiting for acknowledgements. */
   abandon(): void {
     this.#stopping = true;
     this.#open = [];
@@ -76,7 +75,7 @@ export class RawProducer {
     const flying: Promise<number>[] = [];
     const fly = (batch: Batch) => {
       const answered = this.#send(connection, batch);
-      // A lost connection ends them all; only the oldest is waited for.
+      // A lost connection rejects all requests, but only the oldest is awaited.
       answered.catch(() => {});
       flying.push(answered);
     };
@@ -86,7 +85,7 @@ export class RawProducer {
       const code = await (flying.shift() as Promise<number>);
       if (code !== 0) {
         this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
-        if (!RETRIABLE.has(code)) throw new FatalRefusal(code);
+        if (!RETRIABLE.has(code)) throw new FatalProduceError(code);
         throw new Error(`refused with ${code}`);
       }
       this.acknowledged += (this.#open.shift() as Batch).count;
@@ -132,8 +131,8 @@ export class RawProducer {
   }
 }
 
-/** An answer that no producer tries again: the drill has failed. */
-export class FatalRefusal extends Error {
+/** A non-retriable produce error, which fails the test. */
+export class FatalProduceError extends Error {
   constructor(code: number) {
     super(`refused for good with code ${code}`);
   }

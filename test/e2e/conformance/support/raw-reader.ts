@@ -1,4 +1,4 @@
-/** Makes topics and reads them back without any of src/client: what judges a drill must not be part of it. */
+/** Creates and reads topics without src/client, so that the check is independent of the code under test. */
 import { RecordBatch } from '../../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../../src/protocol/batch/record.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../../src/protocol/messages/create-topics.ts';
@@ -15,7 +15,7 @@ export async function createTopic(bootstrap: string, name: string): Promise<void
   if (answer.topics[0]?.errorCode !== 0) throw new Error(`topic ${name}: ${answer.topics[0]?.errorCode}`);
 }
 
-/** The numbers with which the records of partition 0 begin, from the first to the high watermark. */
+/** Returns the leading number of each record in partition 0, up to the high watermark. */
 export async function readNumbers(bootstrap: string, topic: string): Promise<number[]> {
   const connection = await RawConnection.open(bootstrap);
   const numbers: number[] = [];
@@ -42,7 +42,7 @@ export async function readNumbers(bootstrap: string, topic: string): Promise<num
   return numbers;
 }
 
-/** An answer may end within a batch. */
+/** Returns the complete batches. A response can end in the middle of one. */
 function wholeBatches(bytes: Buffer): RecordBatch[] {
   let end = 0;
   while (end + 12 <= bytes.length && end + 12 + bytes.readInt32BE(end + 8) <= bytes.length) {

@@ -8,10 +8,10 @@ import { normalise, type Surroundings } from './tool-normalise.ts';
 import { type Case, type Outcome, splitWords } from './tool-script.ts';
 
 const UNTIL_TIMEOUT_MS = 60_000;
-/** A node that has answered a change may tell of it a moment later; Kafka's does too. */
+/** A change can become visible shortly after its response, in Kafka too. */
 const SETTLE_TIMEOUT_MS = 30_000;
 const POLL_MS = 50;
-/** A case that only asks or reads may be repeated. */
+/** Matches read-only cases, which may be repeated. */
 const ASKS =
   /--(describe|list|status|replication)\b|^get-offsets|^features .*describe|^console-consumer (?!.*--group )/;
 
@@ -26,7 +26,7 @@ export class ScriptRunner {
     this.#around = { bootstrap: home.bootstrap, controller: home.controller, data: home.logDirectory, directory };
   }
 
-  /** Runs a case, again while it asks and the answer is not `expected` yet; what it printed, normalised. */
+  /** Runs a case and returns its normalized output. A read-only case is repeated until it matches `expected`. */
   async run(one: Case, expected: Outcome | null): Promise<Outcome> {
     this.#writeFiles(one);
     const deadline = Date.now() + SETTLE_TIMEOUT_MS;
@@ -34,7 +34,7 @@ export class ScriptRunner {
       const outcome = normalise(await this.#once(one), this.#around, one.fields);
       const settled = expected === null ? settles(one, outcome) : sameOutcome(outcome, expected);
       const argv = one.fields.get('argv') ?? '';
-      // On a busy machine a member may give up before its first record comes. It has committed nothing then.
+      // On a busy machine a consumer can time out before its first record, without having committed anything.
       const isLate = argv.startsWith('console-consumer ') && outcome.stdout === '';
       if (settled || !(isLate || ASKS.test(argv)) || Date.now() > deadline) return outcome;
       await sleep(POLL_MS);
@@ -105,7 +105,7 @@ export class ScriptRunner {
   }
 }
 
-/** For a recording: whether what the case waits for has been printed. */
+/** While recording: whether the output contains the text that the case waits for. */
 function settles(one: Case, outcome: Outcome): boolean {
   return outcome.stdout.includes(one.fields.get('settles') ?? '');
 }

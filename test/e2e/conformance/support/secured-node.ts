@@ -1,4 +1,4 @@
-/** A node whose listeners have TLS and log-ins as users meet them, with an authorizer; its certificates are the tests' own. */
+/** A node with TLS and SASL listeners, an authorizer, and the test certificates. */
 import { pbkdf2Sync } from 'node:crypto';
 import fs from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -16,14 +16,14 @@ import { RawConnection } from '../../../support/raw-connection.ts';
 import { type Home, makeHome, type RunningNode, startNode } from './node.ts';
 
 export const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
-/** Of alice, who may do everything. That of bob, who may only read the topic, is "b". */
+/** The password of alice, a super user. bob may only read the topic, and his password is "b". */
 export const PASSWORD = 'secret, 1';
 export const TOPIC = 'orders';
 
 const JAAS = 'org.apache.kafka.common.security';
 const TRUST = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': certificatePath('authority.pem') };
 
-/** What clients come to, beside a plain listener of the tests' own. ELSEWHERE shows the certificate of another host. */
+/** The client listeners, besides a plaintext one for the tests. ELSEWHERE presents another host's certificate. */
 const LISTENERS = {
   TLS: { protocol: 'SSL', owner: 'node', keys: {} },
   MUTUAL: { protocol: 'SSL', owner: 'node', keys: { 'ssl.client.auth': 'required', ...TRUST } },
@@ -119,7 +119,7 @@ async function prepare(own: string): Promise<void> {
     const upsertions = [{ name: 'alice', mechanism, iterations, salt, saltedPassword }];
     await connection.send(scramRequest, scramResponse, 0, { deletions: [], upsertions });
   }
-  // The first to ask for a coordinator waits for the topic of the groups' offsets.
+  // The first FindCoordinator request waits for the offsets topic to be created.
   const group = { key: 'any', keyType: 0 };
   while ((await connection.send(findCoordinatorRequest, findCoordinatorResponse, 2, group)).errorCode !== 0) {
     await setTimeout(50);

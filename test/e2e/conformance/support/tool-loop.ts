@@ -1,7 +1,4 @@
-/**
- * Kafka's tools in one virtual machine, for checks that run hundreds of them: see ToolLoop.java. It is compiled when it
- * starts, which needs a JDK.
- */
+/** Runs many Kafka tools in one JVM; see ToolLoop.java. That file is compiled at start, which needs a JDK. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -29,7 +26,7 @@ const MORE_CLASSES: Readonly<Record<string, string>> = {
 
 const SOURCE = path.resolve(import.meta.dirname, '../kafka/ToolLoop.java');
 const LOG4J = path.resolve(import.meta.dirname, '../kafka/log4j2.yaml');
-/** Loaded anew for each run, since the tools keep what they count in statics. */
+/** These jars are reloaded for each run, because the tools keep counters in static fields. */
 const FRESH_JARS = ['kafka-tools-4.4.0.jar', 'kafka_2.13-4.4.0.jar'];
 const END_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 30_000;
@@ -53,7 +50,7 @@ export interface Printed {
 export interface RunningTool {
   readonly finished: Promise<Finished>;
   printed(): Promise<Printed>;
-  /** What SIGTERM does: the tool's shutdown hooks. */
+  /** Runs the tool's shutdown hooks, as SIGTERM would. */
   stop(): Promise<Finished>;
 }
 
@@ -64,7 +61,7 @@ export class ToolLoop {
   #errors = '';
   #count = 0;
 
-  /** The machine; a new one when the last was ended, because a tool did not come to its end. */
+  /** Returns the JVM, and starts a new one if the last was killed because a tool hung. */
   #machine(): ChildProcess {
     if (this.#child !== null) return this.#child;
     const options = ['-Xmx256M', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Dfile.encoding=UTF-8'];

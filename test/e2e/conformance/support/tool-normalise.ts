@@ -1,6 +1,6 @@
 /**
- * What may differ between two runs of the same tool: ids, times, ports, folders, measured numbers, the padding of
- * columns that follows from them, stack traces. Everything else must not.
+ * Masks what may differ between two runs of a tool: ids, times, ports, folders, measurements, the resulting column
+ * padding, and stack traces.
  */
 import type { Outcome } from './tool-script.ts';
 
@@ -12,7 +12,7 @@ export interface Surroundings {
 }
 
 const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
-  // Our machine's own: one virtual machine runs all tools, and counts its clients.
+  // The client number depends on how many tools the shared JVM has run.
   [/\badminclient-\d+/g, 'adminclient-<N>'],
   [/\bproducer-\d+\b/g, 'producer-<N>'],
   [/\b(console-consumer|perf-consumer)-\d+\b/g, '$1-<N>'],
@@ -32,7 +32,7 @@ function withoutTraces(text: string): string {
   return lines.filter((line, index) => line !== lines[index - 1] || !/^(WARN|ERROR)/.test(line)).join('\n');
 }
 
-/** The tool's own help text after a mistake says nothing of the node. */
+/** Removes the tool's help text, which does not depend on the node. */
 function withoutUsage(text: string): string {
   return text.replace(/^Option {2,}.*(\n[\s\S]*)?$/m, '<USAGE>\n');
 }

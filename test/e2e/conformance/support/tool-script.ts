@@ -31,7 +31,7 @@ export interface Case {
   readonly fields: ReadonlyMap<string, string>;
   readonly stdin: string;
   readonly files: ReadonlyMap<string, string>;
-  /** Lines before the recorded sections, as they stand in the file. */
+  /** The original lines before the recorded sections. */
   readonly source: readonly string[];
   kafka: Outcome | null;
   kts: Outcome | null;

@@ -1,4 +1,4 @@
-/** Runs foreign programs: Kafka's own tools from their jars, and kcat. What scripts/conformance.mjs found decides which. */
+/** Runs Kafka's tools and kcat, as far as scripts/conformance.mjs has found them. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';
@@ -58,7 +58,7 @@ export function finish(
   });
 }
 
-/** The words after `java` that run one of Kafka's programs. */
+/** Returns the `java` arguments that run a Kafka program. */
 export function javaArguments(tool: string, args: readonly string[]): string[] {
   const quick = ['-Xmx512M', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto'];
   const main = CLASSES[tool] ?? tool;

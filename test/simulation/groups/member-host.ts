@@ -1,11 +1,11 @@
-/** A machine on which members of a group come and go, one at a time: they die, stand still for a while, or leave. */
+/** A host that runs one group member at a time. Members crash, pause or leave, and are replaced. */
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { THE_WORLD } from '../../support/sim/world.ts';
 
-/** How long a member stands still: its session lasts for 6 seconds. */
-const HELD_MS = [500, 4_000, 9_000];
+/** The possible pauses of a member. Its session timeout is 6 seconds. */
+const PAUSE_DURATIONS_MS = [500, 4_000, 9_000];
 const STAYS_MS = [300, 2_000, 8_000];
 
 export interface GroupMember {
@@ -26,12 +26,12 @@ export class Seat<Member extends GroupMember> {
     this.#makeMember = makeMember;
   }
 
-  /** Null while nobody sits here, or somebody is leaving. */
+  /** Null while there is no member or the member is leaving. */
   get member(): Member | null {
     return this.#life?.isOver === false ? this.#life.member : null;
   }
 
-  /** Members change until the time, and the last one stays. */
+  /** Replaces members until `untilMs`. The last one stays. */
   start(untilMs: number): void {
     const { world } = this.host;
     world.after(0, THE_WORLD, 'member', () => this.#begin());
@@ -54,7 +54,7 @@ export class Seat<Member extends GroupMember> {
   #change(): void {
     const { host } = this;
     if (this.#random.chance(0.3)) {
-      if (host.process !== null) host.process.heldUntilMs = host.world.nowMs + this.#random.pick(HELD_MS);
+      if (host.process !== null) host.process.heldUntilMs = host.world.nowMs + this.#random.pick(PAUSE_DURATIONS_MS);
     } else if (this.#random.chance(0.4)) this.finish();
     else {
       host.crash('kill');

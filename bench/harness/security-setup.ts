@@ -1,28 +1,28 @@
 /**
- * Listeners with TLS and passwords, the same for both engines, and how clients speak to them. A broker has its open listener
- * as well, over which the bench prepares topics and data.
+ * TLS and SASL listeners, identical for both engines, and the matching client settings. Each broker also has a
+ * plaintext listener for preparing topics and data.
  */
 import { certificatePath, PASSWORD } from '../../test/support/certificates/certificates.ts';
 import type { Broker } from './broker.ts';
 
 export type ProtectedListener = 'SSL' | 'SASL_SSL' | 'SASL_PLAINTEXT';
 
-export interface Protection {
+export interface SecuritySetup {
   readonly listeners: readonly ProtectedListener[];
-  /** Keys of the broker beside those that the listeners need. */
+  /** Additional broker properties. */
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-/** Who logs in, with SCRAM-SHA-256. */
+/** The SCRAM-SHA-256 user. */
 export const USER = { name: 'alice', password: 'bench-password' } as const;
 
-/** What `storage format` is given for the user. */
+/** The `storage format` arguments that create the user. */
 export const FORMAT_USER = ['--add-scram', `SCRAM-SHA-256=[name=${USER.name},password=${USER.password}]`] as const;
 
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
 const NAMES = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_SSL', 'SASL_PLAINTEXT'];
 
-export function brokerProperties({ listeners, properties = {} }: Protection): Readonly<Record<string, string>> {
+export function brokerProperties({ listeners, properties = {} }: SecuritySetup): Readonly<Record<string, string>> {
   const logIns = listeners.filter((name) => name !== 'SSL').map((name) => `listener.name.${name.toLowerCase()}`);
   return {
     ...Object.fromEntries(logIns.map((prefix) => [`${prefix}.scram-sha-256.sasl.jaas.config`, SCRAM_MODULE])),

@@ -1,4 +1,4 @@
-/** What a planted bug is: a change of the product for the length of one run, which a checker has to notice. */
+/** A planted bug changes the product for one run, and a checker has to detect it. */
 import type { GroupKind } from './groups/scene.ts';
 import type { Shape } from './shapes.ts';
 
@@ -9,13 +9,13 @@ export interface Canary {
   readonly transactions?: boolean;
   /** Only seeds with these kinds of groups can show it. */
   readonly groups?: readonly GroupKind[];
-  /** What the checker says. */
+  /** The expected failure message. */
   readonly says: RegExp;
-  /** Returns how to take it out again. */
+  /** Plants the bug and returns a function that removes it. */
   readonly plant: () => () => void;
 }
 
-/** Puts another method or getter in the place of one. */
+/** Replaces a method or getter. */
 export function replace<T extends object>(prototype: T, name: keyof T, descriptor: PropertyDescriptor): () => void {
   const before = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor;
   Object.defineProperty(prototype, name, { configurable: true, ...descriptor });

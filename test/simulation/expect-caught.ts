@@ -1,9 +1,12 @@
-/** The tests of the simulation's checkers: each has to find the bug that was planted for it. */
+/** Tests that each of the simulation's checkers finds the bug that was planted for it. */
 import { describe, expect, test } from 'vitest';
 import type { CANARIES } from './canaries.ts';
 import { simulate } from './scenario.ts';
 
-/** Seeds that a checker has to find its bug in. A change of the simulation moves the seeds that show a rare one. */
+/**
+ * The number of seeds in which a checker must find its bug. Changes to the simulation shift the seeds that expose a
+ * rare bug.
+ */
 const SEEDS = 90;
 
 export function expectCaught(canaries: readonly (typeof CANARIES)[number][]): void {
@@ -17,7 +20,7 @@ export function expectCaught(canaries: readonly (typeof CANARIES)[number][]): vo
           transactions: groups.length === 0 ? transactions : false,
           groups,
         }).finally(undo);
-        // The product may notice first that something is wrong with it: then another seed has to show the checker.
+        // If the product notices the bug before the checker does, try another seed.
         if (failure !== null && says.test(failure)) return;
       }
       expect.unreachable(`${SEEDS} seeds found nothing`);

@@ -1,6 +1,6 @@
 /**
- * Scripts that look for nodes among all processes of their user, and stop every one they find, run as a user or in a
- * process table of their own; where neither can be had they are left out.
+ * Isolates scripts that find and stop every node of their user, by running them as a separate user or in their own PID
+ * namespace. Without either, their tests are skipped.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -16,7 +16,7 @@ export interface Isolation {
 
 let users = 0;
 
-/** Another one with each call, also beside the other threads of the test run; undefined where the machine gives none. */
+/** Returns a new isolation that no other test uses, or undefined if the machine offers none. */
 export function isolation(): Isolation | undefined {
   if (process.platform === 'win32') return undefined;
   const thread = Number(process.env.VITEST_POOL_ID ?? 0) % 100;
@@ -35,7 +35,7 @@ function giveTo(user: number, root: string): void {
   }
 }
 
-/** What hangs shows how far it came; the user has nothing but the script. */
+/** Kills all processes of the script, so that a hanging test still shows its output. */
 function endAll(child: ChildProcess, user: number | undefined): void {
   const pids = user === undefined ? [] : fs.readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   const own = pids.filter((pid) => fs.statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === user);
@@ -52,14 +52,14 @@ function endAll(child: ChildProcess, user: number | undefined): void {
 
 export interface ScriptRun {
   readonly isolation: Isolation;
-  /** Everything below it belongs to the script. */
+  /** The directory that the script owns. */
   readonly root: string;
   readonly words: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
-/** Both outputs of the script, in one. */
+/** Returns the script's combined stdout and stderr. */
 export async function runScript(run: ScriptRun): Promise<string> {
   const { user, wrapper } = run.isolation;
   if (user !== undefined) giveTo(user, run.root);

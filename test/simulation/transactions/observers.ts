@@ -1,4 +1,4 @@
-/** Readers that are given committed records alone, the one who asks for offsets, and the check of everything in the end. */
+/** The read_committed consumers, the offset checker, and the final check of a transactional simulation. */
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
@@ -10,20 +10,20 @@ import type { PartitionEnd, StoredRecord } from '../ledger.ts';
 import { COPIERS, COPIES, LATEST, partitionsOf, type StageClient, TRANSFERS } from './stage.ts';
 
 const TOPIC_EXISTS = 36;
-/** The cleaner has time for everything within it. */
+/** Enough time for the cleaner to compact everything. */
 const CLEANING_MS = 10_000;
 
 export class Onlookers {
   readonly #options: StageClient;
   isChecked = false;
-  /** Of the topics that are not compacted, as found in the end. */
+  /** The final end offsets of the uncompacted topics. */
   ends: readonly PartitionEnd[] = [];
 
   constructor(options: StageClient) {
     this.#options = options;
   }
 
-  /** Resolves when the topics are there. */
+  /** Resolves when the topics exist. */
   async start(): Promise<void> {
     await this.#makeTopics();
     this.#keep('committed reader', () => this.#read());
@@ -103,13 +103,13 @@ export class Onlookers {
       if (answer === null) continue;
       for (const [partition, atLeast] of known.entries()) {
         const told = answer.get(partitionKey(stage.input, partition))?.offset ?? -1;
-        // A commit is acknowledged before its offsets count, and another coordinator may still answer out of its past.
-        stage.ledger.toldOffset(partition, told, isStable && stage.replicationFactor === 1 ? atLeast : -1);
+        // A commit is acknowledged before its offsets apply, and a deposed coordinator may return stale offsets.
+        stage.ledger.checkCommittedOffset(partition, told, isStable && stage.replicationFactor === 1 ? atLeast : -1);
       }
     }
   }
 
-  /** Plain writes beside those of transactions. */
+  /** Sends non-transactional writes alongside the transactional ones. */
   async #writeLatest(): Promise<void> {
     const { random, stage, pause } = this.#options;
     const { latest } = stage;
@@ -125,7 +125,7 @@ export class Onlookers {
       const write = { partition, key, value };
       latest.sending(write);
       const sent = producer.send({ topic: LATEST, ...write });
-      // An unclear one may be there all the same.
+      // A write with an unknown outcome may still be in the log.
       const done = sent.then(({ offset }) => latest.acknowledged(write, offset)).catch(() => {});
       if (random.chance(0.3)) await done;
       await pause(random.between(10, 300));
@@ -190,7 +190,7 @@ export class Onlookers {
     }
   }
 
-  /** `input` is what is to be copied, by partition. Nothing more is written by writers. */
+  /** Starts the final check after the writers have stopped. `input` holds the records to copy, by partition. */
   check(input: ReadonlyMap<number, readonly StoredRecord[]>): void {
     this.#keep('the last look at transactions', async () => {
       const { stage, pause } = this.#options;
@@ -217,7 +217,7 @@ export class Onlookers {
     });
   }
 
-  /** By partition of the input: the offset of the group, which is its end at last. */
+  /** Waits until the group has reached the end of each input partition, and returns its offsets. */
   async #allCopied(input: ReadonlyMap<number, readonly StoredRecord[]>): Promise<ReadonlyMap<number, number>> {
     const { stage, pause } = this.#options;
     const admin = new Admin(clusterClient(this.#options, 'copied'));

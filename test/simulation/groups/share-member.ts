@@ -1,4 +1,4 @@
-/** A member of the share group: the product's own consumer, whose requests to the leaders are noted on their way. */
+/** A share group member that uses the real consumer and records its requests to the leaders. */
 import type { CallOptions, ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../../src/client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../../src/client/share-consumer/record.ts';
@@ -21,18 +21,18 @@ import type { PartitionOutcome, ShareLedger } from './share-ledger.ts';
 
 export const SHARED = 'shared';
 export const SHARE_GROUP = 'sharers';
-/** The beginning of records with which members that say so themselves are never done. */
+/** The prefix of records that explicitly acknowledging members never finish. */
 export const POISON = 'poison';
-/** The longest time that a member takes for what it was given. */
+/** The possible maximum processing times of a member. */
 const PAUSES_MS = [0, 100, 1_000];
-/** Now and then it takes this many times as long, so that locks end. */
+/** Processing occasionally takes this many times as long, so that locks expire. */
 const LONG = 5;
 
 export interface SharerOptions {
   readonly process: SimProcess;
   readonly bootstrapServers: string;
   readonly ledger: ShareLedger;
-  /** From then on it works through the rest at once. */
+  /** Once true, the member processes the remaining records without pauses. */
   readonly isHurried: () => boolean;
 }
 
@@ -94,7 +94,7 @@ export class Sharer {
   }
 }
 
-/** The same client, whose share fetches and acknowledgements go past the ledger. */
+/** Wraps the client so that the ledger sees its share fetches and acknowledgements. */
 function noted(cluster: ClusterClient, member: string, ledger: ShareLedger): ClusterClient {
   const call = cluster.call.bind(cluster);
   cluster.call = async <In, Out>(which: Api<In, Out>, value: In, options: CallOptions = {}): Promise<Out> => {
