@@ -67,7 +67,7 @@ export function authorizeOwner(
   rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
 }
 
-function refusedCreation(request: CreateDelegationTokenRequest, errorCode: number, context: RequestContext) {
+function createErrorResponse(request: CreateDelegationTokenRequest, errorCode: number, context: RequestContext) {
   const { principal, apiVersion } = context;
   const owner = tokenOwner(request, principal);
   const time = errorTimestamp(errorCode);
@@ -92,7 +92,7 @@ export interface TokenHandlers {
 }
 
 export function tokenRows({ create, renew, expire }: TokenHandlers): ApiRow[] {
-  const refused = (_request: unknown, errorCode: number) => ({
+  const rejected = (_request: unknown, errorCode: number) => ({
     errorCode,
     expiryTimestampMs: errorTimestamp(errorCode),
     throttleTimeMs: 0,
@@ -102,19 +102,19 @@ export function tokenRows({ create, renew, expire }: TokenHandlers): ApiRow[] {
       request: createDelegationTokenRequest,
       response: createDelegationTokenResponse,
       handle: create,
-      errorResponse: (request, code, _message, context) => refusedCreation(request, code, context),
+      errorResponse: (request, code, _message, context) => createErrorResponse(request, code, context),
     }),
     apiRow({
       request: renewDelegationTokenRequest,
       response: renewDelegationTokenResponse,
       handle: renew,
-      errorResponse: refused,
+      errorResponse: rejected,
     }),
     apiRow({
       request: expireDelegationTokenRequest,
       response: expireDelegationTokenResponse,
       handle: expire,
-      errorResponse: refused,
+      errorResponse: rejected,
     }),
   ];
 }

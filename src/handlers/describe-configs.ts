@@ -25,14 +25,14 @@ export function describeConfigsRow(
     request: describeConfigsRequest,
     response: describeConfigsResponse,
     handle: (request, context) => {
-      const refused: Results[number][] = [];
+      const rejected: Results[number][] = [];
       const resources = request.resources.filter((resource) => {
         const code = configAuthorizationError(authorization, context, 'DESCRIBE_CONFIGS', resource);
-        if (code !== ErrorCode.NONE) refused.push(notDescribed(resource, code, denialMessage(code)));
+        if (code !== ErrorCode.NONE) rejected.push(notDescribed(resource, code, denialMessage(code)));
         return code === ErrorCode.NONE;
       });
       // Unauthorized resources come last, as in Kafka.
-      return { throttleTimeMs: 0, results: [...describe({ ...request, resources }), ...refused] };
+      return { throttleTimeMs: 0, results: [...describe({ ...request, resources }), ...rejected] };
     },
     errorResponse: (request, code, message) => ({
       throttleTimeMs: 0,

@@ -12,7 +12,7 @@ import { saslHandshakeRequest, saslHandshakeResponse } from '../protocol/message
 const ALREADY_AUTHENTICATED = 'SaslAuthenticate request received after successful authentication';
 
 export function saslRows(): ApiRow[] {
-  const refused = (errorCode: number, errorMessage: string | null) => ({
+  const rejected = (errorCode: number, errorMessage: string | null) => ({
     errorCode,
     errorMessage,
     authBytes: Buffer.alloc(0),
@@ -27,8 +27,8 @@ export function saslRows(): ApiRow[] {
     apiRow({
       request: saslAuthenticateRequest,
       response: saslAuthenticateResponse,
-      handle: () => refused(ErrorCode.ILLEGAL_SASL_STATE, ALREADY_AUTHENTICATED),
-      errorResponse: (_request, errorCode, errorMessage) => refused(errorCode, errorMessage),
+      handle: () => rejected(ErrorCode.ILLEGAL_SASL_STATE, ALREADY_AUTHENTICATED),
+      errorResponse: (_request, errorCode, errorMessage) => rejected(errorCode, errorMessage),
     }),
   ];
 }

@@ -73,7 +73,7 @@ interface RemoveOptions {
 }
 
 /** Returns true if the rules should be removed. A dry run records what would be removed. */
-async function isWanted(
+async function shouldRemove(
   context: CommandContext,
   client: AdminClient,
   rules: ResourceAcls,
@@ -99,7 +99,7 @@ export async function removeRules(
   const removed: Acl[] = [];
   try {
     for (const one of rules) {
-      if (!(await isWanted(context, client, one, options, removed))) continue;
+      if (!(await shouldRemove(context, client, one, options, removed))) continue;
       const outcome = await removeAcls(client, filtersOf(one));
       removed.push(...outcome.removed);
       if (outcome.error !== null) throw outcome.error;

@@ -106,32 +106,32 @@ interface TlsError extends Error {
 }
 
 function explainTlsError(error: TlsError, address: Address): Error {
-  const refused = (reason: string, hint: string) => {
+  const rejected = (reason: string, hint: string) => {
     return new LinkError(reason, { address, hint, isRefused: true, cause: error });
   };
   const fault = CERTIFICATE_FAULTS.get(error.code ?? '');
-  if (fault !== undefined) return refused(...fault);
+  if (fault !== undefined) return rejected(...fault);
   if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = /.*altnames: (.*)$/.exec(error.message)?.[1] ?? 'another host';
     const hint = `connect to one of those names, or give the broker a certificate for ${address.host}`;
-    return refused(`the broker's certificate is not for ${address.host}, but for ${names}`, hint);
+    return rejected(`the broker's certificate is not for ${address.host}, but for ${names}`, hint);
   }
-  if (error.isCertificateError) return refused(...otherCertificateFault(error));
+  if (error.isCertificateError) return rejected(...otherCertificateFault(error));
   if (CLIENT_CERTIFICATE.test(`${error.code} ${error.message}`)) {
     const alert = /ALERT_(\w+)$/.exec(error.code ?? '')?.[1]?.toLowerCase();
-    return refused(
+    return rejected(
       `the client certificate is missing or was rejected${alert === undefined ? '' : ` (TLS alert ${alert})`}`,
       "set ssl.keystore.location (cert and key in a program) to a certificate that the broker trusts; the broker's log has the reason",
     );
   }
   if (error.code?.endsWith('ALERT_HANDSHAKE_FAILURE')) {
-    return refused(
+    return rejected(
       'the TLS handshake was rejected: a client certificate is required, or there is no common cipher suite',
       'set ssl.keystore.location (cert and key in a program), or check ssl.cipher.suites',
     );
   }
   if (/ALERT_PROTOCOL_VERSION$|UNSUPPORTED_PROTOCOL$/.test(error.code ?? '')) {
-    return refused(
+    return rejected(
       'the broker and this client have no TLS version in common',
       'check ssl.enabled.protocols on both sides',
     );
@@ -168,23 +168,23 @@ function afterHangUp(address: Address, hungUp: Set<string>): LinkError {
 // ---- SASL ----
 
 async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<number> {
-  const refused = (reason: string, details: { hint?: string; brokerMessage?: string } = {}) => {
+  const rejected = (reason: string, details: { hint?: string; brokerMessage?: string } = {}) => {
     return new LinkError(reason, { address: link.address, isRefused: true, ...details });
   };
   const { mechanism } = login;
   const version = link.version(SASL_HANDSHAKE);
   const sends = link.version(SASL_AUTHENTICATE);
   if (version === undefined || version === 0 || sends === undefined)
-    throw refused('the broker is too old for SASL authentication');
+    throw rejected('the broker is too old for SASL authentication');
   const { errorCode, mechanisms } = await link.send(SASL_HANDSHAKE, version, { mechanism }, timeoutMs);
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
-    throw refused('this listener does not use SASL', {
+    throw rejected('this listener does not use SASL', {
       hint: 'connect to a SASL listener, or set security.protocol=PLAINTEXT or SSL',
     });
   }
   if (errorCode !== ErrorCode.NONE) {
     const reason = `SASL mechanism ${mechanism} is not enabled; enabled mechanisms: ${mechanisms.join(', ') || 'none'}`;
-    throw refused(reason, { hint: 'set sasl.mechanism to one of those' });
+    throw rejected(reason, { hint: 'set sasl.mechanism to one of those' });
   }
   try {
     const lifetimeMs = await exchange(link, login, sends, timeoutMs);
@@ -201,7 +201,7 @@ async function logIn(link: Link, login: SaslLogin, timeoutMs: number): Promise<n
     const reason = isTheirs ? `authentication was rejected: ${error.message}` : error.message;
     const isOver = error.code === ErrorCode.DELEGATION_TOKEN_EXPIRED;
     const hint = isOver ? 'create a new one with kts delegation-tokens --create' : login.hint;
-    throw refused(reason, { hint, ...(isTheirs ? { brokerMessage: error.message } : {}) });
+    throw rejected(reason, { hint, ...(isTheirs ? { brokerMessage: error.message } : {}) });
   }
 }
 

@@ -20,7 +20,7 @@ export interface Arrival {
   /** Only the limits of its own listener and address apply. */
   readonly isProtected: boolean;
   readonly enter: () => void;
-  readonly refuse: (reason: string) => void;
+  readonly rejectConnection: (reason: string) => void;
 }
 
 /** Kafka's value for no limit. */
@@ -64,7 +64,7 @@ export class ConnectionRates {
     return this.#isLimited || this.#quotas.connection.isSet || this.#waitingCount > 0;
   }
 
-  /** Calls `enter` or `refuse`, immediately or later. */
+  /** Calls `enter` or `rejectConnection`, immediately or later. */
   admit(arrival: Arrival): void {
     const { waiting } = this.#listener(arrival.listener);
     if (!this.#isLimited && waiting.length === 0) {
@@ -72,7 +72,9 @@ export class ConnectionRates {
       return;
     }
     if (waiting.length >= MAX_WAITING) {
-      arrival.refuse(`Rejected connection from /${arrival.address}, ${MAX_WAITING} connections are already waiting.`);
+      arrival.rejectConnection(
+        `Rejected connection from /${arrival.address}, ${MAX_WAITING} connections are already waiting.`,
+      );
       return;
     }
     waiting.push({ ...arrival, arrivedMs: this.#quotas.nowMs() });
@@ -87,7 +89,9 @@ export class ConnectionRates {
       if (this.#quotas.nowMs() - next.arrivedMs > MAX_QUEUE_TIME_MS) {
         waiting.shift();
         this.#waitingCount--;
-        next.refuse(`Rejected connection from /${next.address}, timed out waiting under max.connection.creation.rate.`);
+        next.rejectConnection(
+          `Rejected connection from /${next.address}, timed out waiting under max.connection.creation.rate.`,
+        );
         continue;
       }
       const waitMs = this.#excessMs(next);
@@ -133,7 +137,7 @@ export class ConnectionRates {
       return;
     }
     const reason = `Rejected connection from /${arrival.address}, address has reached its connection_creation_rate.`;
-    this.#timers.after(waitMs, () => arrival.refuse(reason), { unref: true });
+    this.#timers.after(waitMs, () => arrival.rejectConnection(reason), { unref: true });
   }
 
   #listener(name: string): { readonly rate: SampledRate; readonly waiting: Waiting[] } {

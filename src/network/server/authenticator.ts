@@ -39,7 +39,7 @@ export interface LoginStep {
   /** A complete frame with its size prefix, or null to send nothing. */
   readonly response: Buffer | null;
   /** Set if the frame was an unexpected request, which gets this error in its own response format. */
-  readonly outOfTurn?: KafkaError;
+  readonly unexpectedRequestError?: KafkaError;
   /** Set when authentication is complete: the connection's principal from now on. */
   readonly principal?: Principal;
   /** Authentication failed, and the connection closes after the response. */

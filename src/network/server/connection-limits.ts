@@ -23,7 +23,7 @@ export interface PendingConnection {
   readonly isProtected: boolean;
   /** Called when the connection is counted and may continue. */
   enter: () => void;
-  readonly refuse: (reason: string) => void;
+  readonly rejectConnection: (reason: string) => void;
 }
 
 /** The maximum number of waiting connections. Each holds a socket, and most clients time out and reconnect anyway. */
@@ -71,7 +71,9 @@ export class ConnectionLimits {
       return false;
     }
     if (this.#waitingCount >= MAX_WAITING) {
-      pending.refuse(`Rejected connection from /${pending.address}, ${MAX_WAITING} connections are already waiting.`);
+      pending.rejectConnection(
+        `Rejected connection from /${pending.address}, ${MAX_WAITING} connections are already waiting.`,
+      );
       return false;
     }
     queue.add(pending);
@@ -93,11 +95,11 @@ export class ConnectionLimits {
   }
 
   /** Rejects all waiting connections when the node stops. */
-  refuseWaiting(reason: string): void {
+  rejectWaiting(reason: string): void {
     for (const queue of this.#waiting.values()) {
       for (const pending of [...queue]) {
         this.forget(pending);
-        pending.refuse(reason);
+        pending.rejectConnection(reason);
       }
     }
   }
@@ -125,7 +127,7 @@ export class ConnectionLimits {
     const own = this.#byAddress.get(address) ?? 0;
     const maxOwn = perIpOverrides.get(address) ?? maxConnectionsPerIp;
     if (own >= maxOwn) {
-      pending.refuse(
+      pending.rejectConnection(
         `Rejected connection from /${address}, address already has the configured maximum of ${maxOwn} connections.`,
       );
       return;

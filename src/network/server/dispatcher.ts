@@ -110,8 +110,8 @@ export class Dispatcher {
     times?.started();
     if (throttle?.isSet) throttle.begin(request, origin);
     if (request.apiKey === ApiKey.ApiVersions) {
-      const refusal = this.#checkApiVersions(request, origin);
-      if (refusal !== null) return refusal;
+      const rejection = this.#checkApiVersions(request, origin);
+      if (rejection !== null) return rejection;
     } else {
       request.body = decodeMessage(request.row.request, request.apiVersion, request.frame, request.bodyStart);
     }
@@ -174,7 +174,7 @@ export class Dispatcher {
    * Builds the error response to a request that the client may not send now. Throws a ProtocolError if the request is
    * malformed.
    */
-  refuse(origin: DispatchOrigin, frame: Buffer, error: KafkaError): Outcome {
+  rejectRequest(origin: DispatchOrigin, frame: Buffer, error: KafkaError): Outcome {
     const request = this.accept(origin, frame);
     request.body = decodeMessage(request.row.request, request.apiVersion, frame, request.bodyStart);
     return this.#failure(request, error);
@@ -187,8 +187,8 @@ export class Dispatcher {
     }
     const body = decodeMessage(apiVersionsRequest, apiVersion, request.frame, request.bodyStart);
     request.body = body;
-    const refusal = apiVersionsError(body, apiVersion, this.#options.features().identity);
-    if (refusal !== null) return encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, refusal);
+    const rejection = apiVersionsError(body, apiVersion, this.#options.features().identity);
+    if (rejection !== null) return encodeResponseFrame(apiVersionsResponse, apiVersion, correlationId, rejection);
     if (apiVersion < 3) return null;
     origin.setClientSoftware(body.clientSoftwareName, body.clientSoftwareVersion);
     return null;

@@ -211,7 +211,7 @@ export class RequestServer {
     this.#closing = true;
     this.#idleTimer?.cancel();
     this.#roomTimer?.cancel();
-    this.#limits.refuseWaiting('the node is stopping');
+    this.#limits.rejectWaiting('the node is stopping');
     this.#handshakes?.close();
     await this.stopAccepting();
     for (const connection of [...this.#connections]) connection.finish();
@@ -246,11 +246,11 @@ export class RequestServer {
       enter: () => {
         if (!isGone) this.#accept(connection, listener, dispatcher, true);
       },
-      refuse: (reason) => this.#refuse(connection, reason),
+      rejectConnection: (reason) => this.#reject(connection, reason),
     });
   }
 
-  #refuse(connection: Connection, reason: string): void {
+  #reject(connection: Connection, reason: string): void {
     this.metrics.connectionsRefused++;
     if (!this.#closing) this.#options.logger.info(reason);
     connection.destroy();
@@ -258,9 +258,9 @@ export class RequestServer {
 
   /** `isHeld` is true if the connection was paused while it waited for the rate limit. */
   #accept(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher, isHeld = false): void {
-    const refuse = (reason: string): void => this.#refuse(connection, reason);
+    const rejectConnection = (reason: string): void => this.#reject(connection, reason);
     if (this.#closing) {
-      refuse('the node is stopping');
+      rejectConnection('the node is stopping');
       return;
     }
     const pending: PendingConnection = {
@@ -268,7 +268,7 @@ export class RequestServer {
       address: connection.remoteAddress,
       isProtected: listener.isProtected ?? false,
       enter: () => this.#open(connection, listener, dispatcher),
-      refuse,
+      rejectConnection,
     };
     if (!this.#limits.admit(pending)) {
       if (isHeld && listener.tls === undefined) connection.resume();

@@ -114,7 +114,7 @@ export class SaslLogin implements Login {
     } catch (error) {
       if (error instanceof ProtocolError) return this.#fail(null, error.message);
       if (!(error instanceof KafkaError)) throw error;
-      return { ...(await this.#fail(null, error.message)), outOfTurn: error };
+      return { ...(await this.#fail(null, error.message)), unexpectedRequestError: error };
     }
   }
 
@@ -159,18 +159,20 @@ export class SaslLogin implements Login {
         : decodeMessage(saslAuthenticateRequest, header.apiVersion, frame, header.bodyStart).authBytes;
     if (!(await this.#options.isReady())) return { response: null, hasFailed: true };
     const step = await server.evaluate(Buffer.from(message));
-    const refusal = this.#refusalOf(step, mechanism);
-    if (refusal !== null) return this.#fail(header === null ? null : refusalFrame(header, refusal), refusal);
+    const rejection = this.#rejectionMessage(step, mechanism);
+    if (rejection !== null) return this.#fail(header === null ? null : failureFrame(header, rejection), rejection);
     const lifetimeMs = step.identity === undefined ? 0 : this.#complete(step.identity, mechanism);
     const response = header === null ? bareFrame(step.response) : stepFrame(header, step.response, lifetimeMs);
     return step.identity === undefined ? { response } : { response, principal: step.identity.principal };
   }
 
   /** Returns the error message for the client, or null if the step succeeded. */
-  #refusalOf({ refusal, identity }: SaslStep, { name }: SaslMechanism): string | null {
-    if (refusal !== undefined) {
+  #rejectionMessage({ rejection, identity }: SaslStep, { name }: SaslMechanism): string | null {
+    if (rejection !== undefined) {
       const during = this.#session === null ? 'authentication' : 're-authentication';
-      return refusal || `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${name}`;
+      return (
+        rejection || `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${name}`
+      );
     }
     const before = this.#session?.principal;
     const now = identity?.principal;
@@ -221,7 +223,7 @@ function authenticateHeader(frame: Buffer): DecodedRequestHeader {
   return header;
 }
 
-function refusalFrame({ apiVersion, correlationId }: DecodedRequestHeader, errorMessage: string): Buffer {
+function failureFrame({ apiVersion, correlationId }: DecodedRequestHeader, errorMessage: string): Buffer {
   return encodeResponseFrame(saslAuthenticateResponse, apiVersion, correlationId, {
     errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
     errorMessage,

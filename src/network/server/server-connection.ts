@@ -70,7 +70,7 @@ export class ServerConnection implements DispatchOrigin {
   /** A frame that was read before its memory was granted. */
   #held: Buffer | null = null;
   /** Whether the arriving frame is waiting for memory. */
-  #largeRefused = false;
+  #awaitsFrameMemory = false;
   /** The memory granted to the arriving frame beyond that of a small frame. */
   #arrivingBytes = 0;
   /** The account that `#arrivingBytes` is charged to. Unauthenticated clients have a separate one. */
@@ -130,7 +130,7 @@ export class ServerConnection implements DispatchOrigin {
       if (options.authenticator !== undefined) this.#authenticate(options.authenticator);
     } catch (error) {
       // Even a trusted certificate may contain fields that cannot be parsed.
-      this.#refuse(error);
+      this.#reject(error);
     }
   }
 
@@ -229,16 +229,17 @@ export class ServerConnection implements DispatchOrigin {
   async #logIn(login: Login, frame: Buffer): Promise<void> {
     this.#loggingIn = true;
     try {
-      const { response, outOfTurn, principal, hasFailed } = await login.receive(frame);
+      const { response, unexpectedRequestError, principal, hasFailed } = await login.receive(frame);
       this.#loggingIn = false;
       if (this.#closed) return;
       if (response !== null) this.#emit(response);
-      if (outOfTurn !== undefined) this.#emit(this.#dispatcher.refuse(this, frame, outOfTurn));
+      if (unexpectedRequestError !== undefined)
+        this.#emit(this.#dispatcher.rejectRequest(this, frame, unexpectedRequestError));
       if (hasFailed) this.#emit('close');
       if (principal !== undefined) this.#setPrincipal(principal);
     } catch (error) {
       this.#loggingIn = false;
-      if (!this.#closed) this.#refuse(error);
+      if (!this.#closed) this.#reject(error);
       return;
     }
     this.#flush();
@@ -287,7 +288,7 @@ export class ServerConnection implements DispatchOrigin {
       allRead = this.#readFrames();
       this.#flush();
     } catch (error) {
-      this.#refuse(error);
+      this.#reject(error);
     }
     endTurn?.();
     this.#proceeding = false;
@@ -334,7 +335,7 @@ export class ServerConnection implements DispatchOrigin {
    */
   #readFrame(): boolean | null {
     const frame = this.#held ?? this.#nextFrame();
-    if (frame === null) return !this.#largeRefused;
+    if (frame === null) return !this.#awaitsFrameMemory;
     this.#held = frame;
     const loading = this.#dispatcher.whenLoaded(frame);
     if (loading !== null) {
@@ -366,7 +367,7 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   #nextFrame(): Buffer | null {
-    this.#largeRefused = false;
+    this.#awaitsFrameMemory = false;
     const frame = this.#reader.next();
     if (frame !== null) this.#releaseLarge();
     return frame;
@@ -377,7 +378,7 @@ export class ServerConnection implements DispatchOrigin {
       this.#arrivingBytes += bytes;
       return true;
     }
-    this.#largeRefused = true;
+    this.#awaitsFrameMemory = true;
     this.#arriving.wait(this.#retry);
     this.#shared.crowded();
     return false;
@@ -529,7 +530,7 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   /** Handles a protocol violation: logs one line, and closes the connection once earlier responses are sent. */
-  #refuse(error: unknown): void {
+  #reject(error: unknown): void {
     this.#logError(error);
     this.#closing = true;
     this.#ending = true;

@@ -257,7 +257,7 @@ function handshake(accepted: Socket, plain: Connection, tls: ServerTls): Promise
     };
     const emit = (event: string, first: unknown, socket?: object): boolean => {
       if (event === 'secureConnection') finish(first as TLSSocket);
-      else if (event === 'tlsClientError') reject(refusalOf(first as NodeJS.ErrnoException, plain));
+      else if (event === 'tlsClientError') reject(handshakeError(first as NodeJS.ErrnoException, plain));
       else if (event === 'keylog') {
         Object.assign(socket as object, { _rejectUnauthorized: false });
         const [label, , secret = ''] = String(first).trim().split(' ');
@@ -278,7 +278,7 @@ const NOT_TLS: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Node closes the socket after this returns. */
-function refusalOf(error: NodeJS.ErrnoException, plain: Connection): Error {
+function handshakeError(error: NodeJS.ErrnoException, plain: Connection): Error {
   if (!NOT_TLS.has(error.code)) return plainFailure(error);
   endWithAlert(plain, ALERT.unexpectedMessage);
   return new Error('the client does not use TLS', { cause: error });

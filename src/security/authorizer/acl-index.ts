@@ -49,11 +49,11 @@ function matchesHost({ acl, range }: Entry, host: string): boolean {
   return acl.host === WILDCARD || acl.host === host || range?.contains(host) === true;
 }
 
-function matchesOperation({ operation, permissionType }: Acl, asked: number): boolean {
-  if (operation === ALL || operation === asked) return true;
+function matchesOperation({ operation, permissionType }: Acl, requested: number): boolean {
+  if (operation === ALL || operation === requested) return true;
   if (permissionType !== Permission.ALLOW) return false;
-  if (asked === DESCRIBE) return IMPLIES_DESCRIBE.has(operation);
-  return asked === DESCRIBE_CONFIGS && operation === ALTER_CONFIGS;
+  if (requested === DESCRIBE) return IMPLIES_DESCRIBE.has(operation);
+  return requested === DESCRIBE_CONFIGS && operation === ALTER_CONFIGS;
 }
 
 function compareText(a: string, b: string): number {
@@ -123,8 +123,8 @@ class PatternAcls {
   hasPermission(permissionType: number, { principal, host, operation }: AclQuery): boolean {
     const fits = (entry: Entry): boolean => {
       const { acl } = entry;
-      const isAsked = acl.operation === operation || acl.operation === ALL;
-      return isAsked && acl.permissionType === permissionType && matchesHost(entry, host);
+      const matches = acl.operation === operation || acl.operation === ALL;
+      return matches && acl.permissionType === permissionType && matchesHost(entry, host);
     };
     return this.#entriesOf(principal).some(fits) || this.#entriesOf(WILDCARD_PRINCIPAL).some(fits);
   }

@@ -7,8 +7,8 @@ import { CLUSTER_NAME, Operation, ResourceType } from './acl.ts';
 import type { AuthorizableContext, Authorization } from './authorization.ts';
 
 /** Config resource types. Their codes differ from those of ACL resource types. */
-const CONFIGS_OF_TOPIC = 2;
-const CONFIGS_OF_GROUP = 32;
+const TOPIC_CONFIGS = 2;
+const GROUP_CONFIGS = 32;
 
 interface ConfigResource {
   readonly resourceType: number;
@@ -23,10 +23,10 @@ export function configAuthorizationError(
   { resourceType, resourceName }: ConfigResource,
 ): number {
   const isAllowed = (type: number, name: string) => authorization.authorize(context, Operation[operation], type, name);
-  if (resourceType === CONFIGS_OF_TOPIC) {
+  if (resourceType === TOPIC_CONFIGS) {
     return isAllowed(ResourceType.TOPIC, resourceName) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   }
-  if (resourceType === CONFIGS_OF_GROUP) {
+  if (resourceType === GROUP_CONFIGS) {
     return isAllowed(ResourceType.GROUP, resourceName) ? ErrorCode.NONE : ErrorCode.GROUP_AUTHORIZATION_FAILED;
   }
   return isAllowed(ResourceType.CLUSTER, CLUSTER_NAME) ? ErrorCode.NONE : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;

@@ -20,7 +20,7 @@ export class FileKeys implements KeySource {
   readonly #files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly #onRefreshFailure: RefreshFailureHandler;
   #version = '';
-  #refusedVersion = '';
+  #failedVersion = '';
   #keys: readonly VerificationKey[] = [];
 
   constructor(path: string, files: Pick<Files, 'readFileSync' | 'statSync'>, onRefreshFailure: RefreshFailureHandler) {
@@ -33,12 +33,12 @@ export class FileKeys implements KeySource {
   async keysFor(): Promise<readonly VerificationKey[]> {
     try {
       this.#read();
-      this.#refusedVersion = '';
+      this.#failedVersion = '';
     } catch (error) {
       // The file is being replaced. Keep its previous keys until it is readable again.
       const version = this.#versionOfFile();
-      if (version !== this.#refusedVersion) this.#onRefreshFailure(error);
-      this.#refusedVersion = version;
+      if (version !== this.#failedVersion) this.#onRefreshFailure(error);
+      this.#failedVersion = version;
     }
     return this.#keys;
   }

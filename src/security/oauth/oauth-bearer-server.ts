@@ -2,7 +2,7 @@
  * The server side of OAUTHBEARER (RFC 7628). The client sends its token in one message. If the token is invalid, the
  * client acknowledges the error with one byte and is then rejected.
  */
-import { accepted, refused, type SaslServer, type SaslStep } from '../sasl/sasl-server.ts';
+import { accepted, rejected, type SaslServer, type SaslStep } from '../sasl/sasl-server.ts';
 import type { InvalidToken, ValidateToken } from './token-validators.ts';
 
 const PAIR = String.raw`[A-Za-z]+=[\x21-\x7e \t\r\n]+\x01`;
@@ -16,7 +16,7 @@ function statusText({ status, scope }: InvalidToken): string {
 
 export class OAuthBearerServer implements SaslServer {
   readonly #validate: ValidateToken;
-  #refusal: string | null = null;
+  #rejection: string | null = null;
 
   constructor(validate: ValidateToken) {
     this.#validate = validate;
@@ -24,18 +24,18 @@ export class OAuthBearerServer implements SaslServer {
 
   async evaluate(message: Buffer): Promise<SaslStep> {
     const text = message.toString('utf8');
-    if (text === ACKNOWLEDGED && this.#refusal !== null) return refused(this.#refusal);
+    if (text === ACKNOWLEDGED && this.#rejection !== null) return rejected(this.#rejection);
     const [, authorizationId, pairs = ''] = MESSAGE.exec(text) ?? [];
     const token = BEARER.exec(pairs)?.[1];
-    if (token === undefined) return refused();
+    if (token === undefined) return rejected();
     const found = await this.#validate(token);
     if ('status' in found) {
-      this.#refusal = statusText(found);
-      return { response: Buffer.from(this.#refusal) };
+      this.#rejection = statusText(found);
+      return { response: Buffer.from(this.#rejection) };
     }
     const { name, expiresAtMs } = found;
     if (authorizationId !== undefined && authorizationId !== name) {
-      return refused(
+      return rejected(
         `Authentication failed: Client requested an authorization id (${authorizationId}) that is different from the token's principal name (${name})`,
       );
     }

@@ -24,8 +24,8 @@ export function bearerLogin(token: () => Promise<BearerToken>): SaslLogin {
     async *begin() {
       const { value, extensions = {} } = await obtainToken(token);
       const more = Object.entries(extensions).map(([name, text]) => `${name}=${text}\x01`);
-      const refusal = yield Buffer.from(`n,,\x01auth=Bearer ${value}\x01${more.join('')}\x01`, 'utf8');
-      if (refusal.length > 0) yield ERROR_ACKNOWLEDGEMENT;
+      const rejection = yield Buffer.from(`n,,\x01auth=Bearer ${value}\x01${more.join('')}\x01`, 'utf8');
+      if (rejection.length > 0) yield ERROR_ACKNOWLEDGEMENT;
     },
   };
 }

@@ -34,7 +34,7 @@ export function isTokenValidator(className: string): boolean {
   return SIGNED.test(className) || UNSIGNED.test(className);
 }
 
-function refuse(message: string, hint: string): never {
+function fail(message: string, hint: string): never {
   throw new KtsError(message, { hint, exitCode: EXIT.usage });
 }
 
@@ -70,12 +70,12 @@ function signed(
   const audiences = value('sasl.oauthbearer.expected.audience') as readonly string[];
   const issuer = value('sasl.oauthbearer.expected.issuer') as string | null;
   const required = (name: string, allowed: string): never =>
-    refuse(
+    fail(
       `Listener ${values.listener} validates signed tokens, but ${name} is not set`,
       `Set it, or ${allowed}=true to skip this check.`,
     );
   if (url === null) {
-    return refuse(
+    return fail(
       `Listener ${values.listener} validates signed tokens, but ${URL_KEY} is not set`,
       "Set it to the URL of the identity provider's signing keys.",
     );
@@ -105,7 +105,7 @@ function keySource(
   const { files, clock, systemProperties } = environment;
   const allowed = (systemProperties.get(ALLOWED_URLS) ?? '').split(',').map((one) => one.trim());
   if (!allowed.includes(url)) {
-    refuse(
+    fail(
       `${URL_KEY}: ${url} cannot be accessed due to restrictions`,
       `As in Kafka, allow the URL with KAFKA_OPTS=-D${ALLOWED_URLS}=${url}`,
     );
@@ -121,7 +121,7 @@ function keySource(
   try {
     return new FileKeys(fileURLToPath(url), files, onRefreshFailure);
   } catch (error) {
-    return refuse(
+    return fail(
       `${URL_KEY}: cannot read keys from ${url}: ${causeText(error)}`,
       'The file must hold a JSON Web Key Set.',
     );

@@ -48,21 +48,21 @@ class Reader {
   }
 }
 
-function refuse(message: string, hint: string): never {
+function fail(message: string, hint: string): never {
   throw new KtsError(message, { hint, exitCode: EXIT.usage });
 }
 
 function readModule(reader: Reader): JaasModule {
   const loginModule = reader.takeText();
   if (loginModule === undefined) {
-    return refuse(
+    return fail(
       'Login module not specified in JAAS config',
       `Start with the login module class, for example ${LOGIN_MODULES.PLAIN} required …;`,
     );
   }
   // Quotes around the whole value turn it into one token, which includes the passwords and must not be printed.
   if (!/^[^\s="';]+$/.test(loginModule)) {
-    return refuse(
+    return fail(
       'Login module not specified in JAAS config, which is in quotation marks',
       'Remove the quotation marks around the whole value.',
     );
@@ -70,7 +70,7 @@ function readModule(reader: Reader): JaasModule {
   const word = reader.takeText()?.toLowerCase();
   const flag = FLAGS.find((known) => known === word);
   if (flag === undefined) {
-    return refuse(
+    return fail(
       `Login module control flag not specified in JAAS config after ${loginModule}`,
       `Add "required": ${loginModule} required …;`,
     );
@@ -88,13 +88,13 @@ function readOptions(reader: Reader, loginModule: string): Map<string, string> {
         options.size === 0
           ? String.raw`Add a semicolon at the end. If the value continues on the next line, the \ must be the last character, with no space after it.`
           : `Add a semicolon after the last option (${before}).`;
-      refuse('JAAS config entry not terminated by semi-colon', hint);
+      fail('JAAS config entry not terminated by semi-colon', hint);
     }
     const key = reader.takeText();
     const value = key !== undefined && reader.takeSign('=') ? reader.takeText() : undefined;
     // The unexpected token may be the rest of an unquoted password, so it is not printed.
     if (key === undefined || value === undefined) {
-      return refuse(
+      return fail(
         `Value not specified for an option in JAAS config after ${before}`,
         'Write options as name="value", with double quotes around each value.',
       );
@@ -126,7 +126,7 @@ export function parseJaasFile(text: string, properties: ReadonlyMap<string, stri
   while (!reader.isAtEnd) {
     const name = reader.takeText();
     if (name === undefined || !reader.takeSign('{')) {
-      return refuse(
+      return fail(
         'JAAS file: a section must start with its name and {',
         'Write sections as KafkaServer { … };, with a semicolon after each module and after the section.',
       );
@@ -134,7 +134,7 @@ export function parseJaasFile(text: string, properties: ReadonlyMap<string, stri
     const modules: JaasModule[] = [];
     while (!reader.takeSign('}')) modules.push(expanded(readModule(reader), properties));
     if (!reader.takeSign(';')) {
-      refuse(`JAAS file: section ${name} does not end with };`, 'Add a semicolon after the closing brace.');
+      fail(`JAAS file: section ${name} does not end with };`, 'Add a semicolon after the closing brace.');
     }
     sections.set(name, modules);
   }
@@ -149,7 +149,7 @@ function expanded({ loginModule, flag, options }: JaasModule, properties: Readon
     // Double braces keep the text unchanged.
     const whole = value.replace(/\$\{\{.*?\}\}|\$\{([^{}][^}]*)\}/gs, (text, property: string | undefined) => {
       if (property === undefined || JVM_PROPERTY.test(property)) return text;
-      return property === '/' ? '/' : (properties.get(property) ?? refuseProperty(name, property));
+      return property === '/' ? '/' : (properties.get(property) ?? rejectUnsetProperty(name, property));
     });
     return [name, whole];
   });
@@ -157,8 +157,8 @@ function expanded({ loginModule, flag, options }: JaasModule, properties: Readon
 }
 
 /** Left unexpanded, the placeholder would become a password that anyone who reads the file knows. */
-function refuseProperty(option: string, property: string): never {
-  return refuse(
+function rejectUnsetProperty(option: string, property: string): never {
+  return fail(
     `JAAS file: ${option} refers to the system property ${property}, which is not set`,
     `Set it in KAFKA_OPTS: -D${property}=…`,
   );

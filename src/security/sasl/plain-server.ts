@@ -3,7 +3,7 @@
  */
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
 import type { JaasModule } from './jaas.ts';
-import { accepted, OTHER_IDENTITY, refused, type SaslServer, type SaslStep } from './sasl-server.ts';
+import { accepted, OTHER_IDENTITY, rejected, type SaslServer, type SaslStep } from './sasl-server.ts';
 
 const USER_PREFIX = 'user_';
 
@@ -34,15 +34,15 @@ export class PlainServer implements SaslServer {
   evaluate(message: Buffer): SaslStep {
     const tokens = message.toString('utf8').split('\0', 4);
     if (tokens.length !== 3) {
-      return refused(`Invalid SASL/PLAIN response: expected 3 tokens, got ${tokens.length}`);
+      return rejected(`Invalid SASL/PLAIN response: expected 3 tokens, got ${tokens.length}`);
     }
     const [authorizationId, username, password] = tokens as [string, string, string];
-    if (username === '') return refused('Authentication failed: username not specified');
-    if (password === '') return refused('Authentication failed: password not specified');
+    if (username === '') return rejected('Authentication failed: username not specified');
+    if (password === '') return rejected('Authentication failed: password not specified');
     if (!isPasswordOf(this.#users.get(username), password)) {
-      return refused('Authentication failed: Invalid username or password');
+      return rejected('Authentication failed: Invalid username or password');
     }
-    if (authorizationId !== '' && authorizationId !== username) return refused(OTHER_IDENTITY);
+    if (authorizationId !== '' && authorizationId !== username) return rejected(OTHER_IDENTITY);
     return accepted({ principal: { type: 'User', name: username } });
   }
 }

@@ -27,7 +27,7 @@ const KNOWN = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER';
 const JAAS = 'sasl.jaas.config';
 const CALLBACK_CLASS = 'sasl.server.callback.handler.class';
 
-function refuse(message: string, hint: string): never {
+function fail(message: string, hint: string): never {
   throw new KtsError(message, { hint, exitCode: EXIT.usage });
 }
 
@@ -37,10 +37,7 @@ export function saslMechanisms(
 ): ReadonlyMap<string, SaslMechanism> {
   const names = values.value('sasl.enabled.mechanisms') as readonly string[];
   if (names.length === 0) {
-    refuse(
-      `No SASL mechanisms are enabled for listener ${values.listener}`,
-      `Set sasl.enabled.mechanisms to ${KNOWN}.`,
-    );
+    fail(`No SASL mechanisms are enabled for listener ${values.listener}`, `Set sasl.enabled.mechanisms to ${KNOWN}.`);
   }
   return new Map(
     names.map((name) => {
@@ -53,14 +50,14 @@ export function saslMechanisms(
 function serversOf(name: string, values: ListenerValues, environment: SaslEnvironment): () => SaslServer {
   const { listener } = values;
   if (name === 'GSSAPI') {
-    refuse(
+    fail(
       `Listener ${listener} enables GSSAPI, which is not supported: kts does not use the system Kerberos libraries`,
       `Set sasl.enabled.mechanisms to one or more of ${KNOWN}.`,
     );
   }
   const callbackClass = values.ofMechanism(name, CALLBACK_CLASS);
   if (callbackClass !== undefined && !(name === OAUTHBEARER && isTokenValidator(callbackClass))) {
-    refuse(
+    fail(
       `Listener ${listener} uses the class ${callbackClass} to verify ${name}, but kts cannot run Java classes`,
       `Remove ${CALLBACK_CLASS}, or run this node with Apache Kafka.`,
     );
@@ -76,7 +73,7 @@ function serversOf(name: string, values: ListenerValues, environment: SaslEnviro
   }
   const mechanism = scramMechanism(name);
   if (mechanism === undefined) {
-    return refuse(`Listener ${listener} enables the unknown SASL mechanism ${name}`, `Use ${KNOWN}.`);
+    return fail(`Listener ${listener} enables the unknown SASL mechanism ${name}`, `Use ${KNOWN}.`);
   }
   const { accounts, random, secret } = environment;
   return () => new ScramServer({ mechanism, accounts, random, secret: secret() });
@@ -101,14 +98,14 @@ function givenModules(
   }
   const modules = parseJaas(text);
   if (modules.length === 1) return modules;
-  return refuse(`JAAS config property contains ${modules.length} login modules, should be 1 module`, `See ${JAAS}.`);
+  return fail(`JAAS config property contains ${modules.length} login modules, should be 1 module`, `See ${JAAS}.`);
 }
 
 function serverModules(mechanism: string, values: ListenerValues, environment: SaslEnvironment): readonly JaasModule[] {
   const key = `listener.name.${values.listener.toLowerCase()}.${mechanism.toLowerCase()}.${JAAS}`;
   return (
     givenModules(mechanism, values, environment) ??
-    refuse(
+    fail(
       `Listener ${values.listener} enables ${mechanism}, but no users are configured for it`,
       `Set ${key}=${LOGIN_MODULES.PLAIN} required user_NAME="PASSWORD";`,
     )

@@ -16,7 +16,7 @@ export interface SaslStep {
    * Set if the client is rejected: the error message that it receives. An empty string selects the generic message for
    * invalid credentials.
    */
-  readonly refusal?: string;
+  readonly rejection?: string;
 }
 
 export interface SaslIdentity {
@@ -38,8 +38,8 @@ export interface SaslMechanism {
 const NO_BYTES = Buffer.alloc(0);
 
 /** The message must not reveal whether a user exists. */
-export function refused(refusal = ''): SaslStep {
-  return { response: NO_BYTES, refusal };
+export function rejected(rejection = ''): SaslStep {
+  return { response: NO_BYTES, rejection };
 }
 
 export function accepted(identity: SaslIdentity, response: Buffer = NO_BYTES): SaslStep {

@@ -60,12 +60,12 @@ export class ScramClient {
   async final(serverFirstText: string): Promise<string> {
     const { mechanism, password } = this.#options;
     const server = readServerFirst(serverFirstText);
-    if (server === undefined) throw refusal('the server sent an invalid SCRAM message');
+    if (server === undefined) throw rejection('the server sent an invalid SCRAM message');
     if (!server.nonce.startsWith(this.#nonce) || server.nonce === this.#nonce) {
-      throw refusal('the server sent a SCRAM nonce that does not match this client');
+      throw rejection('the server sent a SCRAM nonce that does not match this client');
     }
     if (server.iterations < MIN_ITERATIONS || server.iterations > MAX_SERVER_ITERATIONS) {
-      throw refusal(
+      throw rejection(
         `the server requested ${server.iterations} iterations, outside the range ${MIN_ITERATIONS} to ${MAX_SERVER_ITERATIONS}`,
       );
     }
@@ -79,14 +79,14 @@ export class ScramClient {
   /** Throws a KafkaError unless the server has proved that it knows the password. */
   verify(serverFinalText: string): void {
     const { signature, error } = readServerFinal(serverFinalText) ?? {};
-    if (error !== undefined) throw refusal(`the server returned the SCRAM error ${error}`);
+    if (error !== undefined) throw rejection(`the server returned the SCRAM error ${error}`);
     const expected = this.#expectedSignature;
     const isValid =
       expected !== null && signature?.length === expected.length && cryptoModule().timingSafeEqual(signature, expected);
-    if (!isValid) throw refusal('the server did not prove that it knows the password');
+    if (!isValid) throw rejection('the server did not prove that it knows the password');
   }
 }
 
-function refusal(reason: string): KafkaError {
+function rejection(reason: string): KafkaError {
   return new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, reason);
 }

@@ -4,7 +4,14 @@
  * once.
  */
 import type { Random } from '../../runtime/runtime.ts';
-import { accepted, OTHER_IDENTITY, refused, type SaslIdentity, type SaslServer, type SaslStep } from './sasl-server.ts';
+import {
+  accepted,
+  OTHER_IDENTITY,
+  rejected,
+  type SaslIdentity,
+  type SaslServer,
+  type SaslStep,
+} from './sasl-server.ts';
 import { hmac, isProofOf, MIN_ITERATIONS, type ScramCredential, type ScramMechanism, scramNonce } from './scram.ts';
 import {
   authMessage,
@@ -60,13 +67,13 @@ export class ScramServer implements SaslServer {
 
   #begin(text: string): SaslStep {
     const first = readClientFirst(text);
-    if (first === undefined) return refused();
+    if (first === undefined) return rejected();
     const { username, authorizationId, isToken } = first;
-    if (authorizationId !== '' && authorizationId !== username) return refused(OTHER_IDENTITY);
+    if (authorizationId !== '' && authorizationId !== username) return rejected(OTHER_IDENTITY);
     const { mechanism, accounts, random } = this.#options;
     const unknown = this.#unknownAccount(username);
     const account = isToken ? accounts.ofToken(mechanism, username) : accounts.ofUser(mechanism, username);
-    if (account !== undefined && account.credential.iterations < MIN_ITERATIONS) return refused();
+    if (account !== undefined && account.credential.iterations < MIN_ITERATIONS) return rejected();
     const nonce = `${first.nonce}${scramNonce(random)}`;
     const message = serverFirst({ nonce, ...(account?.credential ?? unknown) });
     this.#exchange = { account, clientFirst: first, serverFirst: message, nonce };
@@ -77,14 +84,14 @@ export class ScramServer implements SaslServer {
     const { mechanism } = this.#options;
     const final = readClientFinal(text);
     // Compare only the end, because older versions of librdkafka repeat their own part of the nonce in front.
-    if (final === undefined || !final.nonce.endsWith(exchange.nonce)) return refused();
+    if (final === undefined || !final.nonce.endsWith(exchange.nonce)) return rejected();
     const signed = authMessage(exchange.clientFirst.bare, exchange.serverFirst, final.withoutProof);
     const { account } = exchange;
     const isValid = isProofOf(mechanism, account?.credential.storedKey ?? Buffer.alloc(mechanism.keyBytes), {
       proof: final.proof,
       authMessage: signed,
     });
-    if (!isValid || account === undefined) return refused();
+    if (!isValid || account === undefined) return rejected();
     return accepted(account, Buffer.from(serverFinal(hmac(mechanism, account.credential.serverKey, signed))));
   }
 

@@ -27,6 +27,8 @@ export const SSL_KEYS: readonly string[] = [
 export function listenerValue(config: BrokerConfig, listener: string, hasSasl = false): SslValue {
   const values = new ListenerValues(config.values.given, listener);
   return (name) => {
+    // This key applies to the whole node. With a listener's prefix it is reported as unknown.
+    if (name === SECURITY_LEVEL) return config.values.given.get(name) ?? null;
     const [own, row] = [values.ofListener(name), brokerKey(name)];
     if (own === undefined && hasSasl && name === CLIENT_AUTH) return 'none';
     // Prefixed keys have not been validated yet.

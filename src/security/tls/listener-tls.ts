@@ -37,7 +37,7 @@ export class ListenerTls {
   #settings: ServerTls;
   #stores: StoreWatcher;
   /** Rejected dynamic configs. Their files may still appear or become valid. */
-  #refused: { readonly value: SslValue; readonly stores: StoreWatcher } | undefined;
+  #rejected: { readonly value: SslValue; readonly stores: StoreWatcher } | undefined;
   readonly #isControllerListener: boolean;
   /**
    * The kind of nodes that connect here with the same trust store, and to which outgoing connections present this
@@ -72,8 +72,8 @@ export class ListenerTls {
 
   /** The settings for the next connection. */
   get settings(): ServerTls {
-    const refused = this.#refused;
-    if (refused?.stores.haveChanged(refused.value)) this.#applyDynamic(refused.value, 'its files have changed');
+    const rejected = this.#rejected;
+    if (rejected?.stores.haveChanged(rejected.value)) this.#applyDynamic(rejected.value, 'its files have changed');
     if (this.#stores.haveChanged(this.#value)) this.#load(this.#value, 'its files have changed');
     return this.#settings;
   }
@@ -163,12 +163,12 @@ export class ListenerTls {
   }
 
   #applyDynamic(value: SslValue, why: string): void {
-    const stores = this.#refused?.stores ?? new StoreWatcher(null, this.#options);
-    this.#refused = undefined;
+    const stores = this.#rejected?.stores ?? new StoreWatcher(null, this.#options);
+    this.#rejected = undefined;
     if (this.#isSame(value)) return;
     this.#load(value, why, stores);
     if (this.#value === value) this.#stores = stores;
-    else this.#refused = { value, stores };
+    else this.#rejected = { value, stores };
   }
 
   #load(value: SslValue, why: string, stores = this.#stores): void {
@@ -192,8 +192,8 @@ export class ListenerTls {
   }
 
   #checkTrust(presented: ServerTls, trusting: ServerTls, nowMs?: number): void {
-    const refusal = this.#trustError(presented, trusting, nowMs);
-    if (refusal !== undefined) throw refusal;
+    const rejection = this.#trustError(presented, trusting, nowMs);
+    if (rejection !== undefined) throw rejection;
   }
 
   /** Kafka tests a handshake of the listener with itself, and rejects settings that could not work between brokers. */
@@ -265,8 +265,8 @@ export class ListenerTls {
 function peersOf(listener: string, config: BrokerConfig, settings: ServerTls): Peers | undefined {
   if (config.isBroker && config.interBrokerListenerName === listener) return 'brokers';
   // A controller need not trust its own certificate. If it does, a change must preserve that.
-  const isOfQuorum = config.controllerListenerNames[0] === listener;
-  return isOfQuorum && whyUntrusted(settings, settings) === undefined ? 'nodes' : undefined;
+  const isQuorumListener = config.controllerListenerNames[0] === listener;
+  return isQuorumListener && whyUntrusted(settings, settings) === undefined ? 'nodes' : undefined;
 }
 
 function whyUntrusted({ cert = [] }: ServerTls, { ca, clientAuth }: ServerTls, nowMs?: number): string | undefined {

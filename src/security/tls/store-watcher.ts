@@ -20,10 +20,10 @@ export class StoreWatcher {
   readonly #options: StoreWatcherOptions;
   /** The modification stamp of the files in use, or null if none are. */
   #taken: string | null;
-  #refused = '';
+  #rejected = '';
   /** The last failure that was reported, to avoid repeating it. */
   #reported = '';
-  #refusedMs = Number.NEGATIVE_INFINITY;
+  #rejectedMs = Number.NEGATIVE_INFINITY;
   #checkedMs: number;
 
   /**
@@ -42,7 +42,7 @@ export class StoreWatcher {
     if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return false;
     this.#checkedMs = nowMs;
     const stamp = this.#stampOf(value);
-    const isRefused = stamp === this.#refused && nowMs - this.#refusedMs < REJECTED_RETRY_MS;
+    const isRefused = stamp === this.#rejected && nowMs - this.#rejectedMs < REJECTED_RETRY_MS;
     return stamp !== this.#taken && !isRefused;
   }
 
@@ -57,8 +57,8 @@ export class StoreWatcher {
       this.#taken = stamp;
       this.#reported = '';
     } catch (error) {
-      this.#refusedMs = this.#options.clock.monotonicMs();
-      this.#refused = stamp;
+      this.#rejectedMs = this.#options.clock.monotonicMs();
+      this.#rejected = stamp;
       const failure = `${stamp} ${(error as Error).message}`;
       if (failure === this.#reported) return;
       this.#reported = failure;

@@ -135,27 +135,24 @@ function ownEntries(value: SslValue, files: StoreFiles): readonly StoreEntry[] {
   const keyPassword = value('ssl.key.password');
   const key = value('ssl.keystore.key');
   const chain = value('ssl.keystore.certificate.chain');
-  refuse(
-    key !== null && type !== 'PEM',
-    `SSL private key can be specified only for PEM, but key store type is ${type}.`,
-  );
-  refuse(key !== null && chain === null, 'SSL private key is specified, but certificate chain is not specified.');
-  refuse(key !== null && path !== null, 'Both SSL key store location and separate private key are specified.');
-  refuse(key === null && chain !== null, 'SSL certificate chain is specified, but private key is not specified');
-  refuse(
+  fail(key !== null && type !== 'PEM', `SSL private key can be specified only for PEM, but key store type is ${type}.`);
+  fail(key !== null && chain === null, 'SSL private key is specified, but certificate chain is not specified.');
+  fail(key !== null && path !== null, 'Both SSL key store location and separate private key are specified.');
+  fail(key === null && chain !== null, 'SSL certificate chain is specified, but private key is not specified');
+  fail(
     password !== null && (key !== null || (type === 'PEM' && path !== null)),
     'SSL key store password cannot be specified with PEM format, only key password may be specified.',
   );
-  refuse(path === null && password !== null, 'SSL key store is not specified, but key store password is specified.');
+  fail(path === null && password !== null, 'SSL key store is not specified, but key store password is specified.');
   if (key !== null && chain !== null) return [pemKeyEntry(key, chain, keyPassword)];
   if (path === null) return [];
   const bytes = storeBytes(path, files);
   if (type === 'PEM') return [pemKeyEntry(bytes.toString('utf8'), bytes.toString('utf8'), keyPassword)];
-  refuse(password === null, 'SSL key store is specified, but key store password is not specified.');
+  fail(password === null, 'SSL key store is specified, but key store password is not specified.');
   const entries = readKeyStore({ path, type, bytes, password, keyPassword, withKeys: true }).filter(
     (entry) => entry.key !== null,
   );
-  refuse(entries.length === 0, `${path} has no private key: ssl.keystore.location must name a store with a key`);
+  fail(entries.length === 0, `${path} has no private key: ssl.keystore.location must name a store with a key`);
   return entries;
 }
 
@@ -165,28 +162,25 @@ function trustedCertificates(value: SslValue, files: StoreFiles): readonly Uint8
   const path = value('ssl.truststore.location');
   const password = value('ssl.truststore.password');
   const inline = value('ssl.truststore.certificates');
-  refuse(
+  fail(
     inline !== null && type !== 'PEM',
     `SSL trust store certs can be specified only for PEM, but trust store type is ${type}.`,
   );
-  refuse(
+  fail(
     inline !== null && path !== null,
     'Both SSL trust store location and separate trust certificates are specified.',
   );
-  refuse(
+  fail(
     password !== null && (inline !== null || (type === 'PEM' && path !== null)),
     'SSL trust store password cannot be specified for PEM format.',
   );
-  refuse(
-    path === null && password !== null,
-    'SSL trust store is not specified, but trust store password is specified.',
-  );
+  fail(path === null && password !== null, 'SSL trust store is not specified, but trust store password is specified.');
   if (inline !== null) return pemCertificates(inline);
   if (path === null) return null;
   const bytes = storeBytes(path, files);
   if (type === 'PEM') return pemCertificates(bytes.toString('utf8'));
   const entries = readKeyStore({ path, type, bytes, password, keyPassword: null, withKeys: false });
-  refuse(entries.length === 0, `${path} has no trusted certificate`);
+  fail(entries.length === 0, `${path} has no trusted certificate`);
   // As in Java, the leaf certificate of a key entry is trusted too.
   return entries.flatMap(({ certificates }) => certificates.slice(0, 1));
 }
@@ -209,13 +203,12 @@ function pathHint(path: string): string | undefined {
   return /^[A-Za-z]:[^\\/]/.test(path) ? 'double each backslash in a properties file, or use /' : undefined;
 }
 
-function refuse(condition: boolean, message: string): void {
+function fail(condition: boolean, message: string): void {
   if (condition) throw new ConfigError(message);
 }
 
-/* Translates the Java cipher suite names in `ssl.cipher.suites` to OpenSSL's. */
-
 /**
+ * Translates a Java cipher suite name from `ssl.cipher.suites` to OpenSSL's.
  * `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` becomes `ECDHE-RSA-AES128-GCM-SHA256`. TLS 1.3 suites have the same name in
  * both.
  */

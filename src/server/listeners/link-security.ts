@@ -5,6 +5,7 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
 import type { SecurityProtocol } from '../../config/listeners.ts';
 import { type ChannelSecurity, PLAINTEXT } from '../../network/client/channel-security.ts';
@@ -80,7 +81,8 @@ async function channelTo(options: LinkSecurityOptions, target: LinkTarget): Prom
   ]);
   const values = new ListenerValues(config.values.given, listener);
   const jaas = () => nodeModule({ values, mechanism, files: runtime.files, ...options });
-  const value = (name: string): string | null => values.text(name, mechanism);
+  const value = (name: string): string | null =>
+    name === SECURITY_LEVEL ? (config.values.given.get(name) ?? null) : values.text(name, mechanism);
   const onReloadFailure = (failure: unknown): void =>
     logger.error(
       `Outgoing connections for listener ${listener} keep their certificates because the new ones were rejected: ${causeText(failure)}`,

@@ -364,11 +364,9 @@ function listenFailure(endpoint: Endpoint, error: unknown): KtsError {
   return new KtsError(`Socket server failed to bind to ${where}: ${causeText(error)}`, { cause: error });
 }
 
-/* Warns about unprotected listeners that other machines can reach, because the operator may not be aware of them. */
-
 const isLoopback = (host: string) => /^(?:localhost$|127\.|::1$|::ffff:127\.)/i.test(host);
 
-/** Returns the log line, or undefined if every listener is protected or bound to loopback. */
+/** Returns a warning about unprotected listeners that other machines can reach, or undefined if there are none. */
 function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]): string | undefined {
   // With an authorizer, an anonymous client can do only what the ACLs allow User:ANONYMOUS.
   if (config['authorizer.class.name'] !== '') return undefined;

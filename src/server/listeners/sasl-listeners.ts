@@ -94,8 +94,7 @@ export class SaslListeners {
   }
 }
 
-/* Looks up SCRAM credentials in the committed metadata, so a change applies from the next authentication. */
-
+/** Looks up SCRAM credentials in the committed metadata, so a change applies from the next authentication. */
 function scramAccounts(image: () => MetadataImage | undefined, tokens: TokenAccounts): ScramAccounts {
   const records = () => (image() ?? EMPTY_IMAGE).scram;
   return {

@@ -22,9 +22,9 @@ function ranges(ofController?: FeatureVersions['ofController']): Record<number, 
 
 describe('the versions of a forwarded request', () => {
   it.each<[string, VersionRange | undefined | null, [number, number] | undefined]>([
-    ['are the own ones while no controller has told', null, [2, 7]],
-    ['are those of both sides', { min: 3, max: 6 }, [3, 6]],
-    ['are no more than the own ones', { min: 0, max: 99 }, [2, 7]],
+    ['are unrestricted until the controller reports its own', null, [2, 7]],
+    ['are those that both sides support', { min: 3, max: 6 }, [3, 6]],
+    ['never exceed those of the broker', { min: 0, max: 99 }, [2, 7]],
     ['are none when the two have nothing in common', { min: 8, max: 9 }, undefined],
     ['are none when the controller does not know it', undefined, undefined],
   ])('%s', (_what, limit, expected) => {

@@ -101,7 +101,7 @@ describe('RequestServer', () => {
 
     it.each([
       ['a frame that is too large', 0x7f00_0000, 16],
-      ['an API that is not there', 14, 42],
+      ['an unsupported API', 14, 42],
     ])('%s closes the connection after earlier responses', async (_, size, apiKey) => {
       const bytes = listFrame(2);
       bytes.writeInt32BE(size, 0);

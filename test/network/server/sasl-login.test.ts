@@ -97,8 +97,8 @@ describe('a connection to a SASL listener', () => {
   it.each([
     ['a request of another kind', listFrame(2)],
     ['a password without its handshake', passwordFrame('alice')],
-    ['what is no request', Buffer.from('\0\0\0\x08\x60\x01\x02\x03\x04\x05\x06\x07')],
-    ['a handshake of the future', handshakeFrame(1).fill(9, 7, 8)],
+    ['bytes that are not a request', Buffer.from('\0\0\0\x08\x60\x01\x02\x03\x04\x05\x06\x07')],
+    ['an unsupported handshake version', handshakeFrame(1).fill(9, 7, 8)],
   ])('is closed on %s, after a delay and without a response', async (_what, frame) => {
     await serve();
     const client = h.dial(undefined, PORT);

@@ -60,16 +60,16 @@ describe('a signed token', () => {
     ['of another key', signed(claims, { kid: 'e' })],
     ['of an unknown key', signed(claims, { kid: 'x' })],
     ['that has expired', signed({ ...claims, exp: NOW - 30 })],
-    ['without an end', signed({ ...claims, exp: undefined })],
-    ['without a beginning', signed({ ...claims, iat: undefined })],
+    ['without exp', signed({ ...claims, exp: undefined })],
+    ['without iat', signed({ ...claims, iat: undefined })],
     ['that is not valid yet', signed({ ...claims, nbf: NOW + 31 })],
-    ['for others', signed({ ...claims, aud: 'x' })],
+    ['for another audience', signed({ ...claims, aud: 'x' })],
     ['for no audience', signed({ ...claims, aud: undefined })],
     ['of another issuer', signed({ ...claims, iss: 'https://evil.test' })],
     ['without a user', signed({ ...claims, sub: ' ' })],
     ['with an empty scope', signed({ ...claims, scope: '' })],
     ['with a scope twice', signed({ ...claims, scope: ['a', 'b', 'a'] })],
-    ['that is none', 'a.b'],
+    ['that is malformed', 'a.b'],
   ])('%s is rejected', async (_what, token) => {
     expect(await validate(token)).toEqual(INVALID);
   });
@@ -248,7 +248,7 @@ describe('an unsigned token', () => {
 
   it.each<[string, string]>([
     ['has expired', unsigned({ ...body, exp: NOW })],
-    ['is of the future', unsigned({ ...body, iat: NOW + 1 })],
+    ['was issued in the future', unsigned({ ...body, iat: NOW + 1 })],
     ['has no user', unsigned({ ...body, who: undefined })],
     ['has another algorithm', unsigned(body, 'RS256')],
     ['is signed', `${unsigned(body)}AAAA`],
@@ -266,7 +266,7 @@ describe('the exchange', () => {
     const identity = { principal: { type: 'User', name: 'alice' }, expiresAtMs: ALICE.expiresAtMs };
     expect((await say(`n,,\x01auth=Bearer ${token}\x01\x01`)).identity).toEqual(identity);
     expect((await say(`n,a=alice,\x01traceId=1\x01auth=bearer ${token}\x01\x01`)).identity).toEqual(identity);
-    expect((await say(`n,a=bob,\x01auth=Bearer ${token}\x01\x01`)).refusal).toMatch(
+    expect((await say(`n,a=bob,\x01auth=Bearer ${token}\x01\x01`)).rejection).toMatch(
       /authorization id \(bob\) that is different from the token's principal name \(alice\)/,
     );
   });
@@ -274,11 +274,11 @@ describe('the exchange', () => {
   it('sends the error status, and rejects the client after its acknowledgement', async () => {
     const end = server();
     const told = await say('n,,\x01auth=Bearer x\x01\x01', end);
-    expect([told.response.toString(), told.refusal]).toEqual(['{"status":"invalid_token"}', undefined]);
-    expect((await say('\x01', end)).refusal).toBe('{"status":"invalid_token"}');
+    expect([told.response.toString(), told.rejection]).toEqual(['{"status":"invalid_token"}', undefined]);
+    expect((await say('\x01', end)).rejection).toBe('{"status":"invalid_token"}');
   });
 
   it.each(['', '\x01', 'n,,\x01\x01', `n,,\x01auth=Basic ${token}\x01\x01`])('rejects %j', async (message) => {
-    expect((await say(message)).refusal).toBe('');
+    expect((await say(message)).rejection).toBe('');
   });
 });

@@ -34,8 +34,8 @@ test.each([
   ],
   ['alice', 'Invalid SASL/PLAIN response: expected 3 tokens, got 1'],
   ['a\0b\0c\0d\0e', 'Invalid SASL/PLAIN response: expected 3 tokens, got 4'],
-])("PLAIN rejects %j with Kafka's message", (message, refusal) => {
-  expect(plain(message)).toMatchObject({ refusal });
+])("PLAIN rejects %j with Kafka's message", (message, rejection) => {
+  expect(plain(message)).toMatchObject({ rejection });
 });
 
 const random = { bytes: (size: number) => Buffer.alloc(size, 5), int: () => 0 };
@@ -66,7 +66,7 @@ test('SCRAM accepts a correct password, and authenticates a delegation token as 
 
 test('SCRAM rejects a wrong password, an unknown user and an unknown token alike, at the proof', async () => {
   const wrong = await logIn('alice', 'wrong');
-  expect(wrong.refusal).toBe('');
+  expect(wrong.rejection).toBe('');
   expect(await logIn('bob', 'secret')).toEqual(wrong);
   expect(await logIn('alice', 'secret', true)).toEqual(wrong);
   expect(await logIn('token-id', 'hmac')).toEqual(wrong);
@@ -95,5 +95,5 @@ test('SCRAM accepts a client that repeats its part of the nonce, as older versio
 });
 
 test.each(['', 'n=alice', 'n,a=bob,n=alice,r=abc'])('SCRAM rejects %j immediately', (message) => {
-  expect(server().evaluate(Buffer.from(message)).refusal).toBeDefined();
+  expect(server().evaluate(Buffer.from(message)).rejection).toBeDefined();
 });

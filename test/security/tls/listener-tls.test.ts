@@ -356,6 +356,14 @@ describe('ListenerTls', () => {
     });
   });
 
+  it('takes kts.ssl.security.level only from the unprefixed key in the file', () => {
+    const key = 'kts.ssl.security.level';
+    expect(listener({ [key]: '1' }).tls.settings.securityLevel).toBe(1);
+    const { tls, config } = listener({ [PREFIX + key]: '0' });
+    tls.update(config({ [key]: '0' }));
+    expect(tls.settings.securityLevel).toBeUndefined();
+  });
+
   it('names the listener that cannot open', () => {
     expect(() => listener({ 'ssl.cipher.suites': 'TLS_WITH_CARE' })).toThrow(
       /^ssl.cipher.suites .* \(listener PLAINTEXT\)$/,

@@ -9,12 +9,12 @@ const STRANGE = 'was issued by a CA that is not in the trust store';
 /** The expected results are those of a Java handshake with the same certificates. */
 describe('rejectionReason', () => {
   it.each([
-    ['its authority', ['node'], ['stranger', 'authority']],
+    ['its CA', ['node'], ['stranger', 'authority']],
     ['itself', ['node'], ['node']],
     ['itself, although it has expired', ['expired'], ['expired']],
-    ['an authority behind another one', ['behind', 'intermediate'], ['renewed']],
-    ['the one between them', ['behind'], ['intermediate']],
-    ['both, and it shows none', ['behind'], ['renewed', 'intermediate']],
+    ['a root above an intermediate', ['behind', 'intermediate'], ['renewed']],
+    ['the intermediate', ['behind'], ['intermediate']],
+    ['both, with neither in the chain', ['behind'], ['renewed', 'intermediate']],
   ])('trusts a certificate by %s', (_, chain, authorities) => {
     expect(
       rejectionReason(pem(...chain), { authorities: authorities.map((name) => pem(name)), nowMs }),
