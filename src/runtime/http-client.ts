@@ -47,9 +47,9 @@ interface HttpRequest {
 
 /** Some firewalls reject requests that have no User-Agent. */
 const USER_AGENT = { 'user-agent': 'kts' };
-const MAX_BYTES = 1024 * 1024;
+export const MAX_BYTES = 1024 * 1024;
 /** Java's default for `http.maxRedirects`. */
-const MAX_REDIRECTS = 20;
+export const MAX_REDIRECTS = 20;
 const REDIRECTS: readonly unknown[] = [301, 302, 303, 307, 308];
 
 /** Throws for any status other than 2xx. */

@@ -11,7 +11,7 @@ import type { ListenerHandle } from './runtime.ts';
 
 /** Even the fastest level compresses metrics to a twentieth. */
 const FASTEST = 1;
-const MAX_CONNECTIONS = 32;
+export const MAX_CONNECTIONS = 32;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** The idle timeout, which is longer than the interval between two scrapes. */
 const SILENCE_MS = 120_000;

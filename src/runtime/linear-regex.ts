@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import type * as Re2 from 're2js';
 
 /** RE2 compiles `x{n}` to n copies of `x`, so a short pattern can take seconds to compile. */
-const MAX_EXPANDED_LENGTH = 100_000;
+export const MAX_EXPANDED_LENGTH = 100_000;
 /** An escape, a character class, a counted repetition, or any other character. */
 const TOKEN = /\\.|\[\^?\]?(?:\\.|[^\\\]])*\]?|\{(\d+)(?:,(\d*))?\}|./gs;
 

@@ -9,7 +9,7 @@
 import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 
 const MIN_POOL_SIZE = 16;
-const MAX_POOL_SIZE = 2000;
+export const MAX_POOL_SIZE = 2000;
 /** Descriptors that Node itself, the listeners, the locks and the metadata log need. */
 const RESERVED_DESCRIPTORS = 64;
 /** One flush for each thread of Node's default thread pool. */

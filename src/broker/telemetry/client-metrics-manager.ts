@@ -31,10 +31,10 @@ export function openClientMetrics(
 }
 
 /** The same limits as in Kafka. */
-const MAX_INSTANCES = 16_384;
+export const MAX_INSTANCES = 16_384;
 const MIN_EXPIRY_MS = 60_000;
 const EXPIRY_INTERVALS = 3;
-const MAX_HELD_BYTES = 32 * 1024 * 1024;
+export const MAX_HELD_BYTES = 32 * 1024 * 1024;
 /** Kafka reserves ids that are zero except for their last byte. */
 const RESERVED_START = 'A'.repeat(20);
 

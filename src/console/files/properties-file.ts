@@ -5,7 +5,7 @@ import { CommandError } from '../command-error.ts';
 import { readLimited } from './text-file.ts';
 
 /** Leaves room for a whole CA bundle in `ssl.truststore.certificates`. */
-const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
+export const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
 
 /** As in Kafka's tools, an argument without `=` is a key with an empty value. */
 export function parsePairs(words: readonly string[]): Map<string, string> {

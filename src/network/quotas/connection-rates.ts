@@ -26,7 +26,7 @@ export interface Arrival {
 /** Kafka's value for no limit. */
 const UNLIMITED = 2 ** 31 - 1;
 /** The maximum number of connections queued on one listener. */
-const MAX_WAITING = 1000;
+export const MAX_WAITING = 1000;
 /**
  * Clients time out after ten seconds and reconnect. If their abandoned connections kept their place in the queue, live
  * connections would never be reached in time.

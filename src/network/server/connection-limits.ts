@@ -27,7 +27,7 @@ export interface PendingConnection {
 }
 
 /** The maximum number of waiting connections. Each holds a socket, and most clients time out and reconnect anyway. */
-const MAX_WAITING = 1000;
+export const MAX_WAITING = 1000;
 
 export class ConnectionLimits {
   #options: ConnectionLimitOptions;

@@ -7,11 +7,11 @@ import { causeText, type Logger } from '../../base/logger.ts';
 import type { Connection, Runtime, ServerTls, TimerHandle } from '../../runtime/runtime.ts';
 
 /** A Java client on a busy machine can take more than ten seconds for its first handshake. Kafka sets no limit. */
-const TIME_LIMIT_MS = 30_000;
+export const TIME_LIMIT_MS = 30_000;
 /** The time that every handshake is guaranteed: several round trips around the world. */
 const MIN_TIMEOUT_MS = 2000;
-const MAX_IN_PROGRESS = 1000;
-const MAX_WAITING = 10_000;
+export const MAX_IN_PROGRESS = 1000;
+export const MAX_WAITING = 10_000;
 const CHECK_INTERVAL_MS = 500;
 
 export interface Handshake {

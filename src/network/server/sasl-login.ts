@@ -33,7 +33,7 @@ export interface SaslOptions {
 }
 
 /** The timeout for a client's first authentication, regardless of what it sends meanwhile. */
-const TIME_LIMIT_MS = 30_000;
+export const TIME_LIMIT_MS = 30_000;
 const MIN_REAUTH_INTERVAL_MS = 1_000;
 const SASL_AUTHENTICATE_VERSIONS = 2;
 

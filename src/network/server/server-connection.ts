@@ -24,8 +24,8 @@ import { ResponseWriter } from './response-writer.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
 
 /** Limits on one connection's requests that have been read and await their response. */
-const MAX_WAITING_REQUESTS = 256;
-const MAX_WAITING_BYTES = 16 * 1024 * 1024;
+export const MAX_WAITING_REQUESTS = 256;
+export const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const SMALL_REQUEST_BYTES = 16 * 1024;
 /** A larger authentication frame gets memory only as its bytes arrive. */
 const LARGE_LOGIN_BYTES = 4 * 1024;

@@ -24,7 +24,7 @@ import {
  * Metrics are parsed in one pass, so larger payloads are rejected. A compressed push is limited by
  * `telemetry.max.bytes`, and pushes from Kafka clients decompress to about 100 KB.
  */
-const MAX_DECOMPRESSED_BYTES = 4 * 1024 * 1024;
+export const MAX_DECOMPRESSED_BYTES = 4 * 1024 * 1024;
 
 export type Attribute = readonly [key: string, value: string];
 

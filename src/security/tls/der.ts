@@ -18,7 +18,7 @@ export const DER = {
 } as const;
 
 const CONSTRUCTED = 0x20;
-const MAX_DEPTH = 64;
+export const MAX_DEPTH = 64;
 
 interface Read {
   readonly value: DerValue;

@@ -5,7 +5,7 @@ import { decryptRc2 } from './rc2.ts';
 import { sha1Chain } from './sha1-chain.ts';
 
 /** More iterations than any program uses. A corrupt file must not delay start-up for minutes. */
-const MAX_ITERATIONS = 10_000_000;
+export const MAX_ITERATIONS = 10_000_000;
 
 const DIGESTS: Readonly<Record<string, string>> = {
   '1.3.14.3.2.26': 'sha1',

@@ -6,7 +6,7 @@ import { type Metric, metricsOf, type Sample } from './metric.ts';
 import type { TimeSlicer } from './time-slicer.ts';
 
 /** Beyond these limits, the least recently seen clients are omitted. */
-const MAX_SERIES = 50_000;
+export const MAX_SERIES = 50_000;
 const MAX_READ_BYTES = 64 * 1024 * 1024;
 /** The label limit per metric. Each label costs time in every series, and Kafka's clients use only a few. */
 const MAX_LABELS = 32;

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Runtime, Thread, TimerHandle, Timers } from '../../../runtime/runtime.ts';
 
-const TIME_LIMIT_MS = 10_000;
+export const TIME_LIMIT_MS = 10_000;
 /** The worker exits after being idle for this long. */
 const IDLE_MS = 30_000;
 /** Limits on the number and length of the regexes that are cached as valid. */

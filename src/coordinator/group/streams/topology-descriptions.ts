@@ -15,8 +15,8 @@ import type { Topology } from './topology.ts';
 
 export type TopologyDescription = StreamsGroupTopologyDescriptionUpdateRequest['topologyDescription'];
 
-const MAX_BYTES = 1024 * 1024;
-const MAX_HELD_BYTES = 32 * MAX_BYTES;
+export const MAX_BYTES = 1024 * 1024;
+export const MAX_HELD_BYTES = 32 * MAX_BYTES;
 /** The size charged for a group that has no description. */
 const MIN_ENTRY_BYTES = 256;
 /** One member is asked at a time. The backoff values are Kafka's. */
