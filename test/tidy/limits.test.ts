@@ -2,82 +2,92 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
-import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
+import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
+import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
+import {
+  MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
+  MAX_INSTANCES,
+} from '../../src/broker/telemetry/client-metrics-manager.ts';
 import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts';
 import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
-import { MAX_SHELL_LINE_BYTES } from '../../src/console/input-lines.ts';
-import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
+import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { MAX_JSON_DEPTH } from '../../src/console/files/json-scanner.ts';
 import { MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
-import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
-import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.ts';
-import { MAX_ELEMENTS, MAX_STRING_BYTES } from '../../src/protocol/compiler/reader.ts';
-import { MAX_TOPIC_NAME_LENGTH } from '../../src/protocol/topic-name.ts';
+import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
+import { MAX_SHELL_LINE_BYTES } from '../../src/console/input-lines.ts';
 import { MAX_RECORDS_PER_USER_OPERATION } from '../../src/controller/operation.ts';
 import { TIME_LIMIT_MS as TOPIC_PATTERNS_TIME_LIMIT_MS } from '../../src/coordinator/group/consumer/topic-patterns.ts';
-import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
-import { MAX_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_BYTES, MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES } from '../../src/coordinator/group/streams/topology-descriptions.ts';
-import { DEFAULT_REQUEST_MEMORY_BYTES } from '../../src/network/server/request-server.ts';
-import { MAX_WAITING_REQUESTS, MAX_WAITING_BYTES } from '../../src/network/server/server-connection.ts';
-import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
+import {
+  MAX_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
+  MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
+} from '../../src/coordinator/group/streams/topology-descriptions.ts';
 import { MAX_WAITING as CONNECTION_RATES_MAX_WAITING } from '../../src/network/quotas/connection-rates.ts';
-import { MAX_IN_PROGRESS, MAX_WAITING as HANDSHAKES_MAX_WAITING, TIME_LIMIT_MS as HANDSHAKES_TIME_LIMIT_MS } from '../../src/network/server/handshakes.ts';
+import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
+import {
+  MAX_WAITING as HANDSHAKES_MAX_WAITING,
+  TIME_LIMIT_MS as HANDSHAKES_TIME_LIMIT_MS,
+  MAX_IN_PROGRESS,
+} from '../../src/network/server/handshakes.ts';
+import { DEFAULT_REQUEST_MEMORY_BYTES } from '../../src/network/server/request-server.ts';
 import { TIME_LIMIT_MS as SASL_LOGIN_TIME_LIMIT_MS } from '../../src/network/server/sasl-login.ts';
-import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
-import { MAX_ITERATIONS as SCRAM_MAX_ITERATIONS } from '../../src/security/sasl/scram.ts';
-import { MAX_ITERATIONS as PASSWORD_ENCRYPTION_MAX_ITERATIONS } from '../../src/security/tls/password-encryption.ts';
-import { MAX_DEPTH } from '../../src/security/tls/der.ts';
-import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/http-client.ts';
+import { MAX_WAITING_BYTES, MAX_WAITING_REQUESTS } from '../../src/network/server/server-connection.ts';
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.ts';
+import { MAX_ELEMENTS, MAX_STRING_BYTES } from '../../src/protocol/compiler/reader.ts';
 import { MAX_DECOMPRESSED_BYTES } from '../../src/protocol/otlp/reader.ts';
-import { MAX_INSTANCES, MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES } from '../../src/broker/telemetry/client-metrics-manager.ts';
-import { MAX_SERIES } from '../../src/server/metrics/client-series.ts';
+import { MAX_TOPIC_NAME_LENGTH } from '../../src/protocol/topic-name.ts';
+import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/http-client.ts';
 import { MAX_CONNECTIONS } from '../../src/runtime/http-listener.ts';
+import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
+import { MAX_ITERATIONS as SCRAM_MAX_ITERATIONS } from '../../src/security/sasl/scram.ts';
+import { MAX_DEPTH } from '../../src/security/tls/der.ts';
+import { MAX_ITERATIONS as PASSWORD_ENCRYPTION_MAX_ITERATIONS } from '../../src/security/tls/password-encryption.ts';
+import { MAX_SERIES } from '../../src/server/metrics/client-series.ts';
+import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { ROOT } from './tree.ts';
 
 /** By the first cell of each row. Rows that name a broker config in parentheses use its default instead. */
 const CONSTANTS: Readonly<Record<string, number>> = {
-  "Line read by `import`": MAX_IMPORT_LINE_BYTES,
-  "Nesting of a line read by `import`": MAX_IMPORT_DEPTH,
-  "Invalid lines that `import` reports individually": MAX_REPORTED_LINES,
-  "Record sent by `console-producer` (`max.request.size`)": DEFAULT_PRODUCER_SETTINGS.maxRequestBytes,
-  "Excess over `max.request.size` that `console-producer` buffers": LINE_SLACK_BYTES,
-  "Line piped to `metadata-shell` or `zk-cli`": MAX_SHELL_LINE_BYTES,
-  "JSON plan or offsets file": MAX_TEXT_FILE_BYTES,
-  "Nesting of a JSON plan": MAX_JSON_DEPTH,
-  "Properties file": MAX_PROPERTIES_BYTES,
-  "Records that `tail -n` holds at once": NEWEST_RECORDS_MAX_HELD_BYTES,
-  "Record batch after decompression": DEFAULT_MAX_DECOMPRESSED_BYTES,
-  "Array elements in one request": MAX_ELEMENTS,
-  "String in a request or response": MAX_STRING_BYTES,
-  "Topic name": MAX_TOPIC_NAME_LENGTH,
-  "Metadata records created by one admin request": MAX_RECORDS_PER_USER_OPERATION,
+  'Line read by `import`': MAX_IMPORT_LINE_BYTES,
+  'Nesting of a line read by `import`': MAX_IMPORT_DEPTH,
+  'Invalid lines that `import` reports individually': MAX_REPORTED_LINES,
+  'Record sent by `console-producer` (`max.request.size`)': DEFAULT_PRODUCER_SETTINGS.maxRequestBytes,
+  'Excess over `max.request.size` that `console-producer` buffers': LINE_SLACK_BYTES,
+  'Line piped to `metadata-shell` or `zk-cli`': MAX_SHELL_LINE_BYTES,
+  'JSON plan or offsets file': MAX_TEXT_FILE_BYTES,
+  'Nesting of a JSON plan': MAX_JSON_DEPTH,
+  'Properties file': MAX_PROPERTIES_BYTES,
+  'Records that `tail -n` holds at once': NEWEST_RECORDS_MAX_HELD_BYTES,
+  'Record batch after decompression': DEFAULT_MAX_DECOMPRESSED_BYTES,
+  'Array elements in one request': MAX_ELEMENTS,
+  'String in a request or response': MAX_STRING_BYTES,
+  'Topic name': MAX_TOPIC_NAME_LENGTH,
+  'Metadata records created by one admin request': MAX_RECORDS_PER_USER_OPERATION,
   "Time to match a group's subscription regex": TOPIC_PATTERNS_TIME_LIMIT_MS,
-  "Regex for transactions or client metrics, with repeats expanded": MAX_EXPANDED_LENGTH,
-  "Topology description of a streams group": TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
-  "Topology descriptions on one node": TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
-  "Memory for pending requests, unless `queued.max.request.bytes` is set": DEFAULT_REQUEST_MEMORY_BYTES,
-  "Pending requests on one connection": MAX_WAITING_REQUESTS,
-  "Size of the pending requests on one connection": MAX_WAITING_BYTES,
-  "Connections waiting because of `max.connections`": CONNECTION_LIMITS_MAX_WAITING,
-  "Connections waiting on one listener because of the creation rate": CONNECTION_RATES_MAX_WAITING,
-  "Concurrent TLS handshakes": MAX_IN_PROGRESS,
-  "Waiting TLS handshakes": HANDSHAKES_MAX_WAITING,
-  "Duration of a TLS handshake": HANDSHAKES_TIME_LIMIT_MS,
-  "Duration of the first SASL authentication": SASL_LOGIN_TIME_LIMIT_MS,
-  "Segment and index files that are open at once": MAX_POOL_SIZE,
-  "Iterations of a stored SCRAM credential": SCRAM_MAX_ITERATIONS,
-  "Key derivation iterations in a key store": PASSWORD_ENCRYPTION_MAX_ITERATIONS,
-  "Nesting of ASN.1 in a key store": MAX_DEPTH,
-  "Response of an identity provider": HTTP_CLIENT_MAX_BYTES,
-  "Redirects from an identity provider": MAX_REDIRECTS,
-  "Pushed metrics after decompression": MAX_DECOMPRESSED_BYTES,
-  "Clients whose metrics a broker keeps": MAX_INSTANCES,
-  "Memory for pushed metrics": CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
-  "Client series served to Prometheus": MAX_SERIES,
-  "Connections to the metrics endpoint": MAX_CONNECTIONS,
+  'Regex for transactions or client metrics, with repeats expanded': MAX_EXPANDED_LENGTH,
+  'Topology description of a streams group': TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
+  'Topology descriptions on one node': TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
+  'Memory for pending requests, unless `queued.max.request.bytes` is set': DEFAULT_REQUEST_MEMORY_BYTES,
+  'Pending requests on one connection': MAX_WAITING_REQUESTS,
+  'Size of the pending requests on one connection': MAX_WAITING_BYTES,
+  'Connections waiting because of `max.connections`': CONNECTION_LIMITS_MAX_WAITING,
+  'Connections waiting on one listener because of the creation rate': CONNECTION_RATES_MAX_WAITING,
+  'Concurrent TLS handshakes': MAX_IN_PROGRESS,
+  'Waiting TLS handshakes': HANDSHAKES_MAX_WAITING,
+  'Duration of a TLS handshake': HANDSHAKES_TIME_LIMIT_MS,
+  'Duration of the first SASL authentication': SASL_LOGIN_TIME_LIMIT_MS,
+  'Segment and index files that are open at once': MAX_POOL_SIZE,
+  'Iterations of a stored SCRAM credential': SCRAM_MAX_ITERATIONS,
+  'Key derivation iterations in a key store': PASSWORD_ENCRYPTION_MAX_ITERATIONS,
+  'Nesting of ASN.1 in a key store': MAX_DEPTH,
+  'Response of an identity provider': HTTP_CLIENT_MAX_BYTES,
+  'Redirects from an identity provider': MAX_REDIRECTS,
+  'Pushed metrics after decompression': MAX_DECOMPRESSED_BYTES,
+  'Clients whose metrics a broker keeps': MAX_INSTANCES,
+  'Memory for pushed metrics': CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
+  'Client series served to Prometheus': MAX_SERIES,
+  'Connections to the metrics endpoint': MAX_CONNECTIONS,
 };
 
 const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1000 };

@@ -2,7 +2,7 @@
  * Finds the newest records of topics. Records are ordered by timestamp, but never against their order in a partition.
  *
  * A first pass reads backwards and indexes the offset, timestamp and size of each candidate. If the candidates exceed
- * `MAX_HELD_BYTES`, they are dropped, and a second pass fetches the selected records again, a window at a time.
+ * a memory limit, they are dropped, and a second pass fetches the selected records again, a window at a time.
  */
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { type LogBounds, offsetIn, type PlannedRange } from './range.ts';
@@ -10,8 +10,13 @@ import { bufferedSize, RecordBuffer } from './record-buffer.ts';
 import type { RecordView, RecordVisitor } from './record-view.ts';
 import type { ScanProgress } from './scan.ts';
 
-/** The limit on the records that are held in memory at once. A single larger record is held alone. */
-export const MAX_HELD_BYTES = 8 << 20;
+/**
+ * Bounds for the size of the records that are held at once. A single larger record is held alone. The limit grows with
+ * the partition count, because a fetch returns up to 1 MiB of every partition, however little of it a window needs.
+ */
+export const MIN_HELD_BYTES = 8 << 20;
+export const MAX_HELD_BYTES = 64 << 20;
+const HELD_BYTES_PER_PARTITION = 1 << 20;
 /** The approximate size of a held record's map entry. */
 const ENTRY_BYTES = 64;
 /** Up to this many records are read from every partition at once, which usually makes further rounds unnecessary. */
@@ -99,12 +104,15 @@ interface Selection {
 class NewestRecords {
   readonly #options: NewestRecordsOptions;
   readonly #tails: readonly Tail[];
+  readonly #limitBytes: number;
   readonly #buffer = new RecordBuffer();
   /** The size of all records of the first pass. They are held only while it is within the limit. */
   #indexedBytes = 0;
 
   constructor(options: NewestRecordsOptions) {
     this.#options = options;
+    const wanted = options.partitions.length * HELD_BYTES_PER_PARTITION;
+    this.#limitBytes = Math.min(MAX_HELD_BYTES, Math.max(MIN_HELD_BYTES, wanted));
     this.#tails = options.partitions.map(({ topic, partition }) => {
       const indexedFrom = offsetIn(options.logs.end, { topic, partition });
       return { topic, partition, index: new RecordIndex(), held: new Map(), indexedFrom, next: 0 };
@@ -115,7 +123,7 @@ class NewestRecords {
     const order = await this.#select();
     const { progress } = this.#options;
     for (let at = 0; at < order.length && !progress.stopped; ) {
-      const end = this.#indexedBytes > MAX_HELD_BYTES ? await this.#loadWindow(order, at) : order.length;
+      const end = this.#indexedBytes > this.#limitBytes ? await this.#loadWindow(order, at) : order.length;
       for (; at < end && !progress.stopped; at++) {
         const tail = order[at] as Tail;
         // The record is missing if it was deleted or compacted after the first pass.
@@ -170,7 +178,7 @@ class NewestRecords {
       older.sizes.push(size);
       if (older.length > 2 * count + MIN_SPAN) older.keepLast(count);
       this.#indexedBytes += size;
-      if (this.#indexedBytes <= MAX_HELD_BYTES) tail.held.set(record.offset, this.#buffer.add(record));
+      if (this.#indexedBytes <= this.#limitBytes) tail.held.set(record.offset, this.#buffer.add(record));
     });
     for (const { tail, start, older } of ranges) {
       tail.index.prepend(older);
@@ -188,7 +196,7 @@ class NewestRecords {
       const tail = order[at] as Tail;
       const position = ends.get(tail) ?? tail.next;
       bytes += tail.index.sizes[position] as number;
-      if (bytes > MAX_HELD_BYTES && at > from) break;
+      if (bytes > this.#limitBytes && at > from) break;
       ends.set(tail, position + 1);
     }
     const ranges = [...ends].map(([tail, end]) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MAX_HELD_BYTES, mergeNewest, visitNewestRecords } from '../../../src/admin/records/newest-records.ts';
+import { MIN_HELD_BYTES, mergeNewest, visitNewestRecords } from '../../../src/admin/records/newest-records.ts';
 import { offsetIn, type PlannedRange } from '../../../src/admin/records/range.ts';
 import type { RecordView, RecordVisitor } from '../../../src/admin/records/record-view.ts';
 import { partitionKey } from '../../../src/client/offsets.ts';
@@ -51,6 +51,6 @@ it.each([
     });
     const newest = ['a', 'b'].flatMap((name) => produced.filter(({ topic }) => topic === name).slice(-count));
     expect(visited).toEqual(newest.map(({ timestamp }) => timestamp).sort((a, b) => a - b));
-    expect(largestWindow).toBeLessThanOrEqual(MAX_HELD_BYTES);
+    expect(largestWindow).toBeLessThanOrEqual(MIN_HELD_BYTES);
   },
 );
