@@ -77,21 +77,21 @@ export class ActivityWatch {
     this.#cluster = cluster;
   }
 
-  async look(isMeant: (group: string) => boolean = () => true): Promise<ClusterActivity> {
+  async sample(filter: (group: string) => boolean = () => true): Promise<ClusterActivity> {
     const cluster = this.#cluster;
     const silent = new Set<number>();
     const leaveOut = (node: number, error: unknown) => {
       if (isUnreachable(error)) silent.add(node);
     };
-    const [look, groups] = await Promise.all([
+    const [sample, groups] = await Promise.all([
       takeSample(cluster, leaveOut),
-      this.#delays.look(cluster, { isMeant, leaveOut }),
+      this.#delays.sample(cluster, { filter, leaveOut }),
       this.#isAsking ? undefined : waitAtMost(cluster.runtime.timers, CONTROLLER_MS, this.#findController()),
     ]);
     const before = this.#last;
-    this.#last = look;
-    const ratesOf = (keys: readonly string[]) => rates(keys, before, look);
-    const all = [...look.partitions];
+    this.#last = sample;
+    const ratesOf = (keys: readonly string[]) => rates(keys, before, sample);
+    const all = [...sample.partitions];
     const topics = [...Map.groupBy(all, ([, { topic }]) => topic)].map(([topic, list]) => ({
       topic,
       partitions: list.length,

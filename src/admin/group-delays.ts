@@ -13,13 +13,13 @@ const ELECTION_MS = 3_000;
 /** Other brokers take over the groups of a hung broker after 10 s, or after 15 s if it was also the active controller. */
 const FAILOVER_MS = 16_000;
 
-export interface LookOptions {
+export interface SampleOptions {
   /** Selects the groups to measure. By default all groups are measured. */
-  readonly isMeant?: ((group: string) => boolean) | undefined;
+  readonly filter?: ((group: string) => boolean) | undefined;
   /** Called for each broker that does not respond. Without this callback, such a broker fails the sample. */
   readonly leaveOut?: AllBrokersOptions['leaveOut'];
   /** Waits long enough for other brokers to take over from one that does not respond. */
-  readonly isPatient?: boolean | undefined;
+  readonly waitsForFailover?: boolean | undefined;
 }
 
 export interface PartitionDelay extends TopicPartition {
@@ -145,10 +145,13 @@ export class GroupDelays {
   #previous: Sample | undefined;
 
   /** Takes a sample and returns the groups, with the one that is furthest behind first. */
-  async look(cluster: ClusterClient, { isMeant, leaveOut, isPatient }: LookOptions = {}): Promise<GroupDelay[]> {
+  async sample(
+    cluster: ClusterClient,
+    { filter, leaveOut, waitsForFailover }: SampleOptions = {},
+  ): Promise<GroupDelay[]> {
     const unresponsive = new Set<number>();
-    const groups = await offsetsOfGroups(cluster, ({ id }) => isMeant?.(id) ?? true, {
-      retryUntil: isPatient ? cluster.deadline(FAILOVER_MS) : undefined,
+    const groups = await offsetsOfGroups(cluster, ({ id }) => filter?.(id) ?? true, {
+      retryUntil: waitsForFailover ? cluster.deadline(FAILOVER_MS) : undefined,
       leaveOut:
         leaveOut &&
         ((node, error) => {

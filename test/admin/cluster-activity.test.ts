@@ -22,7 +22,7 @@ it('reports a hung broker, and still reports the others', async () => {
   const cluster = fake.view({ apiTimeoutMs: 5_000, requestTimeoutMs: 5_000 });
   await fake.until(cluster.refresh([]));
   fake.fate = ({ broker }) => (broker === 2 ? 'hang' : 'answer');
-  const activity = await fake.until(new ActivityWatch(cluster).look(), 12_000);
+  const activity = await fake.until(new ActivityWatch(cluster).sample(), 12_000);
   expect(activity.brokers.map(({ id, isSilent, isController }) => [id, isSilent, isController])).toEqual([
     [1, false, false],
     [2, true, true],

@@ -12,7 +12,7 @@ it('marks the lag as uncertain for a leaderless partition, but not for a deleted
   const listed = groups.map((groupId) => ({ groupId, protocolType: '', groupState: 'Empty', groupType: 'classic' }));
   cluster.answers.set('ListGroups', () => ({ errorCode: 0, groups: listed }));
   // The sample must not wait for the full API timeout while a broker is down.
-  const delays = await cluster.until(new GroupDelays().look(cluster.admin.cluster), 5_000);
+  const delays = await cluster.until(new GroupDelays().sample(cluster.admin.cluster), 5_000);
   expect(delays.map(({ group, isUncertain }) => [group, isUncertain]).sort()).toEqual([
     ['gone', false],
     ['led', false],
@@ -36,8 +36,8 @@ it('returns the offsets of the other brokers when one broker does not respond', 
   cluster.fate = ({ broker }) => (broker === 2 ? 'hang' : 'answer');
   const silent: number[] = [];
   const leaveOut = (node: number) => silent.push(node);
-  const look = new GroupDelays().look(cluster.admin.cluster, { leaveOut, isPatient: true });
-  const [group] = await cluster.until(look, 40_000);
+  const pending = new GroupDelays().sample(cluster.admin.cluster, { leaveOut, waitsForFailover: true });
+  const [group] = await cluster.until(pending, 40_000);
   expect(silent).toEqual([2]);
   expect(group).toMatchObject({ group: 'billing', isUncertain: true });
   expect(group?.partitions.map(({ topic, end }) => [topic, end])).toEqual([

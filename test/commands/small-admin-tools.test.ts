@@ -63,7 +63,10 @@ describe('groups', () => {
     ]);
     expect((await own(['groups', '--share'])).stdout).not.toContain('billing');
     const { exitCode, stderr } = await own(['groups', '--group-type', 'shared']);
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("'shared' is no type") });
+    expect({ exitCode, stderr }).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining("invalid group type 'shared'"),
+    });
   });
 });
 

@@ -122,7 +122,7 @@ it('a broker logs its progress while there is no controller', async () => {
   const client = cluster.client();
   await client.createTopics([{ name: 't', partitions: 1 }]);
   await cluster.member(100).kill();
-  expect(await new ActivityWatch(client.admin.cluster).look()).toMatchObject({
+  expect(await new ActivityWatch(client.admin.cluster).sample()).toMatchObject({
     brokers: [{ id: 1, isController: false, isSilent: false }],
     topics: [{ topic: 't' }],
   });

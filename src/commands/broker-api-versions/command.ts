@@ -23,10 +23,10 @@ export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
       return await brokerApis(cluster);
     } catch (error) {
       if (!this.strict || !(error instanceof UnreachableError || error instanceof KafkaError)) throw error;
-      const asked = bootstrap
+      const addresses = bootstrap
         .split(',')
         .map((address, i) => `${address.trim()} (id: ${-1 - i} rack: null isFenced: false)`);
-      const strictText = `Request METADATA failed on brokers [${asked.join(', ')}]`;
+      const strictText = `Request METADATA failed on brokers [${addresses.join(', ')}]`;
       throw new CommandError(error.message, { stage: 'run', strictText });
     } finally {
       cluster.close();

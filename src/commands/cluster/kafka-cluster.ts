@@ -175,9 +175,13 @@ async function controllerApis(context: CommandContext, connection: Connection): 
     [...nodes]
       .sort((a, b) => a.id - b.id)
       .map(async ({ id, host, port, rack }) => {
-        const own = connect(context, { bootstrap: addressText({ host, port }), clientId: settings.clientId, settings });
-        const apis = await apisOf(own).catch((error: Error) => error);
-        own.close();
+        const controller = connect(context, {
+          bootstrap: addressText({ host, port }),
+          clientId: settings.clientId,
+          settings,
+        });
+        const apis = await apisOf(controller).catch((error: Error) => error);
+        controller.close();
         return { broker: { id, host, port, rack }, apis };
       }),
   );

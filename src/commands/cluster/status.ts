@@ -103,8 +103,8 @@ async function queryCluster(
 
 /** Returns the current time on the quorum leader's clock if it is known, because the clocks of the hosts may differ. */
 function leaderTime({ leaderId, voters }: QuorumDescription, nowMs: number): number {
-  const own = Number(voters.find(({ replicaId }) => replicaId === leaderId)?.lastFetchTimestamp ?? -1);
-  return own > 0 ? own : nowMs;
+  const leaderMs = Number(voters.find(({ replicaId }) => replicaId === leaderId)?.lastFetchTimestamp ?? -1);
+  return leaderMs > 0 ? leaderMs : nowMs;
 }
 
 function followsQuorum({ id }: LocalNode, { quorum }: ClusterReport, nowMs: number): boolean {

@@ -59,7 +59,7 @@ export default class ConsoleShareConsumer extends Command {
     using stop = new StopRequest(context);
     const progress = { count: 0, stopped: false };
     const consumer = new ShareConsumer(cluster, { ...settings, groupId });
-    stop.asked.then(() => {
+    stop.requested.then(() => {
       progress.stopped = true;
       consumer.wakeup();
     });

@@ -19,10 +19,15 @@ export const consumerPerfTestTable = tool({
   options: [
     value('--topic', 'NAME', 'the topic to read'),
     value('--include', 'PATTERN', 'read all topics that match this regex'),
-    value('--num-records', 'N', 'the number of records to read (optional in default mode: all existing records)', {
-      required: true,
-      type: 'int64',
-    }),
+    value(
+      '--num-records',
+      'N',
+      'the number of records to read (default: all existing records; required in strict mode)',
+      {
+        required: true,
+        type: 'int64',
+      },
+    ),
     value('--messages', 'N', 'deprecated', { type: 'int64', replacedBy: '--num-records' }),
     value('--group', 'GROUP', 'the consumer group (default: a new group)'),
     flag('--from-latest', 'start at the latest offset if the group has no committed offset'),

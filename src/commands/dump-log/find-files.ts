@@ -39,8 +39,8 @@ export function filesOf(files: Files, word: string, data: readonly string[]): st
   const stat = files.statSync(word);
   if (stat?.isDirectory === false) return [word];
   if (stat !== null) {
-    const own = logsOf(files, word);
-    return own.length > 0 ? own : partitionsIn(files, word, () => true).flatMap((one) => logsOf(files, one));
+    const segments = logsOf(files, word);
+    return segments.length > 0 ? segments : partitionsIn(files, word, () => true).flatMap((one) => logsOf(files, one));
   }
   const places = data.filter((directory) => files.statSync(directory)?.isDirectory === true);
   const matches = (topic: string, name: string) => topic === word || name === word;

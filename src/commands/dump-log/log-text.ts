@@ -84,10 +84,10 @@ function withRecordErrors({ position }: LogBatch, read: () => void): void {
     read();
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    const isOfCodec = /^corrupt .* data/.test(error.message);
+    const isCodecError = /^corrupt .* data/.test(error.message);
     throw javaError(`the records of the batch at position ${position} cannot be read: ${error.message}`, {
-      exception: `org.apache.kafka.common.${isOfCodec ? 'KafkaException' : 'InvalidRecordException'}`,
-      text: isOfCodec ? 'Failed to decompress record stream' : error.message,
+      exception: `org.apache.kafka.common.${isCodecError ? 'KafkaException' : 'InvalidRecordException'}`,
+      text: isCodecError ? 'Failed to decompress record stream' : error.message,
       hint: 'omit --print-data-log and --deep-iteration to print only the batch headers',
     });
   }

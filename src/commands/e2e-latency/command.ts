@@ -91,7 +91,7 @@ export default class E2eLatency extends PerfCommand<Latencies> {
       const measuring = this.#measure(trips, { records, latencies, stop });
       // An interrupted command does not wait for the record in flight.
       measuring.catch(() => undefined);
-      await Promise.race([measuring, stop.asked]);
+      await Promise.race([measuring, stop.requested]);
       this.exitCode = stop.exitCode;
       consumer.abort();
       producer.abort(new Error('stopped'));

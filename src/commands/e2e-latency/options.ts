@@ -10,14 +10,14 @@ export const e2eLatencyTable = tool({
   word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
     value('--topic', 'NAME', 'the topic to use', { required: true }),
-    value('--num-records', 'N', 'the number of records, sent one at a time (optional in default mode: 1000)', {
+    value('--num-records', 'N', 'the number of records, sent one at a time (default: 1000; required in strict mode)', {
       required: true,
       type: 'int32',
     }),
-    value('--producer-acks', 'ACKS', "the producer's acks: 1 or all (optional in default mode: all)", {
+    value('--producer-acks', 'ACKS', "the producer's acks: 1 or all (default: all; required in strict mode)", {
       required: true,
     }),
-    value('--record-size', 'BYTES', 'the size of each value (optional in default mode: 100)', {
+    value('--record-size', 'BYTES', 'the size of each value (default: 100; required in strict mode)', {
       required: true,
       type: 'int32',
     }),

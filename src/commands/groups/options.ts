@@ -17,7 +17,7 @@ export const groupsTable = tool({
   summary: 'list groups of every type: consumer, share, streams and Kafka Connect',
   worksBare: true,
   options: [
-    flag('--list', 'list the groups (optional in default mode)'),
+    flag('--list', 'list the groups (the default; required in strict mode)'),
     flag('--consumer', 'only consumer groups, with either protocol'),
     flag('--share', 'only share groups'),
     flag('--streams', 'only streams groups'),

@@ -41,7 +41,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
     const { context, options } = this;
     const limit = this.#limit();
     const patterns = options.words.map(patternOf);
-    const isMeant = (group: string) =>
+    const filter = (group: string) =>
       (patterns.length === 0 && !isCopyGroup(group)) ||
       options.words.includes(group) ||
       patterns.some((pattern) => pattern.test(group));
@@ -51,7 +51,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
     const unreachable = new Map<number, unknown>();
     const leaveOut = (node: number, error: unknown) => unreachable.set(node, error);
     try {
-      const groups = await delays.look(cluster, { isMeant, leaveOut, isPatient: true });
+      const groups = await delays.sample(cluster, { filter, leaveOut, waitsForFailover: true });
       const isFound = (word: string, i: number) =>
         groups.some(({ group }) => group === word || patterns[i]?.test(group) === true);
       const missing = options.words.find((word, i) => !isFound(word, i));

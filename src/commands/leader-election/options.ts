@@ -20,7 +20,7 @@ export const leaderElectionTable = tool({
     value(
       '--election-type',
       'TYPE',
-      'preferred: elect the first replica if it is in sync; unclean: elect any replica of a leaderless partition, which may lose records (optional in default mode: preferred)',
+      'preferred: elect the first replica if it is in sync; unclean: elect any replica of a leaderless partition, which may lose records (default: preferred; required in strict mode)',
     ),
     flag('--all-topic-partitions', 'elect leaders for all eligible partitions'),
     value('--topic', 'TOPIC', 'the topic; in default mode, all its partitions unless --partition is given'),

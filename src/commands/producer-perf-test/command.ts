@@ -141,7 +141,7 @@ export default class ProducerPerfTest extends PerfCommand<Measured> {
       const transactions = isTransactional ? transactionsOf(producer, load.transactionMs) : undefined;
       await sendLoad(runtime, bulk, load, { waiterOf, stop, transactions });
       if (stop.isRequested) producer.abort(new Error('stopped'));
-      else await Promise.race([producer.flush(), stop.asked]);
+      else await Promise.race([producer.flush(), stop.requested]);
     } finally {
       progress.stop();
     }

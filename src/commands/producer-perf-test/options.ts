@@ -11,17 +11,17 @@ export const producerPerfTestTable = tool({
   strictHelpExit: 1,
   options: [
     value('--topic', 'NAME', 'the topic to write to', { required: true }),
-    value('--num-records', 'N', 'the number of records to send (optional in default mode: 100000)', {
+    value('--num-records', 'N', 'the number of records to send (default: 100000; required in strict mode)', {
       required: true,
       type: 'int64',
     }),
-    value('--record-size', 'BYTES', 'send random values of this size (optional in default mode: 100)', {
+    value('--record-size', 'BYTES', 'send random values of this size (default: 100)', {
       type: 'int32',
     }),
     value('--payload-file', 'FILE', 'send values picked at random from this file'),
     flag('--payload-monotonic', 'send the values 0, 1, 2 and so on'),
     value('--payload-delimiter', 'TEXT', 'the separator between values in --payload-file', { default: '\\n' }),
-    value('--throughput', 'N', 'records per second, or -1 for no limit (optional in default mode: -1)', {
+    value('--throughput', 'N', 'records per second, or -1 for no limit (default: -1; required in strict mode)', {
       required: true,
       type: 'double',
     }),

@@ -100,10 +100,10 @@ function checkPermitted(context: CommandContext, options: ParsedOptions, action:
   const address = supportsControllers && options.has(CONTROLLER) ? CONTROLLER : SERVER;
   const allowed = new Set([action, address, 'command-config', ...required, ...permitted]);
   if (context.mode === 'default') for (const name of [...ktsOnly, 'output']) allowed.add(name);
-  const wrong = options.names().find((name) => !allowed.has(name));
-  if (wrong === undefined) return;
-  const text = `Option "[${wrong}]" can't be used with action "[${action}]"`;
-  throw usageError(`--${wrong} cannot be combined with --${action}`, `remove --${wrong}`, text);
+  const invalid = options.names().find((name) => !allowed.has(name));
+  if (invalid === undefined) return;
+  const text = `Option "[${invalid}]" can't be used with action "[${action}]"`;
+  throw usageError(`--${invalid} cannot be combined with --${action}`, `remove --${invalid}`, text);
 }
 
 export function checkReassignOptions(context: CommandContext, options: ParsedOptions): ReassignAction {

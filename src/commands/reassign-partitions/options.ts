@@ -31,7 +31,7 @@ export const reassignPartitionsTable = tool({
         type: 'file',
       },
     ),
-    value('--broker-list', 'IDS', 'the target brokers, such as 1,2,3 (optional in default mode: all brokers)'),
+    value('--broker-list', 'IDS', 'the target brokers, such as 1,2,3 (default: all brokers; required in strict mode)'),
     flag('--disable-rack-aware', 'ignore racks when assigning replicas'),
     value('--reassignment-json-file', 'FILE', 'the plan, in the format that --generate prints; - reads stdin', {
       type: 'file',

@@ -134,11 +134,11 @@ export function planError(fault: PlanFault): CommandError {
       return fileError(`the plan lists ${names.join(', ')} more than once`, strict);
     }
     case 'repeated replicas': {
-      const wrong = fault.partitions.map(
+      const invalid = fault.partitions.map(
         (one) => `${partitionText(one)} contains multiple entries for ${numbersInSetOrder(one.replicas).join(',')}`,
       );
-      const strict = `Partition replica lists may not contain duplicate entries: ${wrong.join('. ')}`;
-      return fileError(`duplicate replicas: ${wrong.join(', ')}`, strict);
+      const strict = `Partition replica lists may not contain duplicate entries: ${invalid.join('. ')}`;
+      return fileError(`duplicate replicas: ${invalid.join(', ')}`, strict);
     }
   }
 }

@@ -52,7 +52,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
     const clusters = members.map((clientId) => connect(context, { bootstrap, clientId, checked }));
     using stop = new StopRequest(context);
     const consumers = clusters.map((cluster) => new ShareConsumer(cluster, { ...settings, groupId }));
-    stop.asked.then(() => {
+    stop.requested.then(() => {
       for (const consumer of consumers) consumer.wakeup();
     });
     try {

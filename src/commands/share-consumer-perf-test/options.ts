@@ -11,7 +11,7 @@ export const shareConsumerPerfTestTable = tool({
   word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
     value('--topic', 'NAME', 'the topic to read', { required: true }),
-    value('--num-records', 'N', 'the number of records to read (optional in default mode: read until --timeout)', {
+    value('--num-records', 'N', 'the number of records to read (default: no limit; required in strict mode)', {
       required: true,
       type: 'int64',
     }),

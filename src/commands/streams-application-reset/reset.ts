@@ -74,9 +74,9 @@ function offsetsFromFile(
   }: { readonly file: string; readonly id: string; readonly partitions: readonly TopicPartition[] },
 ): readonly NewOffset[] {
   const inputs = new Set(partitions.map(partitionText));
-  const own = rows.filter(({ group }) => group === id);
-  const other = own.find((row) => !inputs.has(partitionText(row)));
-  if (other === undefined) return own;
+  const groupRows = rows.filter(({ group }) => group === id);
+  const other = groupRows.find((row) => !inputs.has(partitionText(row)));
+  if (other === undefined) return groupRows;
   throw new CommandError(`${file} has an offset for ${partitionText(other)}, which does not belong to an input topic`, {
     stage: 'run',
     exitCode: EXIT.usage,

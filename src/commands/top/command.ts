@@ -52,10 +52,10 @@ export default class Top extends Command<ClusterActivity | undefined> {
         if (why !== undefined) this.exitCode = why === 'SIGTERM' ? 143 : 130;
         return undefined;
       }
-      const isMeant = (group: string) => !isCopyGroup(group);
-      await watch.look(isMeant);
+      const filter = (group: string) => !isCopyGroup(group);
+      await watch.sample(filter);
       await pause(runtime, (seconds ?? TABLE_SECONDS) * 1000);
-      return await watch.look(isMeant);
+      return await watch.sample(filter);
     } finally {
       cluster.close();
     }

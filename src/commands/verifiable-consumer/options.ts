@@ -13,7 +13,9 @@ export const verifiableConsumerTable = tool({
   hidden: true,
   options: [
     value('--topic', 'NAME', 'the topic to read', { required: true }),
-    value('--group-id', 'GROUP', 'the consumer group (optional in default mode: a new group)', { required: true }),
+    value('--group-id', 'GROUP', 'the consumer group (default: a new group; required in strict mode)', {
+      required: true,
+    }),
     value('--group-instance-id', 'ID', 'a static member id, which avoids a rebalance on restart'),
     value('--group-protocol', 'PROTOCOL', 'classic or consumer', { default: 'classic' }),
     value('--group-remote-assignor', 'NAME', 'the server-side assignor, for the consumer protocol'),

@@ -104,11 +104,11 @@ export default class VerifiableShareConsumer extends Command {
     const text = this.options.valueOrDefault('ack-pattern') as string;
     if (text === '') return [];
     const words = text.split(',').map((word) => word.trim().toLowerCase());
-    const wrong = words.find((word) => !TYPES.includes(word));
-    if (wrong !== undefined) {
+    const invalid = words.find((word) => !TYPES.includes(word));
+    if (invalid !== undefined) {
       throw noSuchConstant('each type in --ack-pattern must be accept, release, reject or renew', {
         className: 'org.apache.kafka.clients.consumer.AcknowledgeType',
-        word: wrong,
+        word: invalid,
       });
     }
     if (mode === 'auto') {

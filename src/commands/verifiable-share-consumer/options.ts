@@ -11,7 +11,7 @@ export const verifiableShareConsumerTable = tool({
   hidden: true,
   options: [
     value('--topic', 'NAME', 'the topic to read', { required: true }),
-    value('--group-id', 'GROUP', 'the share group (optional in default mode: a new group)', { required: true }),
+    value('--group-id', 'GROUP', 'the share group (default: a new group; required in strict mode)', { required: true }),
     value('--max-messages', 'N', 'stop after this many records are acknowledged, or -1 for no limit', {
       type: 'int32',
       default: '-1',

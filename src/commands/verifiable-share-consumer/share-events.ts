@@ -76,7 +76,7 @@ export class ShareEvents {
     const { topic, isVerbose, mode } = this.#plan;
     consumer.subscribe([topic]);
     this.#wake = () => consumer.wakeup();
-    stop.asked.then(this.#wake);
+    stop.requested.then(this.#wake);
     while (!this.#hasReachedLimit && !stop.isRequested) {
       const records = await consumer.poll(POLL_MS);
       if (records.length === 0) continue;

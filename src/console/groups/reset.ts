@@ -90,21 +90,21 @@ function timestampOf(text: string, mode: CommandContext['mode']): number {
 }
 
 function parseKafkaDateTime(text: string): number {
-  const refuse = (strictText: string) =>
+  const invalidTime = (strictText: string) =>
     new CommandError(`'${text}' is not a time`, {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: `java.text.ParseException: ${strictText}`,
-      hint: 'for example 2026-01-31T12:00:00.000, which is UTC, or with +02:00 behind it',
+      hint: 'for example 2026-01-31T12:00:00.000, which is UTC unless an offset such as +02:00 follows',
     });
   if (!text.includes('T'))
-    throw refuse("Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
+    throw invalidTime("Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
   const zoned = /(?:Z|[+-]\d{2}:?\d{2})$/.test(text) ? text : `${text}Z`;
   if (!/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}\.\d{3}(?:Z|[+-]\d{2}:?\d{2})$/.test(zoned)) {
-    throw refuse(`Unparseable date: "${zoned}"`);
+    throw invalidTime(`Unparseable date: "${zoned}"`);
   }
   const ms = Date.parse(zoned);
-  if (Number.isNaN(ms)) throw refuse(`Unparseable date: "${zoned}"`);
+  if (Number.isNaN(ms)) throw invalidTime(`Unparseable date: "${zoned}"`);
   return ms;
 }
 
@@ -208,12 +208,12 @@ export async function resetOffsets(
   // Plan all groups before resetting any. Otherwise, repeating a --shift-by that failed halfway would shift the first
   // groups twice.
   for (const group of isStrict ? inSetOrder(groups, (id) => id) : groups) {
-    const own = (rows ?? []).filter((row) => row.group === group);
-    const plan = await planOffsetReset(client, group, how ?? { offsets: own }, kind.keeper);
+    const groupRows = (rows ?? []).filter((row) => row.group === group);
+    const plan = await planOffsetReset(client, group, how ?? { offsets: groupRows }, kind.keeper);
     const sorted = await offsetsOf(client, plan);
     const planned = isStrict && typeof sorted !== 'string' ? partitionsInSetOrder(sorted) : sorted;
     if (typeof planned === 'string') refused.push(planned);
-    else if (rows !== undefined && own.length === 0) refused.push(`No reset plan for group ${group} found.`);
+    else if (rows !== undefined && groupRows.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else {
       if (fault !== undefined) throw fault;
       reportAdjustedOffsets(context, planned);

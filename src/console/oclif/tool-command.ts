@@ -43,15 +43,16 @@ function flagsOf(tool: string, rows: readonly OptionRow[]) {
   return Object.fromEntries(sorted.map((row) => [plainName(row.names[0] as string), flagOf(tool, row)]));
 }
 
-function argsOf(table: ToolTable) {
-  if (table.word === undefined) return {};
-  const { name, help: description } = table.word;
+function argsOf({ word }: ToolTable | Subcommand) {
+  if (word === undefined) return {};
+  const { name, help: description } = word;
   return { [name]: { name, description, required: false, input: [], parse: async (input: string) => input } };
 }
 
 function usageOf(table: ToolTable, sub: Subcommand | undefined): string {
-  const word = table.word === undefined ? '' : ` [${table.word.name}]`;
-  if (sub !== undefined) return `${table.name} ${sub.name} [OPTIONS]`;
+  const name = (sub ?? table).word?.name;
+  const word = name === undefined ? '' : ` [${name}]`;
+  if (sub !== undefined) return `${table.name} ${sub.name} [OPTIONS]${word}`;
   return `${table.name}${table.subcommands.length > 0 ? ' COMMAND' : ''} [OPTIONS]${word}`;
 }
 
@@ -68,7 +69,7 @@ export function toolCommand(table: ToolTable, run: RunTool, sub?: Subcommand): O
     static override readonly strict = false;
     static override readonly usage = usageOf(table, sub);
     static override readonly flags = flagsOf(table.name, rows);
-    static override readonly args = sub === undefined ? argsOf(table) : {};
+    static override readonly args = argsOf(sub ?? table);
     static override readonly examples = examples;
 
     override run(): Promise<unknown> {

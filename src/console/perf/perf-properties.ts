@@ -28,11 +28,11 @@ export async function perfProperties(
 ): Promise<Map<string, string>> {
   const pairs = nameOf(context, options, kind, ['command-property', 'producer-props']);
   const file = nameOf(context, options, kind, ['command-config', `${kind}.config`]);
-  const wrong = kind === 'producer' ? options.values(pairs).find((pair) => !pair.includes('=')) : undefined;
-  if (wrong !== undefined) {
-    throw new CommandError(`invalid property '${wrong}'`, {
+  const invalid = kind === 'producer' ? options.values(pairs).find((pair) => !pair.includes('=')) : undefined;
+  if (invalid !== undefined) {
+    throw new CommandError(`invalid property '${invalid}'`, {
       stage: 'start',
-      strictText: `Invalid property: ${wrong}`,
+      strictText: `Invalid property: ${invalid}`,
       exception: 'java.lang.IllegalArgumentException',
       hint: `--${pairs} takes KEY=VALUE`,
     });

@@ -70,15 +70,15 @@ export async function readLoad(consumer: Consumer, plan: ReadPlan, stop: StopReq
     reported = total;
   };
   while (records < plan.records && !stop.isRequested) {
-    const piece = await consumer.nextBatches(WAIT_MS);
+    const batches = await consumer.nextBatches(WAIT_MS);
     const nowMs = clock.nowMs();
-    if (piece !== undefined) {
-      visitRecords(piece, consumer.settings.checkCrcs, ({ keyLength, valueLength }) => {
+    if (batches !== undefined) {
+      visitRecords(batches, consumer.settings.checkCrcs, ({ keyLength, valueLength }) => {
         records++;
         bytes += Math.max(0, keyLength) + Math.max(0, valueLength);
       });
-      consumer.markConsumed(piece, piece.nextOffset);
-      consumer.recycle(piece);
+      consumer.markConsumed(batches, batches.nextOffset);
+      consumer.recycle(batches);
       lastMs = nowMs;
       // As in Kafka's tool, idle time produces no report and is counted in the next one.
       report();

@@ -6,7 +6,7 @@ import type { CommandContext, StopReason } from '../command.ts';
 export class StopRequest {
   readonly #timers: Timers;
   readonly #release: () => void;
-  readonly #asked = Promise.withResolvers<void>();
+  readonly #requested = Promise.withResolvers<void>();
   readonly #end = new Cancellation();
   #reason: StopReason | undefined;
 
@@ -14,7 +14,7 @@ export class StopRequest {
     this.#timers = context.runtime.timers;
     this.#release = context.onStop((reason) => {
       this.#reason = reason;
-      this.#asked.resolve();
+      this.#requested.resolve();
       this.#end.cancel();
     });
   }
@@ -29,8 +29,8 @@ export class StopRequest {
     return this.#reason === undefined ? 0 : (codes[this.#reason] ?? 1);
   }
 
-  get asked(): Promise<void> {
-    return this.#asked.promise;
+  get requested(): Promise<void> {
+    return this.#requested.promise;
   }
 
   /** Resolves when the work finishes or the command is asked to stop, whichever comes first. */

@@ -50,7 +50,7 @@ export async function readEvents(
     onAssigned: (partitions) => events.print('partitions_assigned', { partitions: named(partitions) }),
     onRevoked: (partitions) => events.print('partitions_revoked', { partitions: named(partitions) }),
   });
-  stop.asked.then(() => consumer.wakeup());
+  stop.requested.then(() => consumer.wakeup());
   for (let left = plan.count; left > 0 && !stop.isRequested; ) {
     const records = await consumer.poll(POLL_MS);
     if (records.length === 0) continue;

@@ -21,7 +21,7 @@ export async function runConsumerLifecycle({
   close,
 }: ConsumerLifecycle): Promise<Error | undefined> {
   events.print('startup_complete');
-  stop.asked.then(() => events.print('shutdown_requested'));
+  stop.requested.then(() => events.print('shutdown_requested'));
   let failure: Error | undefined;
   await read().catch((error: Error) => {
     if (!(error instanceof WakeupError)) failure = error;

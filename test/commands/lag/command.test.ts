@@ -98,7 +98,7 @@ describe('lag', () => {
   ])('treats an uncertain lag as over the limit (uncertain: %s)', async (isUncertain, exitCode) => {
     const output = new MemoryOutput({});
     const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
-    const memory = new Map([['delays', { look: async () => [group] }]]);
+    const memory = new Map([['delays', { sample: async () => [group] }]]);
     const options = new ParsedOptions([], new Map([['max', ['100']]]), []);
     const command = new Lag(commandContext({ env, output, memory }), options);
     await command.run();
@@ -119,8 +119,8 @@ describe('lag', () => {
 it('finds the next record after deleted records, also when two groups read the same partition', async () => {
   await client.admin.deleteRecords([{ topic: 'payments', partition: 0, beforeOffset: 20 }]);
   await commit('other', 'payments', 30);
-  const groups = await new GroupDelays().look(client.admin.cluster, {
-    isMeant: (group) => ['shipping', 'other'].includes(group),
+  const groups = await new GroupDelays().sample(client.admin.cluster, {
+    filter: (group) => ['shipping', 'other'].includes(group),
   });
   expect(groups.map(({ group, lag }) => [group, lag]).sort()).toEqual([
     ['other', 20],

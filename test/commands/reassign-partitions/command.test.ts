@@ -90,9 +90,9 @@ describe('plans', () => {
     [
       '{"partitions":[{"topic":"orders","partition":"0"}]}',
       2,
-      'standard input: "partition": a number of 32 bits is expected, not "0"\n     remove the quotes: 0',
+      'standard input: "partition": expected a 32-bit integer, found "0"\n     remove the quotes: 0',
     ],
-    ['{"partitions":[{"topic":"orders","partition":3000000000,"replicas":[1]}]}', 2, 'a number of 32 bits is expected'],
+    ['{"partitions":[{"topic":"orders","partition":3000000000,"replicas":[1]}]}', 2, 'expected a 32-bit integer'],
     ['{"partitions":[]}', 2, 'the plan has no partitions'],
     ['{"partitions":[{"topic":"ordrs","partition":0,"replicas":[1]}]}', 3, 'did you mean orders?'],
     ['{"partitions":[{"topic":"orders","partition":5,"replicas":[1]}]}', 3, 'there is no partition orders-5'],

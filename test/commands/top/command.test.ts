@@ -29,14 +29,14 @@ afterAll(async () => {
 
 it('computes rates from two samples', async () => {
   const watch = new ActivityWatch(client.admin.cluster);
-  const first = await watch.look();
+  const first = await watch.sample();
   expect(first.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, inTrouble: 0, messagesPerSecond: undefined });
   await using producer = client.producer();
   await producer.sendAll(
     'orders',
     Array.from({ length: 500 }, () => ({ partition: 0, value: 'x'.repeat(100) })),
   );
-  const { topics, brokers, groups } = await watch.look();
+  const { topics, brokers, groups } = await watch.sample();
   const [orders, quiet] = topics;
   expect(orders?.messagesPerSecond).toBeGreaterThan(1);
   expect(orders?.bytesPerSecond).toBeGreaterThan(100 * (orders?.messagesPerSecond ?? 0));

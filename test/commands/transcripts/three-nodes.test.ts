@@ -120,7 +120,10 @@ describe('three nodes', () => {
     const stdin = JSON.stringify({ partitions: [{ topic: 'left', partition: 0, replicas: [1, 2] }] });
     const plan = ['--reassignment-json-file', '-', ...server];
     const started = await runTool(['reassign-partitions', '--execute', '--throttle', '1000000', ...plan], { stdin });
-    expect(started).toMatchObject({ exitCode: 0, stderr: 'kts: broker 3 is away, so no throttle was set there\n' });
+    expect(started).toMatchObject({
+      exitCode: 0,
+      stderr: 'kts: broker 3 is unavailable, so no throttle was set there\n',
+    });
     expect(started.stdout).toContain('Successfully started partition reassignment for left-0\n');
     const look = () => runTool(['reassign-partitions', '--verify', '--output', 'json', ...plan], { stdin });
     await until(async () => JSON.parse((await look()).stdout).partitions[0].state === 'complete');

@@ -185,7 +185,7 @@ export function fleetText({ clusterId, client, nodes }: Fleet): string {
       .flatMap(([key, value]) => (value === undefined ? [] : [`${key}=${end === ' ' ? quoted(value) : value}`]))
       .join(end);
   const common = SHARED_NODE_KEYS.filter((key) => shared(nodes, key) !== undefined);
-  const own = SHARED_NODE_KEYS.filter((key) => !common.includes(key));
+  const perNode = SHARED_NODE_KEYS.filter((key) => !common.includes(key));
   const top = line(
     [['cluster-id', clusterId], ['client', client], ...common.map((key) => [key, shared(nodes, key)] as const)],
     '\n',
@@ -206,7 +206,7 @@ export function fleetText({ clusterId, client, nodes }: Fleet): string {
         ['dir', node.home],
         ['config', file],
         ['logs', logs],
-        ...own.map((key) => [key, textOf(node, key)] as const),
+        ...perNode.map((key) => [key, textOf(node, key)] as const),
       ],
       ' ',
     )}\n`;

@@ -82,12 +82,12 @@ export function fleetProperties(
   all: readonly FleetNode[],
   overrides: ReadonlyMap<string, string>,
 ): Map<string, string> {
-  const own = new Map([
+  const hostProperties = new Map([
     ['listeners', listenersOf(node, (text) => text.slice(text.lastIndexOf(':')))],
     ['advertised.listeners', listenersOf(node, (text) => text)],
     // Restore Kafka's defaults, which `propertiesOf` lowers for a local cluster.
     ['offsets.topic.num.partitions', '50'],
     ['group.initial.rebalance.delay.ms', '3000'],
   ]);
-  return propertiesOf(node, all, new Map([...own, ...overrides]));
+  return propertiesOf(node, all, new Map([...hostProperties, ...overrides]));
 }
