@@ -1,4 +1,4 @@
-/** The broker's assignors for groups. Kafka's keys have them by their names or by their classes. */
+/** The broker-side group assignors. Kafka's configs refer to them by short name or by class name. */
 
 const JAVA = 'org.apache.kafka.coordinator.group';
 const NAMES = {
@@ -10,13 +10,18 @@ const NAMES = {
   streams: new Map([[`${JAVA}.streams.assignor.StickyTaskAssignor`, 'sticky']]),
 } satisfies Record<string, ReadonlyMap<string, string>>;
 
-/** Those of `group.KIND.assignors` that kts does not have: misspelt ones, and classes, since it runs no Java. */
+/**
+ * Returns the entries of `group.KIND.assignors` that kts does not implement: misspelt names and custom Java classes.
+ */
 export function unknownAssignors(kind: keyof typeof NAMES, given: readonly string[]): readonly string[] {
   const known = NAMES[kind];
   return given.filter((text) => !known.has(text) && ![...known.values()].includes(text));
 }
 
-/** The names behind `group.KIND.assignors`. Where kts has none of them, groups get all that it has. */
+/**
+ * Resolves `group.KIND.assignors` to short names. If kts implements none of the entries, all built-in assignors are
+ * used.
+ */
 export function assignorNames(kind: keyof typeof NAMES, given: readonly string[]): readonly string[] {
   const known = NAMES[kind];
   const unknown = unknownAssignors(kind, given);

@@ -1,6 +1,6 @@
 /**
- * The configuration of a node, checked as a whole: it refuses what KafkaConfig refuses, with the same message. Every
- * key is a property; keys that are used together or need a conversion have a getter.
+ * The validated configuration of a node. It rejects the same input as KafkaConfig, with the same messages. Every key is
+ * a property; values that combine several keys or need conversion have a getter.
  */
 
 import { ConfigError, ILLEGAL_ARGUMENT } from './config-error.ts';
@@ -31,7 +31,10 @@ const ALL_KEYS: ConfigKeys = new Map([...BROKER_KEYS, ...OWN_BROKER_KEYS]);
 export type BrokerValues = KafkaBrokerValues & OwnBrokerValues;
 export type BrokerNumberKey = NamesOf<BrokerValues, number>;
 
-/** Each key is a property, so that one that is misspelt does not compile. `listeners` has its parsed form in BrokerConfig. */
+/**
+ * Exposes each key as a property, so that a misspelt key is a compile error. BrokerConfig replaces `listeners` with its
+ * parsed form.
+ */
 const KeyedValues = class {
   constructor(values: BrokerValues) {
     Object.assign(this, values);
@@ -43,8 +46,8 @@ const KeyedValues = class {
 export type ProcessRole = 'broker' | 'controller';
 
 /**
- * Kafka copies node.id to broker.id, and then names broker.id in its errors although the file does not contain it. Here
- * the message names node.id.
+ * Kafka copies node.id to broker.id, and its errors then name broker.id even if the file does not contain it. This
+ * function makes the message name node.id.
  */
 function valuesOf(given: Properties, written: Properties): ConfigValues {
   try {
@@ -66,18 +69,18 @@ export class BrokerConfig extends KeyedValues {
   readonly nodeId: number;
   readonly rack: string | null;
   readonly logDirs: readonly string[];
-  /** Where `__cluster_metadata-0` lives: `metadata.log.dir`, else the first of `log.dirs`. */
+  /** The directory that holds `__cluster_metadata-0`: `metadata.log.dir`, or else the first of `log.dirs`. */
   readonly metadataLogDir: string;
   readonly controllerListenerNames: readonly string[];
-  /** The listeners of brokers and controllers, as configured. */
+  /** All broker and controller listeners, as configured. */
   readonly listeners: readonly Endpoint[];
-  /** What clients are told to connect to, without controller listeners. Hosts may be empty and ports 0: see `resolveEndpoint`. */
+  /** The advertised broker listeners. A host may be empty and a port may be 0; see `resolveEndpoint`. */
   readonly advertisedListeners: readonly Endpoint[];
   readonly advertisedControllerListeners: readonly Endpoint[];
   readonly interBrokerListenerName: string;
-  /** How the broker reaches the controllers: name and protocol of the first controller listener. */
+  /** The security protocol of the first controller listener, which the node uses to connect to the controllers. */
   readonly controllerListenerProtocol: Endpoint['securityProtocol'];
-  /** Static voters; empty where the quorum is dynamic. */
+  /** The static voters; empty if the quorum is dynamic. */
   readonly quorumVoters: readonly QuorumVoter[];
   readonly quorumBootstrapServers: readonly HostAndPort[];
   readonly maxConnectionsPerIpOverrides: ReadonlyMap<string, number>;
@@ -108,7 +111,7 @@ export class BrokerConfig extends KeyedValues {
     this.controllerListenerProtocol = controllerProtocol(this, protocols);
   }
 
-  /** Throws a ConfigError. Keys that are unknown are kept and reported by `configReport`. */
+  /** Throws a ConfigError. Unknown keys are kept, and `configReport` reports them. */
   static from(properties: Properties): BrokerConfig {
     const given = new Map(properties);
     const nodeId = given.get('node.id');
@@ -136,7 +139,7 @@ export class BrokerConfig extends KeyedValues {
     return this.listeners.filter(({ listener }) => this.controllerListenerNames.includes(listener));
   }
 
-  /** The value for one listener: `listener.name.NAME.KEY`, else the key itself. */
+  /** Returns `listener.name.NAME.KEY` if it is set, and otherwise the value of `KEY`. */
   listenerNumber(listener: string, name: BrokerNumberKey): number {
     const own = this.values.given.get(`listener.name.${listener.toLowerCase()}.${name}`);
     const row = BROKER_KEYS.get(name);
@@ -191,7 +194,7 @@ export class BrokerConfig extends KeyedValues {
     return this[FAST_FAILURE_DETECTION];
   }
 
-  /** The address at which metrics are served; null when they are not. */
+  /** The address of the metrics endpoint, or null if it is disabled. */
   get metricsAddress(): { readonly host: string; readonly port: number } | null {
     const port = this[METRICS_PORT];
     return port < 0 ? null : { host: this[METRICS_HOST], port };
@@ -223,7 +226,10 @@ export class BrokerConfig extends KeyedValues {
     return this['log.flush.interval.ms'] ?? this['log.flush.scheduler.interval.ms'];
   }
 
-  /** A listener without a host of its own is advertised as this node's entry among the voters, if there is one. */
+  /**
+   * A controller listener without a host is advertised with this node's address in the voter list, if the node is
+   * listed.
+   */
   #advertisedControllers(given: readonly Endpoint[]): readonly Endpoint[] {
     const own = this.controllerListeners;
     const voter = this.quorumVoters.find(({ nodeId }) => nodeId === this.nodeId);
@@ -241,7 +247,7 @@ export class BrokerConfig extends KeyedValues {
 }
 
 /**
- * An advertised endpoint as clients are told of it: an empty host becomes the machine's name, port 0 the bound port.
+ * Resolves an advertised endpoint: an empty host becomes the machine's host name, and port 0 becomes the bound port.
  */
 export function resolveEndpoint(endpoint: Endpoint, hostname: string, boundPort: number): Endpoint {
   if (endpoint.host !== '' && endpoint.port !== 0) return endpoint;
@@ -256,7 +262,10 @@ function times(value: number | null, factor: number): number | null {
   return value === null ? null : value * factor;
 }
 
-/** Unless the map is given, controller listeners are PLAINTEXT as long as no listener asks for TLS or SASL by its name. */
+/**
+ * Without an explicit map, controller listeners default to PLAINTEXT unless a listener is named after a TLS or SASL
+ * protocol.
+ */
 function protocolMap(values: BrokerValues, given: Properties, controllerNames: readonly string[]): ProtocolMap {
   const map = parseProtocolMap(values['listener.security.protocol.map']);
   if (given.has('listener.security.protocol.map')) return map;
@@ -269,8 +278,8 @@ function protocolMap(values: BrokerValues, given: Properties, controllerNames: r
 }
 
 /**
- * A broker that protects its own listeners must not talk to the controllers in clear because its file does not say how. Kafka also
- * refuses this where everything is PLAINTEXT, which harms nothing.
+ * A broker with secured listeners must not fall back to plaintext for the controllers because their protocol is missing
+ * from the map. Kafka also rejects the omission if all listeners are PLAINTEXT; kts accepts that harmless case.
  */
 function controllerProtocol(
   { controllerListenerNames, listeners }: Pick<BrokerConfig, 'controllerListenerNames' | 'listeners'>,
@@ -300,7 +309,7 @@ function interBrokerListener(values: BrokerValues, given: Properties, protocols:
   );
 }
 
-/** `address:count,…`; addresses may hold colons. */
+/** Parses `address:count,…`. An address may contain colons. */
 function parseOverrides(text: string): ReadonlyMap<string, number> {
   const overrides = new Map<string, number>();
   for (const entry of pairsOf(text)) {

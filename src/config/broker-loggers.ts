@@ -1,6 +1,6 @@
 /**
- * Log levels of this node, a broker or a controller, as BROKER_LOGGER configs. They exist only in the process: as in Kafka, a
- * restart resets them, and the metadata never have them.
+ * The log levels of this broker or controller, exposed as BROKER_LOGGER configs. As in Kafka, they are not stored in
+ * the metadata, so a restart resets them.
  */
 
 import { LOG_LEVELS, type LogLevel, type LogLevels, ROOT_LOGGER } from '../base/log-levels.ts';
@@ -13,7 +13,7 @@ import { ConfigSource } from './topic-config.ts';
 export interface LoggerChange {
   readonly name: string;
   readonly value: string | null;
-  /** Absent in AlterConfigs, with which Kafka cannot alter loggers. */
+  /** Absent in AlterConfigs requests, which cannot alter loggers in Kafka. */
   readonly configOperation?: number;
 }
 
@@ -37,7 +37,7 @@ export function describeLoggers(logger: Logger, names: readonly string[] | null)
     }));
 }
 
-/** Applies all changes of a resource or none. */
+/** Applies the changes atomically: if one is invalid, none is applied. */
 export function alterLoggers(logger: Logger, changes: readonly LoggerChange[], validateOnly: boolean): void {
   const { levels } = logger;
   if (levels === undefined) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'This node writes no log.');
@@ -52,7 +52,10 @@ export function alterLoggers(logger: Logger, changes: readonly LoggerChange[], v
   }
 }
 
-/** The configs of another node have to be altered there. Kafka has its own words for each kind of resource. */
+/**
+ * Rejects a request for another node's configs. `unexpected` is the start of Kafka's message, which depends on the
+ * resource type.
+ */
 export function checkNodeName(nodeId: number, name: string, unexpected: string): void {
   if (!/^-?\d+$/.test(name)) {
     throw new KafkaError(ErrorCode.INVALID_REQUEST, `Node id must be an integer, but it is: ${name}`);
@@ -67,7 +70,7 @@ interface LoggerResource {
   readonly configs: readonly LoggerChange[];
 }
 
-/** As a client asks for it, who has to mean this node. */
+/** Applies a client's logger change. The resource name must be this node's id. */
 export function alterLoggersOf(
   nodeId: number,
   logger: Logger,

@@ -1,6 +1,6 @@
 /**
- * An invalid configuration: Kafka's own message, because people search for it, with a hint of ours. `exception` is the
- * Java class that Kafka throws there, so that strict mode can print the same line.
+ * The error for an invalid configuration. It has Kafka's message, because users search for it, and a kts hint.
+ * `exception` is the Java class that Kafka throws, so that strict mode can print the same line.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { literalHint } from './sources/literal-values.ts';
@@ -11,7 +11,7 @@ export const ILLEGAL_ARGUMENT = 'java.lang.IllegalArgumentException';
 /** An option or configuration property is invalid. */
 export class ConfigError extends KtsError {
   readonly exception: string;
-  /** The message with the text that Java puts in front of it, e.g. `requirement failed: `. */
+  /** The message with Java's prefix, such as `requirement failed: `. */
   readonly kafkaMessage: string;
 
   constructor(
@@ -20,7 +20,7 @@ export class ConfigError extends KtsError {
       readonly exception?: string;
       readonly prefix?: string;
       readonly hint?: string;
-      /** Kafka's message, where `message` differs because Kafka's would mislead. */
+      /** Kafka's message, if `message` differs because Kafka's would mislead. */
       readonly kafkaMessage?: string;
     } = {},
   ) {
@@ -33,14 +33,14 @@ export class ConfigError extends KtsError {
   }
 }
 
-/** A value that a key refuses: `Invalid value x for configuration node.id: Not a number of type INT`. */
+/** Creates the error for an invalid value: `Invalid value x for configuration node.id: Not a number of type INT`. */
 export function invalidValue(name: string, value: string, problem: string | null): ConfigError {
   const hint = literalHint(value);
   const message = `Invalid value ${value} for configuration ${name}${problem === null ? '' : `: ${problem}`}`;
   return new ConfigError(message, hint === undefined ? {} : { hint });
 }
 
-/** Kafka's `require`. */
+/** Fails like Scala's `require` in KafkaConfig. */
 export function requireConfig(condition: boolean, message: string, hint?: string): asserts condition {
   if (condition) return;
   const details = { exception: ILLEGAL_ARGUMENT, prefix: 'requirement failed: ' };

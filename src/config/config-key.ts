@@ -1,14 +1,15 @@
 /**
- * A config key is one row: type, default, validation, importance, dynamic update. Parsing, DescribeConfigs, reports and
- * the docs derive from it. Values are parsed as Kafka's ConfigDef does, with its error texts, because scripts and people
- * know them. LONG is a number: the few values beyond 2^53 mean "no limit", and their text is kept apart exactly.
+ * Defines a config key as one row: type, default, validator, importance and update mode. Parsing, DescribeConfigs,
+ * warnings and the reference are derived from the rows. Values are parsed like Kafka's ConfigDef, with the same error
+ * messages. A LONG is parsed to a number: values beyond 2^53 only ever mean "unlimited", and their exact text is kept
+ * separately.
  */
 import { javaDoubleText } from '../base/java/double.ts';
 import { invalidValue } from './config-error.ts';
 
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
 export type Importance = 'HIGH' | 'MEDIUM' | 'LOW';
-/** How a broker key may be altered while the node runs, in the words of `kafka-configs`. */
+/** How a broker key can be altered at run time, in the terms of `kafka-configs`. */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
@@ -27,14 +28,14 @@ export interface ConfigKey<
 > {
   readonly name: Name;
   readonly type: Type;
-  /** The default as text; null where Kafka's default is null. */
+  /** The unparsed default, or null if Kafka's default is null. */
   readonly default: Default;
   readonly importance: Importance;
   readonly valid: Validator | null;
-  /** False when the key is known and checked but has no effect in kts yet, which is logged once. */
+  /** False if kts validates the key but does not act on it. The node logs a warning when such a key is set. */
   readonly effect: boolean;
   readonly update: UpdateMode;
-  /** Never shown by DescribeConfigs. */
+  /** Internal keys are omitted from DescribeConfigs. */
   readonly internal: boolean;
 }
 
@@ -78,17 +79,17 @@ interface ValueTypes {
 
 type ValueOf<Row extends ConfigKey> = ValueTypes[Row['type']] | (Row['default'] extends null ? null : never);
 
-/** The values of a table of rows, each under its key and in its type; null only where the default is null. */
+/** Maps each key in a table to the type of its value. A value is nullable only if its default is null. */
 export type ValuesOf<Rows extends readonly ConfigKey[]> = {
   readonly [Row in Rows[number] as Row['name']]: ValueOf<Row>;
 };
 
-/** The keys whose values are of one type. */
+/** The names of the keys whose values have the given type. */
 export type NamesOf<Values, Value> = {
   [Name in keyof Values]: Values[Name] extends Value ? Name : never;
 }[keyof Values];
 
-/** The rows of one kind of resource, in Kafka's order of definition: errors are found in that order. */
+/** The keys of one resource type in Kafka's definition order, which determines the first error that is reported. */
 export type ConfigKeys = ReadonlyMap<string, ConfigKey>;
 
 export function configKeys(rows: readonly ConfigKey[]): ConfigKeys {
@@ -103,7 +104,7 @@ const LIMITS = {
   LONG: [-9223372036854775808n, 9223372036854775807n],
 } as const;
 
-/** Java's String.trim, which removes characters up to the blank, but no other kinds of white space. */
+/** Java's String.trim: removes characters up to U+0020, but no other whitespace. */
 export function javaTrim(text: string): string {
   let start = 0;
   let end = text.length;
@@ -127,7 +128,7 @@ function decimalNumber(row: Pick<ConfigKey, 'name'>, raw: string): number {
   return Number(text.replace(/[fFdD]$/, ''));
 }
 
-/** Kafka keeps the first of equal entries and warns. The caller notices by the shorter list. */
+/** Like Kafka, drops duplicate entries. `ConfigValues.repeatedEntries` reports them. */
 function listOf(raw: string): readonly string[] {
   const text = javaTrim(raw);
   return text === '' ? [] : [...new Set(text.split(/\s*,\s*/))];
@@ -140,7 +141,7 @@ function booleanOf(row: Pick<ConfigKey, 'name'>, raw: string): boolean {
   throw invalidValue(row.name, raw, 'Expected value to be either true or false');
 }
 
-/** The typed value, not yet validated. */
+/** Parses the value without running the key's validator. */
 export function parseType(row: Pick<ConfigKey, 'name' | 'type'>, raw: string | null): ConfigValue {
   if (raw === null) return null;
   switch (row.type) {
@@ -159,7 +160,7 @@ export function parseType(row: Pick<ConfigKey, 'name' | 'type'>, raw: string | n
   }
 }
 
-/** The value as Kafka prints it: `007` is `7`, `a , b` is `a,b`, `TRUE` is `true`. */
+/** Normalises a value as Kafka prints it: `007` is `7`, `a , b` is `a,b`, `TRUE` is `true`. */
 export function canonicalText(row: Pick<ConfigKey, 'name' | 'type'>, raw: string): string {
   switch (row.type) {
     case 'BOOLEAN':
@@ -177,7 +178,7 @@ export function canonicalText(row: Pick<ConfigKey, 'name' | 'type'>, raw: string
   }
 }
 
-/** The typed and validated value of `raw`; throws a ConfigError. */
+/** Parses and validates `raw`. Throws a ConfigError. */
 export function parseValue(row: ConfigKey, raw: string | null): ConfigValue {
   const value = parseType(row, raw);
   if (row.valid !== null) row.valid(row.name, value, raw === null ? 'null' : canonicalText(row, raw));

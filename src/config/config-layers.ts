@@ -1,4 +1,4 @@
-/** Dynamic broker configs of the metadata image, as a layer above the static configuration of a node. */
+/** Applies the dynamic broker configs from the metadata image on top of a node's static configuration. */
 import { BrokerConfig } from './broker-config.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigKey, parseValue } from './config-key.ts';
@@ -6,23 +6,23 @@ import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
 
 export interface DynamicBrokerConfigs {
-  /** The configs of this node. */
+  /** The per-broker configs of this node. */
   readonly node: ReadonlyMap<string, string>;
-  /** The configs of all brokers (`--entity-default`). */
+  /** The cluster-wide defaults (`--entity-default`). */
   readonly cluster: ReadonlyMap<string, string>;
 }
 
 export const NO_DYNAMIC_CONFIGS: DynamicBrokerConfigs = { node: new Map(), cluster: new Map() };
 
-/** The row of a broker key. A key with a listener's prefix has the row of the key behind the prefix. */
+/** Returns the definition of a broker key, ignoring a listener prefix. */
 export function brokerKey(name: string): ConfigKey | undefined {
   const row = BROKER_KEYS.get(name) ?? DYNAMIC_BROKER_KEYS.get(name) ?? OWN_BROKER_KEYS.get(name);
   return row ?? BROKER_KEYS.get(withoutListenerPrefix(name));
 }
 
 /**
- * Removes a listener's prefix: `listener.name.x.ssl.keystore.location` becomes `ssl.keystore.location`. A SASL
- * mechanism behind the prefix is removed as well.
+ * Removes the listener prefix and any SASL mechanism after it: `listener.name.x.ssl.keystore.location` becomes
+ * `ssl.keystore.location`.
  */
 export function withoutListenerPrefix(name: string): string {
   const found = /^listener\.name\.[^.]*\.(.*)$/.exec(name);
@@ -47,7 +47,10 @@ export function brokerSynonyms(name: string): readonly string[] {
   return base === name ? [name] : [name, base];
 }
 
-/** Kafka takes these as dynamic configs of single listeners alone. All other keys of TLS and SASL may be set for a node. */
+/**
+ * Kafka accepts these keys as dynamic configs only with a listener prefix. All other TLS and SASL keys can be set for
+ * the whole node.
+ */
 export const STORE_KEYS: ReadonlySet<string> = new Set([
   'ssl.keystore.type',
   'ssl.keystore.location',
@@ -61,19 +64,22 @@ export const STORE_KEYS: ReadonlySet<string> = new Set([
   'ssl.truststore.certificates',
 ]);
 
-/** Whether a key cannot be altered for all brokers at once. */
+/** Whether the key can be altered only for a single broker. */
 export function isPerBroker(name: string): boolean {
   return BROKER_KEYS.get(withoutListenerPrefix(name))?.update === 'per-broker';
 }
 
-/** A store without a listener's prefix, or a key of single brokers among those of all. */
+/**
+ * Whether a dynamic config is at a level where it is not allowed: a store key without a listener prefix, or a
+ * per-broker key among the cluster-wide defaults.
+ */
 export function isMisplaced(name: string, layer: keyof DynamicBrokerConfigs): boolean {
   return STORE_KEYS.has(name) || (layer === 'cluster' && isPerBroker(name));
 }
 
 /**
- * The dynamic configs that a node can use. Invalid values, and keys that cannot change at run time or not in this layer, may
- * come from the controller's listener or from another version of Kafka; they are ignored, as in Kafka.
+ * Filters out invalid values, read-only keys and misplaced keys. They can be stored through the controller listener or
+ * by another Kafka version, and Kafka ignores them too.
  */
 export function usableConfigs(
   given: ReadonlyMap<string, string>,
@@ -90,16 +96,16 @@ export function usableConfigs(
 }
 
 /**
- * The node's configuration with its dynamic configs. Configs that cannot be parsed or are read-only are left out:
- * another version has accepted them, and a running node must not stop because of them.
+ * Returns the node's configuration with its dynamic configs applied. Unparsable and read-only configs are skipped:
+ * another version may have stored them, and they must not stop a running node.
  */
 export function withDynamicConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfigs): BrokerConfig {
   return compatibleConfigs(config, dynamic).config;
 }
 
 /**
- * The same, with the dynamic configs that were left out because they exclude others of this node, and the broken rule of
- * each. The node that has checked them has another file, or other configs of its own.
+ * Like `withDynamicConfigs`, but also returns the dynamic configs that conflict with this node's other configs, each
+ * with the reason. Such a conflict arises if the change was validated by a node with a different configuration.
  */
 export function compatibleConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfigs): CompatibleConfigs {
   try {
@@ -115,7 +121,7 @@ interface CompatibleConfigs {
   readonly excluded: ReadonlyMap<string, string>;
 }
 
-/** The node's own configs come first, because they take precedence. */
+/** Applies the dynamic configs one at a time. Per-broker configs come first, because they take precedence. */
 function mergedOneByOne(config: BrokerConfig, dynamic: DynamicBrokerConfigs): CompatibleConfigs {
   const taken = { node: new Map<string, string>(), cluster: new Map<string, string>() };
   let waiting = (['node', 'cluster'] as const).flatMap((layer) =>
@@ -124,7 +130,7 @@ function mergedOneByOne(config: BrokerConfig, dynamic: DynamicBrokerConfigs): Co
   let current = config;
   for (let before = Number.POSITIVE_INFINITY; waiting.length < before; ) {
     before = waiting.length;
-    // One that is refused is tried again behind the others: a minimum may have to wait for its maximum.
+    // Retry a rejected config after the others: a new minimum may be valid only once the new maximum is applied.
     waiting = waiting.flatMap((one) => {
       try {
         const layer = new Map([...taken[one.layer], [one.name, one.value]]);
@@ -140,7 +146,7 @@ function mergedOneByOne(config: BrokerConfig, dynamic: DynamicBrokerConfigs): Co
   return { config: current, excluded: new Map(waiting.map(({ name, refusal }) => [name, refusal])) };
 }
 
-/** The node's configuration with all its dynamic configs. Throws a ConfigError where values that are valid by themselves exclude each other. */
+/** Applies all dynamic configs. Throws a ConfigError if individually valid values conflict. */
 export function mergedConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfigs): BrokerConfig {
   if (dynamic.node.size === 0 && dynamic.cluster.size === 0) return config;
   const given = new Map(config.values.given);
@@ -152,7 +158,9 @@ export function mergedConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfig
   return BrokerConfig.from(given);
 }
 
-/** The bounds of these stand in the file, which may have changed since they were altered: Kafka takes the nearest value. */
+/**
+ * Clamps an assignment interval, as Kafka does: its bounds are static and may have changed since the value was altered.
+ */
 function withinBounds(config: BrokerConfig, name: string, text: string): string {
   const kind = /^group\.(consumer|share|streams)\.assignment\.interval\.ms$/.exec(name)?.[1];
   if (kind === undefined) return text;

@@ -1,6 +1,6 @@
 /**
- * What a node logs once about its configuration when it starts: keys without effect in kts, unknown keys, and duplicate
- * entries of lists. Nothing is refused here.
+ * The warnings that a node logs about its configuration at startup: keys that have no effect in kts, unknown keys, and
+ * duplicate list entries. This module never rejects a configuration.
  */
 
 import { nearestWord } from '../base/nearest.ts';
@@ -19,36 +19,36 @@ import { coordinatorWarnings } from './rules/coordinator-rules.ts';
 import { literalValues } from './sources/literal-values.ts';
 
 export interface ConfigReport {
-  /** Keys that are set and known to Kafka, but have no effect here. */
+  /** Kafka keys that are set but have no effect on this node. */
   readonly withoutEffect: readonly string[];
   readonly unknown: readonly { readonly name: string; readonly nearest: string | undefined }[];
-  /** Lines for the log, at level WARN. */
+  /** The messages to log at WARN level. */
   readonly warnings: readonly string[];
 }
 
-/** Settings of plugins, which have prefixes of their own. */
+/** The prefixes of plugin settings, which are not reported as unknown. */
 const PLUGIN_PREFIX = /^(rlmm\.config\.|rsm\.config\.|config\.providers\.|metric\.reporters\.|kafka\.metrics\.)/;
 
-/** Keys that Kafka's authorizer reads, although they are not defined as keys. */
+/** Keys that Kafka's authorizer reads although KafkaConfig does not define them. */
 export const AUTHORIZER_KEYS = new Set(['super.users', 'allow.everyone.if.no.acl.found']);
 
-/** Keys that Kafka had before version 4, which are still found in files. */
+/** Keys that were removed in Kafka 4 but still appear in existing files. */
 export const KEYS_BEFORE_KAFKA_4 =
   /^(zookeeper\.|zk\.|inter\.broker\.protocol\.version$|log\.message\.format\.version$|control\.plane\.)/;
 
-/** `asked` holds the properties that the user has set, where others were added automatically. */
+/** Reports only the keys in `explicit`, so that automatically added defaults produce no warnings. */
 export function configReport(config: BrokerConfig, asked: Properties = config.values.given): ConfigReport {
   const withoutEffect: string[] = [];
   const unknown: { name: string; nearest: string | undefined }[] = [];
   const given = [...config.values.given].filter(([name]) => asked.has(name));
-  // A key that is unknown may be a misspelt one, whose value is a password.
+  // Unknown keys are excluded, because a misspelt key may hold a password.
   const known = given.filter(([name]) => brokerKey(name) !== undefined || AUTHORIZER_KEYS.has(name));
   const warnings = [...literalValues(known), ...config.values.repeatedEntries()];
   for (const name of [...config.values.given.keys()].filter((key) => asked.has(key)).sort()) {
     const row = brokerKey(name);
     if (row !== undefined) {
       const text = config.values.given.get(name) as string;
-      // A node refuses to start when a security key cannot have its effect, so that such keys need no line here.
+      // An unsupported restriction stops the start, so it needs no warning.
       const isKept = unsupportedRestriction(name, text, config) === undefined;
       if (isKept && isIneffective(name, text, config)) withoutEffect.push(name);
     } else if (AUTHORIZER_KEYS.has(name)) {
@@ -90,7 +90,7 @@ function clientAuthWarnings(config: BrokerConfig): string[] {
 }
 
 function nearestKey(name: string): string | undefined {
-  // After typos, the most common mistake is a topic's key in the node's file.
+  // After typos, the most common mistake is a topic key in the node's file.
   if (TOPIC_KEYS.has(name)) return BROKER_KEYS.has(`log.${name}`) ? `log.${name}` : undefined;
   return nearestWord(name, [...BROKER_KEYS.keys(), ...DYNAMIC_BROKER_KEYS.keys(), ...OWN_BROKER_KEYS.keys()]);
 }

@@ -1,21 +1,21 @@
 /**
- * Typed and validated values of one kind of resource, parsed from text by key rows. The texts are kept, because
- * DescribeConfigs distinguishes given values from defaults.
+ * The typed and validated config values of one resource type. The original strings are kept, because DescribeConfigs
+ * distinguishes explicit values from defaults.
  */
 import { assert } from '../base/assert.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigKeys, type ConfigValue, canonicalText, javaTrim, parseValue, REQUIRED } from './config-key.ts';
 
-/** Keys and their texts, from a properties file, the environment or a request. */
+/** Unparsed keys and values from a properties file, the environment or a request. */
 export type Properties = ReadonlyMap<string, string>;
 
 export class ConfigValues {
   readonly keys: ConfigKeys;
-  /** The texts as given, including unknown keys. */
+  /** The unparsed values, including those of unknown keys. */
   readonly given: Properties;
   readonly #values = new Map<string, ConfigValue>();
 
-  /** Throws a ConfigError at the first key, in order of definition, that is missing or refused. */
+  /** Throws a ConfigError for the first key, in definition order, that is missing or invalid. */
   constructor(keys: ConfigKeys, given: Properties) {
     this.keys = keys;
     this.given = given;
@@ -32,27 +32,27 @@ export class ConfigValues {
     return this.given.has(name);
   }
 
-  /** True when the key has its default value, even when it was set to it. */
+  /** Whether the key has its default value, explicitly or implicitly. */
   isDefault(name: string): boolean {
     const row = this.keys.get(name);
     return row !== undefined && this.canonical(name) === (row.default === REQUIRED ? null : row.default);
   }
 
-  /** The value in the type of its row. The key must exist. */
+  /** Returns the parsed value. The key must be defined. */
   value(name: string): ConfigValue {
     const value = this.#values.get(name);
     assert(value !== undefined, `there is no key ${name}`);
     return value;
   }
 
-  /** All values, each under its key. */
+  /** Returns all parsed values by key. */
   all(): Readonly<Record<string, ConfigValue>> {
     const all: Record<string, ConfigValue> = {};
     for (const [name, value] of this.#values) all[name] = value;
     return all;
   }
 
-  /** The value as Kafka prints it; null when it has none. */
+  /** Returns the value as Kafka prints it, or null if the key has no value. */
   canonical(name: string): string | null {
     const row = this.keys.get(name);
     assert(row !== undefined, `there is no key ${name}`);
@@ -60,7 +60,7 @@ export class ConfigValues {
     return raw === null || raw === REQUIRED ? null : canonicalText(row, raw);
   }
 
-  /** A message for each list in which an entry occurs twice; the second one is dropped. */
+  /** Returns a warning for each list with duplicate entries, which the parser has removed. */
   repeatedEntries(): readonly string[] {
     const found: string[] = [];
     for (const [name, raw] of this.given) {

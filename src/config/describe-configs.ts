@@ -1,7 +1,8 @@
 /**
- * DescribeConfigs: every key of a resource with its value, its source, and the chain of values behind it. As in Kafka,
- * the chain goes from the node's dynamic config to that of all brokers, the static configuration and the default. The keys
- * come in the order of Java's hash map, whatever names the request has, because clients show them as they come.
+ * Builds DescribeConfigs results: each key of a resource with its value, source and synonyms. As in Kafka, synonyms are
+ * ordered by precedence: the per-broker dynamic config, the cluster-wide default, the static config, the built-in
+ * default. Keys are returned in the order of Java's HashMap regardless of the order in the request, because clients
+ * print them unsorted.
  */
 import { inSetOrder } from '../base/java/order.ts';
 import type { BrokerConfig } from './broker-config.ts';
@@ -25,7 +26,7 @@ export interface DescribedSynonym {
   readonly source: number;
 }
 
-/** A config in the form of DescribeConfigs's answer. */
+/** One config entry of a DescribeConfigs response. */
 export interface DescribedConfig {
   readonly name: string;
   readonly value: string | null;
@@ -40,9 +41,9 @@ export interface DescribedConfig {
 export interface DescribeContext {
   readonly config: BrokerConfig;
   readonly dynamic: DynamicBrokerConfigs;
-  /** The request asked for the chains of values, which are left out otherwise. */
+  /** Whether the request asked for synonyms. */
   readonly includeSynonyms: boolean;
-  /** The request asked for the keys' documentation. */
+  /** Whether the request asked for documentation. */
   readonly includeDocumentation: boolean;
 }
 
@@ -65,7 +66,8 @@ function isSensitive(row: ConfigKey | undefined): boolean {
 }
 
 /**
- * The value as Kafka prints it. A value that cannot be parsed, because another version accepted it, is shown unchanged.
+ * Formats the value as Kafka prints it. An unparsable value, which another version may have stored, is returned
+ * unchanged.
  */
 function shown(row: ConfigKey | undefined, text: string | null): string | null {
   if (text === null || row === undefined || isSensitive(row)) return null;
@@ -80,7 +82,10 @@ function defaultText(row: ConfigKey | undefined): string | null {
   return row === undefined || row.default === REQUIRED ? null : row.default;
 }
 
-/** The chain behind a broker key. Its links can also be other keys, such as a listener's override. */
+/**
+ * Returns the synonyms of a broker key in order of precedence. They may have other names, such as the key without its
+ * listener prefix.
+ */
 function brokerChain(name: string, context: DescribeContext, sensitive: boolean): DescribedSynonym[] {
   const { config, dynamic } = context;
   const names = brokerSynonyms(name);
@@ -98,7 +103,7 @@ function brokerChain(name: string, context: DescribeContext, sensitive: boolean)
   return start < 0 ? [] : chain.slice(start);
 }
 
-/** The broker keys that give a topic's key its default. */
+/** Returns the broker keys that provide the default of a topic key. */
 function behind(name: string): readonly string[] {
   return (TOPIC_SYNONYMS.get(name) ?? []).map((synonym) => synonym.name);
 }
@@ -125,14 +130,14 @@ function entry(parts: EntryParts, context: DescribeContext): DescribedConfig {
   };
 }
 
-/** Accepts the given names; null accepts all. */
+/** Returns a filter for the requested names; null selects all keys. */
 function wanted(names: readonly string[] | null): (name: string) => boolean {
   if (names === null) return () => true;
   const set = new Set(names);
   return (name) => set.has(name);
 }
 
-/** The keys that an answer has when it is asked for all. */
+/** Returns the keys of a response to a request for all keys. */
 function described(keys: ReadonlyMap<string, ConfigKey>, overrides: Overrides): ConfigKey[] {
   const shownKeys = [...keys.values()].filter((row) => !row.internal || overrides.has(row.name));
   return inSetOrder(shownKeys, (row) => row.name);
@@ -155,13 +160,13 @@ export function describeTopicConfigs(
     });
 }
 
-/** Kafka lists the keys that its broker does not define, such as those of the authorizer, before all others. */
+/** Kafka lists keys that the broker does not define, such as the authorizer's, before all others. */
 function unknownFirst(names: readonly string[]): string[] {
   const { unknown = [], known = [] } = Object.groupBy(names, (name) => (BROKER_KEYS.has(name) ? 'known' : 'unknown'));
   return [unknown, known].flatMap((some) => inSetOrder(some, (name) => name));
 }
 
-/** The configs of this node: every key, and any unknown key that was set. */
+/** Describes every defined key of this node, and any unknown key that is set. */
 export function describeBrokerConfigs(names: readonly string[] | null, context: DescribeContext): DescribedConfig[] {
   const current = withDynamicConfigs(context.config, context.dynamic);
   const isWanted = wanted(names);
@@ -182,7 +187,7 @@ export function describeBrokerConfigs(names: readonly string[] | null, context: 
   });
 }
 
-/** The configs of all brokers (the empty resource name): only those that were set there. */
+/** Describes the cluster-wide defaults (the empty resource name). Only keys that are set at that level are included. */
 export function describeDefaultBrokerConfigs(
   names: readonly string[] | null,
   context: DescribeContext,
@@ -234,7 +239,7 @@ export function describeClientMetricsConfigs(
     });
 }
 
-/** The answer for a resource whose configs are not told. */
+/** The result for a resource whose configs cannot be described. */
 export function notDescribed(
   { resourceType, resourceName }: { readonly resourceType: number; readonly resourceName: string },
   errorCode: number,

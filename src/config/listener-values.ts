@@ -1,6 +1,6 @@
 /**
- * The keys of a node as one of its listeners sees them: `listener.name.NAME.KEY` counts before `KEY`, and for a SASL mechanism
- * `listener.name.NAME.MECHANISM.KEY` before both.
+ * A node's configuration as one listener sees it. `listener.name.NAME.MECHANISM.KEY` overrides
+ * `listener.name.NAME.KEY`, which overrides `KEY`.
  */
 
 import { type ConfigValue, canonicalText, parseValue, REQUIRED } from './config-key.ts';
@@ -18,17 +18,17 @@ export class ListenerValues {
     this.#prefix = `listener.name.${listener.toLowerCase()}.`;
   }
 
-  /** What is given for exactly this mechanism of this listener. */
+  /** Returns the value that is set for this listener and mechanism, without any fallback. */
   ofMechanism(mechanism: string, name: string): string | undefined {
     return canonical(name, this.#given.get(`${this.#prefix}${mechanism.toLowerCase()}.${name}`));
   }
 
-  /** What is given with the prefix of this listener, as it was written. */
+  /** Returns the unparsed value that is set with this listener's prefix, without any fallback. */
   ofListener(name: string): string | undefined {
     return this.#given.get(`${this.#prefix}${name}`);
   }
 
-  /** The text of a key as Kafka prints it, with its default; null when it has none. */
+  /** Returns the effective value as Kafka prints it, or null if the key has neither a value nor a default. */
   text(name: string, mechanism?: string): string | null {
     const own = mechanism === undefined ? undefined : this.ofMechanism(mechanism, name);
     const given = own ?? canonical(name, this.ofListener(name) ?? this.#given.get(name));
@@ -37,14 +37,14 @@ export class ListenerValues {
     return byDefault === REQUIRED ? null : byDefault;
   }
 
-  /** The value of a key that exists, in the type of its row. Throws a ConfigError for a text that is no such value. */
+  /** Returns the parsed effective value of a defined key. Throws a ConfigError if the value is invalid. */
   value(name: string, mechanism?: string): ConfigValue {
     const row = BROKER_KEYS.get(name);
     return row === undefined ? null : parseValue(row, this.text(name, mechanism));
   }
 }
 
-/** Java's properties files keep blanks behind a value, and Kafka takes them away with the type of the key. */
+/** Properties files keep trailing whitespace, which Kafka removes when it parses the value. */
 function canonical(name: string, text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   return canonicalText(BROKER_KEYS.get(name) ?? { name, type: 'STRING' }, text);

@@ -1,6 +1,6 @@
 /**
- * Parses `listeners` and related keys to endpoints: names in upper case, protocols from
- * `listener.security.protocol.map`. Equal names and ports are checked by Kafka's rules, with its messages.
+ * Parses `listeners` and related keys into endpoints, with upper-case names and the protocols from
+ * `listener.security.protocol.map`. Duplicate names and ports are rejected with Kafka's rules and messages.
  */
 import { ConfigError, ILLEGAL_ARGUMENT } from './config-error.ts';
 import { literalHint } from './sources/literal-values.ts';
@@ -13,9 +13,9 @@ export interface Endpoint {
   /** The listener's name, in upper case. */
   readonly listener: string;
   readonly securityProtocol: SecurityProtocol;
-  /** An empty host means every address of the machine; in an advertised listener, the machine's own name. */
+  /** An empty host means all interfaces or, in an advertised listener, the machine's host name. */
   readonly host: string;
-  /** Port 0 lets the system choose a free one. */
+  /** Port 0 lets the operating system choose a free port. */
   readonly port: number;
 }
 
@@ -27,13 +27,13 @@ export function isSecurityProtocol(text: string): text is SecurityProtocol {
   return (SECURITY_PROTOCOLS as readonly string[]).includes(text);
 }
 
-/** The entries of `a:b,c:d`. As Java splits them, commas at the end are ignored. */
+/** Splits a comma-separated list such as `a:b,c:d`. As in Java, trailing commas are ignored. */
 export function pairsOf(text: string): readonly string[] {
   const whole = text.trim().replace(/(?:\s*,)+$/, '');
   return whole === '' ? [] : whole.split(/\s*,\s*/);
 }
 
-/** `NAME:PROTOCOL,…`, the last one of a name winning. */
+/** Parses `NAME:PROTOCOL,…`. If a name is repeated, the last entry wins. */
 export function parseProtocolMap(text: string): ProtocolMap {
   const name = 'listener.security.protocol.map';
   const map = new Map<string, SecurityProtocol>();
@@ -98,7 +98,7 @@ function checkPorts(endpoints: readonly Endpoint[], listed: string): void {
   }
 }
 
-/** Throws a ConfigError that lists the endpoints and says what is wrong with one of them. */
+/** Throws a ConfigError that lists the endpoints and describes the invalid one. */
 export function parseEndpoints(
   texts: readonly string[],
   protocols: ProtocolMap,

@@ -1,4 +1,4 @@
-/** `controller.quorum.voters` and `controller.quorum.bootstrap.servers`: `1@host:9093,…` and `host:9093,…`. */
+/** Parses `controller.quorum.voters` (`1@host:9093,…`) and `controller.quorum.bootstrap.servers` (`host:9093,…`). */
 import { ConfigError } from './config-error.ts';
 import type { Validator } from './config-key.ts';
 
@@ -14,7 +14,7 @@ export interface QuorumVoter extends HostAndPort {
 /** Kafka's pattern: an optional protocol, a host with or without square brackets, a port. */
 const HOST_PORT = /^(?:[a-zA-Z][a-zA-Z\d+\-.]*:\/\/)?\[?([0-9a-zA-Z\-._%:]*)\]?:([0-9]+)$/;
 
-/** Null when the text is not `host:port`. */
+/** Returns null if the text is not of the form `host:port`. */
 export function parseHostAndPort(text: string): HostAndPort | null {
   const found = HOST_PORT.exec(text);
   return found === null ? null : { host: found[1] as string, port: Number(found[2]) };

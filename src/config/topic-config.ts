@@ -1,6 +1,6 @@
 /**
- * The effective settings of one topic: its own overrides, else the node's dynamic and static configuration, else
- * Kafka's defaults. The field names are those of storage's LogConfig.
+ * The effective settings of a topic: its overrides, then the node's dynamic and static configs, then Kafka's defaults.
+ * The field names match LogConfig in the storage layer.
  */
 import type { BrokerConfig } from './broker-config.ts';
 import { type ConfigKey, type ConfigValue, type NamesOf, parseValue, REQUIRED } from './config-key.ts';
@@ -15,9 +15,9 @@ export interface TopicConfig {
   readonly segmentJitterMs: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionMs: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionBytes: number;
   readonly cleanupPolicy: { readonly delete: boolean; readonly compact: boolean };
   readonly flushMessages: number;
@@ -41,7 +41,7 @@ export interface TopicConfig {
   readonly compressionZstdLevel: number;
 }
 
-/** The source of a value, as DescribeConfigs numbers it. */
+/** The config source ids of DescribeConfigs. */
 export const ConfigSource = {
   TOPIC: 1,
   DYNAMIC_BROKER: 2,
@@ -59,8 +59,8 @@ export interface SourcedText {
 }
 
 /**
- * The text of one topic key and its source: the first that is set of the topic, the node, the cluster, the static
- * configuration and the default.
+ * Returns the value of a topic key and its source. The order of precedence is topic, node, cluster-wide default, static
+ * config, built-in default.
  */
 export function topicValue(
   name: string,
@@ -93,12 +93,12 @@ function scaled(text: string, factor: number): string {
   return String(Number(text) * factor);
 }
 
-/** A broker may have any negative time for "no limit", a topic only -1. */
+/** A broker key accepts any negative time as "unlimited", but a topic key accepts only -1. */
 function withoutLimit(text: string): string {
   return /^\s*-0*[1-9][0-9]*\s*$/.test(text) ? '-1' : text;
 }
 
-/** Bounds values that mean "never" or "no limit" to the safe integers, so that adding to them does not overflow. */
+/** Clamps values that mean "never" or "unlimited" to the safe integer range, so that arithmetic on them stays exact. */
 function bounded(value: number): number {
   return Math.min(value, Number.MAX_SAFE_INTEGER);
 }
@@ -112,7 +112,7 @@ function reader(overrides: ReadonlyMap<string, string>, config: BrokerConfig, dy
     try {
       return parseValue(row, text);
     } catch (error) {
-      // Another version has accepted an invalid override. The topic uses the value of the next layer.
+      // Another version has stored an invalid value. Fall back to the next layer.
       if (source === ConfigSource.TOPIC) return reader(new Map(), config, dynamic)(name);
       if (source < ConfigSource.STATIC_BROKER) return reader(overrides, config, NO_DYNAMIC_CONFIGS)(name);
       if (source === ConfigSource.STATIC_BROKER && row.default !== REQUIRED) return parseValue(row, row.default);
@@ -130,7 +130,7 @@ export function topicConfig(
   const read = reader(overrides, config, dynamic);
   const number = (name: NamesOf<TopicValues, number>): number => bounded(read(name));
   const policies = read('cleanup.policy');
-  // The active segment is never cleaned, so that it has to be closed in time.
+  // The active segment is never compacted, so it must roll within max.compaction.lag.ms.
   const isCompacted = policies.includes('compact');
   const retentionMs = number('retention.ms');
   return {
@@ -164,7 +164,7 @@ export function topicConfig(
   };
 }
 
-/** The overrides as Kafka logs them when it makes a log, in the order of their names. */
+/** Formats the overrides, sorted by name, as Kafka logs them when it creates a log. */
 export function overridesText(overrides: ReadonlyMap<string, string> = new Map()): string {
   const shown = [...overrides]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -1,4 +1,4 @@
-/** The checks that key rows refer to, each with Kafka's message. */
+/** The validators that the key tables use. Each fails with Kafka's message. */
 import { isoDurationMs } from '../base/iso-duration.ts';
 import { ConfigError, invalidValue } from './config-error.ts';
 import type { ConfigValue, Validator } from './config-key.ts';
@@ -44,12 +44,12 @@ export const nonNull: Validator = (name, value) => {
 
 export interface ListRules {
   readonly of?: readonly string[];
-  /** Whether an empty list is refused. */
+  /** Whether the list must have at least one entry. */
   readonly filled?: boolean;
   readonly nullable?: boolean;
 }
 
-/** Checks a list, which may not have empty entries. */
+/** Validates a list. Empty entries are rejected. */
 export function list(rules: ListRules = {}): Validator {
   const { of: allowed = [], filled = false, nullable = false } = rules;
   const entry = allowed.length === 0 ? null : oneOf(...allowed);
@@ -77,7 +77,7 @@ export const gzipLevel: Validator = (name, value, text) => {
   }
 };
 
-/** `[partitionId]:[brokerId],…` or `*`. */
+/** Accepts `[partitionId]:[brokerId],…` or `*`. */
 export const throttledReplicas: Validator = (name, value, text) => {
   const entries = value as readonly string[];
   const ok = entries.every((entry) => /^[0-9]+:[0-9]+$/.test(entry));
@@ -89,7 +89,7 @@ export const throttledReplicas: Validator = (name, value, text) => {
   );
 };
 
-/** ISO-8601 durations as `by_duration:` accepts them, which have no years and months. */
+/** The ISO-8601 durations that `by_duration:` accepts: no years or months. */
 const DURATION = /^[+-]?P(?=.)([+-]?[0-9]+D)?(T(?=.)([+-]?[0-9]+H)?([+-]?[0-9]+M)?([+-]?[0-9]+(\.[0-9]{0,9})?S)?)?$/i;
 
 function offsetReset(words: readonly string[]): Validator {

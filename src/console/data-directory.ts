@@ -1,4 +1,4 @@
-/** The data directory of a node without a properties file, and the log file of a node in the background. */
+/** The default data directory of a node without a properties file, and the log directory of a background node. */
 import { join } from 'node:path';
 
 export function defaultDataDirectory(env: NodeJS.ProcessEnv, home: string): string {

@@ -1,10 +1,10 @@
 /**
  * The Java classes of Kafka's tools, including those of older versions. `kafka-run-class.sh` takes them as arguments,
- * and `jps` and `ps` show them. Each tool has a row, whether or not kts implements it; the command table has those that
- * exist. `kts shims` writes a script for each command with a row.
+ * and `jps` and `ps` show them. Every Kafka tool is listed, whether or not kts implements it. `kts shims` writes a
+ * script for each kts command that is listed here.
  */
 
-/** The classes by the name in `kafka-NAME.sh`, that of Kafka 4 first. */
+/** The classes of each `kafka-NAME.sh` by NAME, with the Kafka 4 class first. */
 const CLASSES: Readonly<Record<string, readonly string[]>> = {
   'server-start': ['kafka.Kafka'],
   storage: ['kafka.tools.StorageTool'],
@@ -50,19 +50,19 @@ const CLASSES: Readonly<Record<string, readonly string[]>> = {
   'streams-application-reset': ['org.apache.kafka.tools.StreamsResetter', 'kafka.tools.StreamsResetter'],
 };
 
-/** The class name that a node has in its command line, so that programs which look for a broker find it. */
+/** The class name in a node's command line, which lets scripts that look for a broker find the node. */
 export const NODE_CLASS = 'kafka.Kafka';
 
-/** The tool that `leader-election` has replaced. */
+/** The tool that `leader-election` replaced. */
 export const PREFERRED_ELECTION_CLASS = 'kafka.admin.PreferredReplicaLeaderElectionCommand';
 
 interface OldClass {
   readonly words: readonly [string, ...string[]];
-  /** Additional arguments that apply when this option is missing. */
+  /** Arguments that are added if the option is missing. */
   readonly without?: { readonly option: string; readonly words: readonly string[] };
 }
 
-/** Classes of Kafka's first versions that correspond to one action of a later tool. */
+/** Classes from early Kafka versions that correspond to one action of a later tool. */
 const OLD_CLASSES: Readonly<Record<string, OldClass>> = {
   'kafka.admin.ListTopicCommand': { words: ['topics', '--list'] },
   'kafka.admin.CreateTopicCommand': { words: ['topics', '--create'] },
@@ -73,7 +73,7 @@ const OLD_CLASSES: Readonly<Record<string, OldClass>> = {
   },
 };
 
-/** `behind` are the arguments after the class. */
+/** Returns the command and arguments that replace an old class. `args` are the arguments after the class name. */
 export function wordsOfOldClass(name: string, behind: readonly string[]): readonly [string, ...string[]] | undefined {
   const old = Object.hasOwn(OLD_CLASSES, name) ? OLD_CLASSES[name] : undefined;
   if (old?.without === undefined) return old?.words;
@@ -82,12 +82,12 @@ export function wordsOfOldClass(name: string, behind: readonly string[]): readon
   return isSaid ? old.words : [...old.words, ...words];
 }
 
-/** The tool of a class; undefined when the class is not one of Kafka's tools. */
+/** Returns the tool that a class implements, or undefined if the class is not a Kafka tool. */
 export function toolOfClass(name: string): string | undefined {
   return Object.keys(CLASSES).find((tool) => CLASSES[tool]?.includes(name));
 }
 
-/** The class of Kafka 4 for a tool; undefined when Kafka has no such tool. */
+/** Returns the Kafka 4 class of a tool, or undefined if Kafka has no such tool. */
 export function classOfTool(tool: string): string | undefined {
   return Object.hasOwn(CLASSES, tool) ? CLASSES[tool]?.[0] : undefined;
 }

@@ -1,7 +1,7 @@
-/** What Kafka has as frameworks for Java, and kts has not: each is answered with what to use instead. */
+/** Kafka's Java frameworks that kts does not provide, each with an alternative to suggest. */
 
 interface JavaProgram {
-  /** The scripts without `.sh`. */
+  /** The script names without `.sh`. */
   readonly scripts: readonly string[];
   readonly classes: readonly string[];
   readonly why: string;
@@ -44,7 +44,7 @@ const PROGRAMS: readonly JavaProgram[] = [
   },
 ];
 
-/** `name` is a script, with or without `.sh`, or a class. */
+/** `name` is a script name, with or without `.sh`, or a class name. */
 export function javaProgram(name: string): Pick<JavaProgram, 'why' | 'instead'> | undefined {
   const plain = name.replace(/^.*\//, '').replace(/\.(?:sh|bat)$/, '');
   return PROGRAMS.find(({ scripts, classes }) => scripts.includes(plain) || classes.includes(name));

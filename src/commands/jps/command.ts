@@ -1,4 +1,4 @@
-/** `kts jps`: lists kts among the Java programs, for scripts that look for a broker there. */
+/** `kts jps`: lists kts processes as if they were Java programs, for scripts that use jps to find a broker. */
 import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 import { javaOptions } from '../../config/sources/java-options.ts';
 import { Command } from '../../console/command.ts';
@@ -27,7 +27,7 @@ export default class Jps extends Command<readonly string[]> {
     return ktsProcesses(ownProcesses()).map((process) => this.#line(process));
   }
 
-  /** jps accepts its options separately or joined. */
+  /** jps accepts its options separately (`-l -m`) or combined (`-lm`). */
   #has(letter: string): boolean {
     return this.options.words.some((word) => /^-[a-zA-Z]+$/.test(word) && word.includes(letter));
   }

@@ -1,12 +1,14 @@
-/** `kts ready`: waits until a broker answers and knows its cluster; for scripts and health checks. Prints nothing. */
-
+/**
+ * `kts ready`: waits until a broker responds with cluster metadata. It prints nothing and is meant for scripts and
+ * health checks.
+ */
 import { parsePeriod } from '../../admin/records/time.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { readyTable } from '../../console/options/server.ts';
+import { readyTable } from './options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parseAddresses } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
@@ -14,7 +16,7 @@ import { describeController, EndpointType } from '../../network/client/describe-
 import { Deadline, pause } from '../../runtime/deadline.ts';
 
 const POLL_MS = 100;
-/** A bare number below this was most likely meant as seconds. */
+/** A timeout without a unit that is below this value was most likely meant as seconds. */
 const SHORT_MS = 100;
 
 export default class Ready extends Command<void> {
@@ -56,7 +58,7 @@ export default class Ready extends Command<void> {
     try {
       const deadline = cluster.deadline(timeoutMs);
       for (let attempt = 0; ; attempt++) {
-        // Once brokers have answered, their number is what matters, not that the last question came too late.
+        // If brokers have already responded, report how many there are instead of the timeout of the last request.
         await cluster.refresh([], { deadline }).catch((error) => {
           if (cluster.metadata.brokers.length === 0) throw error;
         });
@@ -87,7 +89,7 @@ export default class Ready extends Command<void> {
     return { address: target.address, security: () => localNodeSecurity(target, context.runtime) };
   }
 
-  /** For a container with only a controller: waits until it knows the leader of the quorum. */
+  /** Waits until a dedicated controller knows the quorum leader. */
   async #untilQuorum(address: string, timeoutMs: number, security?: ChannelSecurity): Promise<void> {
     const { runtime } = this.context;
     const deadline = new Deadline(runtime, timeoutMs);

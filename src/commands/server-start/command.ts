@@ -1,4 +1,4 @@
-/** `kts server-start`: kafka-server-start.sh when a file is given; without one, a broker for trying things out. */
+/** `kts server-start`: acts as kafka-server-start.sh if a file is given, and otherwise runs a single local broker. */
 
 import { join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
@@ -24,18 +24,18 @@ import { oldBrokerFile } from '../../zookeeper/detect.ts';
 import { DefaultNode } from './default-node.ts';
 import { LogOutput, orDrop } from './log-output.ts';
 
-/** The message of Kafka's script when no file is given. */
+/** The usage message that Kafka's script prints if no file is given. */
 const USAGE = 'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*';
 
 export default class ServerStart extends Command<void> {
   static readonly table: ToolTable = serverStartTable;
-  /** The Java class by which a node in the background is found, and the file for its output. */
+  /** The Java class name that identifies a background node, and the names of its output files. */
   protected readonly nodeClass: string = NODE_CLASS;
   protected readonly outputName: string = 'kafkaServer.out';
   protected readonly logName: string = 'server.log';
   #log: LogOutput | undefined;
 
-  /** Kafka's log goes to stdout, and so do its errors. */
+  /** Kafka writes its log, including errors, to stdout. */
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage' && error.cause === undefined) return { err: `${error.strictText}\n`, exitCode: 1 };
     const text = `${error.exception ?? 'java.lang.RuntimeException'}: ${error.strictText}`;
@@ -100,7 +100,7 @@ export default class ServerStart extends Command<void> {
         startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties }),
       );
     } catch (error) {
-      // The mode determines where the error is printed. The log always contains it.
+      // The mode determines where the error is printed, but the log file always contains it.
       this.#logger('INFO', (line) => log?.write(line)).error('Exiting Kafka due to fatal exception', error);
       throw error;
     } finally {
@@ -108,7 +108,7 @@ export default class ServerStart extends Command<void> {
     }
   }
 
-  /** The node's configuration from the file. Warnings go to the logger. */
+  /** Reads the node's configuration from the file, and logs warnings about it. */
   protected async nodeConfig(
     file: string,
     overrides: ReadonlyMap<string, string>,
@@ -129,7 +129,7 @@ export default class ServerStart extends Command<void> {
       : old.prepareBroker(properties, this.context.runtime, logger);
   }
 
-  /** Kafka's scripts set a directory for the log, whose server.log people search. */
+  /** Opens the log file in LOG_DIR, which Kafka's scripts set and where operators look for server.log. */
   #logFile(): LogFile | undefined {
     const directory = this.context.env['LOG_DIR'];
     if (!directory) return undefined;
@@ -179,7 +179,7 @@ export default class ServerStart extends Command<void> {
     throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
   }
 
-  /** The log of a running node, like Kafka's. */
+  /** Creates the logger of a running node, which writes in Kafka's log format. */
   #nodeLog(file?: LogFile): Logger {
     const log = new LogOutput(this.context.output, file);
     this.#log = log;
@@ -195,7 +195,7 @@ export default class ServerStart extends Command<void> {
     return createLogger({ name: 'kafka.server.KafkaRaftServer', level, nowMs: () => clock.nowMs(), write, flush });
   }
 
-  /** Runs until a signal, or until a failure that the node cannot survive. */
+  /** Runs the node until a signal arrives or a fatal error occurs. */
   async #serve(
     startIt: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<RunningNode>,
   ): Promise<void> {
@@ -210,7 +210,7 @@ export default class ServerStart extends Command<void> {
         ended.resolve(cause instanceof Error ? cause : new Error(causeText(cause)));
       };
       const node = await startIt(onFatal, ended.promise).catch((error: unknown) => {
-        // A stop that was requested during the start needs no error message.
+        // If a stop was requested during startup, the resulting error is not reported.
         if (isAsked) return null;
         throw error;
       });
@@ -225,16 +225,16 @@ export default class ServerStart extends Command<void> {
       this.exitCode = why === 'SIGINT' ? 130 : why === 'SIGTERM' ? 143 : EXIT.failed;
     } finally {
       release();
-      // What is left of the log may fail to be written, which must not become the answer of the command.
+      // A failure to flush the rest of the log must not change the command's result.
       this.#log?.flush();
     }
   }
 
-  /** Runs the same command again as a detached process, which programs that look for a broker can find. */
+  /** Restarts this command as a detached process that scripts can recognise as a broker. */
   async #background(file: string | undefined): Promise<void> {
     const { context, options } = this;
     const { startDetached } = await import('../../runtime/node/node-children.ts');
-    // A script reads warnings in the log, whereas a person gets them at once.
+    // In default mode, report an unreadable file now instead of only in the background node's log.
     if (!this.strict && file !== undefined) await readProperties(context, file);
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);
     const dataDirectory = options.value('data-dir') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
@@ -254,7 +254,7 @@ export default class ServerStart extends Command<void> {
     context.output.err(`kts: node ${pid} starts in the background; its log is ${log}\n`);
   }
 
-  /** A note where the node in the background interprets the file in an unexpected way. */
+  /** Returns a notice if the background node will interpret the file in an unexpected way. */
   protected async noteOf(file: string): Promise<string | undefined> {
     return (await oldBrokerFile(await readProperties(this.context, file)))?.brokerNote(file);
   }

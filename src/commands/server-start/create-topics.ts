@@ -1,4 +1,4 @@
-/** Creates the topics that a node should have from its start on. */
+/** Creates the topics that KAFKA_CREATE_TOPICS lists. */
 import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
 import type { CommandContext } from '../../console/command.ts';

@@ -1,4 +1,7 @@
-/** Explains why a node's folder cannot be made or written: what is in the way, its owner, the current user, and what to do. */
+/**
+ * Explains why a node's directory cannot be created or written: the cause, the directory's owner, the current user, and
+ * the fix.
+ */
 import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { refusedFolder } from '../../runtime/write-access.ts';
@@ -6,7 +9,7 @@ import { refusedFolder } from '../../runtime/write-access.ts';
 const REFUSALS: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 'EROFS']);
 const UNMAKEABLE: ReadonlySet<string | undefined> = new Set(['ENOENT', 'EEXIST', 'ENOTDIR']);
 
-/** Other errors are returned unchanged. */
+/** Returns a KtsError for a directory error, and any other error unchanged. */
 export function explainRefusal(error: unknown): unknown {
   const { code, path, syscall } = errnoOf(error);
   if (syscall === 'mkdir' && path !== undefined && UNMAKEABLE.has(code)) {

@@ -1,17 +1,17 @@
 /**
- * Finds the data directory of a node in the container image. People who replace another image by this one keep their
- * volumes, which are mounted at that image's path: the node uses the directory with existing data, else the mounted
+ * Finds the data directory of a node in the container image. Users who switch from another image keep their volumes,
+ * which are mounted at that image's path. The node prefers a directory that already has data, and then a mounted
  * volume.
  */
 
 import { mountPoints } from '../../console/image/mount-points.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
-/** The path of our own image, and the only volume that it declares. Any other mount was made on purpose. */
+/** The only volume that the kts image declares, so any other mount was made on purpose. */
 const OWN = '/var/lib/kts';
 
 interface Place {
-  /** The possible mount points, the inner path first. */
+  /** The possible mount points, innermost first. */
   readonly volumes: readonly string[];
   readonly directory: string;
 }
@@ -21,11 +21,11 @@ const PLACES: readonly Place[] = [
   { volumes: ['/var/lib/kafka/data', '/var/lib/kafka'], directory: '/var/lib/kafka/data' },
   { volumes: ['/tmp/kraft-combined-logs'], directory: '/tmp/kraft-combined-logs' },
   { volumes: ['/tmp/kafka-logs'], directory: '/tmp/kafka-logs' },
-  // wurstmeister's image appends the container's name to the path, so that each container begins without data.
+  // wurstmeister's image appends the container name to this path, so every container there starts without data.
   { volumes: ['/kafka'], directory: '/kafka/kafka-logs' },
 ];
 
-/** Undefined outside of the image's containers. */
+/** Returns undefined outside the image. */
 export function imageDataDirectory(files: Pick<Files, 'statSync' | 'readFileSync'>): string | undefined {
   if (files.statSync(OWN) === null) return undefined;
   const directories = [OWN, ...PLACES.map(({ directory }) => directory)];

@@ -1,9 +1,9 @@
 /**
- * The log of a running node on its output, and in a file besides. A write costs more than a line: the lines of one turn of the
- * loop share it.
+ * Writes the log of a running node to stdout and optionally to a file. Lines from the same event loop turn share one
+ * write, because the system call costs more than formatting.
  *
- * A line that cannot be written is dropped, and the node goes on, as Kafka does: Ctrl-C ends `tee` before the node that writes
- * to it, a closed terminal takes no more lines, and a disk may be full.
+ * As in Kafka, a line that cannot be written is dropped and the node keeps running: Ctrl-C ends `tee` before the node,
+ * a terminal can be closed, and a disk can be full.
  */
 
 import type { Output } from '../../console/output.ts';
@@ -29,17 +29,17 @@ export class LogOutput {
     this.#written.ask();
   }
 
-  /** Writes at once what was kept for the end of the turn. */
+  /** Writes the buffered lines immediately. */
   flush(): void {
     this.#written.now();
   }
 }
 
-/** For a line of the log that is written at once. */
+/** Runs a log write and ignores its failure. */
 export function orDrop(write: () => void): void {
   try {
     write();
   } catch {
-    // Without its log the node still serves its clients, and stops cleanly.
+    // The node can serve clients and stop cleanly without its log.
   }
 }

@@ -1,5 +1,5 @@
 /**
- * `kts server-stop`: a controlled shutdown of the nodes of this user. As in Kafka, arguments without dashes are
+ * `kts server-stop`: starts a controlled shutdown of the current user's nodes. As in Kafka, positional arguments are
  * ignored.
  */
 
@@ -10,7 +10,7 @@ import { type KtsProcess, ktsNodes, nodeArguments } from '../../console/nodes/kt
 import { serverStopTable } from '../../console/options/server.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 
-/** The older name of the id, since the newer one counts for more. */
+/** The default id is given as broker.id, so that an explicit node.id or broker.id overrides it. */
 const DEFAULTS = [
   ['process.roles', 'broker,controller'],
   ['broker.id', '1'],
@@ -58,7 +58,7 @@ export default class ServerStop extends Command<readonly number[]> {
     return nodeId === undefined || Number(properties.get('node.id') ?? properties.get('broker.id')) === nodeId;
   }
 
-  /** The properties of a running node: those of its file and of its command line; none where that cannot be read here. */
+  /** Returns the properties from a running node's file and command line, or an empty map if the file cannot be read. */
   #propertiesOf(node: KtsProcess): Map<string, string> {
     const given = nodeArguments(node, this.context.runtime.files);
     return new Map(given === undefined ? [] : [...DEFAULTS, ...(given.fileProperties ?? []), ...given.overrides]);

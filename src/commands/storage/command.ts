@@ -12,7 +12,7 @@ import { storageTable } from './options.ts';
 
 interface StorageResult {
   readonly lines: readonly string[];
-  /** The result for tables, JSON and other formats. */
+  /** The structured result for tables, JSON and other output formats. */
   readonly shown?: Shown;
 }
 
@@ -21,7 +21,7 @@ const FEATURES = [
   { head: 'LEVEL', key: 'level', right: true },
 ] as const;
 
-/** Files that can be read, but on which writes have no effect. */
+/** Wraps the file system so that reads work and writes are discarded. */
 function readOnly(files: Files): Files {
   const nothing = { value: () => undefined };
   return Object.create(files, { makeDirectorySync: nothing, replaceFileSync: nothing, chmodSync: nothing }) as Files;
@@ -63,13 +63,16 @@ export default class Storage extends Command<StorageResult> {
     const { env, runtime } = this.context;
     const path = this.options.value('config') as string;
     const properties = await readProperties(this.context, path);
-    // A refused configuration is reported with its error.
+    // Validate first, so that an invalid configuration produces its error and no warnings.
     const config = BrokerConfig.from(resolveProviders(properties, { env, files: runtime.files }));
     await warnAboutLiterals(this.context, path, properties);
     return config;
   }
 
-  /** Kafka takes any text; a node with another one than its cluster's finds no controller, and is not told why. */
+  /**
+   * Kafka accepts any string as a cluster id. A node whose id differs from its cluster's never finds a controller and
+   * gives no reason, so default mode rejects whitespace.
+   */
   #clusterId(): string {
     const id = this.options.value('cluster-id') as string;
     if (this.strict || !/\s/.test(id)) return id;
@@ -94,7 +97,7 @@ export default class Storage extends Command<StorageResult> {
     };
     const dryRun = options.has('dry-run');
     const runtime = dryRun ? { ...context.runtime, files: readOnly(context.runtime.files) } : context.runtime;
-    // Lines are printed at once, so that the work before a failure is visible.
+    // Print each line immediately, so that the steps completed before a failure are visible.
     try {
       formatDirectories(runtime, config, format, (line) =>
         this.print(dryRun ? line.replace(/^Formatting /, 'Would format ') : line),
@@ -128,7 +131,7 @@ export default class Storage extends Command<StorageResult> {
     const { metadataVersionOfRelease } = await import('../../server/format/format-features.ts');
     const known = (word: string) => METADATA_VERSIONS.some(({ name, release }) => name === word || release === word);
     if (text !== undefined && !known(text)) {
-      // Only this message includes versions that are not stable yet.
+      // As in Kafka, only this message also lists unstable versions.
       const all = METADATA_VERSIONS.map((version) => version.name).join(', ');
       throw new KtsError(`Unknown metadata.version '${text}'. Supported metadata.version are: ${all}`);
     }

@@ -1,4 +1,4 @@
-/** `storage`: the subcommands of kafka-storage.sh (argparse4j). */
+/** The options of `kts storage`, which follow the subcommands of kafka-storage.sh (argparse4j). */
 import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
 const HELP = flag('--help', 'print this page', { short: '-h' });

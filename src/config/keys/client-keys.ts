@@ -1,4 +1,4 @@
-/** The keys of producers, consumers and admin clients of Kafka, for `--command-config` files and properties. */
+/** The keys of Kafka's producer, consumer and admin client, used for `--command-config` files and client properties. */
 
 import { type ConfigKeys, configKeys, key, REQUIRED, type ValuesOf } from '../config-key.ts';
 import {
@@ -212,7 +212,7 @@ const ADMIN_ROWS = [
 
 export const ADMIN_KEYS: ConfigKeys = configKeys(ADMIN_ROWS);
 
-/** The values of all kinds of clients together. A key that several kinds have is of the same type in each. */
+/** The values of all client types. A key that several client types share has the same type in each. */
 export type ClientKeyValues = ValuesOf<typeof PRODUCER_ROWS> &
   ValuesOf<typeof CONSUMER_ROWS> &
   ValuesOf<typeof ADMIN_ROWS>;

@@ -1,4 +1,6 @@
-/** The keys with which clients of Kafka encrypt and log in. Producers, consumers and admin clients have the same, in this order. */
+/**
+ * The TLS and SASL keys of Kafka's clients. The producer, consumer and admin client define the same keys in this order.
+ */
 import { key } from '../config-key.ts';
 import { between, list, oneOfIgnoringCase } from '../validators.ts';
 

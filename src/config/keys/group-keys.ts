@@ -1,6 +1,6 @@
 /**
- * The keys of a group (KIP-848 and later), the broker keys that give them their defaults, and the keys of a client
- * metrics subscription.
+ * Group keys (KIP-848 and later), the broker keys that provide their defaults, and the keys of client metrics
+ * subscriptions.
  */
 import { type ConfigKeys, configKeys, key } from '../config-key.ts';
 import { atLeast, list, oneOf, shareOffsetReset } from '../validators.ts';

@@ -1,34 +1,37 @@
-/** Decides which keys of a node have no effect in kts, in every notation, in its file and as dynamic configs. */
+/**
+ * Decides whether a broker key has no effect on a node, with or without a listener prefix, as a static or dynamic
+ * config.
+ */
 import type { BrokerConfig } from '../broker-config.ts';
 import { type ConfigKey, canonicalText } from '../config-key.ts';
 import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
 
-/** The keys that can be set for a single listener, as `listener.name.NAME.KEY`. */
+/** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
 const OF_ALL_LISTENERS = ['max.connections', 'max.connection.creation.rate'];
-/** Those that only a listener with log-ins has. */
+/** Keys that can be set only for a SASL listener. */
 const OF_LISTENERS = new Set(['sasl.enabled.mechanisms', 'connections.max.reauth.ms']);
-/** Those that can be set for a SASL mechanism of a listener, as `listener.name.NAME.MECHANISM.KEY`. */
+/** Keys that can be set for one SASL mechanism of a listener, as `listener.name.NAME.MECHANISM.KEY`. */
 const OF_MECHANISMS = new Set(['sasl.jaas.config', 'sasl.server.callback.handler.class', 'connections.max.reauth.ms']);
 
 /**
- * The keys with which a node fetches the tokens that it logs in to other nodes with. They are those of a client, whose rows no
- * start of a node loads.
+ * The keys with which a node retrieves OAuth tokens to authenticate to other nodes. This is a pattern because the
+ * client key tables, which define the same keys, are not loaded at node startup.
  */
 export const OF_TOKENS =
   /^sasl\.(?:login\.(?:callback\.handler\.class|read\.timeout\.ms|refresh\.window\.factor|retry\.backoff\.(?:max\.)?ms)|oauthbearer\.(?:(?:assertion|client\.credentials)\..+|header\.urlencode|jwt\.retriever\.class|scope|token\.endpoint\.url))$/;
 
 const speaksTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
 
-/** Kafka also accepts these keys as dynamic configs. Here they have an effect only in the node's file. */
+/** Kafka also accepts these keys as dynamic configs. kts applies them only from the static configuration. */
 export const ONLY_IN_FILE: ReadonlySet<string> = new Set([
   'listeners',
   'listener.security.protocol.map',
   'config.providers',
 ]);
 
-/** True when a known key is set to something that has no effect here. */
+/** Whether a known key is set to a non-default value that has no effect on this node. */
 export function isIneffective(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined || isDefault(row, text)) return false;
@@ -52,7 +55,7 @@ interface WayToNodes {
   readonly mechanism: string;
 }
 
-/** To the other brokers, and to the controllers. */
+/** Returns the settings of the node's outgoing connections to brokers and to controllers. */
 function waysToNodes(config: BrokerConfig): readonly WayToNodes[] {
   const { interBrokerListenerName: listener, brokerListeners, controllerListenerNames } = config;
   const protocol = brokerListeners.find((one) => one.listener === listener)?.securityProtocol;
@@ -71,12 +74,12 @@ function fetchesTokens(name: string, { listener, protocol, mechanism }: WayToNod
   return !name.startsWith('listener.name.') || name.startsWith(`listener.name.${listener.toLowerCase()}.`);
 }
 
-/** A broker without a controller listener has the keys of one all the same: with them it gets to the controllers. */
+/** A broker without a controller listener still uses that listener's keys to connect to the controllers. */
 function isOfControllers(name: string, { controllerListenerNames }: BrokerConfig): boolean {
   return name.startsWith(`listener.name.${controllerListenerNames[0]?.toLowerCase()}.`);
 }
 
-/** True when a dynamic config has no effect here. */
+/** Whether a dynamic config has no effect on this node. */
 export function isIneffectiveWhileRunning(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined) return true;
@@ -86,9 +89,10 @@ export function isIneffectiveWhileRunning(name: string, text: string, config: Br
 
 function staysAsAtStart(name: string, config: BrokerConfig): boolean {
   const base = withoutListenerPrefix(name);
-  // Listeners take their mechanisms and users as they are bound, as in Kafka.
+  // As in Kafka, a listener reads its SASL mechanisms and users only when it is bound.
   if (ONLY_IN_FILE.has(name) || base.startsWith('sasl.')) return true;
-  // Links to the controllers get new certificates from the listener of that name, which a broker alone does not have.
+  // Controller connections take new certificates from the listener with the same name, which a dedicated broker does
+  // not have.
   return base.startsWith('ssl.') && !config.isController && isOfControllers(name, config);
 }
 

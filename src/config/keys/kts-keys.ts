@@ -1,30 +1,31 @@
-/** Keys that only kts has. DescribeConfigs does not show them, because tools compare its answer with Kafka's. */
+/**
+ * Keys that only kts defines. DescribeConfigs omits their defaults, because tools compare its response with Kafka's.
+ */
 import { type ConfigKeys, configKeys, key, type ValuesOf } from '../config-key.ts';
 import { between } from '../validators.ts';
 
 /**
- * When the connections of a node end and its listener then refuses a new one, the node's process is gone: the node is
- * fenced, or another leader is elected, at once. Without this, as in Kafka, only the session and fetch timeouts detect
- * it.
+ * Treats a node as dead as soon as its connections close and its listener refuses a new one. The node is then fenced,
+ * or another leader is elected, without waiting for the session and fetch timeouts as Kafka does.
  */
 export const FAST_FAILURE_DETECTION = 'kts.fast.failure.detection';
 
 /**
- * The address for `GET /metrics`. Port -1 turns it off, port 0 chooses a free one. Every client that reaches it may
- * read it, so that another host than loopback has to be configured.
+ * The address of `GET /metrics`. Port -1 disables the endpoint, and port 0 picks a free port. The endpoint has no
+ * authentication, so the default host is loopback.
  */
 export const METRICS_PORT = 'kts.metrics.port';
 export const METRICS_HOST = 'kts.metrics.host';
 
 /**
- * The node receives the metrics of clients (KIP-714), for which Kafka needs a plugin. Without it clients are not told that
- * there is such a thing, as in Kafka.
+ * Lets the node receive client metrics (KIP-714), for which Kafka needs a plugin. If disabled, the APIs are not
+ * advertised, as in Kafka without a plugin.
  */
 export const CLIENT_METRICS = 'kts.client.metrics';
 
 /**
- * The node keeps what applications of Kafka Streams tell of their topologies (KIP-1331), for which Kafka needs a plugin. Without it
- * they are not asked, as in Kafka.
+ * Lets the node store the topology descriptions of Kafka Streams applications (KIP-1331), for which Kafka needs a
+ * plugin. If disabled, applications are not asked for them, as in Kafka without a plugin.
  */
 export const TOPOLOGY_DESCRIPTIONS = 'kts.streams.topology.descriptions';
 

@@ -1,13 +1,13 @@
 /**
- * TLS and SASL as librdkafka's clients (Python, Go, Node, kcat) name them. They are taken for Kafka's own keys, so that a
- * configuration that works there works here.
+ * Translates the TLS and SASL keys of librdkafka clients (Python, Go, Node.js, kcat) to Kafka's keys, so that their
+ * configurations work unchanged.
  */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
 import { ConfigError } from '../config-error.ts';
 import type { Properties } from '../config-values.ts';
 
-/** The login modules by mechanism: librdkafka has no JAAS text. */
+/** librdkafka has no JAAS config, so the login module is derived from the mechanism. */
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 
@@ -39,9 +39,9 @@ function readPem(key: string, path: string, files: PemFiles): string {
   });
 }
 
-/** The same map when there is nothing to take over. Kafka's own keys count first. */
+/** Returns the same map if there is nothing to translate. Kafka's own keys take precedence. */
 export function withLibrdkafkaKeys(given: Properties, files: PemFiles): Properties {
-  // No host names are checked; Java leaves the value empty for that.
+  // librdkafka disables hostname verification with `none`; Java uses an empty value.
   const isUnchecked = given.get(HOST_CHECK) === 'none';
   if (!isUnchecked && ![...given.keys()].some((name) => FOREIGN.test(name))) return given;
   const keys = new Map([...given].filter(([name]) => !FOREIGN.test(name)));

@@ -1,6 +1,6 @@
 /**
- * `host.name`, `port` and their advertised counterparts, with which brokers configured their only listener before
- * `listeners` existed.
+ * `host.name`, `port` and their advertised counterparts, which configured a broker's only listener before `listeners`
+ * existed.
  */
 import type { Properties } from '../config-values.ts';
 
@@ -11,7 +11,7 @@ export function namesOldListener(properties: Properties): boolean {
   return OLD_LISTENER_KEYS.some((key) => properties.has(key));
 }
 
-/** Converts the host and port, which have keys of their own, to the listener that they describe. */
+/** Replaces the old host and port keys with the equivalent `listeners` and `advertised.listeners`. */
 export function addListeners(converted: Map<string, string>): void {
   const [host = '', port = DEFAULT_PORT, advertisedHost, advertisedPort] = OLD_LISTENER_KEYS.map((key) => {
     const text = converted.get(key)?.trim();

@@ -1,6 +1,6 @@
 /**
- * The keys of a topic, and the broker keys that give each its default. The first broker key that is set counts, and its
- * value times `factor` is the topic's value (hours and minutes become milliseconds).
+ * Topic keys, and the broker keys that provide their defaults. The first broker key that is set applies, multiplied by
+ * `factor` to convert hours and minutes to milliseconds.
  */
 import { type ConfigKeys, configKeys, key, type ValuesOf } from '../config-key.ts';
 import { atLeast, between, gzipLevel, list, oneOf, throttledReplicas } from '../validators.ts';

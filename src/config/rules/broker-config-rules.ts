@@ -1,4 +1,4 @@
-/** Rules over several keys together: those of KafkaConfig, with its messages, and the limits of kts itself. */
+/** Constraints that involve several keys: those of KafkaConfig, with its messages, and the limits of kts itself. */
 import type { BrokerConfig } from '../broker-config.ts';
 import { ConfigError, ILLEGAL_ARGUMENT, requireConfig } from '../config-error.ts';
 import type { Endpoint } from '../listeners.ts';
@@ -88,7 +88,7 @@ function checkControllerListeners(config: BrokerConfig): void {
   );
 }
 
-/** Kafka's broker does not start with these, and nodes have run with them here. */
+/** Kafka rejects these values. kts only warns, so that existing nodes keep starting. */
 export function logWarnings(config: BrokerConfig): string[] {
   const warnings: string[] = [];
   if (config['log.cleaner.threads'] === 0) {
@@ -102,7 +102,7 @@ export function logWarnings(config: BrokerConfig): string[] {
 
 const isEverywhere = ({ host }: Endpoint): boolean => host === '0.0.0.0';
 
-/** Kafka refuses it, and nodes have run with it here. */
+/** Kafka rejects this address. kts only warns, so that existing nodes keep starting. */
 export function listenerWarnings(config: BrokerConfig): string[] {
   if (!config.advertisedControllerListeners.some(isEverywhere)) return [];
   return ['advertised.listeners has 0.0.0.0 for controllers: other nodes that are told of it connect to themselves'];

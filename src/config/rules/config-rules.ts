@@ -1,6 +1,6 @@
 /**
- * Checks the configs of topics, brokers, groups and client metrics subscriptions. Every refusal is a KafkaError with
- * the code and message of Kafka's controller.
+ * Validates the configs of topics, brokers, groups and client metrics subscriptions. Every failure is a KafkaError with
+ * the code and message that Kafka's controller returns.
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { assignorNames } from '../assignors.ts';
@@ -27,7 +27,7 @@ import { checkThreadCounts, refuseReconfiguration } from './thread-counts.ts';
 const INVALID_CONFIG = 40;
 const INVALID_REQUEST = 42;
 
-/** ConfigResource types on the wire. */
+/** The ConfigResource type ids of the wire protocol. */
 const TOPIC = 2;
 const BROKER = 4;
 const CLIENT_METRICS = 16;
@@ -37,7 +37,7 @@ type Overrides = ReadonlyMap<string, string>;
 
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name';
 
-/** The broker keys that bound a group's key. */
+/** Which of the minimum and maximum broker keys limit a group key. */
 type Bounds = 'both' | 'min' | 'max';
 
 const GROUP_BOUNDS: readonly (readonly [string, Bounds])[] = [
@@ -87,13 +87,13 @@ export class ConfigRules {
   readonly #config: BrokerConfig;
   readonly #checkListeners: (config: BrokerConfig) => void;
 
-  /** `checkListeners` throws a ConfigError when the listeners of this node could not go on with a configuration. */
+  /** `checkListeners` throws a ConfigError if this node's listeners cannot apply a configuration. */
   constructor(config: BrokerConfig, checkListeners: (config: BrokerConfig) => void = () => {}) {
     this.#config = config;
     this.#checkListeners = checkListeners;
   }
 
-  /** `overrides` holds all overrides that the topic would have after the change. */
+  /** `overrides` are all the overrides that the topic would have after the change. */
   checkTopic(overrides: Overrides): void {
     refuseUnknown(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
     invalidConfig(() => this.#parseTopic(overrides), INVALID_CONFIG);
@@ -148,7 +148,7 @@ export class ConfigRules {
     for (const pattern of listEntries(overrides.get('match'))) checkClientPattern(pattern);
   }
 
-  /** Refuses values that this node cannot apply at run time, or at all. Values that were already there may stay. */
+  /** Rejects new values that this node cannot apply at run time. Unchanged values are not checked. */
   checkAltered(before: Overrides, after: Overrides): void {
     for (const [name, text] of after) {
       if (before.get(name) === text) continue;
@@ -160,8 +160,8 @@ export class ConfigRules {
       }
       const unapplied = unappliedRestriction(name, text, this.#config);
       if (unapplied !== undefined) throw new KafkaError(INVALID_REQUEST, unapplied.message);
-      // A limit of 0 in the file may be intended. Set by a request, it would also refuse the connection that could undo
-      // it.
+      // A limit of 0 may be intended in the file. As a dynamic config, it would also block the connection needed to
+      // undo it.
       if (withoutListenerPrefix(name) === 'max.connections' && Number(text) === 0) {
         refuseReconfiguration(`Invalid max.connections ${text.trim()}`);
       }
@@ -169,8 +169,8 @@ export class ConfigRules {
   }
 
   /**
-   * Checks dynamic broker configs before they go to the controller. `perBroker` is true for one node, false for all
-   * brokers. As in Kafka, unknown names are allowed, since a plugin may use them.
+   * Validates dynamic broker configs before they are sent to the controller. `perBroker` is false for cluster-wide
+   * defaults. As in Kafka, unknown names are allowed, because a plugin may use them.
    */
   checkBroker(overrides: Overrides, perBroker: boolean): void {
     const names = [...overrides.keys()];
@@ -199,7 +199,7 @@ export class ConfigRules {
     }, INVALID_REQUEST);
   }
 
-  /** Checks the configuration that all dynamic configs of a node together lead to. */
+  /** Validates the configuration that results from all of this node's dynamic configs. */
   checkReconfiguration(before: DynamicBrokerConfigs, after: DynamicBrokerConfigs): void {
     invalidConfig(() => {
       const next = mergedConfigs(this.#config, after);
@@ -213,7 +213,7 @@ export class ConfigRules {
     return rowOf(type, name)?.type === 'LIST';
   }
 
-  /** The value to which APPEND and SUBTRACT apply when there is no override; null without a default. */
+  /** Returns the value that APPEND and SUBTRACT start from if there is no override, or null if there is no default. */
   defaultOf(type: number, name: string): string | null {
     if (type === TOPIC) {
       return topicValue(name, new Map(), this.#config, { node: new Map(), cluster: new Map() }).text;
@@ -223,13 +223,13 @@ export class ConfigRules {
     return typeof fallback === 'string' ? fallback : null;
   }
 
-  /** Passwords and unknown keys, whose values are never shown. */
+  /** Whether the value must be hidden, which applies to passwords and unknown keys. */
   isSensitive(type: number, name: string): boolean {
     const row = rowOf(type, name);
     return row === undefined || row.type === 'PASSWORD';
   }
 
-  /** All topic configs with their values and sources, as CreateTopics answers them. */
+  /** Returns all topic configs with their values and sources, for a CreateTopics response. */
   effectiveTopicConfigs(layers: DynamicBrokerConfigs & { readonly topic: Overrides }): readonly {
     readonly name: string;
     readonly value: string | null;
@@ -245,7 +245,7 @@ export class ConfigRules {
       });
   }
 
-  /** Parses the overrides in the order of definition, so that the first invalid value is the one that Kafka names. */
+  /** Parses the overrides in definition order, so that the same invalid value is reported as in Kafka. */
   #parseTopic(overrides: Overrides): void {
     for (const row of TOPIC_KEYS.values()) {
       const text = overrides.get(row.name);
@@ -306,7 +306,7 @@ function listEntries(text: string | undefined): readonly string[] {
   return text === undefined || text.trim() === '' ? [] : text.trim().split(/\s*,\s*/);
 }
 
-/** `client_id=pattern`; the pattern is a regular expression. */
+/** Validates an entry such as `client_id=REGEX`. */
 function checkClientPattern(pattern: string): void {
   const parts = pattern.split('=');
   const [name, expression] = parts as [string, string | undefined];

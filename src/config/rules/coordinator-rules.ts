@@ -1,6 +1,6 @@
 /**
- * The rules of the coordinators over several keys together, in Kafka's order and with its messages. Those that kts has not always
- * had are not demanded, since nodes run that break them: the log tells of these when a node starts.
+ * Constraints between coordinator keys, checked in Kafka's order and with Kafka's messages. Constraints that earlier
+ * kts releases did not check produce only a startup warning, so that existing nodes keep starting.
  */
 import { assignorNames, unknownAssignors } from '../assignors.ts';
 import type { BrokerNumberKey, BrokerValues } from '../broker-config.ts';
@@ -62,7 +62,7 @@ function refuse(message: string, hint?: string): never {
   throw new ConfigError(message, { exception: ILLEGAL_ARGUMENT, ...(hint === undefined ? {} : { hint }) });
 }
 
-/** What is wrong with the values, one message for each rule. */
+/** Returns a message for each violated rule. */
 function broken(rules: readonly Rule[], values: Values): string[] {
   return rules
     .filter(([one, relation, other]) => !HOLDS[relation](values[one], values[other]))
@@ -87,7 +87,7 @@ export function checkCoordinatorConfig(values: BrokerValues): void {
   }
 }
 
-/** What a node starts with, though Kafka refuses it. */
+/** Returns warnings for values that kts accepts although Kafka rejects them. */
 export function coordinatorWarnings(values: Values): string[] {
   return [
     ...broken(EXPECTED, values).map((message) => `${message}: Apache Kafka does not start with these values`),

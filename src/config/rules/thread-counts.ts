@@ -1,6 +1,6 @@
 /**
- * In Kafka a thread pool can be resized to between half and twice its size. kts has no such pools, but refuses the same
- * changes, because the next node that reads these configs may be Kafka's.
+ * Kafka lets a thread pool be resized to between half and twice its current size. kts has no such pools but applies the
+ * same limits, because an Apache Kafka node may read these configs later.
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { BrokerConfig } from '../broker-config.ts';
@@ -38,8 +38,8 @@ function checkPool(name: string, current: number, count: number): void {
 }
 
 /**
- * Refuses a change that a running node cannot make. Like Kafka, the message contains the exception in the place of the
- * value.
+ * Rejects a change that a running node cannot apply. As in Kafka, the message has the exception where the value would
+ * be.
  */
 export function refuseReconfiguration(message: string): never {
   throw new KafkaError(

@@ -1,10 +1,10 @@
 /**
- * `config.providers`: values that are kept elsewhere, written as `${provider:[path:]key}` (KIP-297). kts has Kafka's
- * own providers: environment variables, properties files, and directories with a file for each value. A variable of a
- * provider of another class, or without one, is refused; a provider that no value asks does no harm.
+ * Resolves `${provider:[path:]key}` references through `config.providers` (KIP-297). kts implements Kafka's built-in
+ * providers: environment variables, properties files, and directories with one file per value. A provider with another
+ * class, or without a class, is an error only if a value refers to it.
  *
- * Kafka leaves a variable in place when its provider has no value for it, and then uses `${env:DATA}` as the name of a
- * directory or as a password. Here that is an error which names the variable.
+ * If a provider has no value for a reference, Kafka leaves the text unchanged and then uses `${env:DATA}` as a
+ * directory name or password. kts fails with an error that names the reference.
  */
 import { isAbsolute, join, normalize, sep } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
@@ -20,7 +20,7 @@ export interface ProviderWorld {
 const PROVIDERS = 'config.providers';
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
-/** Returns the value of a key; undefined when there is none. */
+/** Returns the value of a key, or undefined if the provider has none. */
 type Provider = (path: string, key: string) => string | undefined;
 type Params = (name: string) => string | undefined;
 
@@ -30,9 +30,7 @@ const CLASSES: Readonly<Record<string, (params: Params, world: ProviderWorld) =>
   'org.apache.kafka.common.config.provider.DirectoryConfigProvider': directoryProvider,
 };
 
-/**
- * Returns the properties with all variables of known providers replaced. Without a provider it returns the same map.
- */
+/** Replaces all references to declared providers. Returns the same map if no provider is declared. */
 export function resolveProviders(given: Properties, world: ProviderWorld): Properties {
   const names = given.get(PROVIDERS)?.trim() ?? '';
   if (names === '') return given;
@@ -44,7 +42,7 @@ export function resolveProviders(given: Properties, world: ProviderWorld): Prope
       name,
       text.replace(VARIABLE, (variable: string, provider: string, path: string | undefined, key: string) => {
         const find = providers.get(provider);
-        // The braces may have another meaning than a variable.
+        // Without a provider of that name, the text may not be meant as a reference.
         if (find === undefined) return variable;
         const value = find(path ?? '', key);
         if (value !== undefined) return value;
@@ -94,7 +92,7 @@ function fileProvider(params: Params, { files }: ProviderWorld): Provider {
   const isAllowed = allowedPaths(params, files);
   return (path, key) => {
     if (path === '' || !isAllowed(path)) return undefined;
-    // Kafka reads these as UTF-8, where its own files are ISO-8859-1.
+    // Kafka reads provider files as UTF-8, unlike its own configuration files, which are ISO-8859-1.
     return parseProperties(read(files, path, `Could not read properties from file ${path}`)).get(key);
   };
 }
@@ -103,7 +101,7 @@ function directoryProvider(params: Params, { files }: ProviderWorld): Provider {
   const isAllowed = allowedPaths(params, files);
   return (path, key) => {
     const file = join(path, key);
-    // The key is the name of a file in that directory, and must not lead out of it.
+    // The key must name a file directly in the directory, so that it cannot escape from it.
     if (path === '' || key !== file.slice(file.lastIndexOf(sep) + 1) || !isAllowed(path)) return undefined;
     const stat = files.statSync(file);
     if (stat === null || stat.isDirectory) return undefined;
@@ -119,7 +117,7 @@ function read(files: ProviderWorld['files'], path: string, failure: string): str
   }
 }
 
-/** The provider's `allowed.paths`; without it every path is allowed. */
+/** Returns a check for the provider's `allowed.paths`. If the parameter is not set, every path is allowed. */
 function allowedPaths(params: Params, files: ProviderWorld['files']): (path: string) => boolean {
   const given = params('allowed.paths') ?? '';
   if (given === '') return () => true;

@@ -1,26 +1,28 @@
 /**
- * Variables of wurstmeister's image that hold a shell command whose output is the value, such as a host name that only
- * the machine knows or an id that only the orchestrator knows. The commands come from the node's environment and run
- * with the node's rights.
+ * Variables of wurstmeister's image that hold a shell command whose output is the value, such as a host name or broker
+ * id that is known only at run time. The commands come from the node's environment and run with the node's permissions.
  */
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Other variables can refer to the output of these, as `_{HOSTNAME_COMMAND}`. */
+/** Other variables can include the output of these commands, as in `_{HOSTNAME_COMMAND}`. */
 const QUOTED = ['HOSTNAME_COMMAND', 'PORT_COMMAND'] as const;
-/** The variable that the output of each command sets, unless the environment sets it. */
+/** Each command, the variable that its output sets, and other variables that make the command unnecessary. */
 const VALUES = [
   ['BROKER_ID_COMMAND', 'KAFKA_BROKER_ID', []],
   ['RACK_COMMAND', 'KAFKA_BROKER_RACK', []],
   ['HOSTNAME_COMMAND', 'KAFKA_ADVERTISED_HOST_NAME', ['KAFKA_ADVERTISED_LISTENERS']],
 ] as const;
 
-/** True when the environment configures a node and uses commands for it. */
+/** Whether the environment configures a node and has a command variable. */
 export function hasCommands(env: Environment): boolean {
   const isCommand = [...QUOTED, ...VALUES.map(([name]) => name)].some((name) => env[name]);
   return isCommand && Object.keys(env).some((name) => name.startsWith('KAFKA_'));
 }
 
-/** The environment with the output of its commands filled in. `run` gets the variable and the command. */
+/**
+ * Returns the environment with the output of its commands substituted. `run` receives the variable name and the
+ * command.
+ */
 export function withCommandValues(env: Environment, run: (name: string, command: string) => string): Environment {
   const outputs = new Map<string, string>();
   const outputOf = (name: string): string => {

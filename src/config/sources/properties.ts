@@ -1,8 +1,7 @@
 /**
- * Java's properties syntax in full, as java.util.Properties reads it: `=`, `:` or blanks between key and value, comments
- * by `#` and `!`, lines continued by an odd number of backslashes, `\uXXXX` and the other escapes. Bytes are ISO-8859-1,
- * as Kafka reads its files, unless they begin as UTF-8 or UTF-16 that says so. A later line wins over an earlier one with the
- * same key.
+ * Parses and writes the syntax of java.util.Properties: `=`, `:` or whitespace between key and value, `#` and `!`
+ * comments, lines continued by an odd number of backslashes, and escapes such as `\uXXXX`. As in Kafka, bytes are read
+ * as ISO-8859-1, unless they start with a UTF-8 or UTF-16 byte order mark. If a key is repeated, the last value wins.
  */
 import { decodeText } from '../../base/text-encoding.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../config-error.ts';
@@ -10,7 +9,7 @@ import { ConfigError, ILLEGAL_ARGUMENT } from '../config-error.ts';
 const BLANKS = ' \t\f';
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', f: '\f' };
 
-/** Parses the bytes of a file, or a text. */
+/** Parses a string or the bytes of a file. Throws a ConfigError. */
 export function parseProperties(text: string | Uint8Array): Map<string, string> {
   const whole = typeof text === 'string' ? text.replace(/^\uFEFF/, '') : decodeText(text, 'latin1');
   const properties = new Map<string, string>();
@@ -24,14 +23,17 @@ export function parseProperties(text: string | Uint8Array): Map<string, string> 
 
 const CUT_PEM = /^-----BEGIN [A-Z0-9 ]+-----\s*$/;
 
-/** Each further line of the PEM would be a key of its own, and a private key would be shown among the unknown ones. */
+/**
+ * Without this error, each further line of the PEM would become a key, and the unknown-key warnings would print the
+ * private key.
+ */
 function cutPem(key: string): ConfigError {
   return new ConfigError(`${key} has only the first line of its PEM: a value ends with its line`, {
     hint: String.raw`end each of its lines but the last with \n\ or name its file in ssl.keystore.location or ssl.truststore.location`,
   });
 }
 
-/** The logical lines: continued lines are joined, and leading blanks, blank lines and comments are removed. */
+/** Joins continued lines, and removes leading whitespace, blank lines and comments. */
 function* logicalLines(text: string): Generator<string> {
   let pending: string | null = null;
   for (const natural of text.split(/\r\n|\r|\n/)) {
@@ -60,7 +62,7 @@ function isContinued(line: string): boolean {
   return backslashes % 2 === 1;
 }
 
-/** The key ends at the first separator that is not escaped; blanks around one `=` or `:` belong to neither side. */
+/** The key ends at the first unescaped separator. Whitespace around a single `=` or `:` is dropped. */
 function splitLine(line: string): [string, string] {
   let end = 0;
   while (end < line.length) {
@@ -116,7 +118,7 @@ function unescaped(text: string, key?: string): string {
   return plain;
 }
 
-/** Lines of `key=value` that parse back to the same, `comment` lines above them. */
+/** Formats `key=value` lines that parse back to the same entries, preceded by an optional comment. */
 export function formatProperties(properties: Iterable<readonly [string, string]>, comment?: string): string {
   let text = '';
   if (comment !== undefined) for (const line of comment.split('\n')) text += `#${line}\n`;

@@ -1,12 +1,13 @@
 /**
- * The image's entry point is kts, but people pass it commands that they passed to another image before: `bash -c '…'`,
- * `/opt/kafka/bin/kafka-storage.sh random-uuid`. Such a command is run instead of kts.
+ * The image's entry point is kts, but compose files pass it commands that were written for other images, such as `bash
+ * -c '…'` or `/opt/kafka/bin/kafka-storage.sh random-uuid`. Such a command is run instead of kts.
  */
 import { becomeProgram, findProgram } from '../../runtime/node/node-children.ts';
 import { classOfTool } from '../java-classes.ts';
 
 /**
- * Returns the exit code. Undefined when there is no such program, or when its name is that of a Kafka tool (`groups`).
+ * Runs the program and returns its exit code. Returns undefined if there is no such program, or if the name is also a
+ * Kafka tool, such as `groups`.
  */
 export function runForeign(typed: string, words: readonly string[], env: NodeJS.ProcessEnv): number | undefined {
   if (typed.startsWith('-') || classOfTool(typed) !== undefined) return undefined;
@@ -14,7 +15,10 @@ export function runForeign(typed: string, words: readonly string[], env: NodeJS.
   return program === null ? undefined : becomeProgram(program, words, env);
 }
 
-/** Recognises Kafka's scripts by their path in any image: `/opt/kafka_2.13-2.8.1/bin/kafka-topics.sh`. */
+/**
+ * Resolves a program name. Kafka's scripts are found under any image's path, such as
+ * `/opt/kafka_2.13-2.8.1/bin/kafka-topics.sh`.
+ */
 function programOf(typed: string, path: string): string | null {
   const slash = typed.lastIndexOf('/');
   const name = typed.slice(slash + 1);

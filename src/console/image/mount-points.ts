@@ -1,9 +1,9 @@
-/** Lists the volumes, folders and single files of the host that are mounted into this container. */
+/** Lists the volumes, directories and files that are mounted into this container. */
 import type { Files } from '../../runtime/runtime.ts';
 
 /**
- * The path is the fifth column of each line. Blanks are written as \040, but none of the paths that are looked for has
- * any.
+ * The mount point is the fifth field of each line. Spaces are escaped as \040, but none of the paths of interest
+ * contains one.
  */
 export function mountPoints(files: Pick<Files, 'readFileSync'>): ReadonlySet<string> {
   try {

@@ -7,9 +7,9 @@ import type { Files } from '../../runtime/runtime.ts';
 import { mountPoints } from './mount-points.ts';
 
 const NAME = 'server.properties';
-/** The folders of Apache's and Bitnami's images, which are empty in ours. */
+/** The configuration directories of Apache's and Bitnami's images, which are empty in the kts image. */
 const FOLDERS = ['/mnt/shared/config', '/bitnami/kafka/config'];
-/** This folder contains files of the image itself, which a node does not read by default. */
+/** This directory holds the image's sample files, so it is read only if something is mounted there. */
 const OF_IMAGE = '/opt/kafka/config';
 
 export interface MountedConfig {

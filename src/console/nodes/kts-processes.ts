@@ -1,6 +1,6 @@
 /**
- * Finds the user's processes that run kts, and their tools, by their command lines, as other programs find Kafka's. A
- * program that only has kts among its arguments (a shell, an editor, grep) does not count.
+ * Finds the current user's kts processes by their command lines, in the way that scripts find Kafka's. A program that
+ * merely has kts among its arguments, such as a shell, an editor or grep, is not included.
  */
 import { basename, resolve } from 'node:path';
 import { parseProperties } from '../../config/sources/properties.ts';
@@ -11,20 +11,20 @@ import { classOfTool, toolOfClass } from '../java-classes.ts';
 
 export interface KtsProcess {
   readonly pid: number;
-  /** The name of Kafka's tool; `server-start` is a node. */
+  /** The name of the Kafka tool; `server-start` for a node. */
   readonly tool: string;
-  /** The arguments after the tool's name. */
+  /** The arguments after the tool name. */
   readonly words: readonly string[];
 }
 
-/** The names of Node's executable, including the one that nodes show in `ps`. */
+/** The names of the Node.js executable. A node shows itself as `java` in `ps`. */
 const PROGRAM = /^(?:node|nodejs|java)(?:\.exe)?$/;
 const SCRIPT = /^kts(?:\.js)?$/;
 
 function asKts({ pid, words }: OtherProcess): KtsProcess | undefined {
   if (!PROGRAM.test(basename(words[0] ?? ''))) return undefined;
   const script = words.findIndex((word, at) => at > 0 && SCRIPT.test(basename(word)));
-  // Only options of Node, with or without a value, can stand before the script.
+  // Only Node.js options and their values may precede the script.
   const isScript = words.slice(1, script).every((word, at) => word.startsWith('-') || words[at]?.startsWith('-'));
   const name = words[script + 1];
   if (script < 0 || !isScript || name === undefined) return undefined;
@@ -32,7 +32,7 @@ function asKts({ pid, words }: OtherProcess): KtsProcess | undefined {
   return tool === undefined ? undefined : { pid, tool, words: words.slice(script + 2) };
 }
 
-/** The processes that run a tool of Kafka. A process that only starts a node in the background is left out. */
+/** Returns the processes that run a Kafka tool, except those that are only launching a background node. */
 export function ktsProcesses(all: readonly OtherProcess[]): KtsProcess[] {
   return all.flatMap((process) => {
     const found = asKts(process);

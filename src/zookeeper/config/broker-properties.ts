@@ -1,7 +1,7 @@
 /**
- * A broker's properties from ZooKeeper's time as those of a KRaft node. `zookeeper.connect` names the quorum: the node is
- * only a broker where controllers answer there, and its own controller where it is alone. Keys that only ZooKeeper or its
- * protocol had are left out; whatever else stands in the file is kept, and means what it always meant.
+ * Converts a ZooKeeper-era broker's properties to those of a KRaft node. `zookeeper.connect` names the quorum: if
+ * controllers respond there, the node is only a broker, and otherwise it is also its own controller. ZooKeeper-specific
+ * keys are removed, and all other keys keep their meaning.
  */
 
 import { nearestWord } from '../../base/nearest.ts';
@@ -15,14 +15,14 @@ import { CONNECT, plainKey } from './copied-properties.ts';
 
 export interface ConvertedConfig {
   readonly properties: Map<string, string>;
-  /** What was done, in one line. */
+  /** A one-line description of the conversion. */
   readonly note: string;
 }
 
-/** The first id that ZooKeeper's brokers gave themselves. */
+/** The first broker id that ZooKeeper-era brokers generated. */
 export const FIRST_GENERATED_ID = 1001;
 
-/** Settings for a cluster of one broker, because the defaults need three. */
+/** Settings for a single-broker cluster. Kafka's defaults require three brokers. */
 const ALONE: readonly (readonly [string, string])[] = [
   ['offsets.topic.replication.factor', '1'],
   ['transaction.state.log.replication.factor', '1'],
@@ -31,46 +31,46 @@ const ALONE: readonly (readonly [string, string])[] = [
   ['share.coordinator.state.topic.min.isr', '1'],
 ];
 
-/** True also when the key is mistyped. */
+/** Whether the properties have `zookeeper.connect`, even if it is misspelt, and no `process.roles`. */
 export function isZookeeperConfig(properties: Properties): boolean {
   const keys = [...properties.keys()].map(plainKey);
   return !keys.includes('process.roles') && keys.some((key) => nearestWord(key, [CONNECT]) !== undefined);
 }
 
-/** The key that contains the node's id; undefined when the broker was to generate one. */
+/** Returns the key that holds the node's id, or undefined if the id should be generated. */
 function idKey(properties: Properties): string | undefined {
   return ['node.id', 'broker.id'].find((key) => properties.has(key) && !isGenerated(properties.get(key)));
 }
 
-/** True for -1, an empty value, and text that is not a number. */
+/** True for -1, an empty value, or a value that is not a number. */
 function isGenerated(id: string | undefined): boolean {
   return id === undefined || !/^\s*\d+\s*$/.test(id);
 }
 
-/** An invalid value in the place of the id; undefined when the file has an id, or leaves it to the broker. */
+/** Returns the `key=value` entry of an invalid id, or undefined if the id is valid or should be generated. */
 export function brokenId(properties: Properties): string | undefined {
   if (idKey(properties) !== undefined) return undefined;
   const key = ['node.id', 'broker.id'].find((name) => !/^(?:-1)?$/.test(properties.get(name) ?? ''));
   return key === undefined ? undefined : `${key}=${properties.get(key)}`;
 }
 
-/** The broker's id in the file; null when the broker was to generate one. */
+/** Returns the broker id in the file, or null if it should be generated. */
 export function givenId(properties: Properties): string | null {
   const key = idKey(properties);
   return key === undefined ? null : (properties.get(key) as string).trim();
 }
 
-/** The properties of the broker itself, which do not depend on where its controllers are. */
+/** Converts the properties that do not depend on where the controllers are. */
 function brokerPart(properties: Properties, id: string): Map<string, string> {
   const converted = new Map([...properties].filter(([key]) => !KEYS_BEFORE_KAFKA_4.test(key)));
-  // Two different ids are refused later, as in any file.
+  // If node.id and broker.id differ, BrokerConfig rejects them later.
   if (isGenerated(converted.get('broker.id'))) converted.delete('broker.id');
   converted.set('node.id', id);
   addListeners(converted);
   return converted;
 }
 
-/** A name for the controllers' listener that no listener of the file has. */
+/** Configures a controller listener name that the file does not use yet, and returns it. */
 function controllerName(converted: Map<string, string>): string {
   const listeners = converted.get('listeners') as string;
   const names = new Set(listeners.split(',').map((text) => text.split('://')[0]?.trim().toUpperCase()));
@@ -89,7 +89,7 @@ function origin(properties: Properties): string {
   return key === undefined ? '' : ` from ${key}`;
 }
 
-/** The properties of a node with its own controller, which listens at ZooKeeper's address. */
+/** Converts to a combined node whose controller listens on ZooKeeper's address. */
 export function aloneFromZookeeper(properties: Properties, id: string, own: HostAndPort): ConvertedConfig {
   const converted = brokerPart(properties, id);
   const name = controllerName(converted);
@@ -106,7 +106,7 @@ export function aloneFromZookeeper(properties: Properties, id: string, own: Host
   };
 }
 
-/** The properties of a node that is only a broker, with the controllers at those addresses. */
+/** Converts to a dedicated broker that uses the controllers at the given addresses. */
 export function brokerFromZookeeper(
   properties: Properties,
   id: string,

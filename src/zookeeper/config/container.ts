@@ -1,6 +1,6 @@
 /**
- * The environment of a container that names a ZooKeeper. No other container runs a controller for it, so that its own
- * node gets one. The controller also listens at ZooKeeper's port, for tools that look for it there.
+ * Adapts the environment of a container that names a ZooKeeper. No other container runs a KRaft controller, so the node
+ * gets its own. That controller also listens on ZooKeeper's port, for tools that expect to find it there.
  */
 import type { Properties } from '../../config/config-values.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
