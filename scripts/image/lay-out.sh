@@ -1,13 +1,13 @@
 #!/bin/sh
-# Lays out the image: sh lay-out.sh USER, as root, with kts on the path. People change the name of the image and keep the
-# rest of their compose file, so the folders, scripts and files of the images that they come from are here: Apache's,
-# Confluent's, Bitnami's and wurstmeister's.
+# Creates the image's directories and scripts. Run as root, with kts on the PATH: sh lay-out.sh USER
+# Users change only the image name in their compose files, so the paths of the Apache, Confluent, Bitnami and
+# wurstmeister images all have to exist.
 set -eu
 user=$1
 here=$(cd "$(dirname "$0")" && pwd)
 
-# What is written to or mounted. A new volume takes over the owner of the folder that it covers. Group 0 may write too:
-# some platforms choose the user themselves, and leave it that group.
+# Directories that are written to or mounted. A new volume inherits the owner of its mount point. Group 0 can write too,
+# because some platforms run the container as an arbitrary user in that group.
 owned='/var/lib/kts /var/lib/kafka/data /var/lib/zookeeper/data /var/lib/zookeeper/log /bitnami/kafka/data
   /bitnami/kafka/config /kafka /tmp/kraft-combined-logs /tmp/kafka-logs /usr/logs /opt/kafka /etc/kafka/docker
   /etc/kafka/secrets /etc/confluent/docker /mnt/shared/config /home/appuser /docker-entrypoint-initdb.d'
@@ -16,7 +16,7 @@ mkdir -p $owned /opt/kafka/logs /opt/kafka/config/kraft /opt/kafka/config/certs 
 kts shims /opt/kafka/bin >/dev/null
 for script in /opt/kafka/bin/*; do ln -sf "$script" "/usr/bin/${script##*/}"; done
 ln -sfn /opt/kafka /opt/bitnami/kafka
-# What health checks and start scripts call besides Kafka's scripts; a real one stays.
+# Other programs that health checks and start scripts call. An existing program is kept.
 for name in nc cub; do [ -e "/usr/bin/$name" ] || install -m 755 "$here/bin/$name" /usr/bin/; done
 
 cp "$here"/config/* /opt/kafka/config/

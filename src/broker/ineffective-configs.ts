@@ -7,7 +7,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ConfigKeys } from '../config/config-key.ts';
 import { compatibleConfigs } from '../config/config-layers.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from '../config/keys/group-keys.ts';
-import { isIneffectiveWhileRunning } from '../config/keys/ineffective-keys.ts';
+import { isIneffectiveDynamicConfig } from '../config/keys/ineffective-keys.ts';
 import { CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
 import { TOPIC_KEYS } from '../config/keys/topic-keys.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
@@ -71,7 +71,7 @@ export class IneffectiveConfigs {
 
   #isIneffective({ type, name: of }: ConfigResource, name: string, text: string): boolean {
     if (type === BROKER) {
-      return this.#appliesToThisNode({ type, name: of }) && isIneffectiveWhileRunning(name, text, this.#config);
+      return this.#appliesToThisNode({ type, name: of }) && isIneffectiveDynamicConfig(name, text, this.#config);
     }
     const row = KINDS.get(type)?.[1].get(name);
     const hasEffect = row?.effect && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);

@@ -1,6 +1,5 @@
 /** All option tables, for help and completion, which need them without running a command. */
 
-import { readyTable, serverStartTable, serverStopTable } from '../console/options/server.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import { aclsTable } from './acls/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
@@ -33,8 +32,11 @@ import { metadataQuorumTable } from './metadata-quorum/options.ts';
 import { metadataShellTable } from './metadata-shell/options.ts';
 import { producerPerfTestTable } from './producer-perf-test/options.ts';
 import { profileTable } from './profile/options.ts';
+import { readyTable } from './ready/options.ts';
 import { reassignPartitionsTable } from './reassign-partitions/options.ts';
 import { replicaVerificationTable } from './replica-verification/options.ts';
+import { serverStartTable } from './server-start/options.ts';
+import { serverStopTable } from './server-stop/options.ts';
 import { shareConsumerPerfTestTable } from './share-consumer-perf-test/options.ts';
 import { shareGroupsTable } from './share-groups/options.ts';
 import { shimsTable } from './shims/options.ts';

@@ -9,26 +9,26 @@ import { ConfigValues, type Properties } from './config-values.ts';
 import { BROKER_KEYS, type KafkaBrokerValues } from './keys/broker-keys.ts';
 import {
   FAST_FAILURE_DETECTION,
+  KTS_BROKER_KEYS,
+  type KtsBrokerValues,
   METRICS_HOST,
   METRICS_PORT,
-  OWN_BROKER_KEYS,
-  type OwnBrokerValues,
 } from './keys/kts-keys.ts';
 import {
   type Endpoint,
   isSecurityProtocol,
   type ProtocolMap,
-  pairsOf,
   parseEndpoints,
   parseProtocolMap,
+  splitList,
 } from './listeners.ts';
 import { type HostAndPort, parseBootstrapServers, parseVoters, type QuorumVoter } from './quorum-voters.ts';
 import { checkBrokerConfig } from './rules/broker-config-rules.ts';
 import { checkCoordinatorConfig } from './rules/coordinator-rules.ts';
 
-const ALL_KEYS: ConfigKeys = new Map([...BROKER_KEYS, ...OWN_BROKER_KEYS]);
+const ALL_KEYS: ConfigKeys = new Map([...BROKER_KEYS, ...KTS_BROKER_KEYS]);
 
-export type BrokerValues = KafkaBrokerValues & OwnBrokerValues;
+export type BrokerValues = KafkaBrokerValues & KtsBrokerValues;
 export type BrokerNumberKey = NamesOf<BrokerValues, number>;
 
 /**
@@ -290,7 +290,7 @@ function controllerProtocol(
   if (unknown !== undefined && listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')) {
     throw new ConfigError(
       `Controller listener with name ${unknown} defined in controller.listener.names not found in listener.security.protocol.map  (an explicit security mapping for each controller listener is required if listener.security.protocol.map is non-empty, or if there are security protocols other than PLAINTEXT in use)`,
-      { hint: `add ${unknown} to it with the protocol that the controllers have, such as ${unknown}:SSL` },
+      { hint: `add ${unknown} to the map with the controllers' protocol, such as ${unknown}:SSL` },
     );
   }
   return protocols.get(first) ?? 'PLAINTEXT';
@@ -312,7 +312,7 @@ function interBrokerListener(values: BrokerValues, given: Properties, protocols:
 /** Parses `address:count,…`. An address may contain colons. */
 function parseOverrides(text: string): ReadonlyMap<string, number> {
   const overrides = new Map<string, number>();
-  for (const entry of pairsOf(text)) {
+  for (const entry of splitList(text)) {
     const colon = entry.lastIndexOf(':');
     if (colon < 0) {
       throw new ConfigError(
@@ -324,7 +324,7 @@ function parseOverrides(text: string): ReadonlyMap<string, number> {
     if (!/^[+-]?[0-9]+$/.test(count)) {
       throw new ConfigError(`For input string: "${count}"`, {
         exception: 'java.lang.NumberFormatException',
-        hint: `max.connections.per.ip.overrides wants a number behind ${entry.slice(0, colon)}:`,
+        hint: `max.connections.per.ip.overrides needs a number after ${entry.slice(0, colon)}:`,
       });
     }
     overrides.set(entry.slice(0, colon).trim(), Number(count));

@@ -40,7 +40,7 @@ export function describeLoggers(logger: Logger, names: readonly string[] | null)
 /** Applies the changes atomically: if one is invalid, none is applied. */
 export function alterLoggers(logger: Logger, changes: readonly LoggerChange[], validateOnly: boolean): void {
   const { levels } = logger;
-  if (levels === undefined) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'This node writes no log.');
+  if (levels === undefined) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'This node has no configurable loggers.');
   for (const change of changes) checkChange(levels, change);
   if (validateOnly) return;
   for (const { name, value, configOperation } of changes) {

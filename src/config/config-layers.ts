@@ -3,7 +3,7 @@ import { BrokerConfig } from './broker-config.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigKey, parseValue } from './config-key.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
-import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
+import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
 
 export interface DynamicBrokerConfigs {
   /** The per-broker configs of this node. */
@@ -16,7 +16,7 @@ export const NO_DYNAMIC_CONFIGS: DynamicBrokerConfigs = { node: new Map(), clust
 
 /** Returns the definition of a broker key, ignoring a listener prefix. */
 export function brokerKey(name: string): ConfigKey | undefined {
-  const row = BROKER_KEYS.get(name) ?? DYNAMIC_BROKER_KEYS.get(name) ?? OWN_BROKER_KEYS.get(name);
+  const row = BROKER_KEYS.get(name) ?? DYNAMIC_BROKER_KEYS.get(name) ?? KTS_BROKER_KEYS.get(name);
   return row ?? BROKER_KEYS.get(withoutListenerPrefix(name));
 }
 
@@ -125,7 +125,7 @@ interface CompatibleConfigs {
 function mergedOneByOne(config: BrokerConfig, dynamic: DynamicBrokerConfigs): CompatibleConfigs {
   const taken = { node: new Map<string, string>(), cluster: new Map<string, string>() };
   let waiting = (['node', 'cluster'] as const).flatMap((layer) =>
-    [...dynamic[layer]].map(([name, value]) => ({ layer, name, value, refusal: '' })),
+    [...dynamic[layer]].map(([name, value]) => ({ layer, name, value, reason: '' })),
   );
   let current = config;
   for (let before = Number.POSITIVE_INFINITY; waiting.length < before; ) {
@@ -139,11 +139,11 @@ function mergedOneByOne(config: BrokerConfig, dynamic: DynamicBrokerConfigs): Co
         return [];
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
-        return [{ ...one, refusal: error.message }];
+        return [{ ...one, reason: error.message }];
       }
     });
   }
-  return { config: current, excluded: new Map(waiting.map(({ name, refusal }) => [name, refusal])) };
+  return { config: current, excluded: new Map(waiting.map(({ name, reason }) => [name, reason])) };
 }
 
 /** Applies all dynamic configs. Throws a ConfigError if individually valid values conflict. */

@@ -9,7 +9,7 @@ import { brokerKey } from './config-layers.ts';
 import type { Properties } from './config-values.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
-import { OWN_BROKER_KEYS } from './keys/kts-keys.ts';
+import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
 import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
 import { isSecretKey } from './keys/secret-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
@@ -37,24 +37,24 @@ export const KEYS_BEFORE_KAFKA_4 =
   /^(zookeeper\.|zk\.|inter\.broker\.protocol\.version$|log\.message\.format\.version$|control\.plane\.)/;
 
 /** Reports only the keys in `explicit`, so that automatically added defaults produce no warnings. */
-export function configReport(config: BrokerConfig, asked: Properties = config.values.given): ConfigReport {
+export function configReport(config: BrokerConfig, explicit: Properties = config.values.given): ConfigReport {
   const withoutEffect: string[] = [];
   const unknown: { name: string; nearest: string | undefined }[] = [];
-  const given = [...config.values.given].filter(([name]) => asked.has(name));
+  const given = [...config.values.given].filter(([name]) => explicit.has(name));
   // Unknown keys are excluded, because a misspelt key may hold a password.
   const known = given.filter(([name]) => brokerKey(name) !== undefined || AUTHORIZER_KEYS.has(name));
   const warnings = [...literalValues(known), ...config.values.repeatedEntries()];
-  for (const name of [...config.values.given.keys()].filter((key) => asked.has(key)).sort()) {
+  for (const name of [...config.values.given.keys()].filter((key) => explicit.has(key)).sort()) {
     const row = brokerKey(name);
     if (row !== undefined) {
       const text = config.values.given.get(name) as string;
       // An unsupported restriction stops the start, so it needs no warning.
-      const isKept = unsupportedRestriction(name, text, config) === undefined;
-      if (isKept && isIneffective(name, text, config)) withoutEffect.push(name);
+      const isEnforceable = unsupportedRestriction(name, text, config) === undefined;
+      if (isEnforceable && isIneffective(name, text, config)) withoutEffect.push(name);
     } else if (AUTHORIZER_KEYS.has(name)) {
       if (config['authorizer.class.name'] === '') withoutEffect.push(name);
     } else if (KEYS_BEFORE_KAFKA_4.test(name)) {
-      warnings.push(`${name} has no meaning since Kafka 4: kts does not use ZooKeeper`);
+      warnings.push(`${name} is ignored: it was removed in Kafka 4 together with ZooKeeper`);
     } else if (!PLUGIN_PREFIX.test(name)) {
       unknown.push({ name, nearest: nearestKey(name) });
     }
@@ -64,7 +64,7 @@ export function configReport(config: BrokerConfig, asked: Properties = config.va
       `unknown configuration ${name} is ignored${nearest === undefined ? '' : `; did you mean ${nearest}?`}`,
     );
   }
-  if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts so far: ${withoutEffect.join(', ')}`);
+  if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts: ${withoutEffect.join(', ')}`);
   if (config.isBroker)
     warnings.push(...heartbeatWarning(config), ...coordinatorWarnings(config), ...logWarnings(config));
   warnings.push(...listenerWarnings(config), ...clientAuthWarnings(config));
@@ -92,7 +92,7 @@ function clientAuthWarnings(config: BrokerConfig): string[] {
 function nearestKey(name: string): string | undefined {
   // After typos, the most common mistake is a topic key in the node's file.
   if (TOPIC_KEYS.has(name)) return BROKER_KEYS.has(`log.${name}`) ? `log.${name}` : undefined;
-  return nearestWord(name, [...BROKER_KEYS.keys(), ...DYNAMIC_BROKER_KEYS.keys(), ...OWN_BROKER_KEYS.keys()]);
+  return nearestWord(name, [...BROKER_KEYS.keys(), ...DYNAMIC_BROKER_KEYS.keys(), ...KTS_BROKER_KEYS.keys()]);
 }
 
 function heartbeatWarning(config: BrokerConfig): string[] {

@@ -69,7 +69,7 @@ function isSensitive(row: ConfigKey | undefined): boolean {
  * Formats the value as Kafka prints it. An unparsable value, which another version may have stored, is returned
  * unchanged.
  */
-function shown(row: ConfigKey | undefined, text: string | null): string | null {
+function displayValue(row: ConfigKey | undefined, text: string | null): string | null {
   if (text === null || row === undefined || isSensitive(row)) return null;
   try {
     return canonicalText(row, text);
@@ -104,7 +104,7 @@ function brokerChain(name: string, context: DescribeContext, sensitive: boolean)
 }
 
 /** Returns the broker keys that provide the default of a topic key. */
-function behind(name: string): readonly string[] {
+function topicSynonyms(name: string): readonly string[] {
   return (TOPIC_SYNONYMS.get(name) ?? []).map((synonym) => synonym.name);
 }
 
@@ -126,19 +126,21 @@ function entry(parts: EntryParts, context: DescribeContext): DescribedConfig {
     isSensitive: isSensitive(row),
     synonyms: context.includeSynonyms ? chain : [],
     configType: row === undefined ? 0 : TYPE_CODES[row.type],
-    documentation: context.includeDocumentation ? documentationOf(withoutListenerPrefix(name), behind(name)) : null,
+    documentation: context.includeDocumentation
+      ? documentationOf(withoutListenerPrefix(name), topicSynonyms(name))
+      : null,
   };
 }
 
 /** Returns a filter for the requested names; null selects all keys. */
-function wanted(names: readonly string[] | null): (name: string) => boolean {
+function nameFilter(names: readonly string[] | null): (name: string) => boolean {
   if (names === null) return () => true;
   const set = new Set(names);
   return (name) => set.has(name);
 }
 
 /** Returns the keys of a response to a request for all keys. */
-function described(keys: ReadonlyMap<string, ConfigKey>, overrides: Overrides): ConfigKey[] {
+function visibleKeys(keys: ReadonlyMap<string, ConfigKey>, overrides: Overrides): ConfigKey[] {
   const shownKeys = [...keys.values()].filter((row) => !row.internal || overrides.has(row.name));
   return inSetOrder(shownKeys, (row) => row.name);
 }
@@ -149,10 +151,10 @@ export function describeTopicConfigs(
   context: DescribeContext,
 ): DescribedConfig[] {
   const { config, dynamic } = context;
-  return described(TOPIC_KEYS, overrides)
-    .filter((row) => wanted(names)(row.name))
+  return visibleKeys(TOPIC_KEYS, overrides)
+    .filter((row) => nameFilter(names)(row.name))
     .map((row) => {
-      const value = shown(row, topicValue(row.name, overrides, config, dynamic).text);
+      const value = displayValue(row, topicValue(row.name, overrides, config, dynamic).text);
       const synonym = TOPIC_SYNONYMS.get(row.name)?.[0]?.name;
       const chain = synonym === undefined ? [] : brokerChain(synonym, context, isSensitive(row));
       if (overrides.has(row.name)) chain.unshift({ name: row.name, value, source: ConfigSource.TOPIC });
@@ -169,7 +171,7 @@ function unknownFirst(names: readonly string[]): string[] {
 /** Describes every defined key of this node, and any unknown key that is set. */
 export function describeBrokerConfigs(names: readonly string[] | null, context: DescribeContext): DescribedConfig[] {
   const current = withDynamicConfigs(context.config, context.dynamic);
-  const isWanted = wanted(names);
+  const isWanted = nameFilter(names);
   const all = new Set<string>();
   for (const row of BROKER_KEYS.values()) if (!row.internal) all.add(row.name);
   for (const given of [current.values.given, context.dynamic.cluster, context.dynamic.node]) {
@@ -181,7 +183,7 @@ export function describeBrokerConfigs(names: readonly string[] | null, context: 
     const text = BROKER_KEYS.has(name)
       ? current.values.canonical(name)
       : (context.dynamic.node.get(name) ?? context.dynamic.cluster.get(name) ?? current.values.given.get(name) ?? null);
-    const value = BROKER_KEYS.has(name) && !isSensitive(row) ? text : shown(row, text);
+    const value = BROKER_KEYS.has(name) && !isSensitive(row) ? text : displayValue(row, text);
     const chain = brokerChain(name, context, isSensitive(row));
     return entry({ name, row, value, chain, readOnly: (row?.update ?? 'read-only') === 'read-only' }, context);
   });
@@ -193,14 +195,14 @@ export function describeDefaultBrokerConfigs(
   context: DescribeContext,
 ): DescribedConfig[] {
   return [...context.dynamic.cluster]
-    .filter(([name]) => wanted(names)(name))
+    .filter(([name]) => nameFilter(names)(name))
     .map(([name, text]) => {
       const row = brokerKey(name);
       const chain = brokerChain(name, context, isSensitive(row)).filter(
         ({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER,
       );
       const readOnly = (row?.update ?? 'read-only') === 'read-only';
-      return entry({ name, row, value: shown(row, text), chain, readOnly }, context);
+      return entry({ name, row, value: displayValue(row, text), chain, readOnly }, context);
     });
 }
 
@@ -210,12 +212,12 @@ export function describeGroupConfigs(
   context: DescribeContext,
 ): DescribedConfig[] {
   const current = withDynamicConfigs(context.config, context.dynamic);
-  return described(GROUP_KEYS, overrides)
-    .filter((row) => wanted(names)(row.name))
+  return visibleKeys(GROUP_KEYS, overrides)
+    .filter((row) => nameFilter(names)(row.name))
     .map((row) => {
       const synonym = GROUP_SYNONYMS.get(row.name);
       const inherited = synonym === undefined ? defaultText(row) : current.values.canonical(synonym);
-      const value = shown(row, overrides.get(row.name) ?? inherited);
+      const value = displayValue(row, overrides.get(row.name) ?? inherited);
       const chain =
         synonym === undefined
           ? [{ name: row.name, value: inherited, source: ConfigSource.DEFAULT }]
@@ -230,10 +232,10 @@ export function describeClientMetricsConfigs(
   names: readonly string[] | null,
   context: DescribeContext,
 ): DescribedConfig[] {
-  return described(CLIENT_METRICS_KEYS, overrides)
-    .filter((row) => wanted(names)(row.name))
+  return visibleKeys(CLIENT_METRICS_KEYS, overrides)
+    .filter((row) => nameFilter(names)(row.name))
     .map((row) => {
-      const value = shown(row, overrides.get(row.name) ?? defaultText(row));
+      const value = displayValue(row, overrides.get(row.name) ?? defaultText(row));
       const chain = overrides.has(row.name) ? [{ name: row.name, value, source: ConfigSource.CLIENT_METRICS }] : [];
       return entry({ name: row.name, row, value, chain, readOnly: false }, context);
     });

@@ -28,7 +28,7 @@ export function isSecurityProtocol(text: string): text is SecurityProtocol {
 }
 
 /** Splits a comma-separated list such as `a:b,c:d`. As in Java, trailing commas are ignored. */
-export function pairsOf(text: string): readonly string[] {
+export function splitList(text: string): readonly string[] {
   const whole = text.trim().replace(/(?:\s*,)+$/, '');
   return whole === '' ? [] : whole.split(/\s*,\s*/);
 }
@@ -37,12 +37,12 @@ export function pairsOf(text: string): readonly string[] {
 export function parseProtocolMap(text: string): ProtocolMap {
   const name = 'listener.security.protocol.map';
   const map = new Map<string, SecurityProtocol>();
-  for (const entry of pairsOf(text)) {
+  for (const entry of splitList(text)) {
     const colon = entry.lastIndexOf(':');
     if (colon < 0) {
       throw new ConfigError(`Error parsing configuration property '${name}': begin 0, end -1, length ${entry.length}`, {
         exception: ILLEGAL_ARGUMENT,
-        hint: `write it as LISTENER:PROTOCOL, for instance ${entry}:PLAINTEXT`,
+        hint: `write it as LISTENER:PROTOCOL, for example ${entry}:PLAINTEXT`,
       });
     }
     const protocol = entry.slice(colon + 1).trim();
@@ -123,9 +123,9 @@ export function parseEndpoints(
 
 function endpointHint(message: string): string {
   if (message.startsWith('Unable to parse'))
-    return 'write it as NAME://host:port, for instance PLAINTEXT://localhost:9092';
+    return 'write it as NAME://host:port, for example PLAINTEXT://localhost:9092';
   if (message.startsWith('No security'))
-    return 'add the name to listener.security.protocol.map, for instance NAME:PLAINTEXT';
+    return 'add the name to listener.security.protocol.map, for example NAME:PLAINTEXT';
   return 'give every listener its own name and port';
 }
 

@@ -92,10 +92,10 @@ export const throttledReplicas: Validator = (name, value, text) => {
 /** The ISO-8601 durations that `by_duration:` accepts: no years or months. */
 const DURATION = /^[+-]?P(?=.)([+-]?[0-9]+D)?(T(?=.)([+-]?[0-9]+H)?([+-]?[0-9]+M)?([+-]?[0-9]+(\.[0-9]{0,9})?S)?)?$/i;
 
-function offsetReset(words: readonly string[]): Validator {
+function offsetReset(strategies: readonly string[]): Validator {
   return (name, value: ConfigValue, text) => {
     if (typeof value === 'string') {
-      if (words.includes(value)) return;
+      if (strategies.includes(value)) return;
       if (value.startsWith('by_duration:')) {
         const duration = value.slice('by_duration:'.length);
         if (DURATION.test(duration) && isoDurationMs(duration) >= 0) return;
@@ -104,7 +104,7 @@ function offsetReset(words: readonly string[]): Validator {
     throw invalidValue(
       name,
       text,
-      `Invalid value \`${text}\` for configuration ${name}. The value must be either '${words.join("', '")}' or of the format 'by_duration:<PnDTnHnMn.nS>'.`,
+      `Invalid value \`${text}\` for configuration ${name}. The value must be either '${strategies.join("', '")}' or of the format 'by_duration:<PnDTnHnMn.nS>'.`,
     );
   };
 }

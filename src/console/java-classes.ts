@@ -74,12 +74,12 @@ const OLD_CLASSES: Readonly<Record<string, OldClass>> = {
 };
 
 /** Returns the command and arguments that replace an old class. `args` are the arguments after the class name. */
-export function wordsOfOldClass(name: string, behind: readonly string[]): readonly [string, ...string[]] | undefined {
+export function commandOfOldClass(name: string, args: readonly string[]): readonly [string, ...string[]] | undefined {
   const old = Object.hasOwn(OLD_CLASSES, name) ? OLD_CLASSES[name] : undefined;
   if (old?.without === undefined) return old?.words;
   const { option, words } = old.without;
-  const isSaid = behind.some((word) => word.replace(/^--?/, '').replace(/=.*$/s, '') === option);
-  return isSaid ? old.words : [...old.words, ...words];
+  const hasOption = args.some((arg) => arg.replace(/^--?/, '').replace(/=.*$/s, '') === option);
+  return hasOption ? old.words : [...old.words, ...words];
 }
 
 /** Returns the tool that a class implements, or undefined if the class is not a Kafka tool. */

@@ -16,14 +16,15 @@ const PROGRAMS: readonly JavaProgram[] = [
       'org.apache.kafka.connect.cli.ConnectStandalone',
       'org.apache.kafka.tools.ConnectPluginPath',
     ],
-    why: 'Kafka Connect runs plugins written in Java, and is no part of kts',
-    instead: "Apache Kafka's Connect works with these brokers; kts import and kts export move files without it",
+    why: 'Kafka Connect runs Java plugins and is not part of kts',
+    instead:
+      "Apache Kafka's Connect works with these brokers; to move files in and out of topics, use kts import and kts export",
   },
   {
     scripts: ['connect-mirror-maker', 'kafka-mirror-maker', 'mirror-maker'],
     classes: ['org.apache.kafka.connect.mirror.MirrorMaker', 'kafka.tools.MirrorMaker'],
-    why: 'MirrorMaker is a part of Kafka Connect, and none of kts',
-    instead: 'kts copy copies topics, also from one cluster to another',
+    why: 'MirrorMaker is built on Kafka Connect and is not part of kts',
+    instead: 'use kts copy to copy topics within or between clusters',
   },
   {
     scripts: ['trogdor'],
@@ -33,14 +34,14 @@ const PROGRAMS: readonly JavaProgram[] = [
       'org.apache.kafka.trogdor.coordinator.Coordinator',
       'org.apache.kafka.trogdor.coordinator.CoordinatorClient',
     ],
-    why: 'Trogdor tests Apache Kafka itself, and is no part of kts',
-    instead: 'kts producer-perf-test, kts consumer-perf-test and kts e2e-latency measure brokers',
+    why: "Trogdor is Apache Kafka's own test framework and is not part of kts",
+    instead: 'for load tests, use kts producer-perf-test, kts consumer-perf-test or kts e2e-latency',
   },
   {
     scripts: ['kafka-jmx', 'jmx'],
     classes: ['org.apache.kafka.tools.JmxTool', 'kafka.tools.JmxTool'],
-    why: 'a node of kts has no JMX',
-    instead: 'with kts.metrics.port it serves the same metrics at http://HOST:PORT/metrics',
+    why: 'JMX is not supported by kts',
+    instead: 'set kts.metrics.port to get the same metrics at http://HOST:PORT/metrics',
   },
 ];
 

@@ -103,10 +103,10 @@ async function commandOfClass(
   javaClass: string,
   remaining: readonly string[],
 ): Promise<readonly [string, ...string[]]> {
-  const { wordsOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
+  const { commandOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
   const tool = toolOfClass(javaClass);
   if (tool !== undefined && Object.hasOwn(COMMANDS, tool)) return [tool];
-  const old = wordsOfOldClass(javaClass, remaining);
+  const old = commandOfOldClass(javaClass, remaining);
   if (old !== undefined) return old;
   const { javaProgram } = await import('../console/java-programs.ts');
   // The name is a script or a file rather than a class, or a Java program that has its own explanation.

@@ -209,7 +209,7 @@ describe('a dry run', () => {
     expect(dry.stdout).toContain(`Would format dynamic metadata voter directory ${logDir}`);
     expect(await kts(`storage info -c ${config}`)).toMatchObject({ exitCode: 1 });
     const withWords = ['storage', 'format', '--standalone', '-t', 'Cluster ID: abc', '-c', config];
-    expect((await runTool(withWords)).stderr).toContain("'Cluster ID: abc' is no id of a cluster");
+    expect((await runTool(withWords)).stderr).toContain("'Cluster ID: abc' is not a valid cluster id");
     expect(await kts(format)).toMatchObject({ exitCode: 0 });
     expect(JSON.parse((await kts(`storage info -c ${config} --output json`)).stdout)).toMatchObject({
       directories: [logDir],

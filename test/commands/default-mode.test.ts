@@ -177,7 +177,10 @@ describe('ready', () => {
 
   it('explains the unit of a bare number', async () => {
     const run = await kts('ready --timeout 5 --bootstrap-server 127.0.0.1:1');
-    expect(run).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('--timeout 5 is 5 ms; 5s are seconds') });
+    expect(run).toMatchObject({
+      exitCode: 5,
+      stderr: expect.stringContaining('--timeout 5 means 5 ms; write 5s for seconds'),
+    });
   });
 
   it('waits for the requested number of brokers', async () => {

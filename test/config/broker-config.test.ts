@@ -1,4 +1,4 @@
-/** Configurations and what the KafkaConfig of Kafka 4.3.1 or 4.4.0 says to each. */
+/** Compares BrokerConfig with the recorded results of KafkaConfig in Kafka 4.3.1 and 4.4.0. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { assignorNames } from '../../src/config/assignors.ts';
@@ -22,9 +22,9 @@ const CASES = JSON.parse(
   readFileSync(new URL('./facts/broker-config-cases.json', import.meta.url), 'utf8'),
 ) as readonly Case[];
 
-/** Java classes cannot be loaded here, so Kafka's refusals of unknown ones have no counterpart. */
+/** kts cannot load Java classes, so Kafka's errors for unknown classes have no counterpart. */
 const JAVA_ONLY = ['principal.builder.class=com.x.Y', 'group.consumer.assignors=nope'];
-/** Nodes have run with these. The log tells of the first two; the last one does no harm. */
+/** Earlier releases accepted these. The first two produce a warning, and the last is harmless. */
 const TOLD = ['controller advertised zero', 'controller alone advertised zero'];
 const TAKEN = [...JAVA_ONLY, ...TOLD, 'controller inter.broker.listener.name=CONTROLLER'];
 
@@ -42,7 +42,7 @@ function errorOf(properties: Case['properties']): unknown {
 
 describe('BrokerConfig', () => {
   it.each(CASES.filter((each) => each.error !== null && !TAKEN.includes(each.name)))(
-    'refuses $name as Kafka does',
+    'rejects $name as Kafka does',
     ({ properties, error }) => {
       const thrown = errorOf(properties);
       expect(thrown).toBeInstanceOf(ConfigError);
@@ -51,7 +51,7 @@ describe('BrokerConfig', () => {
     },
   );
 
-  it.each(TOLD)('tells of "%s"', (name) => {
+  it.each(TOLD)('warns about "%s"', (name) => {
     const properties = CASES.find((each) => each.name === name)?.properties ?? {};
     const { warnings } = configReport(BrokerConfig.from(new Map(Object.entries(properties))));
     expect(warnings.filter((line) => line.includes('0.0.0.0'))).toHaveLength(1);
@@ -70,56 +70,56 @@ it.each([
   ['log.cleaner.threads', '0'],
   ['log.flush.interval.ms', '-1'],
   ['log.flush.scheduler.interval.ms', '-1'],
-])('tells of %s=%s, with which Kafka does not start', (key, value) => {
+])('warns about %s=%s, which Kafka rejects', (key, value) => {
   const warningsWith = (text: string) => configReport(BrokerConfig.from(new Map([...NODE, [key, text]]))).warnings;
   expect(warningsWith(value)).toEqual([expect.stringContaining(key.replace('scheduler.', ''))]);
   expect(warningsWith('1')).toEqual([]);
 });
 
-describe('settings of the coordinators', () => {
+describe('coordinator settings', () => {
   const warningsFor = (properties: Case['properties']): readonly string[] =>
     configReport(BrokerConfig.from(new Map([...NODE, ...Object.entries(properties)]))).warnings;
 
-  /** In the words of Kafka 4.4.0, which refuses them. Nodes have run with them here. */
+  /** These are the messages with which Kafka 4.4.0 rejects the values. Earlier kts releases accepted them. */
   it.each([
     ['group.consumer.assignment.interval.ms', 99999, '<=', 'group.consumer.max.assignment.interval.ms'],
     ['group.share.record.lock.duration.ms', 10000, '>=', 'group.share.min.record.lock.duration.ms'],
     ['group.share.max.share.sessions', 100, '>=', 'group.share.max.size'],
     ['group.streams.num.standby.replicas', 3, '<=', 'group.streams.max.standby.replicas'],
     ['group.streams.task.offset.interval.ms', 10, '>=', 'group.streams.min.task.offset.interval.ms'],
-  ] as const)('%s=%d does not fit the others, which the log tells', (name, value, relation, other) => {
+  ] as const)('warns that %s=%d conflicts with other keys', (name, value, relation, other) => {
     const words = relation === '>=' ? 'greater' : 'less';
     expect(warningsFor({ [name]: String(value) }).filter((line) => !line.includes('without effect'))).toEqual([
       `${name} must be ${words} than or equal to ${other}: Apache Kafka does not start with these values`,
     ]);
   });
 
-  it('a member has to be heard of before its session ends', () => {
+  it('warns if the heartbeat interval is not below the session timeout', () => {
     const late = { 'group.share.max.heartbeat.interval.ms': '60000', 'group.share.heartbeat.interval.ms': '45000' };
     expect(warningsFor(late).join()).toContain(
       'group.share.heartbeat.interval.ms must be less than group.share.session.timeout.ms',
     );
   });
 
-  it('assignors have their names or their classes, and unknown ones are passed over', () => {
+  it('accepts assignors by name or class, and skips unknown ones', () => {
     const range = 'org.apache.kafka.coordinator.group.assignor.RangeAssignor';
     expect(warningsFor({ 'group.consumer.assignors': range })).toEqual([]);
     expect(assignorNames('consumer', [range, 'uniform'])).toEqual(['range', 'uniform']);
     expect(assignorNames('consumer', ['com.acme.Own', 'range'])).toEqual(['range']);
     expect(assignorNames('consumer', ['rnage'])).toEqual(['uniform', 'range']);
     expect(warningsFor({ 'group.consumer.assignors': 'rnage' }).join()).toMatch(
-      /unknown here.*: rnage\. In use: uniform/,
+      /unknown assignors.*: rnage\. In use: uniform/,
     );
   });
 
-  it('a comma at the end of a map is no entry', () => {
+  it('ignores a trailing comma in a map', () => {
     const map = 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT, ';
     expect(errorOf({ ...Object.fromEntries(NODE), 'listener.security.protocol.map': map })).toBe(null);
     expect(errorOf({ ...Object.fromEntries(NODE), 'max.connections.per.ip.overrides': '127.0.0.1:5,' })).toBe(null);
   });
 });
 
-describe('a broker without a protocol for the controllers', () => {
+describe('a broker without a protocol for the controller listener', () => {
   const broker = {
     'process.roles': 'broker',
     'node.id': '2',
@@ -130,7 +130,7 @@ describe('a broker without a protocol for the controllers', () => {
   };
 
   it.each<Case['properties']>([{}, { 'listener.security.protocol.map': 'SSL:SSL' }])(
-    'is refused where it protects its own listeners: it would send the metadata in clear',
+    'is rejected if its own listeners are secured, because metadata would be sent in plaintext',
     (map) => {
       expect(errorOf({ ...broker, ...map })).toMatchObject({
         message: expect.stringContaining(
@@ -140,24 +140,24 @@ describe('a broker without a protocol for the controllers', () => {
     },
   );
 
-  it('starts once the protocol is given, and where nothing is protected', () => {
+  it('is accepted if the protocol is set, or if no listener is secured', () => {
     expect(errorOf({ ...broker, 'listener.security.protocol.map': 'SSL:SSL,Controller:SSL' })).toBeNull();
     const plain = { listeners: 'PLAINTEXT://localhost:9092', 'inter.broker.listener.name': 'PLAINTEXT' };
     expect(errorOf({ ...broker, ...plain, 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT' })).toBeNull();
   });
 });
 
-describe('the keys of a configuration', () => {
+describe('config keys', () => {
   const config = BrokerConfig.from(NODE);
 
-  it('are properties in the types of their rows', () => {
+  it('are properties with the type of their definition', () => {
     const lagMs: number = config['replica.lag.time.max.ms'];
     const listener: string | null = config['inter.broker.listener.name'];
     const deletes: boolean = config['delete.topic.enable'];
     expect([lagMs, listener, deletes]).toEqual([30_000, null, true]);
   });
 
-  it('do not compile when they are misspelt or taken for another type', () => {
+  it('do not compile if misspelt or used as another type', () => {
     // @ts-expect-error there is no such key
     expect(config['replica.lag.time.max.m']).toBeUndefined();
     // @ts-expect-error a number

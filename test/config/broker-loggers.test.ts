@@ -1,4 +1,4 @@
-/** BROKER_LOGGER configs, which are the node's own levels. */
+/** Tests BROKER_LOGGER configs, which are the node's log levels. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createLogger, type Logger } from '../../src/base/logger.ts';
 import { alterLoggers, describeLoggers, type LoggerChange } from '../../src/config/broker-loggers.ts';
@@ -29,12 +29,12 @@ const SET = { configOperation: 0 } as const;
 const DELETE = { configOperation: 1, value: null } as const;
 
 describe('log levels', () => {
-  it('are listed with the root first, or as asked for', () => {
+  it('are listed with the root logger first, or filtered by name', () => {
     expect(levels()).toEqual(['root=INFO', 'kafka.log.LogManager=INFO', 'kafka.server.KafkaApis=INFO']);
     expect(levels(['root', 'x'])).toEqual(['root=INFO']);
   });
 
-  it('are set and taken back', () => {
+  it('can be set and reset', () => {
     expect(
       alter([
         { name: 'kafka.log.LogManager', value: 'TRACE', ...SET },
@@ -57,18 +57,18 @@ describe('log levels', () => {
       { name: 'root', value: 'loud', ...SET },
       '40 Cannot set the log level of root to loud as it is not a supported log level. Valid log levels are DEBUG, ERROR, FATAL, INFO, TRACE, WARN',
     ],
-  ])('refuses %j, and the changes beside it', (change, message) => {
+  ])('reject %j together with the other changes in the request', (change, message) => {
     expect(alter([{ name: 'kafka.log.LogManager', value: 'DEBUG', ...SET }, change])).toBe(message);
     expect(levels(['kafka.log.LogManager'])).toEqual(['kafka.log.LogManager=INFO']);
   });
 
-  it('stay as they are when the request only asks whether it would do', () => {
+  it('are unchanged by a validate-only request', () => {
     expect(alter([{ name: 'root', value: 'WARN', ...SET }], true)).toBe(null);
     expect(levels(['root'])).toEqual(['root=INFO']);
   });
 
-  it('cannot be had of a node that writes no log', () => {
+  it('are unavailable on a node that writes no log', () => {
     logger = new LineLogger();
-    expect([levels(), alter([])]).toEqual([[], '42 This node writes no log.']);
+    expect([levels(), alter([])]).toEqual([[], '42 This node has no configurable loggers.']);
   });
 });

@@ -1,4 +1,4 @@
-/** Every key row against Kafka's own definitions. */
+/** Compares every key definition with Kafka's. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { javaDoubleText } from '../../src/base/java/double.ts';
@@ -45,7 +45,7 @@ const TABLES: Readonly<Record<Kind, ConfigKeys>> = {
 };
 
 describe.each(Object.keys(TABLES) as Kind[])('the %s keys', (kind) => {
-  it('are those of Kafka, in its order, with its types, defaults and importances', () => {
+  it("match Kafka's in order, type, default and importance", () => {
     const rows = [...TABLES[kind].values()].map((row) => ({
       name: row.name,
       type: row.type,
@@ -55,10 +55,10 @@ describe.each(Object.keys(TABLES) as Kind[])('the %s keys', (kind) => {
       checked: row.valid !== null,
     }));
     const facts = FACTS[kind].map(({ validator, ...fact }) => ({ ...fact, checked: validator !== null }));
-    expect(rows, 'a key that Kafka does not have stands in src/config/keys/kts-keys.ts').toEqual(facts);
+    expect(rows, 'a key that Kafka does not have belongs in src/config/keys/kts-keys.ts').toEqual(facts);
   });
 
-  it('all accept their own defaults, which print as they are', () => {
+  it('accept their own defaults and print them unchanged', () => {
     for (const row of TABLES[kind].values()) {
       if (row.default === REQUIRED || row.default === null) continue;
       expect(parseValue(row, row.default)).not.toBe(null);
@@ -67,8 +67,8 @@ describe.each(Object.keys(TABLES) as Kind[])('the %s keys', (kind) => {
   });
 });
 
-describe('what stands behind a key', () => {
-  it('is as in Kafka', () => {
+describe('synonyms and update modes', () => {
+  it("match Kafka's", () => {
     const synonyms = [...TOPIC_SYNONYMS].map(([name, list]) => [name, list.map((s) => [s.name, String(s.factor)])]);
     expect(Object.fromEntries(synonyms)).toEqual(FACTS.topicSynonyms);
     const groups = [...GROUP_KEYS.keys()].map((name) => [name, GROUP_SYNONYMS.get(name) ?? null]);
@@ -115,7 +115,7 @@ describe('parseType', () => {
     ['LONG', '0x10', 'Not a number of type LONG'],
     ['DOUBLE', '1,5', 'Not a number of type DOUBLE'],
     ['DOUBLE', '', 'Not a number of type DOUBLE'],
-  ] as const)('refuses %s %j', (type, raw, problem) => {
+  ] as const)('rejects %s %j', (type, raw, problem) => {
     expect(() => parseType({ name: 'k', type }, raw)).toThrow(`Invalid value ${raw} for configuration k: ${problem}`);
   });
 

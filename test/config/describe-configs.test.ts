@@ -61,19 +61,19 @@ const context = {
 };
 
 describe('DescribeConfigs', () => {
-  it('of a topic prints what Kafka prints', () => {
+  it("matches Kafka's output for a topic", () => {
     expect(printed(describeTopicConfigs(new Map(), null, context))).toEqual(FACTS.topic);
   });
 
-  it('of a broker prints what Kafka prints', () => {
+  it("matches Kafka's output for a broker", () => {
     const expected = FACTS.broker.map((each) =>
-      // That node had a secret, which the recording cannot tell.
+      // The recorded node had a secret key, which the recording does not contain.
       each.name === 'delegation.token.secret.key' ? { ...each, synonyms: [] } : each,
     );
     expect(printed(describeBrokerConfigs(null, context))).toEqual(expected);
   });
 
-  it('of overridden topics, brokers, groups and subscriptions begins with the override', () => {
+  it('lists the override first for topics, brokers, groups and subscriptions', () => {
     const node = new Map([
       ['log.cleaner.threads', '2'],
       ['no.such', '1'],
@@ -109,7 +109,7 @@ describe('DescribeConfigs', () => {
     ]);
   });
 
-  it('leaves the chains out when they were not asked for, and still knows the source', () => {
+  it('omits synonyms unless requested, but still reports the source', () => {
     const plain = {
       config: BrokerConfig.from(NODE),
       dynamic: NO_DYNAMIC_CONFIGS,
@@ -122,7 +122,7 @@ describe('DescribeConfigs', () => {
     expect(threads).toMatchObject({ configSource: 5, readOnly: false });
   });
 
-  it('tells in a sentence what each key is for, to who asks', () => {
+  it('returns documentation for every key if requested', () => {
     const told = { ...context, includeDocumentation: true };
     const all = [
       ...describeTopicConfigs(new Map(), null, told),
@@ -132,24 +132,24 @@ describe('DescribeConfigs', () => {
     ];
     expect(
       all.filter(({ documentation }) => !/^[A-Zm].*\.$/.test(documentation ?? '')).map(({ name }) => name),
-      'each has its sentence in src/config/keys/documented-keys.ts',
+      'each key needs a description in src/config/keys/documented-keys.ts',
     ).toEqual([]);
     const [retention] = describeTopicConfigs(new Map(), ['retention.ms'], told);
-    expect(retention?.documentation).toBe('How long records are kept; -1 for ever.');
+    expect(retention?.documentation).toBe('How long records are kept. -1 means forever.');
     const prefixed = 'listener.name.x.ssl.client.auth';
     const dynamic = { ...context.dynamic, node: new Map([[prefixed, 'none']]) };
     const [clientAuth, smallest] = describeBrokerConfigs([prefixed, 'group.share.min.session.timeout.ms'], {
       ...told,
       dynamic,
     }).sort((a, b) => (a.name === prefixed ? -1 : 1) - (b.name === prefixed ? -1 : 1));
-    expect(clientAuth?.documentation).toMatch(/^Whether clients need a certificate/);
-    expect(smallest?.documentation).toMatch(/^The smallest value that group\.share\.session\.timeout\.ms may have/);
+    expect(clientAuth?.documentation).toMatch(/^Whether clients must present a certificate/);
+    expect(smallest?.documentation).toMatch(/^The minimum value of group\.share\.session\.timeout\.ms/);
     expect(describeTopicConfigs(new Map(), ['retention.ms'], context)[0]?.documentation).toBeNull();
   });
 });
 
 describe('the order of the keys', () => {
-  it("is that of Java's hash map, and the request's names do not change it", () => {
+  it("follows Java's HashMap, regardless of the order in the request", () => {
     const names = ['retention.ms', 'compression.type', 'segment.ms', 'flush.ms', 'cleanup.policy', 'preallocate'];
     const some = describeTopicConfigs(new Map(), names, context).map(({ name }) => name);
     expect(some).toEqual([
@@ -162,7 +162,7 @@ describe('the order of the keys', () => {
     ]);
   });
 
-  it('has the keys of a broker that only its authorizer knows before all others', () => {
+  it("puts the authorizer's keys before all other broker keys", () => {
     const config = BrokerConfig.from(
       new Map([...recorded, ['super.users', 'User:a'], ['allow.everyone.if.no.acl.found', 'true']]),
     );

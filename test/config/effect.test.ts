@@ -1,4 +1,4 @@
-/** A key that claims an effect is read somewhere: by its own name, or by that of the topic key in front of it. */
+/** Checks that each key marked as effective is read somewhere, by its own name or through its topic key. */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
@@ -6,7 +6,7 @@ import { TOPIC_KEYS, TOPIC_SYNONYMS } from '../../src/config/keys/topic-keys.ts'
 
 const ROOT = new URL('../../src/', import.meta.url);
 
-/** Tables that name every key, or explain them. */
+/** Tables that list or describe every key. */
 const TABLES = ['keys.ts', 'config-report.ts', 'config-rules.ts', 'config-layers.ts', 'describe-configs.ts'];
 
 const sources = globSync('**/*.ts', { cwd: ROOT })
@@ -14,13 +14,13 @@ const sources = globSync('**/*.ts', { cwd: ROOT })
   .map((path) => readFileSync(new URL(path, ROOT), 'utf8'))
   .join('\n');
 
-/** What groups of all kinds have is read once for all, with the kind in its place. */
+/** Keys that all group types share are read through one template string. */
 const ofEachKind = (name: string): string => name.replace(/^group\.(consumer|share|streams)\./, `group.\${kind}.`);
 
 const isNamed = (name: string): boolean => sources.includes(`'${name}'`) || sources.includes(`\`${ofEachKind(name)}\``);
 
-describe('keys with effect', () => {
-  it('are named where something is done with them', () => {
+describe('keys marked as effective', () => {
+  it('are read by the source code', () => {
     const throughTopics = new Set(
       [...TOPIC_SYNONYMS].flatMap(([topic, synonyms]) => (isNamed(topic) ? synonyms.map(({ name }) => name) : [])),
     );
@@ -29,7 +29,7 @@ describe('keys with effect', () => {
     expect(empty).toEqual([]);
   });
 
-  it('say so: a node warns of every other key that is set', () => {
+  it('include every key that the source code reads', () => {
     const read = new Set(Array.from(sources.matchAll(/\b(?:config|this)\['([a-z.]+)'\]/g), (match) => match[1]));
     const silent = [...BROKER_KEYS.values()].filter((row) => !row.effect && read.has(row.name)).map(({ name }) => name);
     expect(read.size).toBeGreaterThan(0);

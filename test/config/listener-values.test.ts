@@ -1,8 +1,8 @@
-/** What a node's links and log-ins read, which has to be what its listeners read. */
+/** Tests that outgoing connections and SASL read the same values as the listeners. */
 import { expect, it } from 'vitest';
 import { ListenerValues } from '../../src/config/listener-values.ts';
 
-it('takes blanks behind a value away, which a properties file keeps', () => {
+it('trims the trailing whitespace that a properties file keeps', () => {
   const values = new ListenerValues(
     new Map([
       ['ssl.keystore.password', 'secret '],

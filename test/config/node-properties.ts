@@ -1,4 +1,4 @@
-/** A node of one, as a properties file gives it. */
+/** The properties of a single-node cluster. */
 export const NODE: ReadonlyMap<string, string> = new Map([
   ['process.roles', 'broker,controller'],
   ['node.id', '1'],

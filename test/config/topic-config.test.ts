@@ -12,11 +12,11 @@ const nodeWith = (entries: Record<string, string>): BrokerConfig =>
   BrokerConfig.from(new Map([...NODE, ...Object.entries(entries)]));
 
 describe('topicConfig', () => {
-  it('without overrides is what storage takes for the default', () => {
+  it("equals the storage layer's default without overrides", () => {
     expect(topicConfig(config)).toMatchObject(DEFAULT_LOG_CONFIG);
   });
 
-  it('takes the topic first, then the node, then the cluster, then the file', () => {
+  it('prefers the topic, then the node, then the cluster, then the file', () => {
     const dynamic = {
       node: new Map([['log.segment.bytes', '2000000']]),
       cluster: new Map([['log.segment.bytes', '3000000']]),
@@ -28,7 +28,7 @@ describe('topicConfig', () => {
     expect(topicConfig(file).segmentBytes).toBe(4_000_000);
   });
 
-  it('reads hours and minutes as milliseconds, the finest unit winning', () => {
+  it('converts hours and minutes to milliseconds, preferring the finest unit', () => {
     expect(topicConfig(nodeWith({ 'log.retention.hours': '2' })).retentionMs).toBe(7_200_000);
     expect(topicConfig(nodeWith({ 'log.retention.hours': '2', 'log.retention.minutes': '5' })).retentionMs).toBe(
       300_000,
@@ -40,13 +40,13 @@ describe('topicConfig', () => {
     expect(topicConfig(nodeWith({ 'log.roll.hours': '1' })).segmentMs).toBe(3_600_000);
   });
 
-  it('serves a topic whose override cannot be read any more', () => {
+  it('falls back to the next layer for an unparsable override', () => {
     expect(topicConfig(config, new Map([['retention.ms', 'forever']])).retentionMs).toBe(604_800_000);
   });
 });
 
 describe('withDynamicConfigs', () => {
-  it('keeps intervals within the bounds of the file', () => {
+  it('clamps intervals to the static bounds', () => {
     const file = nodeWith({ 'group.share.max.assignment.interval.ms': '3000' });
     const cluster = new Map([
       ['group.share.assignment.interval.ms', '9000'],
@@ -56,7 +56,7 @@ describe('withDynamicConfigs', () => {
     expect([merged['group.share.assignment.interval.ms'], merged.messageMaxBytes]).toEqual([3000, 5]);
   });
 
-  it('lays the altered values over the file, and skips what cannot be', () => {
+  it('applies dynamic values over the file, and skips invalid ones', () => {
     const dynamic = {
       cluster: new Map([['message.max.bytes', '5']]),
       node: new Map([
@@ -71,7 +71,7 @@ describe('withDynamicConfigs', () => {
 });
 
 describe('configReport', () => {
-  it('says what has no effect, what is unknown and what was meant', () => {
+  it('reports keys without effect and unknown keys, with suggestions', () => {
     const report = configReport(
       nodeWith({
         'num.io.threads': '16',
@@ -96,13 +96,13 @@ describe('configReport', () => {
     expect(report.warnings[0]).toMatch(/^Configuration key "log.cleanup.policy" contains duplicate values/);
   });
 
-  it('is silent about a plain node', () => {
+  it('reports nothing for a minimal node', () => {
     expect(configReport(config).warnings).toEqual([]);
   });
 });
 
 describe('propertiesFromEnvironment', () => {
-  it('maps names as the container image does, without those that steer the image', () => {
+  it("maps names as the container image does, skipping the image's own variables", () => {
     const properties = propertiesFromEnvironment({
       KAFKA_NODE_ID: '1',
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'A:PLAINTEXT',

@@ -29,7 +29,7 @@ export default class Jps extends Command<readonly string[]> {
 
   /** jps accepts its options separately (`-l -m`) or combined (`-lm`). */
   #has(letter: string): boolean {
-    return this.options.words.some((word) => /^-[a-zA-Z]+$/.test(word) && word.includes(letter));
+    return this.options.words.some((arg) => /^-[a-zA-Z]+$/.test(arg) && arg.includes(letter));
   }
 
   #line({ pid, tool, words }: KtsProcess): string {

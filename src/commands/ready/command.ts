@@ -8,12 +8,12 @@ import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { readyTable } from './options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { parseAddresses } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
 import { Deadline, pause } from '../../runtime/deadline.ts';
+import { readyTable } from './options.ts';
 
 const POLL_MS = 100;
 /** A timeout without a unit that is below this value was most likely meant as seconds. */
@@ -25,10 +25,10 @@ export default class Ready extends Command<void> {
   async run(): Promise<void> {
     const text = this.options.valueOrDefault('timeout') ?? '';
     const timeoutMs = parsePeriod(text);
-    if (timeoutMs === undefined) throw usageError(`'${text}' is not a time`, 'for example --timeout 5s');
+    if (timeoutMs === undefined) throw usageError(`invalid --timeout '${text}'`, 'give a duration, such as 5s');
     const { context, options } = this;
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
-      context.output.err(`kts: --timeout ${text} is ${text} ms; ${text}s are seconds\n`);
+      context.output.err(`kts: --timeout ${text} means ${text} ms; write ${text}s for seconds\n`);
     }
     const properties = await clientProperties(context, options.value('command-config'));
     const checked = await checkProperties(context, 'admin', properties);
@@ -54,7 +54,7 @@ export default class Ready extends Command<void> {
       isQuiet: true,
     });
     const wanted = options.integerOrDefault('brokers');
-    const spinner = startProgress(context, () => `waiting for a broker, ${text} at most`);
+    const spinner = startProgress(context, () => `waiting up to ${text} for a broker`);
     try {
       const deadline = cluster.deadline(timeoutMs);
       for (let attempt = 0; ; attempt++) {
@@ -71,7 +71,7 @@ export default class Ready extends Command<void> {
       throw new CommandError(`${ready} within ${text}`, {
         stage: 'run',
         exitCode: EXIT.unreachable,
-        hint: 'the log of the node says why',
+        hint: "see the node's log for the cause",
       });
     } finally {
       spinner.stop();
@@ -102,10 +102,10 @@ export default class Ready extends Command<void> {
       if (deadline.passed) break;
       await pause(runtime, POLL_MS);
     }
-    throw new CommandError(`the controller at ${address} was not ready within the time`, {
+    throw new CommandError(`the controller at ${address} was not ready before the timeout`, {
       stage: 'run',
       exitCode: EXIT.unreachable,
-      hint: 'the log of the node says why',
+      hint: "see the node's log for the cause",
     });
   }
 

@@ -14,15 +14,14 @@ import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory, logDirectory } from '../../console/data-directory.ts';
 import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { NODE_CLASS } from '../../console/java-classes.ts';
-import { serverStartTable } from '../../console/options/server.ts';
 import type { ToolTable } from '../../console/options/table.ts';
 import { LogFile } from '../../runtime/log-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
-
 import { type RunningNode, startNode } from '../../server/node.ts';
 import { oldBrokerFile } from '../../zookeeper/detect.ts';
 import { DefaultNode } from './default-node.ts';
-import { LogOutput, orDrop } from './log-output.ts';
+import { ignoringErrors, LogOutput } from './log-output.ts';
+import { serverStartTable } from './options.ts';
 
 /** The usage message that Kafka's script prints if no file is given. */
 const USAGE = 'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*';
@@ -48,15 +47,15 @@ export default class ServerStart extends Command<void> {
     if (extra !== undefined) {
       throw usageError(
         `unexpected argument '${extra}'`,
-        'only one file is read',
+        'give only one properties file',
         `Found non argument parameters: ${extra}`,
       );
     }
     if (file === undefined && this.strict) {
-      throw usageError('which file?', 'name a server.properties', USAGE);
+      throw usageError('missing properties file', 'give the path of a server.properties', USAGE);
     }
     if (file !== undefined && options.has('port')) {
-      throw usageError('--port is for a node without a file', 'with one: --override listeners=…');
+      throw usageError('--port cannot be combined with a properties file', 'use --override listeners=… instead');
     }
     if (options.has('daemon')) {
       await this.#background(file);
@@ -71,8 +70,8 @@ export default class ServerStart extends Command<void> {
       if (file === undefined) await this.#withoutFile(overrides);
       else await this.#fromFile(file, overrides);
     } catch (error) {
-      const { explainRefusal } = await import('./directory-errors.ts');
-      throw explainRefusal(error);
+      const { explainDirectoryError } = await import('./directory-errors.ts');
+      throw explainDirectoryError(error);
     }
   }
 
@@ -137,7 +136,9 @@ export default class ServerStart extends Command<void> {
     try {
       return new LogFile(path, () => this.context.runtime.clock.nowMs());
     } catch (error) {
-      this.#logger('WARN', (line) => this.context.output.out(line)).warn(`${path} is not written: ${causeText(error)}`);
+      this.#logger('WARN', (line) => this.context.output.out(line)).warn(
+        `cannot write the log file ${path}: ${causeText(error)}`,
+      );
       return undefined;
     }
   }
@@ -165,7 +166,7 @@ export default class ServerStart extends Command<void> {
     this.print(`data directory: ${node.dataDirectory}`);
     node.container?.describe();
     output.flush();
-    const toStderr = (line: string): void => orDrop(() => output.err(line));
+    const toStderr = (line: string): void => ignoringErrors(() => output.err(line));
     const logger = node.container === undefined ? this.#logger('WARN', toStderr) : this.#nodeLog();
     this.#warnOfJavaOptions(node.systemProperties, logger);
     await this.#serve((onFatal, whenAskedToStop) => node.start({ logger, onFatal, whenAskedToStop }));
@@ -197,28 +198,28 @@ export default class ServerStart extends Command<void> {
 
   /** Runs the node until a signal arrives or a fatal error occurs. */
   async #serve(
-    startIt: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<RunningNode>,
+    start: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<RunningNode>,
   ): Promise<void> {
     const ended = Promise.withResolvers<StopReason | Error>();
-    let isAsked = false;
+    let isStopRequested = false;
     const release = this.context.onStop((why) => {
-      isAsked = true;
+      isStopRequested = true;
       ended.resolve(why);
     });
     try {
       const onFatal = (cause: unknown): void => {
         ended.resolve(cause instanceof Error ? cause : new Error(causeText(cause)));
       };
-      const node = await startIt(onFatal, ended.promise).catch((error: unknown) => {
+      const node = await start(onFatal, ended.promise).catch((error: unknown) => {
         // If a stop was requested during startup, the resulting error is not reported.
-        if (isAsked) return null;
+        if (isStopRequested) return null;
         throw error;
       });
       const why = await ended.promise;
       await node?.stop();
       if (why instanceof Error) {
-        throw new KtsError(`the node had to stop: ${why.message}`, {
-          hint: `its log says more (${logTimestamp(this.context.runtime.clock.nowMs())})`,
+        throw new KtsError(`the node stopped after a fatal error: ${why.message}`, {
+          hint: `see the node's log for details (${logTimestamp(this.context.runtime.clock.nowMs())})`,
           cause: why,
         });
       }
@@ -239,19 +240,19 @@ export default class ServerStart extends Command<void> {
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);
     const dataDirectory = options.value('data-dir') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
     const port = this.#port();
-    const words = [
+    const args = [
       this.nodeClass,
       ...(file === undefined ? ['--data-dir', dataDirectory] : [file]),
       ...(port === undefined ? [] : ['--port', String(port)]),
       ...options.values('override').flatMap((pair) => ['--override', pair]),
     ];
     const outputFile = join(directory, this.outputName);
-    const pid = startDetached(words, { argv0: 'java', outputFile, env: { ...context.env, LOG_DIR: directory } });
+    const pid = startDetached(args, { argv0: 'java', outputFile, env: { ...context.env, LOG_DIR: directory } });
     const note = file === undefined ? undefined : await this.noteOf(file).catch(() => undefined);
     if (note !== undefined) context.output.err(`kts: ${note}\n`);
     if (this.strict) return;
     const log = file === undefined ? outputFile : join(directory, this.logName);
-    context.output.err(`kts: node ${pid} starts in the background; its log is ${log}\n`);
+    context.output.err(`kts: node ${pid} is starting in the background; its log is ${log}\n`);
   }
 
   /** Returns a notice if the background node will interpret the file in an unexpected way. */

@@ -16,15 +16,15 @@ export async function createTopics(
   const settings = { security: () => localNodeSecurity(target, context.runtime) };
   const admin = new Admin(connect(context, { bootstrap: target.address, clientId: 'kts', settings }));
   try {
-    const asked = topics.map(({ cleanupPolicy, ...topic }) => ({
+    const requests = topics.map(({ cleanupPolicy, ...topic }) => ({
       ...topic,
       ...(cleanupPolicy === undefined ? {} : { configs: { 'cleanup.policy': cleanupPolicy } }),
     }));
-    const outcomes = await admin.createTopics(asked);
+    const outcomes = await admin.createTopics(requests);
     return [...outcomes].map(([name, error]) => {
       if (!(error instanceof KafkaError)) return `created topic ${name}`;
-      const isThere = error.code === ErrorCode.TOPIC_ALREADY_EXISTS;
-      return isThere ? `topic ${name} is there already` : `topic ${name} was not created: ${error.message}`;
+      const exists = error.code === ErrorCode.TOPIC_ALREADY_EXISTS;
+      return exists ? `topic ${name} already exists` : `topic ${name} was not created: ${error.message}`;
     });
   } finally {
     await admin.close();

@@ -6,23 +6,26 @@ import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { refusedFolder } from '../../runtime/write-access.ts';
 
-const REFUSALS: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 'EROFS']);
-const UNMAKEABLE: ReadonlySet<string | undefined> = new Set(['ENOENT', 'EEXIST', 'ENOTDIR']);
+const PERMISSION_ERRORS: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 'EROFS']);
+const MKDIR_ERRORS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'EEXIST', 'ENOTDIR']);
 
 /** Returns a KtsError for a directory error, and any other error unchanged. */
-export function explainRefusal(error: unknown): unknown {
+export function explainDirectoryError(error: unknown): unknown {
   const { code, path, syscall } = errnoOf(error);
-  if (syscall === 'mkdir' && path !== undefined && UNMAKEABLE.has(code)) {
-    const why = code === 'ENOENT' ? 'its file system takes no directories' : 'a file is in its place';
-    const hint = 'name another directory: log.dirs in the file of the node, or --data-dir without one';
-    return new KtsError(`${path} cannot be made: ${why}`, { hint, cause: error });
+  if (syscall === 'mkdir' && path !== undefined && MKDIR_ERRORS.has(code)) {
+    const why = code === 'ENOENT' ? 'its file system does not support directories' : 'a file with that name exists';
+    const hint = 'choose another directory with log.dirs, or with --data-dir for a node without a file';
+    return new KtsError(`${path} cannot be created: ${why}`, { hint, cause: error });
   }
-  if (!REFUSALS.has(code) || path === undefined) return error;
+  if (!PERMISSION_ERRORS.has(code) || path === undefined) return error;
   const folder = refusedFolder(dirname(path));
   if (folder === null) return error;
   const { path: name, ownerId, userId } = folder;
   if (ownerId === userId || code === 'EROFS') {
-    return new KtsError(`${name} cannot be written`, { hint: 'ls -ld and mount tell why', cause: error });
+    return new KtsError(`${name} cannot be written`, {
+      hint: 'check its permissions with ls -ld, and whether it is mounted read-only',
+      cause: error,
+    });
   }
   return new KtsError(
     `${name} cannot be written: it belongs to user ${ownerId}, and this node runs as user ${userId}`,

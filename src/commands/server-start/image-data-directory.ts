@@ -8,15 +8,15 @@ import { mountPoints } from '../../console/image/mount-points.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
 /** The only volume that the kts image declares, so any other mount was made on purpose. */
-const OWN = '/var/lib/kts';
+const KTS_DIRECTORY = '/var/lib/kts';
 
-interface Place {
+interface DataLocation {
   /** The possible mount points, innermost first. */
   readonly volumes: readonly string[];
   readonly directory: string;
 }
 
-const PLACES: readonly Place[] = [
+const LOCATIONS: readonly DataLocation[] = [
   { volumes: ['/bitnami/kafka/data', '/bitnami/kafka', '/bitnami'], directory: '/bitnami/kafka/data' },
   { volumes: ['/var/lib/kafka/data', '/var/lib/kafka'], directory: '/var/lib/kafka/data' },
   { volumes: ['/tmp/kraft-combined-logs'], directory: '/tmp/kraft-combined-logs' },
@@ -27,10 +27,10 @@ const PLACES: readonly Place[] = [
 
 /** Returns undefined outside the image. */
 export function imageDataDirectory(files: Pick<Files, 'statSync' | 'readFileSync'>): string | undefined {
-  if (files.statSync(OWN) === null) return undefined;
-  const directories = [OWN, ...PLACES.map(({ directory }) => directory)];
+  if (files.statSync(KTS_DIRECTORY) === null) return undefined;
+  const directories = [KTS_DIRECTORY, ...LOCATIONS.map(({ directory }) => directory)];
   const used = directories.find((directory) => files.statSync(`${directory}/meta.properties`) !== null);
   if (used !== undefined) return used;
   const mounts = mountPoints(files);
-  return PLACES.find(({ volumes }) => volumes.some((path) => mounts.has(path)))?.directory ?? OWN;
+  return LOCATIONS.find(({ volumes }) => volumes.some((path) => mounts.has(path)))?.directory ?? KTS_DIRECTORY;
 }

@@ -14,7 +14,7 @@ export class LogOutput {
   readonly #output: Pick<Output, 'out' | 'flush'>;
   readonly #file: Pick<LogFile, 'write' | 'flush'> | undefined;
   readonly #written = new EndOfTurn(() => {
-    orDrop(() => this.#output.flush());
+    ignoringErrors(() => this.#output.flush());
     this.#file?.flush();
   });
 
@@ -24,7 +24,7 @@ export class LogOutput {
   }
 
   write(line: string): void {
-    orDrop(() => this.#output.out(line));
+    ignoringErrors(() => this.#output.out(line));
     this.#file?.write(line);
     this.#written.ask();
   }
@@ -36,7 +36,7 @@ export class LogOutput {
 }
 
 /** Runs a log write and ignores its failure. */
-export function orDrop(write: () => void): void {
+export function ignoringErrors(write: () => void): void {
   try {
     write();
   } catch {

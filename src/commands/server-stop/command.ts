@@ -7,8 +7,8 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { type KtsProcess, ktsNodes, nodeArguments } from '../../console/nodes/kts-processes.ts';
-import { serverStopTable } from '../../console/options/server.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
+import { serverStopTable } from './options.ts';
 
 /** The default id is given as broker.id, so that an explicit node.id or broker.id overrides it. */
 const DEFAULTS = [
@@ -26,28 +26,28 @@ export default class ServerStop extends Command<readonly number[]> {
   async run(): Promise<readonly number[]> {
     const role = this.options.value('process-role');
     const nodeId = this.options.integer('node-id');
-    const nodes = ktsNodes(ownProcesses()).filter((node) => this.#isMeant(node, role, nodeId));
+    const nodes = ktsNodes(ownProcesses()).filter((node) => this.#matches(node, role, nodeId));
     if (nodes.length === 0) {
       const kind = [
         nodeId === undefined ? '' : ` with node.id=${nodeId}`,
-        role === undefined ? '' : ` as ${role}`,
+        role === undefined ? '' : ` with the ${role} role`,
       ].join('');
-      throw new CommandError(`no node of this user runs here${kind}`, {
+      throw new CommandError(`this user has no running node${kind}`, {
         stage: 'run',
         exitCode: EXIT.notFound,
         strictText: 'No kafka server to stop',
-        hint: kind === '' ? 'kts server-start runs one' : 'kts jps lists those that run',
+        hint: kind === '' ? 'start one with kts server-start' : 'list the running nodes with kts jps',
       });
     }
-    const isMeant = this.#dryRun ? nodes : nodes.filter(({ pid }) => terminate(pid));
-    return isMeant.map(({ pid }) => pid);
+    const stopped = this.#dryRun ? nodes : nodes.filter(({ pid }) => terminate(pid));
+    return stopped.map(({ pid }) => pid);
   }
 
   get #dryRun(): boolean {
     return this.options.has('dry-run');
   }
 
-  #isMeant(node: KtsProcess, role: string | undefined, nodeId: number | undefined): boolean {
+  #matches(node: KtsProcess, role: string | undefined, nodeId: number | undefined): boolean {
     if (role === undefined && nodeId === undefined) return true;
     const properties = this.#propertiesOf(node);
     const roles = properties

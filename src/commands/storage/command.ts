@@ -76,7 +76,10 @@ export default class Storage extends Command<StorageResult> {
   #clusterId(): string {
     const id = this.options.value('cluster-id') as string;
     if (this.strict || !/\s/.test(id)) return id;
-    throw usageError(`'${id}' is no id of a cluster`, 'an id has no spaces, like the one of: kts storage random-uuid');
+    throw usageError(
+      `'${id}' is not a valid cluster id`,
+      'an id has no spaces; generate one with kts storage random-uuid',
+    );
   }
 
   async #format(): Promise<StorageResult> {
@@ -112,7 +115,7 @@ export default class Storage extends Command<StorageResult> {
     const { storageInfo, storageInfoLines } = await import('../../server/format/storage-info.ts');
     const info = storageInfo(this.context.runtime.files, await this.#config());
     const lines = storageInfoLines(info);
-    if (info.problems.length === 0) return { lines, shown: (await import('./storage-show.ts')).showInfo(info) };
+    if (info.problems.length === 0) return { lines, shown: showInfo(info) };
     if (this.strict) {
       this.exitCode = 1;
       return { lines };
@@ -121,7 +124,7 @@ export default class Storage extends Command<StorageResult> {
     throw new CommandError(info.problems.join('; '), {
       stage: 'run',
       exitCode: EXIT.failed,
-      hint: 'kts storage format makes directories ready',
+      hint: 'format the directories with kts storage format',
     });
   }
 
@@ -188,4 +191,31 @@ export default class Storage extends Command<StorageResult> {
   render(result: StorageResult): void {
     for (const line of result.lines) this.print(line);
   }
+}
+
+interface Info {
+  readonly found: readonly string[];
+  readonly metadata: {
+    readonly clusterId: string;
+    readonly nodeId: number;
+    readonly directoryId: string | null;
+  } | null;
+}
+
+/** `storage info` as data and as a table. */
+function showInfo({ found, metadata }: Info): Shown {
+  const { clusterId = null, nodeId = null, directoryId = null } = metadata ?? {};
+  return {
+    data: { directories: found, metadata: metadata === null ? null : { clusterId, nodeId, directoryId } },
+    sheets: [
+      {
+        columns: [
+          { head: 'DIRECTORY', key: 'directory', mark: () => 'name' },
+          { head: 'CLUSTER', key: 'cluster_id' },
+          { head: 'NODE', key: 'node_id', right: true },
+        ],
+        rows: found.map((directory) => [directory, clusterId, nodeId]),
+      },
+    ],
+  };
 }

@@ -3,29 +3,37 @@ import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.
 
 const HELP = flag('--help', 'print this page', { short: '-h' });
 const CONFIG = value('--config', 'FILE', "the node's server.properties", { short: '-c', required: true, type: 'file' });
-const RELEASE = value('--release-version', 'VERSION', 'feature levels of this release', { short: '-r' });
+const RELEASE = value('--release-version', 'VERSION', 'use the feature levels of this release', { short: '-r' });
 
 export const storageTable = tool({
   name: 'storage',
   parser: 'argparse4j',
-  summary: 'format the directories of a node and look at them',
+  summary: "format and inspect a node's log directories",
   options: [HELP],
   subcommands: [
-    { name: 'info', summary: 'print what the directories hold', options: [HELP, CONFIG, OUTPUT], exclusive: [] },
+    {
+      name: 'info',
+      summary: 'show the cluster id and node id of the log directories',
+      options: [HELP, CONFIG, OUTPUT],
+      exclusive: [],
+    },
     {
       name: 'format',
-      summary: 'make the directories ready for a node',
+      summary: 'format the log directories for a node',
       options: [
         HELP,
         CONFIG,
         value('--cluster-id', 'ID', 'the id of the cluster', { short: '-t', required: true }),
-        value('--add-scram', 'SPEC', 'a SCRAM credential to start with', { short: '-S', many: true }),
-        flag('--ignore-formatted', 'pass over what is formatted', { short: '-g' }),
+        value('--add-scram', 'SPEC', 'an initial SCRAM credential; may be repeated', { short: '-S', many: true }),
+        flag('--ignore-formatted', 'skip directories that are already formatted', { short: '-g' }),
         RELEASE,
-        value('--feature', 'NAME=LEVEL', 'another level of a feature', { short: '-f', many: true }),
-        flag('--standalone', 'a quorum of this one controller', { short: '-s' }),
-        flag('--no-initial-controllers', 'a controller that joins a quorum', { short: '-N' }),
-        value('--initial-controllers', 'LIST', 'the first voters: ID@HOST:PORT:DIRECTORY-ID,…', { short: '-I' }),
+        value('--feature', 'NAME=LEVEL', 'override the level of a feature; may be repeated', {
+          short: '-f',
+          many: true,
+        }),
+        flag('--standalone', 'create a quorum with this controller as the only voter', { short: '-s' }),
+        flag('--no-initial-controllers', 'format a controller that will join an existing quorum', { short: '-N' }),
+        value('--initial-controllers', 'LIST', 'the initial voters: ID@HOST:PORT:DIRECTORY-ID,…', { short: '-I' }),
         DRY_RUN,
       ],
       exclusive: [
@@ -40,7 +48,7 @@ export const storageTable = tool({
     },
     {
       name: 'feature-dependencies',
-      summary: 'print what a feature level needs',
+      summary: 'print the dependencies of a feature level',
       options: [
         HELP,
         value('--feature', 'NAME=LEVEL', 'the feature; may be repeated', { short: '-f', required: true, many: true }),
@@ -51,8 +59,8 @@ export const storageTable = tool({
     { name: 'random-uuid', summary: 'print a new cluster id', options: [HELP, OUTPUT], exclusive: [] },
   ],
   examples: [
-    { what: 'a cluster id', line: 'kts storage random-uuid' },
-    { what: 'one node, ready to start', line: 'kts storage format --standalone -t ID -c server.properties' },
-    { what: 'what is there', line: 'kts storage info -c server.properties' },
+    { what: 'generate a cluster id', line: 'kts storage random-uuid' },
+    { what: 'format a single-node cluster', line: 'kts storage format --standalone -t ID -c server.properties' },
+    { what: 'inspect the log directories', line: 'kts storage info -c server.properties' },
   ],
 });

@@ -1,485 +1,520 @@
 /**
- * One sentence for each key of brokers, topics, groups and client metrics subscriptions, which DescribeConfigs returns
- * as documentation. Names contain the units; defaults and bounds are reported separately.
+ * The description of each broker, topic, group and client metrics key, for DescribeConfigs and the configuration
+ * reference. Units are part of the key names, and defaults are reported separately.
  */
 import { GROUP_SYNONYMS } from './group-keys.ts';
 
-const SENTENCES: Readonly<Record<string, string>> = {
-  // The node and its place in the cluster
-  'process.roles': 'What this node is: broker, controller, or both.',
-  'node.id': 'The number of this node, which no other node of the cluster has.',
-  'broker.id': 'The former name of node.id; where both are given they must agree.',
-  'broker.rack': 'Where this broker stands; replicas of a partition are spread over racks.',
-  'controller.quorum.voters': 'The controllers of a static quorum, as id@host:port; empty where the quorum is dynamic.',
-  'controller.quorum.bootstrap.servers': 'Controllers, as host:port, that are asked first who leads the quorum.',
-  'controller.quorum.election.timeout.ms': 'How long a voter waits for the votes of an election before it tries again.',
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  // Node identity and quorum
+  'process.roles': 'The roles of this node: broker, controller, or both.',
+  'node.id': 'The id of this node, which must be unique in the cluster.',
+  'broker.id': 'The old name of node.id. If both are set, they must be equal.',
+  'broker.rack': 'The rack of this broker. The replicas of a partition are spread across racks.',
+  'controller.quorum.voters':
+    'The controllers of a static quorum, as id@host:port. Leave it empty for a dynamic quorum.',
+  'controller.quorum.bootstrap.servers':
+    'The controllers to contact first to discover the quorum leader, as host:port.',
+  'controller.quorum.election.timeout.ms': 'How long a candidate waits for votes before it retries the election.',
   'controller.quorum.fetch.timeout.ms':
-    'How long a voter goes without an answer of the leader before it asks for an election.',
-  'controller.quorum.election.backoff.max.ms': 'The longest pause between two elections that had no result.',
-  'controller.quorum.append.linger.ms': 'How long the leader collects metadata records before it writes them.',
-  'controller.quorum.request.timeout.ms': 'How long an answer of another member of the quorum may take.',
-  'controller.quorum.retry.backoff.ms': 'The pause before a request that failed is sent to the quorum again.',
-  'controller.quorum.auto.join.enable': 'Whether a controller that is no voter of a dynamic quorum makes itself one.',
-  'controller.quorum.fetch.snapshot.max.bytes': 'The most that one answer brings of a snapshot of the metadata.',
-  'controller.quorum.fetch.max.bytes': 'The most that one answer brings of the metadata log.',
+    'How long a voter waits without a response from the leader before it starts an election.',
+  'controller.quorum.election.backoff.max.ms': 'The maximum backoff after an election without a winner.',
+  'controller.quorum.append.linger.ms': 'How long the leader accumulates metadata records before it writes them.',
+  'controller.quorum.request.timeout.ms': 'The timeout for requests to other quorum members.',
+  'controller.quorum.retry.backoff.ms': 'The backoff before a failed quorum request is retried.',
+  'controller.quorum.auto.join.enable': 'Whether a controller adds itself to the voters of a dynamic quorum.',
+  'controller.quorum.fetch.snapshot.max.bytes': 'The maximum amount of snapshot data in one FetchSnapshot response.',
+  'controller.quorum.fetch.max.bytes': 'The maximum amount of metadata log data in one Fetch response.',
   'controller.listener.names':
-    'The listeners over which controllers are reached; a controller opens them, a broker connects to the first.',
-  'controller.socket.timeout.ms': 'How long the controller may take to answer one request of a broker.',
-  'initial.broker.registration.timeout.ms': 'How long a starting broker tries to register before it gives up.',
-  'broker.heartbeat.interval.ms': 'How often a broker tells the controller that it lives.',
+    'The names of the controller listeners. A controller listens on all of them; a broker connects through the first.',
+  'controller.socket.timeout.ms': "The timeout for a broker's requests to the controller.",
+  'initial.broker.registration.timeout.ms':
+    'How long a starting broker tries to register with the controller before it exits.',
+  'broker.heartbeat.interval.ms': 'How often a broker sends a heartbeat to the controller.',
   'broker.session.timeout.ms':
-    'After so long without a heartbeat the controller fences a broker and moves its leaders.',
-  'controlled.shutdown.enable': 'Whether a broker that stops hands its leaders over first.',
+    'How long the controller waits for a heartbeat before it fences the broker and elects new leaders.',
+  'controlled.shutdown.enable': 'Whether a broker transfers its leaderships before it stops.',
 
   // The metadata log
-  'metadata.log.dir': 'The directory of the metadata log; without it the first of log.dirs.',
-  'metadata.log.segment.bytes': 'The size at which the metadata log begins a new file.',
-  'metadata.log.segment.ms': 'The age at which the metadata log begins a new file.',
+  'metadata.log.dir': 'The directory of the metadata log. Defaults to the first of log.dirs.',
+  'metadata.log.segment.bytes': 'The size at which the metadata log rolls a new segment.',
+  'metadata.log.segment.ms': 'The age at which the metadata log rolls a new segment.',
   'metadata.log.max.record.bytes.between.snapshots':
-    'A snapshot of the metadata is written after so many bytes of records.',
+    'The number of record bytes after which a metadata snapshot is written.',
   'metadata.log.max.snapshot.interval.ms':
-    'A snapshot of the metadata is written after so long, if there is anything new; 0 for never.',
+    'The time after which a metadata snapshot is written if there are new records. 0 disables time-based snapshots.',
   'metadata.max.retention.bytes':
-    'The size that the metadata log and its snapshots may have before old ones are deleted.',
-  'metadata.max.retention.ms': 'The age at which parts of the metadata log and snapshots are deleted.',
+    'The combined size of the metadata log and its snapshots above which old ones are deleted.',
+  'metadata.max.retention.ms': 'The age at which metadata log segments and snapshots are deleted.',
   'metadata.max.idle.interval.ms':
-    'How often an idle controller writes an empty record, so that brokers see it alive; 0 for never.',
+    'How often an idle controller writes a no-op record to show brokers that it is alive. 0 disables these records.',
 
   // Listeners and connections
-  listeners: 'Where this node listens, as NAME://host:port; an empty host stands for every address of the machine.',
-  'advertised.listeners':
-    'The addresses that clients and other nodes are told to connect to; without it those of listeners.',
+  listeners: 'The addresses to listen on, as NAME://host:port. An empty host means all interfaces.',
+  'advertised.listeners': 'The addresses that clients and other nodes should connect to. Defaults to listeners.',
   'listener.security.protocol.map': 'The security protocol of each listener, as NAME:PROTOCOL.',
-  'inter.broker.listener.name': 'The listener over which brokers talk to each other.',
+  'inter.broker.listener.name': 'The listener for communication between brokers.',
   'security.inter.broker.protocol':
-    'The protocol, and so the listener, between brokers; instead of inter.broker.listener.name.',
-  'early.start.listeners': 'Listeners that answer before the authorizer is ready.',
-  'socket.send.buffer.bytes': 'The send buffer of sockets; -1 leaves it to the system.',
-  'socket.receive.buffer.bytes': 'The receive buffer of sockets; -1 leaves it to the system.',
-  'socket.request.max.bytes': 'The largest request that is read; one that announces more ends its connection.',
-  'socket.listen.backlog.size': 'How many connections may wait to be accepted, as far as the system allows.',
-  'socket.connection.setup.timeout.ms': 'How long a connection to another node may take to be made.',
-  'socket.connection.setup.timeout.max.ms': 'The longest such time after several attempts have failed.',
+    'The security protocol, and thus the listener, between brokers. An alternative to inter.broker.listener.name.',
+  'early.start.listeners': 'The listeners that accept requests before the authorizer is ready.',
+  'socket.send.buffer.bytes': "The size of each socket's send buffer. -1 uses the operating system's default.",
+  'socket.receive.buffer.bytes': "The size of each socket's receive buffer. -1 uses the operating system's default.",
+  'socket.request.max.bytes': 'The maximum request size. A larger request closes the connection.',
+  'socket.listen.backlog.size': "The maximum number of pending connections, subject to the operating system's limit.",
+  'socket.connection.setup.timeout.ms': 'The timeout for establishing a connection to another node.',
+  'socket.connection.setup.timeout.max.ms': 'The maximum connection setup timeout after repeated failures.',
   'max.connections':
-    'The most connections of this broker, or with a prefix of one listener; further clients wait, other brokers do not.',
-  'max.connections.per.ip': 'The most connections from one address; further ones are closed.',
-  'max.connections.per.ip.overrides': 'Other limits for single addresses or host names, as address:count.',
-  'max.connection.creation.rate': 'The most new connections a second, of the broker or with a prefix of one listener.',
-  'connections.max.idle.ms': 'A connection without a request for so long is closed.',
-  'connection.failed.authentication.delay.ms': 'How long the answer to a failed authentication is held back.',
+    'The maximum number of connections to this broker or, with a prefix, to one listener. Further clients wait; other brokers are exempt.',
+  'max.connections.per.ip': 'The maximum number of connections from one IP address. Further connections are closed.',
+  'max.connections.per.ip.overrides': 'Connection limits for individual IP addresses or host names, as address:count.',
+  'max.connection.creation.rate':
+    'The maximum number of new connections per second for the broker or, with a prefix, for one listener.',
+  'connections.max.idle.ms': 'The time after which an idle connection is closed.',
+  'connection.failed.authentication.delay.ms': 'How long the response to a failed authentication is delayed.',
   'connections.max.reauth.ms':
-    'How long a client that authenticated by SASL may go on before it has to do so again; 0 for ever.',
-  'queued.max.requests': 'How many requests may wait for a thread before no more are read.',
+    'The maximum lifetime of a SASL session before the client must reauthenticate. 0 means no limit.',
+  'queued.max.requests': 'The number of queued requests at which the broker stops reading new ones.',
   'queued.max.request.bytes':
-    'How much memory requests that are not answered yet may take; 0 or less leaves it to the broker.',
-  'request.timeout.ms': 'How long a request of this node to another one may take.',
-  'max.request.partition.size.limit': 'The most partitions that one answer of DescribeTopicPartitions names.',
+    'The maximum memory for requests in progress. With 0 or less, the broker chooses the limit.',
+  'request.timeout.ms': "The timeout for this node's requests to other nodes.",
+  'max.request.partition.size.limit': 'The maximum number of partitions in one DescribeTopicPartitions response.',
 
   // Threads
-  'num.network.threads': 'The threads that read and write the sockets of each listener.',
-  'num.io.threads': 'The threads that work on requests.',
-  'background.threads': 'The threads for all kinds of tidying up.',
-  'num.recovery.threads.per.data.dir': 'The threads that open and close the logs of each directory.',
-  'num.replica.alter.log.dirs.threads': 'The threads that move replicas between the directories of this broker.',
+  'num.network.threads': 'The number of network threads per listener.',
+  'num.io.threads': 'The number of request handler threads.',
+  'background.threads': 'The number of threads for background tasks.',
+  'num.recovery.threads.per.data.dir': 'The number of threads per log directory that load and close logs.',
+  'num.replica.alter.log.dirs.threads':
+    "The number of threads that move replicas between this broker's log directories.",
 
-  // Topics and their creation
-  'auto.create.topics.enable': 'Whether a topic that a client asks for is made when it does not exist.',
-  'num.partitions': 'The partitions of a new topic for which no number is given.',
-  'default.replication.factor': 'The replicas of a new topic for which no number is given.',
+  // Topic creation
+  'auto.create.topics.enable':
+    'Whether a topic is created automatically when a client requests one that does not exist.',
+  'num.partitions': 'The default number of partitions for a new topic.',
+  'default.replication.factor': 'The default replication factor for a new topic.',
   'delete.topic.enable': 'Whether topics can be deleted.',
-  'create.topic.policy.class.name': 'A class of Java that is asked whether a topic may be made.',
-  'alter.config.policy.class.name': 'A class of Java that is asked whether a config may be altered.',
+  'create.topic.policy.class.name': 'A Java class that approves or rejects the creation of topics.',
+  'alter.config.policy.class.name': 'A Java class that approves or rejects config changes.',
 
   // Logs
-  'log.dir': 'The directory of the logs where log.dirs is not given.',
-  'log.dirs': 'The directories over which the logs are spread.',
-  'cordoned.log.dirs': 'Directories that get no new replicas; * stands for all of them.',
+  'log.dir': 'The log directory, if log.dirs is not set.',
+  'log.dirs': 'The directories in which partition logs are stored.',
+  'cordoned.log.dirs': 'The log directories that receive no new replicas. * means all of them.',
   'log.dir.failure.timeout.ms':
-    'How long a broker with a failed directory goes on when it cannot tell the controller so.',
-  'log.segment.bytes': 'The size at which a log begins a new segment.',
-  'log.roll.ms': 'The age at which a log begins a new segment; without it log.roll.hours.',
-  'log.roll.hours': 'The age at which a log begins a new segment, unless log.roll.ms is given.',
-  'log.roll.jitter.ms': 'How much a log may be early with that, by chance, so that not all roll at once.',
-  'log.roll.jitter.hours': 'The same, unless log.roll.jitter.ms is given.',
-  'log.retention.ms': 'How long records are kept, -1 for ever; without it log.retention.minutes.',
+    'How long a broker keeps running if it cannot report a failed log directory to the controller.',
+  'log.segment.bytes': 'The size at which a log rolls a new segment.',
+  'log.roll.ms': 'The age at which a log rolls a new segment. Defaults to log.roll.hours.',
+  'log.roll.hours': 'The age at which a log rolls a new segment, if log.roll.ms is not set.',
+  'log.roll.jitter.ms': 'The maximum random time subtracted from the roll age, so that logs do not all roll at once.',
+  'log.roll.jitter.hours': 'The maximum random time subtracted from the roll age, if log.roll.jitter.ms is not set.',
+  'log.retention.ms': 'How long records are kept. -1 means forever. Defaults to log.retention.minutes.',
   'log.retention.minutes':
-    'How long records are kept, unless log.retention.ms is given; without it log.retention.hours.',
-  'log.retention.hours': 'How long records are kept, unless one of its finer siblings is given.',
-  'log.retention.bytes':
-    'The size beyond which a log loses its oldest segments; -1 for no limit. It counts for each partition.',
-  'log.retention.check.interval.ms': 'How often it is looked for segments that have grown too old.',
-  'log.segment.delete.delay.ms': 'How long the files of a deleted segment stay on the disk.',
-  'log.cleanup.policy': 'What becomes of old segments: delete drops them, compact keeps the last record of each key.',
-  'log.index.size.max.bytes': 'The largest size of an index; a log begins a new segment when one is full.',
-  'log.index.interval.bytes': 'After so many bytes of records comes the next entry of the index.',
-  'log.flush.interval.messages': 'After so many records a log is forced to the disk.',
+    'How long records are kept, if log.retention.ms is not set. Defaults to log.retention.hours.',
+  'log.retention.hours': 'How long records are kept, if neither log.retention.ms nor log.retention.minutes is set.',
+  'log.retention.bytes': 'The size of a partition above which its oldest segments are deleted. -1 means no limit.',
+  'log.retention.check.interval.ms': 'How often the broker checks for segments to delete.',
+  'log.segment.delete.delay.ms': 'How long the files of a deleted segment remain on disk.',
+  'log.cleanup.policy':
+    'How old segments are cleaned up: delete removes them, and compact keeps the latest record for each key.',
+  'log.index.size.max.bytes': 'The maximum size of an index file. A log rolls a new segment when an index is full.',
+  'log.index.interval.bytes': 'The number of record bytes between two index entries.',
+  'log.flush.interval.messages': 'The number of records after which a log is flushed to disk.',
   'log.flush.interval.ms':
-    'The longest time that records wait to be forced to the disk; without it log.flush.scheduler.interval.ms.',
-  'log.flush.scheduler.interval.ms': 'How often it is looked for logs that have to be forced to the disk.',
-  'log.flush.offset.checkpoint.interval.ms': 'How often it is noted how far each log is safe on the disk.',
-  'log.flush.start.offset.checkpoint.interval.ms': 'How often it is noted where each log begins.',
-  'log.preallocate': 'Whether the file of a new segment gets its whole size at once.',
+    'The maximum time before records are flushed to disk. Defaults to log.flush.scheduler.interval.ms.',
+  'log.flush.scheduler.interval.ms': 'How often the broker checks for logs that need to be flushed.',
+  'log.flush.offset.checkpoint.interval.ms': 'How often the recovery point of each log is checkpointed.',
+  'log.flush.start.offset.checkpoint.interval.ms': 'How often the start offset of each log is checkpointed.',
+  'log.preallocate': 'Whether a new segment file is preallocated to its full size.',
   'log.message.timestamp.type':
-    'Which time records carry: CreateTime, that of the producer, or LogAppendTime, that of the broker.',
-  'log.message.timestamp.before.max.ms': 'How far the time of a record may lie behind the clock of the broker.',
-  'log.message.timestamp.after.max.ms': 'How far the time of a record may be ahead of the clock of the broker.',
-  'message.max.bytes': 'The largest batch of records that is taken, as it is compressed.',
-  'max.decompressed.message.bytes': 'The largest single record that is taken, as it is when decompressed.',
-  'min.insync.replicas': 'How many replicas have to be in sync for a write with acks=all to be taken.',
+    'Whether record timestamps come from the producer (CreateTime) or the broker (LogAppendTime).',
+  'log.message.timestamp.before.max.ms': "How much earlier than the broker's clock a record's timestamp may be.",
+  'log.message.timestamp.after.max.ms': "How much later than the broker's clock a record's timestamp may be.",
+  'message.max.bytes': 'The maximum size of a record batch, after compression.',
+  'max.decompressed.message.bytes': 'The maximum size of a single record, after decompression.',
+  'min.insync.replicas': 'The minimum number of in-sync replicas for a write with acks=all to be accepted.',
   'unclean.leader.election.enable':
-    'Whether a replica that was not in sync may lead when there is no other; records may be lost then.',
-  'compression.type': 'How records are compressed on the disk; producer leaves them as they came.',
-  'compression.gzip.level': 'The level of gzip where compression.type is gzip.',
-  'compression.lz4.level': 'The level of lz4 where compression.type is lz4.',
-  'compression.zstd.level': 'The level of zstd where compression.type is zstd.',
+    'Whether an out-of-sync replica may become leader as a last resort, which can lose records.',
+  'compression.type': "The compression of stored records. The value producer keeps the producer's compression.",
+  'compression.gzip.level': 'The compression level if compression.type is gzip.',
+  'compression.lz4.level': 'The compression level if compression.type is lz4.',
+  'compression.zstd.level': 'The compression level if compression.type is zstd.',
 
   // The log cleaner
-  'log.cleaner.enable': 'Whether logs with the policy compact are cleaned.',
-  'log.cleaner.threads': 'The threads that clean logs.',
-  'log.cleaner.io.max.bytes.per.second': 'How much the cleaner reads and writes a second, all threads together.',
-  'log.cleaner.dedupe.buffer.size': 'The memory in which all threads of the cleaner remember keys.',
-  'log.cleaner.io.buffer.size': 'The memory through which all threads of the cleaner copy records.',
+  'log.cleaner.enable': 'Whether the log cleaner compacts logs with the compact policy.',
+  'log.cleaner.threads': 'The number of log cleaner threads.',
+  'log.cleaner.io.max.bytes.per.second': 'The maximum combined read and write rate of all cleaner threads.',
+  'log.cleaner.dedupe.buffer.size': 'The total memory for the key maps of all cleaner threads.',
+  'log.cleaner.io.buffer.size': 'The total memory for the I/O buffers of all cleaner threads.',
   'log.cleaner.io.buffer.load.factor':
-    'How full the memory for keys may get: more keys in one go, and more that collide.',
+    "The load factor of the cleaner's key map. A higher value cleans more per pass but causes more hash collisions.",
   'log.cleaner.backoff.ms': 'How long the cleaner sleeps when there is nothing to clean.',
-  'log.cleaner.min.cleanable.ratio': 'The part of a log that has to be uncleaned before it is worth cleaning.',
-  'log.cleaner.delete.retention.ms': 'How long the marks of deleted keys stay, so that readers see them.',
-  'log.cleaner.min.compaction.lag.ms': 'How long a record stays uncleaned at the least.',
-  'log.cleaner.max.compaction.lag.ms': 'How long a record stays uncleaned at the most.',
+  'log.cleaner.min.cleanable.ratio': 'The minimum ratio of uncompacted to total log size for a log to be compacted.',
+  'log.cleaner.delete.retention.ms':
+    'How long tombstones are kept in a compacted log, so that consumers can read them.',
+  'log.cleaner.min.compaction.lag.ms': 'The minimum time that a record remains uncompacted.',
+  'log.cleaner.max.compaction.lag.ms': 'The maximum time before a record becomes eligible for compaction.',
 
   // Replication
-  'replica.lag.time.max.ms': 'A follower that has not caught up for so long is out of sync.',
-  'replica.socket.timeout.ms': 'How long a leader may take to answer a follower.',
-  'replica.socket.receive.buffer.bytes': 'The receive buffer of the sockets to leaders.',
-  'replica.fetch.max.bytes': 'How much a follower asks of one partition at a time; a larger batch comes all the same.',
-  'replica.fetch.wait.max.ms': 'How long a leader waits for new records before it answers a follower.',
-  'replica.fetch.backoff.ms': 'The pause after a fetch that failed.',
-  'replica.fetch.min.bytes': 'How much a leader collects before it answers a follower, unless the time is over.',
-  'replica.fetch.response.max.bytes': 'How much one answer brings a follower; a larger batch comes all the same.',
-  'num.replica.fetchers': 'How many connections fetch from each leader at the same time.',
-  'replica.high.watermark.checkpoint.interval.ms': 'How often the high watermarks are written to the disk.',
-  'replica.selector.class': 'How a consumer is shown a replica that is near to it.',
-  'auto.leader.rebalance.enable': 'Whether leadership goes back to the preferred replicas by itself.',
+  'replica.lag.time.max.ms': 'How long a follower may fail to catch up before it is removed from the ISR.',
+  'replica.socket.timeout.ms': "The timeout for a follower's requests to the leader.",
+  'replica.socket.receive.buffer.bytes': 'The size of the socket receive buffer for replication.',
+  'replica.fetch.max.bytes': "The maximum bytes per partition in a follower's fetch. A larger batch is still returned.",
+  'replica.fetch.wait.max.ms': 'How long a leader waits for new records before it responds to a follower.',
+  'replica.fetch.backoff.ms': 'The backoff after a failed replica fetch.',
+  'replica.fetch.min.bytes':
+    "The minimum bytes that a leader accumulates for a follower's fetch, waiting up to replica.fetch.wait.max.ms.",
+  'replica.fetch.response.max.bytes':
+    'The maximum size of a fetch response to a follower. A larger batch is still returned.',
+  'num.replica.fetchers': 'The number of parallel fetchers per leader broker.',
+  'replica.high.watermark.checkpoint.interval.ms': 'How often high watermarks are checkpointed to disk.',
+  'replica.selector.class': 'The class that selects a nearby replica for a consumer to fetch from.',
+  'auto.leader.rebalance.enable': 'Whether leadership returns to the preferred replicas automatically.',
   'leader.imbalance.check.interval.seconds':
-    'How often it is looked for partitions that their preferred replica does not lead.',
-  'leader.replication.throttled.rate': 'How many bytes a second this broker sends to followers of throttled replicas.',
-  'follower.replication.throttled.rate': 'How many bytes a second this broker fetches for throttled replicas.',
+    'How often the controller checks for partitions that are not led by their preferred replica.',
+  'leader.replication.throttled.rate':
+    'The maximum rate, in bytes per second, at which this broker sends throttled replicas to followers.',
+  'follower.replication.throttled.rate':
+    'The maximum rate, in bytes per second, at which this broker fetches throttled replicas.',
   'replica.alter.log.dirs.io.max.bytes.per.second':
-    'How many bytes a second are copied between the directories of this broker.',
+    "The maximum rate at which replicas are copied between this broker's log directories.",
 
-  // Fetches and requests that wait
-  'fetch.max.bytes': 'The most that one answer brings a consumer or follower, whatever it asks for.',
-  'max.incremental.fetch.session.cache.slots': 'How many fetch sessions are remembered.',
-  'fetch.purgatory.purge.interval.requests':
-    'After so many fetches the finished ones are dropped from those that wait.',
-  'producer.purgatory.purge.interval.requests':
-    'After so many writes the finished ones are dropped from those that wait.',
-  'delete.records.purgatory.purge.interval.requests':
-    'After so many deletions of records the finished ones are dropped from those that wait.',
-  'share.fetch.purgatory.purge.interval.requests':
-    'After so many fetches of share groups the finished ones are dropped from those that wait.',
+  // Fetches and delayed requests
+  'fetch.max.bytes': 'The maximum size of a fetch response, regardless of what the consumer or follower requests.',
+  'max.incremental.fetch.session.cache.slots': 'The maximum number of cached incremental fetch sessions.',
+  'fetch.purgatory.purge.interval.requests': 'The purge interval of the fetch purgatory, in requests.',
+  'producer.purgatory.purge.interval.requests': 'The purge interval of the produce purgatory, in requests.',
+  'delete.records.purgatory.purge.interval.requests': 'The purge interval of the DeleteRecords purgatory, in requests.',
+  'share.fetch.purgatory.purge.interval.requests': 'The purge interval of the share fetch purgatory, in requests.',
 
   // Groups
-  'group.coordinator.rebalance.protocols': 'The kinds of groups that are served.',
-  'group.coordinator.threads': 'The threads of the group coordinator.',
-  'group.coordinator.background.threads': 'The threads for assignments and other long work of the group coordinator.',
+  'group.coordinator.rebalance.protocols': 'The enabled group rebalance protocols.',
+  'group.coordinator.threads': 'The number of group coordinator threads.',
+  'group.coordinator.background.threads':
+    'The number of threads for assignments and other long-running group coordinator tasks.',
   'group.coordinator.append.linger.ms':
-    'How long the group coordinator collects records before it writes them; -1 leaves it to the coordinator.',
+    'How long the group coordinator accumulates records before it writes them. With -1, the coordinator decides.',
   'group.coordinator.cached.buffer.max.bytes':
-    'The largest buffer that the group coordinator keeps for its next write.',
-  'group.min.session.timeout.ms': 'The shortest session timeout that a member of a classic group may ask for.',
-  'group.max.session.timeout.ms': 'The longest session timeout that a member of a classic group may ask for.',
+    'The maximum size of the write buffer that the group coordinator keeps for reuse.',
+  'group.min.session.timeout.ms': 'The minimum session timeout that a member of a classic group may request.',
+  'group.max.session.timeout.ms': 'The maximum session timeout that a member of a classic group may request.',
   'group.initial.rebalance.delay.ms':
     'How long an empty classic group waits for more members before its first rebalance.',
-  'group.max.size': 'The most members of a classic group.',
-  'group.consumer.max.size': 'The most members of a consumer group.',
-  'group.consumer.assignors': 'The assignors of consumer groups; the first one is the default.',
+  'group.max.size': 'The maximum number of members in a classic group.',
+  'group.consumer.max.size': 'The maximum number of members in a consumer group.',
+  'group.consumer.assignors': 'The server-side assignors for consumer groups. The first is the default.',
   'group.consumer.migration.policy':
-    'Whether groups may change between the classic and the consumer protocol, and in which direction.',
-  'group.share.max.size': 'The most members of a share group.',
-  'group.share.assignors': 'The assignors of share groups.',
-  'group.share.max.share.sessions': 'The most sessions of share consumers on this broker.',
-  'group.streams.max.size': 'The most members of a streams group.',
-  'group.streams.max.standby.replicas': 'The most standby replicas that a streams group may be set to.',
-  'group.streams.assignors': 'The assignors of streams groups; the first one is the default.',
-  'group.streams.rack.aware.assignment.tags': 'Tags of clients over whose values standby replicas are spread.',
+    'Whether groups may migrate between the classic and consumer protocols, and in which direction.',
+  'group.share.max.size': 'The maximum number of members in a share group.',
+  'group.share.assignors': 'The server-side assignors for share groups.',
+  'group.share.max.share.sessions': 'The maximum number of share sessions on this broker.',
+  'group.streams.max.size': 'The maximum number of members in a streams group.',
+  'group.streams.max.standby.replicas': 'The maximum number of standby replicas that a streams group may configure.',
+  'group.streams.assignors': 'The task assignors for streams groups. The first is the default.',
+  'group.streams.rack.aware.assignment.tags': 'The client tags across whose values standby replicas are spread.',
   'group.streams.topology.description.plugin.class':
-    'A class of Java that keeps descriptions of the topologies of streams groups.',
+    'A Java class that stores the topology descriptions of streams groups.',
 
   // Committed offsets
-  'offset.metadata.max.bytes': 'The longest note that may be committed with an offset.',
-  'offsets.commit.timeout.ms': 'How long a commit waits for the replicas of the offsets topic.',
-  'offsets.load.buffer.size': 'How much is read at a time when committed offsets are loaded.',
-  'offsets.topic.num.partitions': 'The partitions of the offsets topic; not to be changed once it exists.',
+  'offset.metadata.max.bytes': 'The maximum size of the metadata in an offset commit.',
+  'offsets.commit.timeout.ms': 'How long an offset commit waits for the replicas of the offsets topic.',
+  'offsets.load.buffer.size': 'The read size for loading committed offsets.',
+  'offsets.topic.num.partitions':
+    'The number of partitions of the offsets topic. Do not change it once the topic exists.',
   'offsets.topic.replication.factor':
-    'The replicas of the offsets topic; it cannot be made before there are so many brokers.',
+    'The replication factor of the offsets topic. The topic cannot be created until the cluster has this many brokers.',
   'offsets.topic.segment.bytes': 'The segment size of the offsets topic.',
-  'offsets.topic.compression.codec': 'How the offsets topic is compressed: 0 not, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
-  'offsets.retention.minutes': 'How long the offsets of a group without members are kept.',
-  'offsets.retention.check.interval.ms': 'How often it is looked for offsets that have grown too old.',
+  'offsets.topic.compression.codec': 'The compression of the offsets topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
+  'offsets.retention.minutes': 'How long the offsets of an empty group are kept.',
+  'offsets.retention.check.interval.ms': 'How often the broker checks for expired offsets.',
 
   // Share groups
   'share.coordinator.state.topic.num.partitions':
-    'The partitions of the topic with the state of share groups; not to be changed once it exists.',
-  'share.coordinator.state.topic.replication.factor': 'The replicas of the topic with the state of share groups.',
-  'share.coordinator.state.topic.min.isr': 'min.insync.replicas of the topic with the state of share groups.',
-  'share.coordinator.state.topic.segment.bytes': 'The segment size of the topic with the state of share groups.',
+    'The number of partitions of the share group state topic. Do not change it once the topic exists.',
+  'share.coordinator.state.topic.replication.factor': 'The replication factor of the share group state topic.',
+  'share.coordinator.state.topic.min.isr': 'The min.insync.replicas of the share group state topic.',
+  'share.coordinator.state.topic.segment.bytes': 'The segment size of the share group state topic.',
   'share.coordinator.state.topic.compression.codec':
-    'How the state of share groups is compressed: 0 not, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
-  'share.coordinator.threads': 'The threads of the share coordinator.',
+    'The compression of the share group state topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
+  'share.coordinator.threads': 'The number of share coordinator threads.',
   'share.coordinator.snapshot.update.records.per.snapshot':
-    'After so many changes of the state of a share partition it is written as a whole.',
-  'share.coordinator.load.buffer.size': 'How much is read at a time when the state of share groups is loaded.',
+    'The number of update records after which the state of a share partition is written as a snapshot.',
+  'share.coordinator.load.buffer.size': 'The read size for loading share group state.',
   'share.coordinator.append.linger.ms':
-    'How long the share coordinator collects records before it writes them; -1 leaves it to the coordinator.',
-  'share.coordinator.write.timeout.ms': 'How long the share coordinator waits for the replicas of its topic.',
+    'How long the share coordinator accumulates records before it writes them. With -1, the coordinator decides.',
+  'share.coordinator.write.timeout.ms':
+    'How long the share coordinator waits for the replicas of the share group state topic.',
   'share.coordinator.cached.buffer.max.bytes':
-    'The largest buffer that the share coordinator keeps for its next write.',
+    'The maximum size of the write buffer that the share coordinator keeps for reuse.',
   'errors.deadletterqueue.auto.create.topics.enable':
-    'Whether the topic for the records that a share group gives up is made when it does not exist.',
-  'errors.deadletterqueue.topic.name.prefix': 'How the names of such topics have to begin; empty for any name.',
+    "Whether a share group's dead-letter topic is created automatically.",
+  'errors.deadletterqueue.topic.name.prefix':
+    'The required prefix of dead-letter topic names. An empty value allows any name.',
 
   // Transactions and producers
   'transaction.state.log.num.partitions':
-    'The partitions of the topic with the state of transactions; not to be changed once it exists.',
-  'transaction.state.log.replication.factor': 'The replicas of the topic with the state of transactions.',
-  'transaction.state.log.min.isr': 'min.insync.replicas of the topic with the state of transactions.',
-  'transaction.state.log.segment.bytes': 'The segment size of the topic with the state of transactions.',
-  'transaction.state.log.load.buffer.size': 'How much is read at a time when the state of transactions is loaded.',
+    'The number of partitions of the transaction state topic. Do not change it once the topic exists.',
+  'transaction.state.log.replication.factor': 'The replication factor of the transaction state topic.',
+  'transaction.state.log.min.isr': 'The min.insync.replicas of the transaction state topic.',
+  'transaction.state.log.segment.bytes': 'The segment size of the transaction state topic.',
+  'transaction.state.log.load.buffer.size': 'The read size for loading transaction state.',
   'transaction.partition.verification.enable':
-    'Whether it is checked that a partition belongs to the transaction that writes to it.',
-  'transaction.max.timeout.ms': 'The longest timeout that a transaction may ask for.',
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms':
-    'How often transactions are aborted whose time is over.',
-  'transaction.remove.expired.transaction.cleanup.interval.ms':
-    'How often transactional ids are removed that have expired.',
-  'transaction.two.phase.commit.enable': 'Whether a transaction may be prepared and committed from outside.',
-  'transactional.id.expiration.ms': 'How long a transactional id is remembered without use.',
-  'producer.id.expiration.ms': 'How long a producer is remembered by a partition that it writes to no more.',
-  'add.partitions.to.txn.retry.backoff.ms': 'The pause before a partition is added to a transaction again.',
-  'add.partitions.to.txn.retry.backoff.max.ms': 'How long the broker itself tries to add a partition to a transaction.',
+    'Whether the broker verifies that a partition was added to the transaction that writes to it.',
+  'transaction.max.timeout.ms': 'The maximum transaction timeout that a producer may request.',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': 'How often timed-out transactions are aborted.',
+  'transaction.remove.expired.transaction.cleanup.interval.ms': 'How often expired transactional ids are removed.',
+  'transaction.two.phase.commit.enable':
+    'Whether transactions may take part in an externally coordinated two-phase commit.',
+  'transactional.id.expiration.ms': 'The time after which an unused transactional id expires.',
+  'producer.id.expiration.ms':
+    'The time after which a partition discards the state of a producer that no longer writes to it.',
+  'add.partitions.to.txn.retry.backoff.ms':
+    'The backoff before the broker retries adding a partition to a transaction.',
+  'add.partitions.to.txn.retry.backoff.max.ms': 'How long the broker retries adding a partition to a transaction.',
 
   // Quotas and metrics
-  'quota.window.num': 'How many samples are kept for the quotas of clients.',
-  'quota.window.size.seconds': 'The time of one sample for the quotas of clients.',
-  'replication.quota.window.num': 'How many samples are kept for the throttles of replication.',
-  'replication.quota.window.size.seconds': 'The time of one sample for the throttles of replication.',
+  'quota.window.num': 'The number of samples kept for client quotas.',
+  'quota.window.size.seconds': 'The duration of each sample for client quotas.',
+  'replication.quota.window.num': 'The number of samples kept for replication quotas.',
+  'replication.quota.window.size.seconds': 'The duration of each sample for replication quotas.',
   'alter.log.dirs.replication.quota.window.num':
-    'How many samples are kept for the throttle of moves between directories.',
+    'The number of samples kept for the quota on moves between log directories.',
   'alter.log.dirs.replication.quota.window.size.seconds':
-    'The time of one sample for the throttle of moves between directories.',
-  'controller.quota.window.num': 'How many samples are kept for the quotas of changes to topics.',
-  'controller.quota.window.size.seconds': 'The time of one sample for the quotas of changes to topics.',
-  'client.quota.callback.class': 'A class of Java that decides on the quotas of clients.',
-  'metrics.num.samples': 'How many samples a metric is made of.',
-  'metrics.sample.window.ms': 'The time of one sample of a metric.',
-  'metrics.recording.level': 'How fine metrics are recorded: INFO, DEBUG or TRACE.',
-  'metric.reporters': 'Classes of Java that are told the metrics.',
-  'kafka.metrics.reporters': 'Classes of Java that are told the metrics of the older kind.',
-  'kafka.metrics.polling.interval.secs': 'How often the reporters of the older kind are told the metrics.',
-  'telemetry.max.bytes': 'The most metrics that a client may push at a time.',
+    'The duration of each sample for the quota on moves between log directories.',
+  'controller.quota.window.num': 'The number of samples kept for controller mutation quotas.',
+  'controller.quota.window.size.seconds': 'The duration of each sample for controller mutation quotas.',
+  'client.quota.callback.class': 'A Java class that determines client quotas.',
+  'metrics.num.samples': 'The number of samples from which a metric is computed.',
+  'metrics.sample.window.ms': 'The duration of each metric sample.',
+  'metrics.recording.level': 'The level of detail of recorded metrics: INFO, DEBUG or TRACE.',
+  'metric.reporters': 'Java classes that report metrics.',
+  'kafka.metrics.reporters': 'Java classes that report Yammer metrics.',
+  'kafka.metrics.polling.interval.secs': 'How often the reporters in kafka.metrics.reporters poll the metrics.',
+  'telemetry.max.bytes': 'The maximum size of the metrics that a client may push in one request.',
 
-  // Plugins and values from elsewhere
+  // Plugins and config providers
   'config.providers':
-    'Names of providers from which this file may take values: the environment, other files, directories.',
-  'authorizer.class.name': 'The class that decides who may do what; empty where every client may do everything.',
-  'principal.builder.class': 'A class of Java that tells who a client is.',
-  'security.providers': 'Classes of Java that bring algorithms for security.',
+    'The names of providers that supply config values from environment variables, other files or directories.',
+  'authorizer.class.name': 'The authorizer that enforces ACLs. If empty, every client may perform every operation.',
+  'principal.builder.class': 'A Java class that determines the principal of a client.',
+  'security.providers': 'Java classes that provide security algorithms.',
 
   // TLS
-  'ssl.client.auth': 'Whether clients need a certificate: required, requested, or none.',
-  'ssl.principal.mapping.rules': 'How the name in a certificate becomes the name of a user.',
-  'ssl.allow.dn.changes': 'Whether a new key store may have certificates for another name.',
-  'ssl.allow.san.changes': 'Whether a new key store may have certificates for other alternative names.',
-  'ssl.protocol': 'The version of TLS that is offered first.',
-  'ssl.provider': 'The provider of TLS within Java.',
-  'ssl.enabled.protocols': 'The versions of TLS that are allowed.',
+  'ssl.client.auth': 'Whether clients must present a certificate: required, requested or none.',
+  'ssl.principal.mapping.rules': "The rules that map a certificate's distinguished name to a user name.",
+  'ssl.allow.dn.changes': 'Whether an updated key store may have a different distinguished name.',
+  'ssl.allow.san.changes': 'Whether an updated key store may have different subject alternative names.',
+  'ssl.protocol': 'The preferred TLS version.',
+  'ssl.provider': 'The Java security provider for TLS.',
+  'ssl.enabled.protocols': 'The enabled TLS versions.',
   'ssl.keystore.type': 'The format of the key store: JKS, PKCS12 or PEM.',
-  'ssl.keystore.location': 'The file with the key and the certificate of this node.',
+  'ssl.keystore.location': "The key store file, which holds this node's private key and certificate.",
   'ssl.keystore.password': 'The password of the key store.',
-  'ssl.key.password': 'The password of the key within the key store.',
-  'ssl.keystore.key': 'The key itself, in PEM.',
-  'ssl.keystore.certificate.chain': 'The certificates that belong to the key, in PEM.',
+  'ssl.key.password': 'The password of the private key in the key store.',
+  'ssl.keystore.key': 'The private key, in PEM format.',
+  'ssl.keystore.certificate.chain': 'The certificate chain of the private key, in PEM format.',
   'ssl.truststore.type': 'The format of the trust store: JKS, PKCS12 or PEM.',
-  'ssl.truststore.location': 'The file with the certificates that are trusted.',
+  'ssl.truststore.location': 'The trust store file, which holds the trusted certificates.',
   'ssl.truststore.password': 'The password of the trust store.',
-  'ssl.truststore.certificates': 'The certificates that are trusted, in PEM.',
-  'ssl.keymanager.algorithm': 'The algorithm of the key manager within Java.',
-  'ssl.trustmanager.algorithm': 'The algorithm of the trust manager within Java.',
+  'ssl.truststore.certificates': 'The trusted certificates, in PEM format.',
+  'ssl.keymanager.algorithm': "The algorithm of Java's key manager.",
+  'ssl.trustmanager.algorithm': "The algorithm of Java's trust manager.",
   'ssl.endpoint.identification.algorithm':
-    'How the name of a server is compared with its certificate; empty for not at all.',
-  'ssl.secure.random.implementation': 'The source of random numbers for TLS within Java.',
-  'ssl.cipher.suites': 'The cipher suites that are allowed; empty for those that are usual.',
-  'ssl.engine.factory.class': 'A class of Java that makes the TLS engine.',
+    "How a server's host name is verified against its certificate. An empty value disables verification.",
+  'ssl.secure.random.implementation': 'The Java random number generator for TLS.',
+  'ssl.cipher.suites': 'The enabled cipher suites. If empty, the default suites are enabled.',
+  'ssl.engine.factory.class': 'A Java class that creates TLS engines.',
 
   // SASL
-  'sasl.enabled.mechanisms': 'The ways in which clients may authenticate by SASL.',
-  'sasl.mechanism.inter.broker.protocol': 'How brokers authenticate to each other.',
-  'sasl.mechanism.controller.protocol': 'How nodes authenticate to controllers.',
-  'sasl.jaas.config': 'Login modules with their options, as in a JAAS file.',
-  'sasl.server.max.receive.size': 'The largest message that is read before a client has authenticated.',
-  'sasl.server.callback.handler.class': 'A class of Java that answers what a SASL server asks.',
-  'sasl.client.callback.handler.class': 'A class of Java that answers what a SASL client asks.',
-  'sasl.login.class': 'A class of Java that logs in.',
-  'sasl.login.callback.handler.class': 'A class of Java that answers what a login asks.',
-  'sasl.login.connect.timeout.ms': 'How long a connection to the provider of a login may take.',
-  'sasl.login.read.timeout.ms': 'How long an answer of the provider of a login may take.',
-  'sasl.login.retry.backoff.ms': 'The first pause after a login that failed.',
-  'sasl.login.retry.backoff.max.ms': 'The longest pause after logins that failed.',
-  'sasl.login.refresh.window.factor': 'The part of its life after which a credential is renewed.',
-  'sasl.login.refresh.window.jitter': 'How much chance there is in that time.',
-  'sasl.login.refresh.min.period.seconds': 'How long a credential is used at the least before it is renewed.',
-  'sasl.login.refresh.buffer.seconds': 'How long before its end a credential is renewed at the latest.',
-  'sasl.kerberos.service.name': 'The name under which Kerberos knows the brokers.',
-  'sasl.kerberos.principal.to.local.rules': 'How a principal of Kerberos becomes the name of a user.',
-  'sasl.kerberos.kinit.cmd': 'Where the command kinit is.',
-  'sasl.kerberos.ticket.renew.window.factor': 'The part of its life after which a ticket is renewed.',
-  'sasl.kerberos.ticket.renew.jitter': 'How much chance there is in that time.',
-  'sasl.kerberos.min.time.before.relogin': 'The shortest time between two logins to Kerberos.',
-  'sasl.oauthbearer.jwt.retriever.class': 'A class of Java that fetches tokens.',
-  'sasl.oauthbearer.jwt.validator.class': 'A class of Java that checks tokens.',
-  'sasl.oauthbearer.scope': 'The scope for which a token is asked.',
-  'sasl.oauthbearer.client.credentials.client.id': 'The id with which a token is asked for.',
-  'sasl.oauthbearer.client.credentials.client.secret': 'The secret with which a token is asked for.',
-  'sasl.oauthbearer.assertion.algorithm': 'How an assertion is signed.',
+  'sasl.enabled.mechanisms': 'The SASL mechanisms that clients may use.',
+  'sasl.mechanism.inter.broker.protocol': 'The SASL mechanism for connections between brokers.',
+  'sasl.mechanism.controller.protocol': 'The SASL mechanism for connections to controllers.',
+  'sasl.jaas.config': 'The login module and its options, in JAAS syntax.',
+  'sasl.server.max.receive.size': 'The maximum request size before a client has authenticated.',
+  'sasl.server.callback.handler.class': 'A Java class that handles the callbacks of the SASL server.',
+  'sasl.client.callback.handler.class': 'A Java class that handles the callbacks of the SASL client.',
+  'sasl.login.class': 'A Java class that performs the SASL login.',
+  'sasl.login.callback.handler.class': 'A Java class that handles the callbacks of the SASL login.',
+  'sasl.login.connect.timeout.ms': 'The timeout for connecting to the identity provider.',
+  'sasl.login.read.timeout.ms': 'The timeout for a response from the identity provider.',
+  'sasl.login.retry.backoff.ms': 'The initial backoff after a failed login.',
+  'sasl.login.retry.backoff.max.ms': 'The maximum backoff after failed logins.',
+  'sasl.login.refresh.window.factor': "The fraction of a credential's lifetime after which it is refreshed.",
+  'sasl.login.refresh.window.jitter':
+    "The random jitter added to the refresh time, as a fraction of the credential's lifetime.",
+  'sasl.login.refresh.min.period.seconds': 'The minimum time before a credential is refreshed.',
+  'sasl.login.refresh.buffer.seconds': 'How long before its expiry a credential is refreshed at the latest.',
+  'sasl.kerberos.service.name': 'The Kerberos service name of the brokers.',
+  'sasl.kerberos.principal.to.local.rules': 'The rules that map a Kerberos principal to a user name.',
+  'sasl.kerberos.kinit.cmd': 'The path of the kinit command.',
+  'sasl.kerberos.ticket.renew.window.factor': "The fraction of a Kerberos ticket's lifetime after which it is renewed.",
+  'sasl.kerberos.ticket.renew.jitter': 'The random jitter added to the ticket renewal time, as a fraction.',
+  'sasl.kerberos.min.time.before.relogin': 'The minimum time between two Kerberos login attempts.',
+  'sasl.oauthbearer.jwt.retriever.class': 'A Java class that retrieves tokens.',
+  'sasl.oauthbearer.jwt.validator.class': 'A Java class that validates tokens.',
+  'sasl.oauthbearer.scope': 'The scope to request for a token.',
+  'sasl.oauthbearer.client.credentials.client.id': 'The OAuth client id for token requests.',
+  'sasl.oauthbearer.client.credentials.client.secret': 'The OAuth client secret for token requests.',
+  'sasl.oauthbearer.assertion.algorithm': 'The algorithm that signs assertions.',
   'sasl.oauthbearer.assertion.claim.aud': 'The audience of an assertion.',
   'sasl.oauthbearer.assertion.claim.exp.seconds': 'How long an assertion is valid.',
   'sasl.oauthbearer.assertion.claim.iss': 'The issuer of an assertion.',
-  'sasl.oauthbearer.assertion.claim.jti.include': 'Whether an assertion gets an id of its own.',
-  'sasl.oauthbearer.assertion.claim.nbf.seconds': 'How long before now an assertion begins to be valid.',
+  'sasl.oauthbearer.assertion.claim.jti.include': 'Whether an assertion includes a unique id (the jti claim).',
+  'sasl.oauthbearer.assertion.claim.nbf.seconds': "How far in the past an assertion's validity starts.",
   'sasl.oauthbearer.assertion.claim.sub': 'The subject of an assertion.',
-  'sasl.oauthbearer.assertion.file': 'A file with an assertion that was signed before.',
-  'sasl.oauthbearer.assertion.private.key.file': 'The file with the key that signs assertions.',
-  'sasl.oauthbearer.assertion.private.key.passphrase': 'The password of the key that signs assertions.',
-  'sasl.oauthbearer.assertion.template.file': 'A file with further claims of an assertion.',
-  'sasl.oauthbearer.scope.claim.name': 'The claim of a token that holds its scope.',
-  'sasl.oauthbearer.sub.claim.name': 'The claim of a token that holds the name of its user.',
-  'sasl.oauthbearer.token.endpoint.url': 'Where tokens are fetched.',
-  'sasl.oauthbearer.jwks.endpoint.url': 'Where the keys are that tokens are checked with.',
-  'sasl.oauthbearer.jwks.endpoint.refresh.ms': 'How long those keys are used before they are fetched again.',
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': 'The first pause after those keys could not be fetched.',
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': 'The longest pause after those keys could not be fetched.',
-  'sasl.oauthbearer.clock.skew.seconds': 'How much the clocks of provider and broker may differ.',
-  'sasl.oauthbearer.expected.audience': 'Audiences of which a token has to name one.',
-  'sasl.oauthbearer.expected.issuer': 'The issuer that a token has to name.',
-  'sasl.oauthbearer.allow.unverified.audience': 'Whether tokens for any audience are taken; unsafe.',
-  'sasl.oauthbearer.allow.unverified.issuer': 'Whether tokens of any issuer are taken; unsafe.',
-  'delegation.token.secret.key': 'The secret that delegation tokens are made and checked with, the same on all nodes.',
-  'delegation.token.max.lifetime.ms': 'How long a delegation token may live, however often it is renewed.',
-  'delegation.token.expiry.time.ms': 'How long a delegation token is valid until it has to be renewed.',
-  'delegation.token.expiry.check.interval.ms': 'How often delegation tokens are removed that have expired.',
+  'sasl.oauthbearer.assertion.file': 'A file that contains a signed assertion.',
+  'sasl.oauthbearer.assertion.private.key.file': 'The private key file for signing assertions.',
+  'sasl.oauthbearer.assertion.private.key.passphrase': 'The passphrase of the private key for signing assertions.',
+  'sasl.oauthbearer.assertion.template.file': 'A file with additional claims for assertions.',
+  'sasl.oauthbearer.scope.claim.name': 'The token claim that holds the scope.',
+  'sasl.oauthbearer.sub.claim.name': 'The token claim that holds the user name.',
+  'sasl.oauthbearer.token.endpoint.url': "The URL of the identity provider's token endpoint.",
+  'sasl.oauthbearer.jwks.endpoint.url': 'The URL of the JSON Web Key Set (JWKS) that verifies token signatures.',
+  'sasl.oauthbearer.jwks.endpoint.refresh.ms': 'How often the JWKS is refreshed.',
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': 'The initial backoff after a failed JWKS download.',
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': 'The maximum backoff after failed JWKS downloads.',
+  'sasl.oauthbearer.clock.skew.seconds': 'The allowed clock skew between the identity provider and the broker.',
+  'sasl.oauthbearer.expected.audience': 'The accepted audiences. A token must name at least one of them.',
+  'sasl.oauthbearer.expected.issuer': 'The issuer that a token must name.',
+  'sasl.oauthbearer.allow.unverified.audience': 'Whether tokens for any audience are accepted. This is unsafe.',
+  'sasl.oauthbearer.allow.unverified.issuer': 'Whether tokens from any issuer are accepted. This is unsafe.',
+  'delegation.token.secret.key':
+    'The secret key that generates and verifies delegation tokens. It must be the same on all nodes.',
+  'delegation.token.max.lifetime.ms': 'The maximum lifetime of a delegation token, including renewals.',
+  'delegation.token.expiry.time.ms': 'How long a delegation token is valid before it must be renewed.',
+  'delegation.token.expiry.check.interval.ms': 'How often expired delegation tokens are removed.',
 
   // Tiered storage
-  'remote.log.storage.system.enable': 'Whether segments can be kept in a remote storage.',
-  'remote.log.storage.manager.class.name': 'The class of Java that talks to the remote storage.',
-  'remote.log.storage.manager.class.path': 'Where that class is.',
-  'remote.log.storage.manager.impl.prefix': 'The prefix of the keys that are handed to that class.',
+  'remote.log.storage.system.enable': 'Whether tiered storage is enabled.',
+  'remote.log.storage.manager.class.name': 'The Java class of the remote storage manager.',
+  'remote.log.storage.manager.class.path': 'The class path of the remote storage manager.',
+  'remote.log.storage.manager.impl.prefix': 'The prefix of the keys that are passed to the remote storage manager.',
   'remote.log.metadata.manager.class.name':
-    'The class of Java that remembers which segments are in the remote storage.',
-  'remote.log.metadata.manager.class.path': 'Where that class is.',
-  'remote.log.metadata.manager.impl.prefix': 'The prefix of the keys that are handed to that class.',
-  'remote.log.metadata.manager.listener.name': 'The listener over which that class reaches the brokers.',
-  'remote.log.metadata.custom.metadata.max.bytes': 'The most that the remote storage may note about a segment.',
-  'remote.log.index.file.cache.total.size.bytes': 'The room on the disk for indexes of remote segments.',
-  'remote.log.manager.thread.pool.size': 'The threads that follow which partitions are led here.',
-  'remote.log.manager.copier.thread.pool.size': 'The threads that copy segments to the remote storage.',
-  'remote.log.manager.expiration.thread.pool.size': 'The threads that delete old segments from the remote storage.',
+    'The Java class of the remote log metadata manager, which tracks remote segments.',
+  'remote.log.metadata.manager.class.path': 'The class path of the remote log metadata manager.',
+  'remote.log.metadata.manager.impl.prefix':
+    'The prefix of the keys that are passed to the remote log metadata manager.',
+  'remote.log.metadata.manager.listener.name':
+    'The listener through which the remote log metadata manager connects to the brokers.',
+  'remote.log.metadata.custom.metadata.max.bytes': 'The maximum size of the custom metadata of a remote segment.',
+  'remote.log.index.file.cache.total.size.bytes': 'The local disk space for cached indexes of remote segments.',
+  'remote.log.manager.thread.pool.size': 'The number of threads that track which tiered partitions this broker leads.',
+  'remote.log.manager.copier.thread.pool.size': 'The number of threads that copy segments to remote storage.',
+  'remote.log.manager.expiration.thread.pool.size':
+    'The number of threads that delete expired segments from remote storage.',
   'remote.log.manager.follower.thread.pool.size':
-    'The threads that read about remote segments of partitions led elsewhere.',
-  'remote.log.manager.task.interval.ms': 'How often it is looked for segments to copy or to delete.',
-  'remote.log.manager.copy.max.bytes.per.second': 'How many bytes a second go to the remote storage.',
-  'remote.log.manager.copy.quota.window.num': 'How many samples are kept for that limit.',
-  'remote.log.manager.copy.quota.window.size.seconds': 'The time of one sample for that limit.',
-  'remote.log.manager.fetch.max.bytes.per.second': 'How many bytes a second come from the remote storage.',
-  'remote.log.manager.fetch.quota.window.num': 'How many samples are kept for that limit.',
-  'remote.log.manager.fetch.quota.window.size.seconds': 'The time of one sample for that limit.',
-  'remote.log.reader.threads': 'The threads that read from the remote storage.',
-  'remote.log.reader.max.pending.tasks': 'How many reads may wait for one of those threads.',
-  'remote.fetch.max.wait.ms': 'How long a fetch waits for the remote storage.',
-  'remote.list.offsets.request.timeout.ms': 'How long a search for an offset waits for the remote storage.',
+    'The number of threads that track the remote segments of follower partitions.',
+  'remote.log.manager.task.interval.ms':
+    'How often the broker checks for segments to copy to or delete from remote storage.',
+  'remote.log.manager.copy.max.bytes.per.second': 'The maximum rate of copying to remote storage.',
+  'remote.log.manager.copy.quota.window.num': 'The number of samples kept for the remote copy quota.',
+  'remote.log.manager.copy.quota.window.size.seconds': 'The duration of each sample for the remote copy quota.',
+  'remote.log.manager.fetch.max.bytes.per.second': 'The maximum rate of fetching from remote storage.',
+  'remote.log.manager.fetch.quota.window.num': 'The number of samples kept for the remote fetch quota.',
+  'remote.log.manager.fetch.quota.window.size.seconds': 'The duration of each sample for the remote fetch quota.',
+  'remote.log.reader.threads': 'The number of threads that read from remote storage.',
+  'remote.log.reader.max.pending.tasks': 'The maximum number of queued reads from remote storage.',
+  'remote.fetch.max.wait.ms': 'How long a fetch waits for remote storage.',
+  'remote.list.offsets.request.timeout.ms': 'How long a ListOffsets request waits for remote storage.',
   'log.local.retention.ms':
-    'How long segments stay here that are in the remote storage as well; -2 for as long as any other.',
+    'How long segments are kept locally if they are also in remote storage. -2 uses the overall retention time.',
   'log.local.retention.bytes':
-    'The size of a log here whose segments are in the remote storage as well; -2 for the size of any other.',
+    'The maximum local size of a log whose segments are also in remote storage. -2 uses the overall retention size.',
   'log.remote.copy.lag.ms':
-    'The age from which a finished segment goes to the remote storage; -1 for when it would leave this disk.',
+    'The age at which a closed segment is copied to remote storage. -1 waits until local retention would delete it.',
   'log.remote.copy.lag.bytes':
-    'How much has to come behind a finished segment before it goes to the remote storage; -1 for when it would leave this disk.',
-  'follower.fetch.last.tiered.offset.enable': 'Whether a new follower begins behind what is in the remote storage.',
+    'How many bytes must follow a closed segment before it is copied to remote storage. -1 waits until local retention would delete it.',
+  'follower.fetch.last.tiered.offset.enable':
+    'Whether a new follower starts fetching after the last offset in remote storage.',
+
+  // Keys of the authorizer, and keys that only kts has
+  'super.users': 'The principals that are allowed every operation, separated by semicolons.',
+  'allow.everyone.if.no.acl.found': 'Whether every principal may access a resource that has no ACLs.',
+  'kts.fast.failure.detection':
+    'Whether a node is treated as dead as soon as its connections close and its port refuses new ones, instead of after the session or fetch timeout.',
+  'kts.metrics.port':
+    'The port of the Prometheus endpoint, GET /metrics. -1 disables the endpoint, and 0 picks a free port.',
+  'kts.metrics.host': 'The address that the Prometheus endpoint listens on. The endpoint has no authentication.',
+  'kts.client.metrics': 'Whether the broker receives the metrics that clients push (KIP-714).',
+  'kts.streams.topology.descriptions':
+    'Whether the broker stores the topology descriptions of Kafka Streams applications (KIP-1331).',
+  'kts.ssl.security.level':
+    "OpenSSL's security level. 1 accepts RSA keys of 1,024 bits, and 0 also accepts SHA-1 signatures.",
+  'kts.ignore.dynamic.access.configs':
+    'Whether the broker starts although the metadata holds a dynamic config that restricts access and that kts cannot apply.',
 
   // Topics only
-  'segment.ms': 'The age at which a log begins a new segment.',
-  'segment.jitter.ms': 'How much a log may be early with that, by chance, so that not all roll at once.',
-  'retention.ms': 'How long records are kept; -1 for ever.',
-  'flush.ms': 'The longest time that records wait to be forced to the disk.',
+  'segment.ms': 'The age at which a log rolls a new segment.',
+  'segment.jitter.ms': 'The maximum random time subtracted from segment.ms, so that logs do not all roll at once.',
+  'retention.ms': 'How long records are kept. -1 means forever.',
+  'flush.ms': 'The maximum time before records are flushed to disk.',
   'leader.replication.throttled.replicas':
-    'Replicas, as partition:broker, to which their leaders send no faster than the throttle; * for all.',
+    'The replicas that are throttled on the leader side, as partition:broker. * means all.',
   'follower.replication.throttled.replicas':
-    'Replicas, as partition:broker, that fetch no faster than the throttle; * for all.',
-  'remote.storage.enable': 'Whether segments of this topic are kept in the remote storage.',
-  'remote.log.copy.disable': 'Whether no more segments go to the remote storage; those that are there can be read.',
-  'remote.log.delete.on.disable': 'Whether the remote segments are deleted when remote.storage.enable is taken back.',
-  'errors.deadletterqueue.group.enable': 'Whether share groups may write the records that they give up to this topic.',
+    'The replicas that are throttled on the follower side, as partition:broker. * means all.',
+  'remote.storage.enable': 'Whether this topic uses tiered storage.',
+  'remote.log.copy.disable': 'Whether copying to remote storage is stopped. Existing remote segments remain readable.',
+  'remote.log.delete.on.disable': 'Whether remote segments are deleted when remote.storage.enable is turned off.',
+  'errors.deadletterqueue.group.enable': 'Whether share groups may use this topic as a dead-letter topic.',
 
   // Groups only
-  'consumer.session.timeout.ms': 'After so long without a heartbeat a member is taken out of its consumer group.',
+  'consumer.session.timeout.ms':
+    'The time without a heartbeat after which a member is removed from its consumer group.',
   'consumer.heartbeat.interval.ms': 'How often the members of a consumer group send a heartbeat.',
-  'consumer.assignment.interval.ms': 'The shortest time between two assignments of a consumer group.',
-  'share.session.timeout.ms': 'After so long without a heartbeat a member is taken out of its share group.',
+  'consumer.assignment.interval.ms': 'The minimum time between two assignments of a consumer group.',
+  'share.session.timeout.ms': 'The time without a heartbeat after which a member is removed from its share group.',
   'share.heartbeat.interval.ms': 'How often the members of a share group send a heartbeat.',
-  'share.record.lock.duration.ms': 'How long a record belongs to the member that has fetched it.',
-  'share.delivery.count.limit': 'How often a record is handed out before it is given up.',
-  'share.partition.max.record.locks': 'How many records of a partition may be handed out and not acknowledged.',
-  'share.auto.offset.reset': 'Where a share group begins to read: earliest, latest, or by_duration: with a time.',
-  'share.isolation.level': 'Whether a share group sees records of transactions that are not committed.',
-  'share.renew.acknowledge.enable': 'Whether members may keep a record for longer by renewing it.',
-  'share.assignment.interval.ms': 'The shortest time between two assignments of a share group.',
-  'streams.session.timeout.ms': 'After so long without a heartbeat a member is taken out of its streams group.',
+  'share.record.lock.duration.ms': 'How long a fetched record stays locked for the member that acquired it.',
+  'share.delivery.count.limit': 'The maximum number of delivery attempts for a record.',
+  'share.partition.max.record.locks': 'The maximum number of delivered but unacknowledged records per partition.',
+  'share.auto.offset.reset':
+    'Where a share group starts reading: earliest, latest, or by_duration: followed by an ISO-8601 duration.',
+  'share.isolation.level': 'Whether a share group reads uncommitted transactional records.',
+  'share.renew.acknowledge.enable': 'Whether members may renew the lock on a record.',
+  'share.assignment.interval.ms': 'The minimum time between two assignments of a share group.',
+  'streams.session.timeout.ms': 'The time without a heartbeat after which a member is removed from its streams group.',
   'streams.heartbeat.interval.ms': 'How often the members of a streams group send a heartbeat.',
-  'streams.num.standby.replicas': 'How many further members keep a copy of the state of each task.',
+  'streams.num.standby.replicas': 'The number of standby replicas for each task.',
   'streams.initial.rebalance.delay.ms':
     'How long an empty streams group waits for more members before its first assignment.',
-  'streams.assignment.interval.ms': 'The shortest time between two assignments of a streams group.',
-  'consumer.assignor.offload.enable':
-    'Whether the assignments of a consumer group are worked out beside its other requests.',
-  'share.assignor.offload.enable': 'Whether the assignments of a share group are worked out beside its other requests.',
-  'streams.assignor.offload.enable':
-    'Whether the assignments of a streams group are worked out beside its other requests.',
-  'streams.assignor.name': 'The assignor of a streams group; without it the first of the broker.',
-  'streams.num.warmup.replicas': 'How many further members may prepare the state of tasks that are to move to them.',
+  'streams.assignment.interval.ms': 'The minimum time between two assignments of a streams group.',
+  'consumer.assignor.offload.enable': 'Whether consumer group assignments are computed in the background.',
+  'share.assignor.offload.enable': 'Whether share group assignments are computed in the background.',
+  'streams.assignor.offload.enable': 'Whether streams group assignments are computed in the background.',
+  'streams.assignor.name': 'The task assignor of a streams group. Defaults to the first of group.streams.assignors.',
+  'streams.num.warmup.replicas':
+    "The maximum number of warm-up replicas, which restore a task's state before the task moves.",
   'streams.acceptable.recovery.lag':
-    'How many records a member may be behind with the state of a task and still get it.',
-  'streams.task.offset.interval.ms': 'How often members tell how far they are with the state of their tasks.',
+    "The maximum number of records by which a member's state may lag for it to be assigned the task.",
+  'streams.task.offset.interval.ms': 'How often members report the changelog offsets of their tasks.',
   'streams.rack.aware.assignment.tags':
-    'Tags of clients over whose values the standby replicas of a streams group are spread.',
-  'errors.deadletterqueue.topic.name': 'The topic for the records that a share group gives up.',
+    'The client tags across whose values the standby replicas of a streams group are spread.',
+  'errors.deadletterqueue.topic.name': 'The dead-letter topic for records that a share group fails to process.',
   'errors.deadletterqueue.copy.record.enable':
-    'Whether such a record is written there whole, or only where it came from.',
+    'Whether a dead-letter record is a full copy of the original, or only a reference to it.',
 
   // Client metrics subscriptions
-  metrics: 'Prefixes of the names of metrics that clients push; empty for none, * for all.',
+  metrics: 'The name prefixes of the metrics that clients push. An empty list means none, and * means all.',
   'interval.ms': 'How often clients push their metrics.',
-  match: 'Which clients are meant, as attribute=regular expression.',
+  match: 'The clients that the subscription applies to, as attribute=regex.',
 };
 
 /** `group.consumer.min.session.timeout.ms` bounds `group.consumer.session.timeout.ms`. */
 const BOUND = /^(group\.(?:consumer|share|streams))\.(min|max)\.(.+)$/;
 
 /**
- * The documentation of a key. For a broker key that sets the default of a group's key it includes that key; `synonyms`
- * are the broker keys behind a topic's key.
+ * Returns the description of a key. A broker key that provides the default of a group key uses that key's description.
+ * `synonyms` are the broker keys that provide the default of a topic key.
  */
 export function documentationOf(name: string, synonyms: readonly string[] = []): string | null {
   for (const known of [name, ...synonyms]) {
-    const sentence = Object.hasOwn(SENTENCES, known) ? SENTENCES[known] : undefined;
-    if (sentence !== undefined) return sentence;
+    const description = Object.hasOwn(DESCRIPTIONS, known) ? DESCRIPTIONS[known] : undefined;
+    if (description !== undefined) return description;
   }
   const bound = BOUND.exec(name);
   if (bound !== null) {
-    return `The ${bound[2] === 'min' ? 'smallest' : 'largest'} value that ${bound[1]}.${bound[3]} may have, for one group too.`;
+    return `The ${bound[2] === 'min' ? 'minimum' : 'maximum'} value of ${bound[1]}.${bound[3]}, including per-group overrides.`;
   }
-  for (const [ofGroup, ofBroker] of GROUP_SYNONYMS) {
-    if (ofBroker === name) return `${SENTENCES[ofGroup]} Single groups may have another value.`;
+  for (const [groupKey, brokerKey] of GROUP_SYNONYMS) {
+    if (brokerKey === name) return `${DESCRIPTIONS[groupKey]} Individual groups can override this value.`;
   }
   return null;
 }

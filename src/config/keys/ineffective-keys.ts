@@ -9,23 +9,23 @@ import type { Endpoint } from '../listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
-const OF_ALL_LISTENERS = ['max.connections', 'max.connection.creation.rate'];
+const LISTENER_KEYS = ['max.connections', 'max.connection.creation.rate'];
 /** Keys that can be set only for a SASL listener. */
-const OF_LISTENERS = new Set(['sasl.enabled.mechanisms', 'connections.max.reauth.ms']);
+const SASL_LISTENER_KEYS = new Set(['sasl.enabled.mechanisms', 'connections.max.reauth.ms']);
 /** Keys that can be set for one SASL mechanism of a listener, as `listener.name.NAME.MECHANISM.KEY`. */
-const OF_MECHANISMS = new Set(['sasl.jaas.config', 'sasl.server.callback.handler.class', 'connections.max.reauth.ms']);
+const MECHANISM_KEYS = new Set(['sasl.jaas.config', 'sasl.server.callback.handler.class', 'connections.max.reauth.ms']);
 
 /**
  * The keys with which a node retrieves OAuth tokens to authenticate to other nodes. This is a pattern because the
  * client key tables, which define the same keys, are not loaded at node startup.
  */
-export const OF_TOKENS =
+export const TOKEN_KEYS =
   /^sasl\.(?:login\.(?:callback\.handler\.class|read\.timeout\.ms|refresh\.window\.factor|retry\.backoff\.(?:max\.)?ms)|oauthbearer\.(?:(?:assertion|client\.credentials)\..+|header\.urlencode|jwt\.retriever\.class|scope|token\.endpoint\.url))$/;
 
-const speaksTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
+const usesTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
 
 /** Kafka also accepts these keys as dynamic configs. kts applies them only from the static configuration. */
-export const ONLY_IN_FILE: ReadonlySet<string> = new Set([
+export const STATIC_ONLY_KEYS: ReadonlySet<string> = new Set([
   'listeners',
   'listener.security.protocol.map',
   'config.providers',
@@ -36,27 +36,28 @@ export function isIneffective(name: string, text: string, config: BrokerConfig):
   const row = brokerKey(name);
   if (row === undefined || isDefault(row, text)) return false;
   const base = withoutListenerPrefix(name);
-  if (OF_TOKENS.test(base) && waysToNodes(config).some((way) => fetchesTokens(name, way))) return false;
-  const isOfTls = base.startsWith('ssl.');
-  if (base === name) return !row.effect || (isOfTls && !config.listeners.some(speaksTls));
+  if (TOKEN_KEYS.test(base) && nodeConnections(config).some((connection) => fetchesTokens(name, connection)))
+    return false;
+  const isTlsKey = base.startsWith('ssl.');
+  if (base === name) return !row.effect || (isTlsKey && !config.listeners.some(usesTls));
   const own = config.listeners.find(({ listener }) => name.startsWith(`listener.name.${listener.toLowerCase()}.`));
-  if (own === undefined) return !(row.effect && isOfControllers(name, config));
-  if (isOfTls) return !row.effect || !speaksTls(own);
-  const isOfMechanism = name !== `listener.name.${own.listener.toLowerCase()}.${base}`;
-  if (OF_ALL_LISTENERS.includes(base)) return isOfMechanism;
+  if (own === undefined) return !(row.effect && hasControllerPrefix(name, config));
+  if (isTlsKey) return !row.effect || !usesTls(own);
+  const hasMechanismPrefix = name !== `listener.name.${own.listener.toLowerCase()}.${base}`;
+  if (LISTENER_KEYS.includes(base)) return hasMechanismPrefix;
   if (!own.securityProtocol.startsWith('SASL_')) return true;
   if (base.startsWith('sasl.oauthbearer.')) return !row.effect;
-  return !(isOfMechanism ? OF_MECHANISMS : OF_LISTENERS).has(base);
+  return !(hasMechanismPrefix ? MECHANISM_KEYS : SASL_LISTENER_KEYS).has(base);
 }
 
-interface WayToNodes {
+interface NodeConnection {
   readonly listener: string;
   readonly protocol: Endpoint['securityProtocol'] | undefined;
   readonly mechanism: string;
 }
 
 /** Returns the settings of the node's outgoing connections to brokers and to controllers. */
-function waysToNodes(config: BrokerConfig): readonly WayToNodes[] {
+function nodeConnections(config: BrokerConfig): readonly NodeConnection[] {
   const { interBrokerListenerName: listener, brokerListeners, controllerListenerNames } = config;
   const protocol = brokerListeners.find((one) => one.listener === listener)?.securityProtocol;
   return [
@@ -69,31 +70,31 @@ function waysToNodes(config: BrokerConfig): readonly WayToNodes[] {
   ];
 }
 
-function fetchesTokens(name: string, { listener, protocol, mechanism }: WayToNodes): boolean {
+function fetchesTokens(name: string, { listener, protocol, mechanism }: NodeConnection): boolean {
   if (mechanism !== 'OAUTHBEARER' || !protocol?.startsWith('SASL_')) return false;
   return !name.startsWith('listener.name.') || name.startsWith(`listener.name.${listener.toLowerCase()}.`);
 }
 
 /** A broker without a controller listener still uses that listener's keys to connect to the controllers. */
-function isOfControllers(name: string, { controllerListenerNames }: BrokerConfig): boolean {
+function hasControllerPrefix(name: string, { controllerListenerNames }: BrokerConfig): boolean {
   return name.startsWith(`listener.name.${controllerListenerNames[0]?.toLowerCase()}.`);
 }
 
 /** Whether a dynamic config has no effect on this node. */
-export function isIneffectiveWhileRunning(name: string, text: string, config: BrokerConfig): boolean {
+export function isIneffectiveDynamicConfig(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined) return true;
-  const isOfFile = row.update === 'read-only' || staysAsAtStart(name, config);
-  return isOfFile ? config.values.given.get(name) !== text : isIneffective(name, text, config);
+  const isStatic = row.update === 'read-only' || isReadOnlyAtRunTime(name, config);
+  return isStatic ? config.values.given.get(name) !== text : isIneffective(name, text, config);
 }
 
-function staysAsAtStart(name: string, config: BrokerConfig): boolean {
+function isReadOnlyAtRunTime(name: string, config: BrokerConfig): boolean {
   const base = withoutListenerPrefix(name);
   // As in Kafka, a listener reads its SASL mechanisms and users only when it is bound.
-  if (ONLY_IN_FILE.has(name) || base.startsWith('sasl.')) return true;
+  if (STATIC_ONLY_KEYS.has(name) || base.startsWith('sasl.')) return true;
   // Controller connections take new certificates from the listener with the same name, which a dedicated broker does
   // not have.
-  return base.startsWith('ssl.') && !config.isController && isOfControllers(name, config);
+  return base.startsWith('ssl.') && !config.isController && hasControllerPrefix(name, config);
 }
 
 /** A key that is set to its default changes nothing. */

@@ -51,6 +51,6 @@ const ROWS = [
   key(METRICS_HOST, 'STRING', '127.0.0.1', 'MEDIUM', { effect: true, internal: true }),
 ] as const;
 
-export type OwnBrokerValues = ValuesOf<typeof ROWS>;
+export type KtsBrokerValues = ValuesOf<typeof ROWS>;
 
-export const OWN_BROKER_KEYS: ConfigKeys = configKeys(ROWS);
+export const KTS_BROKER_KEYS: ConfigKeys = configKeys(ROWS);

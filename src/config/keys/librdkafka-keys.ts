@@ -11,7 +11,7 @@ import type { Properties } from '../config-values.ts';
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 
-const FOREIGN = /^(?:sasl\.(?:mechanisms|username|password)|ssl\.(?:ca|certificate|key)\.(?:location|pem))$/;
+const LIBRDKAFKA_KEY = /^(?:sasl\.(?:mechanisms|username|password)|ssl\.(?:ca|certificate|key)\.(?:location|pem))$/;
 
 const HOST_CHECK = 'ssl.endpoint.identification.algorithm';
 
@@ -43,8 +43,8 @@ function readPem(key: string, path: string, files: PemFiles): string {
 export function withLibrdkafkaKeys(given: Properties, files: PemFiles): Properties {
   // librdkafka disables hostname verification with `none`; Java uses an empty value.
   const isUnchecked = given.get(HOST_CHECK) === 'none';
-  if (!isUnchecked && ![...given.keys()].some((name) => FOREIGN.test(name))) return given;
-  const keys = new Map([...given].filter(([name]) => !FOREIGN.test(name)));
+  if (!isUnchecked && ![...given.keys()].some((name) => LIBRDKAFKA_KEY.test(name))) return given;
+  const keys = new Map([...given].filter(([name]) => !LIBRDKAFKA_KEY.test(name)));
   if (isUnchecked) keys.set(HOST_CHECK, '');
   const set = (name: string, value: string | undefined): void => {
     if (value !== undefined && !keys.has(name)) keys.set(name, value);

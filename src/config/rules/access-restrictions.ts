@@ -12,7 +12,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { BrokerConfig } from '../broker-config.ts';
 import { type DynamicBrokerConfigs, usableConfigs, withoutListenerPrefix } from '../config-layers.ts';
 import type { Properties } from '../config-values.ts';
-import { isIneffectiveWhileRunning } from '../keys/ineffective-keys.ts';
+import { isIneffectiveDynamicConfig } from '../keys/ineffective-keys.ts';
 import { IGNORE_DYNAMIC_ACCESS_CONFIGS } from '../keys/kts-keys.ts';
 import { ListenerValues } from '../listener-values.ts';
 import type { Endpoint } from '../listeners.ts';
@@ -146,6 +146,11 @@ function pluginOf(name: string): Plugin | undefined {
   return Object.hasOwn(PLUGINS, base) ? PLUGINS[base] : undefined;
 }
 
+/** Whether the key names a Java plugin that can restrict access. */
+export function isAccessPlugin(name: string): boolean {
+  return pluginOf(name) !== undefined;
+}
+
 function scopeOf(name: string): Scope | undefined {
   const base = withoutListenerPrefix(name);
   return pluginOf(name)?.scope ?? ACCESS_KEYS.find(([pattern]) => pattern.test(base))?.[1];
@@ -172,10 +177,10 @@ export function unsupportedRestriction(name: string, text: string, config: Broke
 export function unappliedRestriction(name: string, text: string, config: BrokerConfig): KtsError | undefined {
   const scope = scopeOf(name);
   if (scope === undefined || !isInScope(scope, name, config)) return undefined;
-  if (pluginOf(name) !== undefined) return unsupportedRestriction(name, text, config);
+  if (isAccessPlugin(name)) return unsupportedRestriction(name, text, config);
   // The server side of SASL reads these keys only with a listener prefix, in Kafka as well.
   if (name === 'sasl.jaas.config' || name === 'sasl.server.callback.handler.class') return undefined;
-  if (config.values.given.get(name) === text || !isIneffectiveWhileRunning(name, text, config)) return undefined;
+  if (config.values.given.get(name) === text || !isIneffectiveDynamicConfig(name, text, config)) return undefined;
   return new KtsError(
     `${name} controls access and has no effect as a dynamic config: set it in the properties file of node ${config.nodeId} and restart the node`,
     { exitCode: EXIT.usage },
@@ -207,7 +212,7 @@ export function checkStoredRestrictions(config: BrokerConfig, dynamic: DynamicBr
   const stored = new Map([...usableConfigs(dynamic.cluster, 'cluster'), ...usableConfigs(dynamic.node, 'node')]);
   for (const [name, text] of stored) {
     // Kafka stores the authorizer's keys like any unknown key, and never applies them.
-    if (scopeOf(name) === 'acls' && pluginOf(name) === undefined) continue;
+    if (scopeOf(name) === 'acls' && !isAccessPlugin(name)) continue;
     const error = unappliedRestriction(name, text, config);
     if (error === undefined) continue;
     throw new KtsError(`the cluster has a dynamic config that this node cannot enforce: ${error.message}`, {

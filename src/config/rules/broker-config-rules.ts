@@ -80,7 +80,7 @@ function checkControllerListeners(config: BrokerConfig): void {
   requireConfig(
     config.advertisedControllerListeners.length > 0,
     "controller.listener.names must contain at least one value appearing in the 'listeners' configuration when running the KRaft controller role",
-    'add the controller listener to listeners, for instance listeners=PLAINTEXT://:9092,CONTROLLER://:9093',
+    'add the controller listener to listeners, for example listeners=PLAINTEXT://:9092,CONTROLLER://:9093',
   );
   requireConfig(
     names.every((name) => own.includes(name)),
@@ -92,20 +92,22 @@ function checkControllerListeners(config: BrokerConfig): void {
 export function logWarnings(config: BrokerConfig): string[] {
   const warnings: string[] = [];
   if (config['log.cleaner.threads'] === 0) {
-    warnings.push('log.cleaner.threads is 0: compacted topics are never cleaned, and grow');
+    warnings.push('log.cleaner.threads is 0: compacted topics are never cleaned and will keep growing');
   }
   if (config.logFlushIntervalMs < 0) {
-    warnings.push(`a flush interval of ${config.logFlushIntervalMs} ms counts as 0: see log.flush.interval.ms`);
+    warnings.push(`a flush interval of ${config.logFlushIntervalMs} ms is treated as 0: see log.flush.interval.ms`);
   }
   return warnings;
 }
 
-const isEverywhere = ({ host }: Endpoint): boolean => host === '0.0.0.0';
+const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0';
 
 /** Kafka rejects this address. kts only warns, so that existing nodes keep starting. */
 export function listenerWarnings(config: BrokerConfig): string[] {
-  if (!config.advertisedControllerListeners.some(isEverywhere)) return [];
-  return ['advertised.listeners has 0.0.0.0 for controllers: other nodes that are told of it connect to themselves'];
+  if (!config.advertisedControllerListeners.some(isWildcard)) return [];
+  return [
+    'advertised.listeners has 0.0.0.0 for a controller listener: other nodes that use this address will connect to themselves',
+  ];
 }
 
 function checkBrokerListeners(config: BrokerConfig): void {
@@ -118,16 +120,16 @@ function checkBrokerListeners(config: BrokerConfig): void {
   requireConfig(
     advertised.includes(config.interBrokerListenerName),
     `inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options based on currently configured listeners are ${setText(advertised)}`,
-    'set inter.broker.listener.name to the listener over which brokers talk to each other',
+    'set inter.broker.listener.name to the listener that brokers should use between themselves',
   );
   requireConfig(
     advertised.every((name) => own.includes(name)),
     `advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found ${setText(advertised)}. The valid options based on the current configuration are ${setText(own)}`,
   );
   requireConfig(
-    !config.advertisedListeners.some(isEverywhere),
+    !config.advertisedListeners.some(isWildcard),
     'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.',
-    'set advertised.listeners to the name that clients connect to, for instance PLAINTEXT://localhost:9092',
+    'set advertised.listeners to the name that clients connect to, for example PLAINTEXT://localhost:9092',
   );
 }
 
@@ -170,7 +172,7 @@ function checkEarlyStart(config: BrokerConfig): void {
 export function checkBrokerConfig(config: BrokerConfig): void {
   if (config.nodeId !== config['broker.id']) {
     throw new ConfigError('You must set `node.id` to the same value as `broker.id`.', {
-      hint: 'leave broker.id out: node.id is enough',
+      hint: 'remove broker.id; node.id is sufficient',
     });
   }
   checkLogs(config);

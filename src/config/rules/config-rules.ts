@@ -18,11 +18,11 @@ import {
 } from '../config-layers.ts';
 import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../keys/group-keys.ts';
-import { ONLY_IN_FILE } from '../keys/ineffective-keys.ts';
+import { STATIC_ONLY_KEYS } from '../keys/ineffective-keys.ts';
 import { TOPIC_KEYS } from '../keys/topic-keys.ts';
 import { topicValue } from '../topic-config.ts';
 import { unappliedRestriction } from './access-restrictions.ts';
-import { checkThreadCounts, refuseReconfiguration } from './thread-counts.ts';
+import { checkThreadCounts, rejectReconfiguration } from './thread-counts.ts';
 
 const INVALID_CONFIG = 40;
 const INVALID_REQUEST = 42;
@@ -95,7 +95,7 @@ export class ConfigRules {
 
   /** `overrides` are all the overrides that the topic would have after the change. */
   checkTopic(overrides: Overrides): void {
-    refuseUnknown(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
+    rejectUnknownKeys(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
     invalidConfig(() => this.#parseTopic(overrides), INVALID_CONFIG);
     if (overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
       throw new KafkaError(
@@ -115,7 +115,7 @@ export class ConfigRules {
   }
 
   checkGroup(overrides: Overrides): void {
-    refuseUnknown(GROUP_KEYS, overrides, INVALID_CONFIG, 'Unknown group config name');
+    rejectUnknownKeys(GROUP_KEYS, overrides, INVALID_CONFIG, 'Unknown group config name');
     invalidConfig(() => parseGiven(GROUP_KEYS, overrides), INVALID_CONFIG);
     for (const [name, which] of GROUP_BOUNDS) {
       const text = overrides.get(name);
@@ -136,7 +136,7 @@ export class ConfigRules {
   }
 
   checkClientMetrics(overrides: Overrides): void {
-    refuseUnknown(CLIENT_METRICS_KEYS, overrides, INVALID_REQUEST, 'Unknown client metrics configuration');
+    rejectUnknownKeys(CLIENT_METRICS_KEYS, overrides, INVALID_REQUEST, 'Unknown client metrics configuration');
     invalidConfig(() => parseGiven(CLIENT_METRICS_KEYS, overrides), INVALID_CONFIG);
     const interval = overrides.get('interval.ms');
     if (interval !== undefined && (Number(interval) < 100 || Number(interval) > 3_600_000)) {
@@ -152,10 +152,10 @@ export class ConfigRules {
   checkAltered(before: Overrides, after: Overrides): void {
     for (const [name, text] of after) {
       if (before.get(name) === text) continue;
-      if (ONLY_IN_FILE.has(name) && this.#config.values.canonical(name) !== text.trim()) {
+      if (STATIC_ONLY_KEYS.has(name) && this.#config.values.canonical(name) !== text.trim()) {
         throw new KafkaError(
           INVALID_REQUEST,
-          `${name} cannot be altered while the node runs: alter it in the properties file of node ${this.#config.nodeId}, and restart it`,
+          `${name} cannot be altered while the node runs: change it in the properties file of node ${this.#config.nodeId} and restart the node`,
         );
       }
       const unapplied = unappliedRestriction(name, text, this.#config);
@@ -163,7 +163,7 @@ export class ConfigRules {
       // A limit of 0 may be intended in the file. As a dynamic config, it would also block the connection needed to
       // undo it.
       if (withoutListenerPrefix(name) === 'max.connections' && Number(text) === 0) {
-        refuseReconfiguration(`Invalid max.connections ${text.trim()}`);
+        rejectReconfiguration(`Invalid max.connections ${text.trim()}`);
       }
     }
   }
@@ -174,11 +174,11 @@ export class ConfigRules {
    */
   checkBroker(overrides: Overrides, perBroker: boolean): void {
     const names = [...overrides.keys()];
-    refuseNames(
+    rejectKeys(
       names.filter((name) => BROKER_KEYS.get(name)?.update === 'read-only'),
       'Cannot update these configs dynamically',
     );
-    refuseNames(
+    rejectKeys(
       names.filter((name) => STORE_KEYS.has(name)),
       'These security configs can be dynamically updated only per-listener using the listener prefix',
     );
@@ -189,7 +189,7 @@ export class ConfigRules {
       }
     }, INVALID_REQUEST);
     if (!perBroker) {
-      refuseNames(
+      rejectKeys(
         names.filter(isPerBroker),
         'Cannot update these configs at default cluster level, broker id must be specified',
       );
@@ -287,11 +287,11 @@ function known(overrides: Overrides): [string, string][] {
   return [...overrides].filter(([name]) => BROKER_KEYS.has(withoutListenerPrefix(name)));
 }
 
-function refuseUnknown(keys: ConfigKeys, overrides: Overrides, code: number, what: string): void {
+function rejectUnknownKeys(keys: ConfigKeys, overrides: Overrides, code: number, what: string): void {
   for (const name of overrides.keys()) if (!keys.has(name)) throw new KafkaError(code, `${what}: ${name}`);
 }
 
-function refuseNames(names: readonly string[], what: string): void {
+function rejectKeys(names: readonly string[], what: string): void {
   if (names.length > 0) throw new KafkaError(INVALID_REQUEST, `${what}: [${names.join(', ')}]`);
 }
 
@@ -309,12 +309,12 @@ function listEntries(text: string | undefined): readonly string[] {
 /** Validates an entry such as `client_id=REGEX`. */
 function checkClientPattern(pattern: string): void {
   const parts = pattern.split('=');
-  const [name, expression] = parts as [string, string | undefined];
-  if (parts.length === 2 && CLIENT_MATCHERS.has(name.trim()) && isExpression((expression as string).trim())) return;
+  const [name, regex] = parts as [string, string | undefined];
+  if (parts.length === 2 && CLIENT_MATCHERS.has(name.trim()) && isRegex((regex as string).trim())) return;
   throw new KafkaError(INVALID_CONFIG, `Illegal client matching pattern: ${pattern}`);
 }
 
-function isExpression(text: string): boolean {
+function isRegex(text: string): boolean {
   try {
     return new RegExp(text).source.length > 0;
   } catch {

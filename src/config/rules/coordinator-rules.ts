@@ -10,13 +10,13 @@ type Kind = 'consumer' | 'share' | 'streams';
 type Values = Pick<BrokerValues, BrokerNumberKey | `group.${Kind}.assignors`>;
 type Rule = readonly [one: BrokerNumberKey, relation: '>=' | '<=' | '<', other: BrokerNumberKey];
 
-const WORDS = {
+const RELATION_TEXT = {
   '>=': 'must be greater than or equal to',
   '<=': 'must be less than or equal to',
   '<': 'must be less than',
 } as const;
 
-const HOLDS = {
+const COMPARE = {
   '>=': (one: number, other: number) => one >= other,
   '<=': (one: number, other: number) => one <= other,
   '<': (one: number, other: number) => one < other,
@@ -40,11 +40,11 @@ function limitsOf(what: 'delivery.count.limit' | 'record.lock.duration.ms' | 'pa
   ];
 }
 
-const DEMANDED: readonly Rule[] = KINDS.flatMap((kind) => [
+const ENFORCED_RULES: readonly Rule[] = KINDS.flatMap((kind) => [
   ...bounded(kind, 'heartbeat.interval.ms'),
   ...bounded(kind, 'session.timeout.ms'),
 ]);
-const EXPECTED: readonly Rule[] = [
+const ADVISORY_RULES: readonly Rule[] = [
   ...KINDS.flatMap((kind): Rule[] => [
     [`group.${kind}.heartbeat.interval.ms`, '<', `group.${kind}.session.timeout.ms`],
     ...bounded(kind, 'assignment.interval.ms'),
@@ -58,15 +58,15 @@ const EXPECTED: readonly Rule[] = [
 
 const CODECS = 4;
 
-function refuse(message: string, hint?: string): never {
+function reject(message: string, hint?: string): never {
   throw new ConfigError(message, { exception: ILLEGAL_ARGUMENT, ...(hint === undefined ? {} : { hint }) });
 }
 
 /** Returns a message for each violated rule. */
-function broken(rules: readonly Rule[], values: Values): string[] {
+function violations(rules: readonly Rule[], values: Values): string[] {
   return rules
-    .filter(([one, relation, other]) => !HOLDS[relation](values[one], values[other]))
-    .map(([one, relation, other]) => `${one} ${WORDS[relation]} ${other}`);
+    .filter(([one, relation, other]) => !COMPARE[relation](values[one], values[other]))
+    .map(([one, relation, other]) => `${one} ${RELATION_TEXT[relation]} ${other}`);
 }
 
 function checkCodec(
@@ -75,12 +75,12 @@ function checkCodec(
 ): void {
   const codec = values[name];
   if (codec >= 0 && codec <= CODECS) return;
-  refuse(`Unknown compression type id: ${codec}`, `${name}: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd`);
+  reject(`Unknown compression type id: ${codec}`, `${name}: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd`);
 }
 
 export function checkCoordinatorConfig(values: BrokerValues): void {
   checkCodec(values, 'offsets.topic.compression.codec');
-  for (const message of broken(DEMANDED, values)) refuse(message);
+  for (const message of violations(ENFORCED_RULES, values)) reject(message);
   checkCodec(values, 'share.coordinator.state.topic.compression.codec');
   if (!values['group.coordinator.rebalance.protocols'].includes('classic')) {
     throw new ConfigError("Disabling the 'classic' protocol is not supported.");
@@ -90,13 +90,13 @@ export function checkCoordinatorConfig(values: BrokerValues): void {
 /** Returns warnings for values that kts accepts although Kafka rejects them. */
 export function coordinatorWarnings(values: Values): string[] {
   return [
-    ...broken(EXPECTED, values).map((message) => `${message}: Apache Kafka does not start with these values`),
+    ...violations(ADVISORY_RULES, values).map((message) => `${message}: Apache Kafka does not start with these values`),
     ...KINDS.flatMap((kind) => {
       const name = `group.${kind}.assignors` as const;
       const unknown = unknownAssignors(kind, values[name]);
       if (unknown.length === 0) return [];
       const used = assignorNames(kind, values[name]).join(',');
-      return [`${name} has assignors that are unknown here, where no Java runs: ${unknown.join(',')}. In use: ${used}`];
+      return [`${name} has unknown assignors, and kts cannot load Java classes: ${unknown.join(',')}. In use: ${used}`];
     }),
   ];
 }

@@ -20,10 +20,10 @@ export function checkThreadCounts(before: BrokerConfig, after: BrokerConfig): vo
   const current = before[CLEANERS];
   const cleaners = after[CLEANERS];
   if (cleaners < Math.trunc(current / 2)) {
-    refuseReconfiguration(`Log cleaner threads cannot be reduced to less than half the current value ${current}`);
+    rejectReconfiguration(`Log cleaner threads cannot be reduced to less than half the current value ${current}`);
   }
   if (cleaners > current * 2) {
-    refuseReconfiguration(`Log cleaner threads cannot be increased to more than double the current value ${current}`);
+    rejectReconfiguration(`Log cleaner threads cannot be increased to more than double the current value ${current}`);
   }
   for (const name of POOLS) checkPool(name, before[name], after[name]);
 }
@@ -31,9 +31,9 @@ export function checkThreadCounts(before: BrokerConfig, after: BrokerConfig): vo
 function checkPool(name: string, current: number, count: number): void {
   const failed = `Dynamic thread count update validation failed for ${name}=${count}`;
   if (count < Math.trunc(current / 2))
-    refuseReconfiguration(`${failed}, value should be at least half the current value ${current}`);
+    rejectReconfiguration(`${failed}, value should be at least half the current value ${current}`);
   if (count > current * 2) {
-    refuseReconfiguration(`${failed}, value should not be greater than double the current value ${current}`);
+    rejectReconfiguration(`${failed}, value should not be greater than double the current value ${current}`);
   }
 }
 
@@ -41,7 +41,7 @@ function checkPool(name: string, current: number, count: number): void {
  * Rejects a change that a running node cannot apply. As in Kafka, the message has the exception where the value would
  * be.
  */
-export function refuseReconfiguration(message: string): never {
+export function rejectReconfiguration(message: string): never {
   throw new KafkaError(
     INVALID_REQUEST,
     `Invalid value org.apache.kafka.common.config.ConfigException: ${message} for configuration Invalid dynamic configuration`,

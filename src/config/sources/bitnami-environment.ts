@@ -5,7 +5,7 @@
  */
 import { ConfigError } from '../config-error.ts';
 import type { SecurityProtocol } from '../listeners.ts';
-import { pairsOf } from '../listeners.ts';
+import { splitList } from '../listeners.ts';
 import { type Environment, listenerProtocols } from './environment.ts';
 import { readSecretFile, type SecretFiles } from './image-secrets.ts';
 
@@ -221,7 +221,7 @@ function addSasl(
   const value = (key: string): string | undefined => (given.get(key) ?? properties.get(key))?.trim().toUpperCase();
   properties.set('sasl.enabled.mechanisms', DEFAULT_MECHANISMS);
   const interBroker = value('inter.broker.listener.name') ?? value('security.inter.broker.protocol');
-  const controllers = pairsOf(value('controller.listener.names') ?? '');
+  const controllers = splitList(value('controller.listener.names') ?? '');
   const scramUsers = new Map<string, ScramUser>();
   const defaultAccounts = new Set<string>();
   const noteDefaults = (accounts: readonly Account[]): void => {
@@ -244,7 +244,7 @@ function addSasl(
     const own = listener === interBroker ? brokerAccount : controllerAccount;
     const owners = own === undefined ? [] : [own];
     const users = isController ? [] : clients;
-    for (const mechanism of pairsOf(
+    for (const mechanism of splitList(
       value(`${prefix}sasl.enabled.mechanisms`) ?? value('sasl.enabled.mechanisms') ?? '',
     )) {
       const key = `${prefix}${mechanism.toLowerCase()}.sasl.jaas.config`;
@@ -259,7 +259,9 @@ function addSasl(
   // The controllers store the credentials, so a dedicated controller adds those of the brokers too.
   if (value('process.roles') === 'CONTROLLER') {
     const brokerMechanism = value('sasl.mechanism.inter.broker.protocol');
-    for (const mechanism of pairsOf(value('sasl.enabled.mechanisms') ?? '').filter((one) => one.startsWith('SCRAM-'))) {
+    for (const mechanism of splitList(value('sasl.enabled.mechanisms') ?? '').filter((one) =>
+      one.startsWith('SCRAM-'),
+    )) {
       addScram(mechanism, [...clients, ...(mechanism === brokerMechanism && brokerAccount ? [brokerAccount] : [])]);
     }
   }

@@ -12,7 +12,7 @@ import { ConfigError, invalidValue } from '../config-error.ts';
 import type { Properties } from '../config-values.ts';
 import { parseProperties } from './properties.ts';
 
-export interface ProviderWorld {
+export interface ProviderContext {
   readonly files: Pick<Files, 'readFileSync' | 'statSync'>;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
@@ -24,17 +24,17 @@ const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 type Provider = (path: string, key: string) => string | undefined;
 type Params = (name: string) => string | undefined;
 
-const CLASSES: Readonly<Record<string, (params: Params, world: ProviderWorld) => Provider>> = {
+const CLASSES: Readonly<Record<string, (params: Params, context: ProviderContext) => Provider>> = {
   'org.apache.kafka.common.config.provider.EnvVarConfigProvider': environmentProvider,
   'org.apache.kafka.common.config.provider.FileConfigProvider': fileProvider,
   'org.apache.kafka.common.config.provider.DirectoryConfigProvider': directoryProvider,
 };
 
 /** Replaces all references to declared providers. Returns the same map if no provider is declared. */
-export function resolveProviders(given: Properties, world: ProviderWorld): Properties {
+export function resolveProviders(given: Properties, context: ProviderContext): Properties {
   const names = given.get(PROVIDERS)?.trim() ?? '';
   if (names === '') return given;
-  const providers = new Map(names.split(/\s*,\s*/).map((name) => [name, providerOf(name, given, world)]));
+  const providers = new Map(names.split(/\s*,\s*/).map((name) => [name, providerOf(name, given, context)]));
   const resolved = new Map(given);
   for (const [name, text] of given) {
     if (name.startsWith(PROVIDERS)) continue;
@@ -46,8 +46,8 @@ export function resolveProviders(given: Properties, world: ProviderWorld): Prope
         if (find === undefined) return variable;
         const value = find(path ?? '', key);
         if (value !== undefined) return value;
-        throw new ConfigError(`${name} asks for ${variable}, and the provider ${provider} has no such value`, {
-          hint: 'give it the value, or write it into the file',
+        throw new ConfigError(`${name} refers to ${variable}, but the provider ${provider} has no such value`, {
+          hint: 'define the value for the provider, or write it directly in the file',
         });
       }),
     );
@@ -55,16 +55,16 @@ export function resolveProviders(given: Properties, world: ProviderWorld): Prope
   return resolved;
 }
 
-function providerOf(name: string, given: Properties, world: ProviderWorld): Provider {
+function providerOf(name: string, given: Properties, context: ProviderContext): Provider {
   const prefix = `${PROVIDERS}.${name}`;
   const className = given.get(`${prefix}.class`)?.trim();
-  if (className === undefined) return refusing(`${PROVIDERS} names ${name}, and ${prefix}.class is missing`);
+  if (className === undefined) return failingProvider(`${PROVIDERS} lists ${name}, but ${prefix}.class is missing`);
   const make = Object.hasOwn(CLASSES, className) ? CLASSES[className] : undefined;
-  if (make !== undefined) return make((param) => given.get(`${prefix}.param.${param}`), world);
-  return refusing(invalidValue(`${prefix}.class`, className, 'kts cannot load classes of Java').message);
+  if (make !== undefined) return make((param) => given.get(`${prefix}.param.${param}`), context);
+  return failingProvider(invalidValue(`${prefix}.class`, className, 'kts cannot load Java classes').message);
 }
 
-function refusing(message: string): Provider {
+function failingProvider(message: string): Provider {
   return () => {
     throw new ConfigError(message, { hint: known() });
   };
@@ -74,13 +74,13 @@ function known(): string {
   return `one of ${Object.keys(CLASSES).join(', ')}`;
 }
 
-function environmentProvider(params: Params, { env }: ProviderWorld): Provider {
+function environmentProvider(params: Params, { env }: ProviderContext): Provider {
   const pattern = params('allowlist.pattern') ?? '.*';
   let allowed: RegExp;
   try {
     allowed = new RegExp(`^(?:${pattern})$`);
   } catch (error) {
-    throw new ConfigError(`allowlist.pattern is no regular expression: ${pattern}`, { hint: (error as Error).message });
+    throw new ConfigError(`allowlist.pattern is not a valid regex: ${pattern}`, { hint: (error as Error).message });
   }
   return (path, key) => {
     if (path !== '') throw new ConfigError(`Path is not supported for EnvVarConfigProvider, invalid value '${path}'`);
@@ -88,7 +88,7 @@ function environmentProvider(params: Params, { env }: ProviderWorld): Provider {
   };
 }
 
-function fileProvider(params: Params, { files }: ProviderWorld): Provider {
+function fileProvider(params: Params, { files }: ProviderContext): Provider {
   const isAllowed = allowedPaths(params, files);
   return (path, key) => {
     if (path === '' || !isAllowed(path)) return undefined;
@@ -97,7 +97,7 @@ function fileProvider(params: Params, { files }: ProviderWorld): Provider {
   };
 }
 
-function directoryProvider(params: Params, { files }: ProviderWorld): Provider {
+function directoryProvider(params: Params, { files }: ProviderContext): Provider {
   const isAllowed = allowedPaths(params, files);
   return (path, key) => {
     const file = join(path, key);
@@ -109,7 +109,7 @@ function directoryProvider(params: Params, { files }: ProviderWorld): Provider {
   };
 }
 
-function read(files: ProviderWorld['files'], path: string, failure: string): string {
+function read(files: ProviderContext['files'], path: string, failure: string): string {
   try {
     return files.readFileSync(path).toString('utf8');
   } catch (error) {
@@ -118,7 +118,7 @@ function read(files: ProviderWorld['files'], path: string, failure: string): str
 }
 
 /** Returns a check for the provider's `allowed.paths`. If the parameter is not set, every path is allowed. */
-function allowedPaths(params: Params, files: ProviderWorld['files']): (path: string) => boolean {
+function allowedPaths(params: Params, files: ProviderContext['files']): (path: string) => boolean {
   const given = params('allowed.paths') ?? '';
   if (given === '') return () => true;
   const roots = given.split(',').map((text) => {

@@ -2,12 +2,12 @@
  * Variables of wurstmeister's image that hold a shell command whose output is the value, such as a host name or broker
  * id that is known only at run time. The commands come from the node's environment and run with the node's permissions.
  */
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from './environment.ts';
 
 /** Other variables can include the output of these commands, as in `_{HOSTNAME_COMMAND}`. */
-const QUOTED = ['HOSTNAME_COMMAND', 'PORT_COMMAND'] as const;
+const SUBSTITUTED_COMMANDS = ['HOSTNAME_COMMAND', 'PORT_COMMAND'] as const;
 /** Each command, the variable that its output sets, and other variables that make the command unnecessary. */
-const VALUES = [
+const COMMAND_TARGETS = [
   ['BROKER_ID_COMMAND', 'KAFKA_BROKER_ID', []],
   ['RACK_COMMAND', 'KAFKA_BROKER_RACK', []],
   ['HOSTNAME_COMMAND', 'KAFKA_ADVERTISED_HOST_NAME', ['KAFKA_ADVERTISED_LISTENERS']],
@@ -15,7 +15,7 @@ const VALUES = [
 
 /** Whether the environment configures a node and has a command variable. */
 export function hasCommands(env: Environment): boolean {
-  const isCommand = [...QUOTED, ...VALUES.map(([name]) => name)].some((name) => env[name]);
+  const isCommand = [...SUBSTITUTED_COMMANDS, ...COMMAND_TARGETS.map(([name]) => name)].some((name) => env[name]);
   return isCommand && Object.keys(env).some((name) => name.startsWith('KAFKA_'));
 }
 
@@ -31,14 +31,14 @@ export function withCommandValues(env: Environment, run: (name: string, command:
     return output;
   };
   const resolved: Record<string, string | undefined> = { ...env };
-  for (const name of QUOTED.filter((each) => env[each])) {
-    const sign = `_{${name}}`;
+  for (const name of SUBSTITUTED_COMMANDS.filter((each) => env[each])) {
+    const placeholder = `_{${name}}`;
     for (const [variable, value] of Object.entries(resolved)) {
-      if (!variable.startsWith('KAFKA_') || !value?.includes(sign)) continue;
-      resolved[variable] = value.replaceAll(sign, () => outputOf(name));
+      if (!variable.startsWith('KAFKA_') || !value?.includes(placeholder)) continue;
+      resolved[variable] = value.replaceAll(placeholder, () => outputOf(name));
     }
   }
-  for (const [name, variable, others] of VALUES) {
+  for (const [name, variable, others] of COMMAND_TARGETS) {
     if (!env[name] || [variable, ...others].some((each) => env[each])) continue;
     resolved[variable] = outputOf(name);
   }

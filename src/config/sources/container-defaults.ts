@@ -1,6 +1,6 @@
 /** Completes the properties from a container's environment with the defaults of a single node. */
 import type { Properties } from '../config-values.ts';
-import { pairsOf, SECURITY_PROTOCOLS } from '../listeners.ts';
+import { SECURITY_PROTOCOLS, splitList } from '../listeners.ts';
 import type { ContainerConfig, ExtraListener } from './container-environment.ts';
 
 const CONTROLLER = 'CONTROLLER';
@@ -31,20 +31,20 @@ export function overDefaults(container: ContainerConfig, defaults: Properties): 
 }
 
 function listenerNames(properties: Properties): string[] {
-  return pairsOf(properties.get('listeners') ?? '').map((listener) => listener.split('://')[0] as string);
+  return splitList(properties.get('listeners') ?? '').map((listener) => listener.split('://')[0] as string);
 }
 
 function append(properties: Map<string, string>, key: string, entry: string): void {
-  properties.set(key, [...pairsOf(properties.get(key) ?? ''), entry].join(','));
+  properties.set(key, [...splitList(properties.get(key) ?? ''), entry].join(','));
 }
 
 /** Adapts the defaults to the given listeners, and adds the controller listener that pre-KRaft environments lack. */
 function completeListeners(merged: Map<string, string>, given: Properties, defaults: Properties): void {
   const names = listenerNames(given);
-  const controller = pairsOf(defaults.get('listeners') as string).find((one) => one.startsWith(`${CONTROLLER}:`));
+  const controller = splitList(defaults.get('listeners') as string).find((one) => one.startsWith(`${CONTROLLER}:`));
   if (controller !== undefined && !names.includes(CONTROLLER)) append(merged, 'listeners', controller);
   if (!given.has(PROTOCOL_MAP)) merged.set(PROTOCOL_MAP, KAFKA_PROTOCOL_MAP);
-  if (!pairsOf(merged.get(PROTOCOL_MAP) as string).some((pair) => pair.startsWith(`${CONTROLLER}:`))) {
+  if (!splitList(merged.get(PROTOCOL_MAP) as string).some((pair) => pair.startsWith(`${CONTROLLER}:`))) {
     append(merged, PROTOCOL_MAP, `${CONTROLLER}:PLAINTEXT`);
   }
   const interBroker = merged.get(INTER_BROKER_LISTENER)?.toUpperCase();

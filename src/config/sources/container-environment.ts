@@ -7,7 +7,7 @@
 
 import type { Properties } from '../config-values.ts';
 import { addListeners, namesOldListener, OLD_LISTENER_KEYS } from '../keys/old-listener-keys.ts';
-import { pairsOf } from '../listeners.ts';
+import { splitList } from '../listeners.ts';
 import {
   BITNAMI_PREFIX,
   bitnamiSettings,
@@ -172,7 +172,7 @@ function addDefaultListeners(properties: Map<string, string>, dialect: Dialect, 
   const hasRoles = properties.has('process.roles');
   if (!hasRoles && namesOldListener(properties)) addListeners(properties);
   if (properties.has('listeners')) return;
-  const advertised = pairsOf(properties.get('advertised.listeners') ?? '');
+  const advertised = splitList(properties.get('advertised.listeners') ?? '');
   // Kafka's default of PLAINTEXT://:9092 can serve only an advertised listener of that name.
   const fitsDefault = hasRoles && dialect !== 'confluent' && advertised.every((one) => one.startsWith('PLAINTEXT:'));
   if (advertised.length > 0 && !fitsDefault) {

@@ -3,7 +3,7 @@
  * and `___` is `-`. The environment is used only when no properties file is given.
  */
 import type { Properties } from '../config-values.ts';
-import { isSecurityProtocol, pairsOf, type SecurityProtocol } from '../listeners.ts';
+import { isSecurityProtocol, type SecurityProtocol, splitList } from '../listeners.ts';
 import { unescapeValue } from './properties.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -51,12 +51,12 @@ export function propertiesFromEnvironment(env: Environment, prefix = PREFIX): Ma
 /** The protocol of each listener in properties that have not been validated yet. Unknown listeners are omitted. */
 export function listenerProtocols(properties: Properties): Map<string, SecurityProtocol> {
   const mapped = new Map(
-    pairsOf((properties.get('listener.security.protocol.map') ?? '').toUpperCase()).map(
+    splitList((properties.get('listener.security.protocol.map') ?? '').toUpperCase()).map(
       (pair) => pair.split(/\s*:\s*/) as [string, string],
     ),
   );
   const names = ['listeners', 'advertised.listeners', 'controller.listener.names']
-    .flatMap((key) => pairsOf(properties.get(key) ?? ''))
+    .flatMap((key) => splitList(properties.get(key) ?? ''))
     .map((listener) => (listener.split('://')[0] as string).toUpperCase());
   return new Map(
     names.flatMap((name) => {

@@ -19,6 +19,9 @@ export const JAAS_FILE_PROPERTY = 'java.security.auth.login.config';
 const SUPPORTED =
   /^-D(?:java\.security\.auth\.login\.config|org\.apache\.kafka\.sasl\.oauthbearer\.allowed\.(?:urls|files)|https?\.proxy(?:Host|Port)|http\.nonProxyHosts|javax\.net\.ssl\.trustStore(?:Password|Type)?)$/;
 
+/** JAVA_TOOL_OPTIONS is often meant for other programs, and KAFKA_JMX_OPTS gets one warning as a whole. */
+const AGENTS_ONLY: readonly string[] = ['JAVA_TOOL_OPTIONS', 'KAFKA_JMX_OPTS'];
+
 const METRICS = `set ${METRICS_PORT} (and ${METRICS_HOST}) to serve Prometheus metrics`;
 
 /** The kts equivalent of an option that has no effect. The first match applies. */
@@ -63,9 +66,8 @@ export function nodeSystemProperties(env: Environment): ReadonlyMap<string, stri
 }
 
 /**
- * Returns warnings for the entries of KAFKA_OPTS that have no effect, and for agents and JMX ports in the other
- * variables. Values are omitted because they may be secrets. `jaasText` is the JAAS file, which can refer to any
- * system property.
+ * Returns warnings for the JVM options that have no effect. Values are omitted because they may be secrets. `jaasText`
+ * is the content of the JAAS file, which can refer to any system property.
  */
 export function ignoredJavaOptions(env: Environment, jaasText = ''): string[] {
   const warnings: string[] = [];
@@ -74,7 +76,7 @@ export function ignoredJavaOptions(env: Environment, jaasText = ''): string[] {
     for (const option of split(env[variable])) {
       const name = option.split('=')[0] as string;
       if (!name.startsWith('-') || SUPPORTED.test(name) || jaasText.includes(`\${${name.slice(2)}}`)) continue;
-      if (variable !== 'KAFKA_OPTS' && !name.startsWith('-javaagent:')) continue;
+      if (AGENTS_ONLY.includes(variable) && !name.startsWith('-javaagent:')) continue;
       const advice = EQUIVALENTS.find(([pattern]) => pattern.test(name))?.[1] ?? 'kts does not run on a JVM';
       byAdvice.set(advice, [...(byAdvice.get(advice) ?? []), name]);
     }

@@ -4,16 +4,15 @@
  */
 import { isSecretKey } from '../keys/secret-keys.ts';
 
-const QUOTES = 'quotation marks are part of a value: leave them out';
+const QUOTES = 'the quotes are part of the value; remove them';
 
 /** Describes a likely mistake in the value, or returns undefined if there is none. */
-function oddityOf(value: string): string | undefined {
+function likelyMistake(value: string): string | undefined {
   if (/^(["']).*\1$/s.test(value)) return QUOTES;
-  if (/[\u00c2-\u00f4][\u0080-\u00bf]/.test(value)) return 'Java reads such a file as ISO-8859-1: write \\u00E4 for ä';
+  if (/[\u00c2-\u00f4][\u0080-\u00bf]/.test(value))
+    return 'Java reads properties files as ISO-8859-1; write \\u00E4 for ä';
   const [comment] = /\s#.*$/s.exec(value) ?? [];
-  return comment === undefined
-    ? undefined
-    : `'${comment.trim()}' is part of the value: a comment needs a line of its own`;
+  return comment === undefined ? undefined : `'${comment.trim()}' is part of the value; put comments on their own line`;
 }
 
 /**
@@ -21,14 +20,14 @@ function oddityOf(value: string): string | undefined {
  * it.
  */
 export function literalHint(value: string): string | undefined {
-  return /^["']|["']$/.test(value) ? QUOTES : oddityOf(value);
+  return /^["']|["']$/.test(value) ? QUOTES : likelyMistake(value);
 }
 
 /** Returns a warning for each value that is probably not read as intended. */
 export function literalValues(properties: Iterable<readonly [string, string]>): string[] {
   const lines: string[] = [];
   for (const [name, value] of properties) {
-    const part = isSecretKey(name) ? undefined : oddityOf(value);
+    const part = isSecretKey(name) ? undefined : likelyMistake(value);
     if (part !== undefined) lines.push(`${name}=${value}: ${part}`);
   }
   return lines;

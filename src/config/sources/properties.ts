@@ -15,21 +15,21 @@ export function parseProperties(text: string | Uint8Array): Map<string, string> 
   const properties = new Map<string, string>();
   for (const line of logicalLines(whole)) {
     const [key, value] = splitLine(line);
-    if (CUT_PEM.test(value)) throw cutPem(unescaped(key));
+    if (TRUNCATED_PEM.test(value)) throw truncatedPemError(unescaped(key));
     properties.set(unescaped(key), unescaped(value, key));
   }
   return properties;
 }
 
-const CUT_PEM = /^-----BEGIN [A-Z0-9 ]+-----\s*$/;
+const TRUNCATED_PEM = /^-----BEGIN [A-Z0-9 ]+-----\s*$/;
 
 /**
  * Without this error, each further line of the PEM would become a key, and the unknown-key warnings would print the
  * private key.
  */
-function cutPem(key: string): ConfigError {
-  return new ConfigError(`${key} has only the first line of its PEM: a value ends with its line`, {
-    hint: String.raw`end each of its lines but the last with \n\ or name its file in ssl.keystore.location or ssl.truststore.location`,
+function truncatedPemError(key: string): ConfigError {
+  return new ConfigError(`${key} has only the first line of its PEM, because a value ends at the end of the line`, {
+    hint: String.raw`end every line except the last with \n\, or give the path of the PEM file in ssl.keystore.location or ssl.truststore.location`,
   });
 }
 

@@ -8,9 +8,9 @@ import { mountPoints } from './mount-points.ts';
 
 const NAME = 'server.properties';
 /** The configuration directories of Apache's and Bitnami's images, which are empty in the kts image. */
-const FOLDERS = ['/mnt/shared/config', '/bitnami/kafka/config'];
+const CONFIG_DIRECTORIES = ['/mnt/shared/config', '/bitnami/kafka/config'];
 /** This directory holds the image's sample files, so it is read only if something is mounted there. */
-const OF_IMAGE = '/opt/kafka/config';
+const IMAGE_CONFIG_DIRECTORY = '/opt/kafka/config';
 
 export interface MountedConfig {
   readonly path: string;
@@ -19,8 +19,8 @@ export interface MountedConfig {
 
 export function mountedConfig(files: Pick<Files, 'statSync' | 'readFileSync'>): MountedConfig | undefined {
   const mounts = mountPoints(files);
-  const isMounted = mounts.has(OF_IMAGE) || mounts.has(`${OF_IMAGE}/${NAME}`);
-  const folders = isMounted ? [...FOLDERS, OF_IMAGE] : FOLDERS;
+  const isMounted = mounts.has(IMAGE_CONFIG_DIRECTORY) || mounts.has(`${IMAGE_CONFIG_DIRECTORY}/${NAME}`);
+  const folders = isMounted ? [...CONFIG_DIRECTORIES, IMAGE_CONFIG_DIRECTORY] : CONFIG_DIRECTORIES;
   const path = folders.map((folder) => `${folder}/${NAME}`).find((file) => files.statSync(file) !== null);
   return path === undefined ? undefined : { path, properties: parseProperties(files.readFileSync(path)) };
 }

@@ -4,7 +4,7 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import type { Properties } from '../../config/config-values.ts';
-import { pairsOf } from '../../config/listeners.ts';
+import { splitList } from '../../config/listeners.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { containerConfig } from '../../config/sources/container-environment.ts';
 import { type Environment, listenerProtocols } from '../../config/sources/environment.ts';
@@ -32,9 +32,9 @@ const ANY_HOST = /^(?:|0\.0\.0\.0|\[::\])$/;
  */
 export function addressOf(properties: Properties, preferPlaintext = false): NodeAddress {
   const upper = (key: string): string | undefined => properties.get(key)?.trim().toUpperCase();
-  const controllerNames = pairsOf(upper('controller.listener.names') ?? 'CONTROLLER');
+  const controllerNames = splitList(upper('controller.listener.names') ?? 'CONTROLLER');
   const interBroker = upper('inter.broker.listener.name') ?? upper('security.inter.broker.protocol') ?? 'PLAINTEXT';
-  const listeners = pairsOf(properties.get('listeners') ?? DEFAULT_LISTENERS).flatMap((text) => {
+  const listeners = splitList(properties.get('listeners') ?? DEFAULT_LISTENERS).flatMap((text) => {
     const [, name, host, port] = /^(.+?):\/\/(.*):(\d+)$/.exec(text) ?? [];
     if (name === undefined || host === undefined) return [];
     return [{ listener: name.toUpperCase(), address: `${ANY_HOST.test(host) ? 'localhost' : host}:${port}` }];

@@ -4,7 +4,7 @@
  */
 import type { Properties } from '../../config/config-values.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
-import { pairsOf } from '../../config/listeners.ts';
+import { splitList } from '../../config/listeners.ts';
 import { listenerProtocols } from '../../config/sources/environment.ts';
 import { type ChannelSecurity, PLAINTEXT } from '../../network/client/channel-security.ts';
 import type { ClientTls, Runtime } from '../../runtime/runtime.ts';
@@ -29,7 +29,7 @@ export async function localNodeSecurity(target: LocalListener, runtime: Runtime)
     import('../../network/client/secure-channel.ts'),
   ]);
   const values = new ListenerValues(properties, listener);
-  const isController = pairsOf(values.text('controller.listener.names') ?? '').includes(listener);
+  const isController = splitList(values.text('controller.listener.names') ?? '').includes(listener);
   const mechanism = values.text(`sasl.mechanism.${isController ? 'controller' : 'inter.broker'}.protocol`) ?? '';
   const options = {
     protocol,

@@ -23,9 +23,9 @@ const SCRIPT = /^kts(?:\.js)?$/;
 
 function asKts({ pid, words }: OtherProcess): KtsProcess | undefined {
   if (!PROGRAM.test(basename(words[0] ?? ''))) return undefined;
-  const script = words.findIndex((word, at) => at > 0 && SCRIPT.test(basename(word)));
+  const script = words.findIndex((arg, at) => at > 0 && SCRIPT.test(basename(arg)));
   // Only Node.js options and their values may precede the script.
-  const isScript = words.slice(1, script).every((word, at) => word.startsWith('-') || words[at]?.startsWith('-'));
+  const isScript = words.slice(1, script).every((arg, at) => arg.startsWith('-') || words[at]?.startsWith('-'));
   const name = words[script + 1];
   if (script < 0 || !isScript || name === undefined) return undefined;
   const tool = toolOfClass(name) ?? (classOfTool(name) === undefined ? undefined : name);
@@ -57,7 +57,7 @@ export function nodeArguments(
   files: Pick<Files, 'readFileSync'>,
 ): NodeArguments | undefined {
   const valuesOf = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
-  const file = words.find((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('--'));
+  const file = words.find((arg, at) => !arg.startsWith('-') && !words[at - 1]?.startsWith('--'));
   const path = file === undefined ? undefined : resolve(workingDirectoryOf(pid) ?? '.', file);
   try {
     return {

@@ -23,7 +23,7 @@ export interface ConvertedConfig {
 export const FIRST_GENERATED_ID = 1001;
 
 /** Settings for a single-broker cluster. Kafka's defaults require three brokers. */
-const ALONE: readonly (readonly [string, string])[] = [
+const SINGLE_BROKER_DEFAULTS: readonly (readonly [string, string])[] = [
   ['offsets.topic.replication.factor', '1'],
   ['transaction.state.log.replication.factor', '1'],
   ['transaction.state.log.min.isr', '1'],
@@ -97,12 +97,12 @@ export function aloneFromZookeeper(properties: Properties, id: string, own: Host
   converted.set('process.roles', 'broker,controller');
   converted.set('listeners', `${converted.get('listeners')},${name}://${where}`);
   converted.set('controller.quorum.voters', `${id}@${where}`);
-  for (const [key, value] of ALONE) if (!converted.has(key)) converted.set(key, value);
+  for (const [key, value] of SINGLE_BROKER_DEFAULTS) if (!converted.has(key)) converted.set(key, value);
   return {
     properties: converted,
     note:
       `zookeeper.connect without process.roles: kts does not use ZooKeeper, and nothing listens on ${where}, so this ` +
-      `is a KRaft node of its own, node.id=${id}${origin(properties)}, its controller on that address`,
+      `is a standalone KRaft node, node.id=${id}${origin(properties)}, with its controller on that address`,
   };
 }
 
@@ -121,6 +121,6 @@ export function brokerFromZookeeper(
     properties: converted,
     note:
       `zookeeper.connect without process.roles: kts does not use ZooKeeper, so this is a KRaft broker, ` +
-      `node.id=${id}${origin(properties)}, of the controllers at ${where}`,
+      `node.id=${id}${origin(properties)}, using the controllers at ${where}`,
   };
 }

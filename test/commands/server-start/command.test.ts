@@ -1,4 +1,4 @@
-/** What the node without a file is started with. */
+/** Tests the configuration of the node that starts without a properties file. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,8 +9,8 @@ import type { ListenerHandle, Runtime } from '../../../src/runtime/runtime.ts';
 import { freePort } from '../../support/free-port.ts';
 import { runTool } from '../../support/run-tool.ts';
 
-describe('the port of the node without a file', () => {
-  it('is the one that --port names', async () => {
+describe('the address of a node without a file', () => {
+  it('uses the port from --port', async () => {
     const { stdout } = await runTool('server-start --port 19192 --data-dir /nowhere --show-config'.split(' '));
     expect(stdout).toMatch(/^listeners=PLAINTEXT\\?:\/\/127\.0\.0\.1\\?:19192,/m);
     expect(stdout).toMatch(/^advertised\.listeners=PLAINTEXT\\?:\/\/localhost\\?:19192$/m);
@@ -25,21 +25,21 @@ describe('the port of the node without a file', () => {
 
   it.each([
     ['server-start --port 70000', 'invalid port 70000'],
-    ['server-start --port 19192 server.properties', '--port is for a node without a file'],
-  ])('%s is refused', async (line, message) => {
+    ['server-start --port 19192 server.properties', '--port cannot be combined with a properties file'],
+  ])('rejects %s', async (line, message) => {
     expect(await runTool(line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
   });
 });
 
-describe("a node that a container's environment describes", () => {
-  it('leaves the port of ZooKeeper to one that takes it while the node starts', async () => {
+describe('a node configured by container variables', () => {
+  it('starts without the ZooKeeper port if another program takes it during startup', async () => {
     const { sockets } = nodeRuntime;
     const port = await freePort();
     let other: ListenerHandle | undefined;
     const listen: typeof sockets.listen = async (address, ...rest) => {
       const server = await sockets.listen(address, ...rest);
       if (address.port !== port || other !== undefined) return server;
-      // The node has found the port free. Right after that the other program takes it.
+      // The node has just found the port to be free. Now the other program takes it.
       await server.close();
       other = await sockets.listen(address, (connection) => connection.destroy());
       return { ...server, close: async () => undefined };

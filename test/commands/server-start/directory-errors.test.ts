@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { expect, it } from 'vitest';
-import { explainRefusal } from '../../../src/commands/server-start/directory-errors.ts';
+import { explainDirectoryError } from '../../../src/commands/server-start/directory-errors.ts';
 
 function failureOf(call: () => unknown): unknown {
   try {
@@ -10,15 +10,15 @@ function failureOf(call: () => unknown): unknown {
   }
 }
 
-it('says what is in the way of a directory, and where to name another one', () => {
+it('explains why a directory cannot be created and how to choose another', () => {
   const failure = failureOf(() => fs.mkdirSync(import.meta.filename));
-  expect(explainRefusal(new Error('the node failed', { cause: failure }))).toMatchObject({
-    message: `${import.meta.filename} cannot be made: a file is in its place`,
+  expect(explainDirectoryError(new Error('the node failed', { cause: failure }))).toMatchObject({
+    message: `${import.meta.filename} cannot be created: a file with that name exists`,
     hint: expect.stringContaining('--data-dir'),
   });
 });
 
-it('leaves other errors as they are', () => {
+it('returns other errors unchanged', () => {
   const failure = failureOf(() => fs.readFileSync(`${import.meta.filename}.none`));
-  expect(explainRefusal(failure)).toBe(failure);
+  expect(explainDirectoryError(failure)).toBe(failure);
 });

@@ -13,7 +13,7 @@ function recorded(): { written: string[]; write: (line: string) => void; flush: 
   return { written, write: (line) => (text += line), flush };
 }
 
-it('writes the lines of a turn together, and at once where it is told to', async () => {
+it('batches the lines of one event loop turn, and writes them immediately on flush', async () => {
   const [output, file] = [recorded(), recorded()];
   const log = new LogOutput({ out: output.write, flush: output.flush }, file);
   log.write('a\n');
@@ -28,7 +28,7 @@ it('writes the lines of a turn together, and at once where it is told to', async
   ]);
 });
 
-it('fails nothing where the reader of the output has gone, and still writes the file', () => {
+it('ignores a closed stdout and still writes the file', () => {
   const file = recorded();
   const broken = (): void => {
     throw Object.assign(new Error('broken pipe, write'), { code: 'EPIPE' });

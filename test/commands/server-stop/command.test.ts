@@ -1,4 +1,7 @@
-/** Which nodes `server-stop` means. Only dry runs: it would reach every node of this user. */
+/**
+ * Tests which nodes `server-stop` selects. Only dry runs are used, because a real run would stop every node of this
+ * user.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,14 +9,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runTool } from '../../support/run-tool.ts';
 
-/** Nobody else's, also while the same test runs beside this one. */
+/** Unique, even if the same test runs concurrently. */
 const NODE_ID = String(1_000_000 + process.pid);
 
 let scratch: string;
 let known: ChildProcess;
 let unknown: ChildProcess;
 
-/** A process that looks like a node. */
+/** Starts a process that looks like a node. */
 async function startAs(file: string): Promise<ChildProcess> {
   const child = spawn(process.execPath, [join(scratch, 'kts.js'), 'kafka.Kafka', file], { cwd: scratch });
   await new Promise((resolve) => child.stdout.once('data', resolve));
@@ -40,11 +43,11 @@ it('finds a node by its id', async () => {
   expect(await meant('--node-id', NODE_ID)).toEqual([String(known.pid)]);
 });
 
-it("passes over the node's file, which scripts name as for Kafka's", async () => {
+it("ignores a properties file argument, which scripts pass as they do to Kafka's script", async () => {
   expect(await meant('--node-id', NODE_ID, 'node.properties')).toEqual([String(known.pid)]);
 });
 
-it('does not take a node whose file cannot be read for node 1, nor for a controller', async () => {
+it("does not assume node 1 or the controller role if the node's file cannot be read", async () => {
   expect(await meant()).toContain(String(unknown.pid));
   expect((await meant('--node-id', '1')) ?? []).not.toContain(String(unknown.pid));
   expect((await meant('--process-role', 'controller')) ?? []).not.toContain(String(unknown.pid));

@@ -1,22 +1,22 @@
-/** What a node says of keys that change nothing, and which keys it does not start with. */
+/** Tests which keys a node reports as having no effect, and which keys stop it from starting. */
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { configReport } from '../../../src/config/config-report.ts';
 import { CLIENT_SECURITY_ROWS } from '../../../src/config/keys/client-security-keys.ts';
-import { isIneffectiveWhileRunning, OF_TOKENS } from '../../../src/config/keys/ineffective-keys.ts';
+import { isIneffectiveDynamicConfig, TOKEN_KEYS } from '../../../src/config/keys/ineffective-keys.ts';
 import { checkAccessRestrictions } from '../../../src/config/rules/access-restrictions.ts';
 import { NODE } from '../node-properties.ts';
 
 const withKeys = (more: Readonly<Record<string, string>>) => new Map([...NODE, ...Object.entries(more)]);
 
-it('the keys of tokens are those that a client has for them', () => {
+it("the token keys match the client's effective token keys", () => {
   const ofClients = CLIENT_SECURITY_ROWS.filter(({ name }) => /^sasl\.(?:login|oauthbearer)\./.test(name));
-  const named = ofClients.filter(({ name }) => OF_TOKENS.test(name));
+  const named = ofClients.filter(({ name }) => TOKEN_KEYS.test(name));
   expect(named).toEqual(ofClients.filter(({ effect }) => effect));
   expect(named.length).toBeGreaterThan(10);
 });
 
-describe('a key without effect', () => {
+describe('the report of keys without effect', () => {
   it.each([
     ['num.io.threads', '9'],
     ['listener.name.plaintext.num.network.threads', '5'],
@@ -26,7 +26,7 @@ describe('a key without effect', () => {
     ['listener.name.plaintext.plain.sasl.jaas.config', 'x'],
     ['listener.name.plaintext.ssl.client.auth', 'required'],
     ['ssl.client.auth', 'required'],
-  ])('is reported in the file: %s', (name, value) => {
+  ])('includes %s', (name, value) => {
     expect(configReport(BrokerConfig.from(withKeys({ [name]: value }))).withoutEffect).toEqual([name]);
   });
 
@@ -37,11 +37,11 @@ describe('a key without effect', () => {
     ['max.connections', '5'],
     ['num.io.threads', '8'],
     ['config.providers', 'env'],
-  ])('is not one that has one, or asks for nothing: %s=%s', (name, value) => {
+  ])('omits a key that is effective or has its default: %s=%s', (name, value) => {
     expect(configReport(BrokerConfig.from(withKeys({ [name]: value }))).withoutEffect).toEqual([]);
   });
 
-  it('is none when it is one of a listener that clients log in to', () => {
+  it('omits the SASL keys of a SASL listener', () => {
     const own = {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'sasl.enabled.mechanisms': 'PLAIN',
@@ -54,7 +54,7 @@ describe('a key without effect', () => {
     expect(configReport(config).withoutEffect).toEqual(Object.keys(without));
   });
 
-  it('is none of those for tokens where the node logs in to others with them', () => {
+  it('omits the token keys if the node uses OAuth to authenticate to other nodes', () => {
     const keys = {
       'listener.name.plaintext.oauthbearer.sasl.login.callback.handler.class': 'x',
       'sasl.oauthbearer.token.endpoint.url': 'https://x/token',
@@ -67,7 +67,7 @@ describe('a key without effect', () => {
     expect(configReport(BrokerConfig.from(withKeys(keys))).withoutEffect).toEqual(Object.keys(keys));
   });
 
-  it('is none of TLS where a listener speaks it', () => {
+  it('omits the TLS keys if a listener uses TLS', () => {
     const map = { 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT' };
     const keys = {
       'ssl.client.auth': 'required',
@@ -77,9 +77,9 @@ describe('a key without effect', () => {
     expect(configReport(BrokerConfig.from(withKeys({ ...map, ...keys }))).withoutEffect).toEqual(['ssl.provider']);
   });
 
-  it('is another one while the node runs', () => {
+  it('applies different rules to dynamic configs', () => {
     const config = BrokerConfig.from(NODE);
-    const ineffective = (name: string, value: string) => isIneffectiveWhileRunning(name, value, config);
+    const ineffective = (name: string, value: string) => isIneffectiveDynamicConfig(name, value, config);
     expect(ineffective('max.connections', '5')).toBe(false);
     expect(ineffective('listener.name.plaintext.max.connections', '5')).toBe(false);
     expect(ineffective('message.max.bytes', '5')).toBe(false);
@@ -93,8 +93,8 @@ describe('a key without effect', () => {
 
 const KAFKA = 'org.apache.kafka.metadata.authorizer';
 
-describe('a key that keeps people out', () => {
-  it('is refused by its name when it is not kept', () => {
+describe('a key that restricts access', () => {
+  it('is rejected by name if it cannot be enforced', () => {
     const given = withKeys({ 'authorizer.class.name': 'com.example.Authorizer' });
     expect(() => checkAccessRestrictions(BrokerConfig.from(given))).toThrow(
       /^authorizer\.class\.name=\S+ needs a Java plugin/,
@@ -102,7 +102,7 @@ describe('a key that keeps people out', () => {
     expect(configReport(BrokerConfig.from(given)).withoutEffect).toEqual([]);
   });
 
-  it('is refused where ACLs would not find their users without it', () => {
+  it('is rejected if ACLs would not match their principals without it', () => {
     const builder = { 'listener.name.plaintext.principal.builder.class': 'com.example.Names' };
     expect(() => checkAccessRestrictions(BrokerConfig.from(withKeys(builder)))).not.toThrow();
     const given = withKeys({ ...builder, 'authorizer.class.name': `${KAFKA}.StandardAuthorizer` });
@@ -111,7 +111,7 @@ describe('a key that keeps people out', () => {
     );
   });
 
-  it('has its effect with the settings that belong to it', () => {
+  it('is effective together with its related keys', () => {
     const users = { 'super.users': 'User:admin' };
     const given = withKeys({ ...users, 'authorizer.class.name': `${KAFKA}.StandardAuthorizer` });
     expect(() => checkAccessRestrictions(BrokerConfig.from(given))).not.toThrow();
@@ -119,7 +119,7 @@ describe('a key that keeps people out', () => {
     expect(configReport(BrokerConfig.from(withKeys(users))).withoutEffect).toEqual(['super.users']);
   });
 
-  it('may stand there when it asks for nothing', () => {
+  it('is accepted if it is set to its unrestricted value', () => {
     const open = { 'authorizer.class.name': '', 'ssl.client.auth': 'none' };
     expect(() => checkAccessRestrictions(BrokerConfig.from(withKeys(open)))).not.toThrow();
   });

@@ -1,4 +1,4 @@
-/** What people copy from a Python or Go client means the same here. */
+/** Tests that properties copied from a librdkafka client have the same meaning in kts. */
 import { expect, it } from 'vitest';
 import { withLibrdkafkaKeys } from '../../../src/config/keys/librdkafka-keys.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
@@ -12,7 +12,7 @@ const files = {
 };
 const taken = (entries: Record<string, string>) => withLibrdkafkaKeys(new Map(Object.entries(entries)), files);
 
-it('a user with a password is a JAAS text, whatever the password', () => {
+it('converts a user name and any password to a JAAS config', () => {
   const password = 'with "quotes" and \\';
   const keys = taken({ 'sasl.mechanisms': 'SCRAM-SHA-512', 'sasl.username': 'alice', 'sasl.password': password });
   expect([...keys.keys()]).toEqual(['sasl.mechanism', 'sasl.jaas.config']);
@@ -21,7 +21,7 @@ it('a user with a password is a JAAS text, whatever the password', () => {
   expect(Object.fromEntries(module?.options ?? [])).toEqual({ username: 'alice', password });
 });
 
-it('certificates are PEM, in files or as they are', () => {
+it('accepts PEM certificates as files or inline', () => {
   expect(
     Object.fromEntries(taken({ 'ssl.ca.location': '/ca.pem', 'ssl.certificate.pem': 'cert', 'ssl.key.pem': 'key' })),
   ).toEqual({
@@ -33,13 +33,13 @@ it('certificates are PEM, in files or as they are', () => {
   });
 });
 
-it('host names are not checked where that is switched off', () => {
+it('disables hostname verification for the value none', () => {
   const name = 'ssl.endpoint.identification.algorithm';
   expect(taken({ [name]: 'none' }).get(name)).toBe('');
   expect(taken({ [name]: 'https', 'ssl.ca.pem': 'x' }).get(name)).toBe('https');
 });
 
-it("Kafka's own keys stay as they are", () => {
+it("leaves Kafka's own keys unchanged", () => {
   const own = new Map([['sasl.mechanism', 'PLAIN']]);
   expect(withLibrdkafkaKeys(own, files)).toBe(own);
   expect(taken({ 'sasl.mechanism': 'PLAIN', 'sasl.mechanisms': 'OAUTHBEARER' }).get('sasl.mechanism')).toBe('PLAIN');

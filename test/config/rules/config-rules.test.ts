@@ -1,4 +1,4 @@
-/** Config changes and what Kafka 4.3.1's controller says to each. */
+/** Compares config changes with the recorded responses of Kafka 4.3.1's controller. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
@@ -25,7 +25,7 @@ const CHECKS: Readonly<Record<string, (configs: ReadonlyMap<string, string>) => 
   CLIENT_METRICS: (configs) => rules.checkClientMetrics(configs),
 };
 
-/** ConfigException has no code of its own; it is answered INVALID_CONFIG. */
+/** ConfigException has no error code of its own and is returned as INVALID_CONFIG. */
 const INVALID_CONFIG = 40;
 
 function errorOf(run: () => void): [number, string] | null {
@@ -39,7 +39,7 @@ function errorOf(run: () => void): [number, string] | null {
 }
 
 describe('ConfigRules', () => {
-  /** Names of resources are the controller's business. */
+  /** The controller, not ConfigRules, validates resource names. */
   const cases = CASES.filter(({ type, name }) => type in CHECKS && name !== '' && !name.includes(' '));
 
   it.each(cases.map((each) => [each.type, JSON.stringify(each.configs), each] as const))(
@@ -52,7 +52,7 @@ describe('ConfigRules', () => {
     },
   );
 
-  it('measures how far back a share group begins as Java does', () => {
+  it("parses a share group's by_duration offset reset as Java does", () => {
     const isTaken = (duration: string): boolean => {
       return (
         errorOf(() => rules.checkGroup(new Map([['share.auto.offset.reset', `by_duration:${duration}`]]))) === null
@@ -94,7 +94,7 @@ describe('ConfigRules', () => {
     expect(thrown).toEqual(message === null ? null : [42, message]);
   });
 
-  it('knows lists, defaults and secrets', () => {
+  it('reports list types, defaults and sensitive keys', () => {
     expect([
       rules.isList(2, 'cleanup.policy'),
       rules.isList(2, 'retention.ms'),
@@ -113,23 +113,23 @@ describe('ConfigRules', () => {
   it.each([
     [
       { listeners: 'PLAINTEXT://:1' },
-      /^listeners cannot be altered while the node runs: .* of node 1, and restart it$/,
+      /^listeners cannot be altered while the node runs: .* of node 1 and restart the node$/,
     ],
     [{ 'config.providers': 'env' }, /^config.providers cannot be altered while the node runs/],
     [{ 'listener.name.plaintext.max.connections': '0' }, /Invalid max.connections 0/],
     [{ 'max.connections': '00' }, /Invalid max.connections 00/],
-  ])('refuses what a running node cannot do: %j', (configs: Record<string, string>, message) => {
+  ])('rejects a change that a running node cannot apply: %j', (configs: Record<string, string>, message) => {
     const after = new Map(Object.entries(configs));
     expect(() => rules.checkAltered(new Map(), after)).toThrow(message);
     expect(() => rules.checkAltered(after, after)).not.toThrow();
   });
 
-  it('lets a key be altered to what it is', () => {
+  it('accepts a change to the current value', () => {
     const same = new Map([['listeners', NODE.get('listeners') as string]]);
     expect(() => rules.checkAltered(new Map(), same)).not.toThrow();
   });
 
-  it('tells where each value of a topic comes from', () => {
+  it('reports the source of each topic config', () => {
     const own = new ConfigRules(BrokerConfig.from(new Map([...NODE, ['log.retention.hours', '2']])));
     const configs = own.effectiveTopicConfigs({
       topic: new Map([['cleanup.policy', 'compact']]),

@@ -20,7 +20,7 @@ function refused(node: Readonly<Record<string, string>>, before: Readonly<Record
   }
 }
 
-describe('the threads of a pool', () => {
+describe('thread pool sizes', () => {
   it.each([
     [{ 'num.io.threads': '16' }, null],
     [
@@ -41,13 +41,13 @@ describe('the threads of a pool', () => {
     expect(refused(node)).toBe(message);
   });
 
-  it('change from what they are now', () => {
+  it('are limited relative to the current value', () => {
     expect(refused({ 'num.io.threads': '30' }, { 'num.io.threads': '15' })).toBe(null);
     expect(refused({}, { 'num.io.threads': '20' })).toContain('num.io.threads=8, value should be at least half');
   });
 });
 
-it('a dynamic config of a node is refused where one of all brokers excludes it, or the node would lose them all', () => {
+it('rejects a per-broker config that conflicts with a cluster-wide one', () => {
   const cluster = new Map([['log.cleaner.threads', '2']]);
   const node = new Map([['log.cleaner.dedupe.buffer.size', '2097152']]);
   expect(refused(Object.fromEntries(node))).toBe(null);
@@ -56,7 +56,7 @@ it('a dynamic config of a node is refused where one of all brokers excludes it, 
   );
 });
 
-it('a node leaves out the one config of all brokers that its own exclude, and keeps all others', () => {
+it("skips only the cluster-wide config that conflicts with the node's own", () => {
   const cluster = new Map([
     ['log.cleaner.threads', '2'],
     ['max.connections', '70'],
@@ -72,7 +72,7 @@ it('a node leaves out the one config of all brokers that its own exclude, and ke
   ]);
 });
 
-it('configs that are only possible together are taken together, in whatever order they come', () => {
+it('applies configs that are valid only together, in any order', () => {
   const cluster = new Map([
     ['log.cleaner.threads', '2'],
     ['max.connections.per.ip', '0'],
@@ -83,7 +83,7 @@ it('configs that are only possible together are taken together, in whatever orde
   expect([config['max.connections.per.ip'], config['log.cleaner.threads']]).toEqual([0, 1]);
 });
 
-it('a dynamic config is usable when its key may change and its value is one, or when nobody here knows the key', () => {
+it('treats a dynamic config as usable if its key is updatable and its value valid, or if the key is unknown', () => {
   const given = { 'log.cleaner.threads': 'x', 'num.io.threads': '9', 'node.id': '4', 'some.plugin': 'y' };
   expect(Object.fromEntries(usableConfigs(new Map(Object.entries(given)), 'node'))).toEqual({
     'num.io.threads': '9',
@@ -91,7 +91,7 @@ it('a dynamic config is usable when its key may change and its value is one, or 
   });
 });
 
-it('a store counts only with the prefix of a listener, and a key of single brokers not for all', () => {
+it('ignores store keys without a listener prefix, and per-broker keys at cluster level', () => {
   const ofOne = ['ssl.client.auth', 'listener.name.ssl.ssl.truststore.location'];
   const given = new Map([...ofOne, 'ssl.truststore.location'].map((name) => [name, 'none']));
   expect([...usableConfigs(given, 'node').keys()]).toEqual(ofOne);

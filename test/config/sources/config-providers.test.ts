@@ -1,4 +1,4 @@
-/** Values that stand in the environment and in files, as Strimzi and others write them. */
+/** Tests values from environment variables and files, as Strimzi and other tools write them. */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -7,7 +7,9 @@ import { resolveProviders } from '../../../src/config/sources/config-providers.t
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 
 const PACKAGE = 'org.apache.kafka.common.config.provider';
-/** Variables are written as <env:DATA> here: in quotes the real braces look like a template that was forgotten. */
+/**
+ * References are written as <env:DATA> here, because the linter takes the real braces for a forgotten template string.
+ */
 const braced = (text: string): string => text.replaceAll('<', '$' + '{').replaceAll('>', '}');
 const env = { DATA: '/data', ID: '7', SECRET: braced('a<env:ID>b'), OTHER_X: 'x' };
 let root: string;
@@ -35,7 +37,7 @@ function resolved(text: string, more: Readonly<Record<string, string>> = {}): st
   return resolveProviders(new Map(Object.entries(given)), { env, files: nodeFiles }).get('key');
 }
 
-describe('a variable', () => {
+describe('a provider reference', () => {
   it.each([
     ['<env:DATA>', '/data'],
     ['PLAINTEXT://h:<env:ID>,X://<env:DATA>', 'PLAINTEXT://h:7,X:///data'],
@@ -44,11 +46,11 @@ describe('a variable', () => {
     ['<file:ROOT/values.properties:port>', '9092'],
     ['<dir:ROOT/dir:rack.id>', 'nord'],
     ['<other:DATA> <env> $env:DATA', '<other:DATA> <env> $env:DATA'],
-  ])('%s is %s', (text, value) => {
+  ])('%s resolves to %s', (text, value) => {
     expect(resolved(text)).toBe(braced(value));
   });
 
-  it('is text where no provider is named', () => {
+  it('stays literal if no provider is declared', () => {
     const given = new Map([['log.dirs', braced('<env:DATA>')]]);
     expect(resolveProviders(given, { env, files: nodeFiles })).toBe(given);
   });
@@ -59,12 +61,12 @@ describe('a variable', () => {
     '<dir:ROOT/dir:missing>',
     '<dir:ROOT/dir:inner>',
     '<dir:ROOT/dir:../dir-beside/rack.id>',
-  ])('without a value is an error that names it: %s', (text) => {
+  ])('fails with its name if it has no value: %s', (text) => {
     const variable = braced(text).replace('ROOT', root);
-    expect(() => resolved(text)).toThrow(`key asks for ${variable}, and the provider `);
+    expect(() => resolved(text)).toThrow(`key refers to ${variable}, but the provider `);
   });
 
-  it('of a file that is not there is an error', () => {
+  it('fails if its file does not exist', () => {
     expect(() => resolved('<file:ROOT/none:a>')).toThrow(`Could not read properties from file ${root}/none`);
     expect(() => resolved('<env:some/path:ID>')).toThrow(
       "Path is not supported for EnvVarConfigProvider, invalid value 'some/path'",
@@ -72,17 +74,15 @@ describe('a variable', () => {
   });
 });
 
-describe('the parameters of a provider', () => {
-  it('bound the variables of the environment', () => {
+describe('provider parameters', () => {
+  it('restrict the environment variables', () => {
     const only = { 'config.providers.env.param.allowlist.pattern': 'OTHER_.*|ID' };
     expect(resolved('<env:OTHER_X><env:ID>', only)).toBe('x7');
     expect(() => resolved('<env:DATA>', only)).toThrow('has no such value');
-    expect(() => resolved('a', { 'config.providers.env.param.allowlist.pattern': '(' })).toThrow(
-      'no regular expression',
-    );
+    expect(() => resolved('a', { 'config.providers.env.param.allowlist.pattern': '(' })).toThrow('not a valid regex');
   });
 
-  it('bound the paths, by whole names', () => {
+  it('restrict paths by whole path components', () => {
     const only = () => ({ 'config.providers.dir.param.allowed.paths': `${root}/dir/` });
     expect(resolved('<dir:ROOT/dir:rack.id>', only())).toBe('nord');
     expect(() => resolved('<dir:ROOT/dir-beside:rack.id>', only())).toThrow('has no such value');
@@ -94,22 +94,22 @@ describe('the parameters of a provider', () => {
 });
 
 describe('a provider', () => {
-  it('of another class is refused in one line with those that there are', () => {
+  it('with another class is rejected, with a list of the supported classes', () => {
     const className = 'io.strimzi.kafka.KubernetesSecretConfigProvider';
     const refused = expect.objectContaining({
-      message: `Invalid value ${className} for configuration config.providers.env.class: kts cannot load classes of Java`,
+      message: `Invalid value ${className} for configuration config.providers.env.class: kts cannot load Java classes`,
       hint: expect.stringContaining(`${PACKAGE}.EnvVarConfigProvider`),
     });
     expect(() => resolved('<env:A>', { 'config.providers.env.class': className })).toThrow(refused);
   });
 
-  it('without a class is refused', () => {
+  it('without a class is rejected', () => {
     expect(() => resolved('<vault:a>', { 'config.providers': 'env,vault' })).toThrow(
-      'config.providers names vault, and config.providers.vault.class is missing',
+      'config.providers lists vault, but config.providers.vault.class is missing',
     );
   });
 
-  it('that no value asks does no harm', () => {
+  it('is ignored if no value refers to it', () => {
     const foreign = { 'config.providers': 'env,vault,aws', 'config.providers.aws.class': 'com.acme.Secrets' };
     expect(resolved('a', foreign)).toBe('a');
   });

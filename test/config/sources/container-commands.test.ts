@@ -3,8 +3,8 @@ import { hasCommands, withCommandValues } from '../../../src/config/sources/cont
 
 const run = (name: string, command: string) => `${name.toLowerCase()} of ${command}\n`;
 
-describe("variables that hold commands, as wurstmeister's image had them", () => {
-  it('give the id, the rack and the host', () => {
+describe("wurstmeister's command variables", () => {
+  it('set the broker id, rack and host name', () => {
     const env = { BROKER_ID_COMMAND: 'a', RACK_COMMAND: 'b', HOSTNAME_COMMAND: 'c', KAFKA_ZOOKEEPER_CONNECT: 'zk' };
     expect(hasCommands(env)).toBe(true);
     expect(withCommandValues(env, run)).toEqual({
@@ -15,7 +15,7 @@ describe("variables that hold commands, as wurstmeister's image had them", () =>
     });
   });
 
-  it('stand in other variables, and run once', () => {
+  it('are substituted into other variables, and run only once', () => {
     let count = 0;
     const env = {
       HOSTNAME_COMMAND: 'c',
@@ -30,7 +30,7 @@ describe("variables that hold commands, as wurstmeister's image had them", () =>
     expect(count).toBe(2);
   });
 
-  it('do nothing where the value is said, or no node is', () => {
+  it('are not run if the value is set or no node is configured', () => {
     const env = { BROKER_ID_COMMAND: 'a', KAFKA_BROKER_ID: '3' };
     expect(withCommandValues(env, () => expect.unreachable())).toEqual(env);
     expect(hasCommands({ HOSTNAME_COMMAND: 'c' })).toBe(false);

@@ -28,7 +28,7 @@ function node(env: Record<string, string>, contents: Record<string, string> = {}
   return { container, config: BrokerConfig.from(overDefaults(container, DEFAULTS)) };
 }
 
-describe('the environments of containers', () => {
+describe('container environments', () => {
   it.each([
     ['apache', { KAFKA_NUM_PARTITIONS: '3' }],
     ['confluent', { CLUSTER_ID: 'x', KAFKA_PROCESS_ROLES: 'broker', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://h:1' }],
@@ -36,15 +36,15 @@ describe('the environments of containers', () => {
     ['bitnami', { ALLOW_PLAINTEXT_LISTENER: 'yes' }],
     ['wurstmeister', { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' }],
     ['wurstmeister', { KAFKA_CREATE_TOPICS: 'a:1:1' }],
-  ])('%s is told by %j', (dialect, env) => {
+  ])('are detected as %s from %j', (dialect, env) => {
     expect(dialectOf(env)).toBe(dialect);
   });
 
-  it('say nothing where nothing is set, or only what steers a shell', () => {
+  it('configure no node if only shell variables are set', () => {
     expect(containerConfig({ PATH: '/bin', KAFKA_HOME: '/opt/kafka', KAFKA_HEAP_OPTS: '-Xmx1G' })).toBeUndefined();
   });
 
-  it('may write topics a line each', () => {
+  it('can list topics with another separator', () => {
     const names = (separator: string, text: string) =>
       containerConfig({ KAFKA_CREATE_TOPICS: text, KAFKA_CREATE_TOPICS_SEPARATOR: separator })?.topics.map(
         ({ name }) => name,
@@ -53,7 +53,7 @@ describe('the environments of containers', () => {
     expect(names(';', 'a;b:2')).toEqual(['a', 'b']);
   });
 
-  it("of wurstmeister's first years name host and port alone", () => {
+  it('can set only the host and port, as early wurstmeister files do', () => {
     const env = {
       KAFKA_ZOOKEEPER_CONNECT: 'zk:2181',
       KAFKA_ADVERTISED_HOST_NAME: '192.168.99.100',
@@ -64,7 +64,7 @@ describe('the environments of containers', () => {
     expect(config.advertisedListeners).toMatchObject([{ host: '192.168.99.100', port: 9192 }]);
   });
 
-  it("of Confluent's may name what is advertised alone", () => {
+  it('can set only the advertised listeners, as Confluent files do', () => {
     const { config } = node({
       KAFKA_ZOOKEEPER_CONNECT: 'zk:2181',
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,INSIDE:PLAINTEXT',
@@ -79,17 +79,17 @@ describe('the environments of containers', () => {
     expect(config.interBrokerListenerName).toBe('INSIDE');
   });
 
-  it('of our own image, without a word of listeners, are reached from outside', () => {
+  it('listen on all interfaces in the kts image if no listeners are set', () => {
     const { config } = node({ KTS_CONTAINER: '1' });
     expect(config.brokerListeners).toMatchObject([{ host: '', port: 9092 }]);
     expect(config.advertisedListeners).toMatchObject([{ host: 'localhost', port: 9092 }]);
     expect(config.controllerListeners).toMatchObject([{ host: '127.0.0.1', port: 9093 }]);
-    // Who names the roles configures the whole node.
+    // An environment that sets the roles has to configure the whole node.
     const whole = containerConfig({ KTS_CONTAINER: '1', KAFKA_PROCESS_ROLES: 'broker' });
     expect(whole?.properties.has('listeners')).toBe(false);
   });
 
-  it("of Bitnami's and Apache's configure the whole node where they name its roles", () => {
+  it('configure the whole node if they set the roles', () => {
     const roles = {
       NODE_ID: '7',
       PROCESS_ROLES: 'controller',
@@ -104,12 +104,12 @@ describe('the environments of containers', () => {
     }
   });
 
-  it('keep the listener for controllers where they name one', () => {
+  it('keep an explicit controller listener', () => {
     const { config } = node({ KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093' });
     expect(config.listeners).toHaveLength(2);
   });
 
-  it('name the cluster', () => {
+  it('determine the cluster id', () => {
     const whole = { KAFKA_PROCESS_ROLES: 'broker' };
     const of = (env: Record<string, string>) => {
       const container = containerConfig(env);

@@ -5,7 +5,7 @@ import {
   systemProperties,
 } from '../../../src/config/sources/java-options.ts';
 
-test('reads system properties out of the options for a JVM', () => {
+test('parses the system properties in JVM options', () => {
   const options = ' -Xmx1G -Djava.security.auth.login.config=/etc/kafka/jaas.conf\n-Da=b=c -Dflag -Dempty= ';
   expect(Object.fromEntries(systemProperties(options))).toEqual({
     'java.security.auth.login.config': '/etc/kafka/jaas.conf',
@@ -28,6 +28,7 @@ test('names the kts equivalent of each ignored option, without its value', () =>
   ];
   const env = { KAFKA_OPTS: options.join(' '), KAFKA_HEAP_OPTS: '-Xmx1G', JMX_PORT: '9999' };
   expect(ignoredJavaOptions(env, `password="$\{admin.password}"`)).toEqual([
+    expect.stringMatching(/^ignoring -Xmx1G in KAFKA_HEAP_OPTS: .*--max-old-space-size/),
     expect.stringMatching(/^ignoring -javaagent:\S+jar in KAFKA_OPTS: kts has no JMX; set kts.metrics.port/),
     'ignoring -Dother -XX:+UseG1GC in KAFKA_OPTS: kts does not run on a JVM',
     expect.stringMatching(/^ignoring JMX_PORT: /),

@@ -1,4 +1,4 @@
-/** Values that were written as a shell or YAML would read them: Java's properties keep every character. */
+/** Tests values written with shell or YAML syntax, of which Java properties keep every character. */
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { configReport } from '../../../src/config/config-report.ts';
@@ -18,13 +18,9 @@ const change = (from: string, to: string) => parseProperties(FILE.replace(from, 
 
 describe('quotation marks and comments', () => {
   it.each([
-    ['/data', '"/data"', 'log.dirs="/data": quotation marks are part of a value: leave them out'],
-    [
-      '/data',
-      '/data  # note',
-      "log.dirs=/data  # note: '# note' is part of the value: a comment needs a line of its own",
-    ],
-  ])('are kept in a value, and told: %s as %s', (from, to, warning) => {
+    ['/data', '"/data"', 'log.dirs="/data": the quotes are part of the value; remove them'],
+    ['/data', '/data  # note', "log.dirs=/data  # note: '# note' is part of the value; put comments on their own line"],
+  ])('are kept in the value and reported: %s as %s', (from, to, warning) => {
     const config = BrokerConfig.from(change(from, to));
     expect(config['log.dirs']).toEqual([to]);
     expect(configReport(config).warnings).toContain(warning);
@@ -35,21 +31,23 @@ describe('quotation marks and comments', () => {
     ['node.id=1', 'node.id=1 # me', 'Invalid value 1 # me for configuration node.id: Not a number of type INT'],
     ['broker,controller', '"broker,controller"', 'Invalid value "broker for configuration process.roles'],
     ['P://:1,C://:2', '"P://:1,C://:2"', 'Error creating broker listeners'],
-  ])('are named where they make a value that cannot be: %s as %s', (from, to, message) => {
+  ])('are named in the hint for an invalid value: %s as %s', (from, to, message) => {
     expect(() => BrokerConfig.from(change(from, to))).toThrow(
       expect.objectContaining({
         message: expect.stringContaining(message),
-        hint: expect.stringMatching(/quotation marks are part|a comment needs a line/),
+        hint: expect.stringMatching(/the quotes are part|put comments on their own line/),
       }),
     );
   });
 
-  it('are joined by letters that were saved as UTF-8', () => {
+  it('are reported like text that was saved as UTF-8', () => {
     const properties = parseProperties(Buffer.from('a=/größe\nb=/gr\\u00F6\\u00DFe\n'));
-    expect(literalValues(properties)).toEqual([expect.stringMatching(/^a=.*: Java reads such a file as ISO-8859-1/)]);
+    expect(literalValues(properties)).toEqual([
+      expect.stringMatching(/^a=.*: Java reads properties files as ISO-8859-1/),
+    ]);
   });
 
-  it('are no matter within a value, nor told of secrets', () => {
+  it('are not reported inside a value or for secrets', () => {
     const properties = new Map([
       ['a', 'say "yes"'],
       ['b', 'x#y'],
@@ -60,16 +58,16 @@ describe('quotation marks and comments', () => {
   });
 });
 
-it('the value of a misspelt key stays out of the log, since it may be a password', () => {
+it('does not log the value of a misspelt key, which may be a password', () => {
   const config = BrokerConfig.from(parseProperties(`${FILE}\nssl.keystore.pasword="hunter2"\nsuper.users="User:a"`));
   expect(configReport(config).warnings).toEqual([
-    expect.stringMatching(/^super.users="User:a": quotation marks/),
+    expect.stringMatching(/^super.users="User:a": the quotes/),
     expect.stringMatching(/^unknown configuration ssl.keystore.pasword is ignored; did you mean ssl.keystore.password/),
     expect.stringMatching(/super.users$/),
   ]);
 });
 
-it("says what Kafka says of node.id where Kafka's words are wanted", () => {
+it("keeps Kafka's message about node.id for strict mode", () => {
   expect(() => BrokerConfig.from(change('node.id=1', 'node.id=x'))).toThrow(
     expect.objectContaining({ kafkaMessage: 'Invalid value x for configuration broker.id: Not a number of type INT' }),
   );

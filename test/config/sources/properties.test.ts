@@ -1,4 +1,4 @@
-/** What java.util.Properties makes of each text. */
+/** Compares the parser with the recorded results of java.util.Properties. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ConfigError } from '../../../src/config/config-error.ts';
@@ -20,7 +20,7 @@ describe('parseProperties', () => {
     expect(parseProperties(Buffer.from([0x61, 0x3d, 0xe4])).get('a')).toBe('ä');
   });
 
-  it.each(['utf8', 'utf16le'] as const)('reads what an editor of Windows has saved (%s)', (encoding) => {
+  it.each(['utf8', 'utf16le'] as const)('reads a file saved by a Windows editor (%s)', (encoding) => {
     const text = '\uFEFFnode.id=1\r\nlog.dirs=C:/größe\r\n';
     const expected = new Map([
       ['node.id', '1'],
@@ -32,12 +32,12 @@ describe('parseProperties', () => {
 });
 
 describe('formatProperties', () => {
-  it('escapes what would be read as something else', () => {
+  it('escapes special characters', () => {
     expect(formatProperties([['a b', ' x y ']], 'why')).toBe('#why\na\\ b=\\ x y \n');
     expect(formatProperties([['k=', '€\t']])).toBe('k\\==\\u20AC\\t\n');
   });
 
-  it('is read back as it was, whatever it holds', () => {
+  it('round-trips any keys and values', () => {
     const entries = fc.array(fc.tuple(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' })));
     fc.assert(
       fc.property(entries, (pairs) => {
@@ -49,7 +49,7 @@ describe('formatProperties', () => {
 });
 
 describe('PEM in a value', () => {
-  it('is read over several lines, and refused where it ends with its first line, whose rest would be keys', () => {
+  it('may span continued lines, and is rejected if only its first line is part of the value', () => {
     const pem = ['-----BEGIN PRIVATE KEY-----', 'MC4CAQAwBQ', '-----END PRIVATE KEY-----'];
     const read = (end: string) => parseProperties(`ssl.keystore.key=${pem.join(end)}\n`).get('ssl.keystore.key');
     expect(read('\\n\\\n')).toBe(pem.join('\n'));

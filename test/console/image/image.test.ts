@@ -1,4 +1,4 @@
-/** What a container's node finds out by itself: where its data is, whose configuration lies there, where it listens. */
+/** Tests how a node in a container finds its data directory, a mounted configuration, and its own address. */
 import { describe, expect, it } from 'vitest';
 import { imageDataDirectory } from '../../../src/commands/server-start/image-data-directory.ts';
 import { mountedConfig } from '../../../src/console/image/mounted-config.ts';
@@ -6,7 +6,7 @@ import { addressOf } from '../../../src/console/image/node-address.ts';
 
 const STAT = { size: 0, modifiedMs: 0, isDirectory: true };
 
-/** A container with these files, and volumes at these paths. */
+/** A container that has these files, with volumes mounted at these paths. */
 function container(there: readonly string[], mounts: readonly string[] = [], content = '') {
   const mountinfo = mounts.map((path, i) => `${i} 1 0:1 / ${path} rw - ext4 /dev/sda rw\n`).join('');
   return {
@@ -15,28 +15,28 @@ function container(there: readonly string[], mounts: readonly string[] = [], con
   };
 }
 
-describe('the data of a container', () => {
+describe('the data directory of a container', () => {
   it.each([
-    ['in the folder of the image', [], '/var/lib/kts'],
+    ["in the image's own directory", [], '/var/lib/kts'],
     ["in Bitnami's volume", ['/bitnami/kafka'], '/bitnami/kafka/data'],
-    ["in Apache's or Confluent's", ['/proc', '/var/lib/kts', '/var/lib/kafka/data'], '/var/lib/kafka/data'],
-    ["in wurstmeister's", ['/kafka'], '/kafka/kafka-logs'],
+    ["in Apache's or Confluent's volume", ['/proc', '/var/lib/kts', '/var/lib/kafka/data'], '/var/lib/kafka/data'],
+    ["in wurstmeister's volume", ['/kafka'], '/kafka/kafka-logs'],
   ])('is %s', (_, mounts, directory) => {
     expect(imageDataDirectory(container(['/var/lib/kts'], mounts))).toBe(directory);
   });
 
-  it('stays where it is, whatever is mounted later', () => {
+  it('stays where the data is, even if a volume is mounted later', () => {
     const there = ['/var/lib/kts', '/var/lib/kts/meta.properties'];
     expect(imageDataDirectory(container(there, ['/bitnami/kafka']))).toBe('/var/lib/kts');
   });
 
-  it('is left to others outside of the image', () => {
+  it('is undefined outside the image', () => {
     expect(imageDataDirectory(container([]))).toBeUndefined();
   });
 });
 
-describe('a server.properties that was mounted', () => {
-  it('counts where another image looks for one', () => {
+describe('a mounted server.properties', () => {
+  it("is found in another image's configuration directory", () => {
     const path = '/mnt/shared/config/server.properties';
     expect(mountedConfig(container([path], [], 'node.id=4\n'))).toEqual({
       path,
@@ -44,7 +44,7 @@ describe('a server.properties that was mounted', () => {
     });
   });
 
-  it("is told from the image's own", () => {
+  it("is distinguished from the image's sample file", () => {
     const path = '/opt/kafka/config/server.properties';
     expect(mountedConfig(container([path]))).toBeUndefined();
     expect(mountedConfig(container([path], [path]))?.path).toBe(path);
@@ -55,7 +55,7 @@ describe("the address of a container's node", () => {
   const of = (listeners: string, rest: Record<string, string> = {}) =>
     addressOf(new Map(Object.entries({ listeners, ...rest })));
 
-  it('is that of the listener for brokers, and never that of the controller beside them', () => {
+  it('is the inter-broker listener, never the controller listener of a combined node', () => {
     const names = { 'controller.listener.names': 'CTRL', 'inter.broker.listener.name': 'inner' };
     const expected = { address: 'localhost:9095', isController: false };
     expect(of('CTRL://:9093,OUTER://0.0.0.0:9094,INNER://:9095', names)).toMatchObject(expected);
@@ -65,11 +65,11 @@ describe("the address of a container's node", () => {
     });
   });
 
-  it('is the controller where there is no broker', () => {
+  it('is the controller listener on a dedicated controller', () => {
     expect(of('CONTROLLER://:9093')).toMatchObject({ address: 'localhost:9093', isController: true });
   });
 
-  it('is the usual one where nothing is said', () => {
+  it('defaults to localhost:9092', () => {
     expect(addressOf(new Map())).toMatchObject({ address: 'localhost:9092', isController: false });
   });
 

@@ -3,14 +3,14 @@ import { ktsNodes, ktsProcesses } from '../../../src/console/nodes/kts-processes
 
 const process = (line: string, pid = 1) => ({ pid, words: line.split(' ') });
 
-describe('processes of kts', () => {
+describe('kts processes', () => {
   it.each([
     ['java /opt/kts/bin/kts.js kafka.Kafka a.properties', 'server-start', ['a.properties']],
     ['/opt/kafka/bin/.kts/java /opt/kts/bin/kts.js kafka.Kafka a b', 'server-start', ['a', 'b']],
     ['/usr/bin/node /usr/local/bin/kts server-start', 'server-start', []],
     ['node --max-old-space-size=100 -r ./x.js bin/kts.js server-start a', 'server-start', ['a']],
     ['node bin/kts.js kafka.tools.ConsoleConsumer --topic t', 'console-consumer', ['--topic', 't']],
-  ])('%s', (line, tool, words) => {
+  ])('include %s', (line, tool, words) => {
     expect(ktsProcesses([process(line, 7)])).toEqual([{ pid: 7, tool, words }]);
   });
 
@@ -23,11 +23,11 @@ describe('processes of kts', () => {
     'kts itself, listing: node kts.js jps --',
     'kts without words: node kts.js',
     'the name alone: kts',
-  ])('not %s', (text) => {
+  ])('exclude %s', (text) => {
     expect(ktsProcesses([process(text.slice(text.indexOf(': ') + 2))])).toEqual([]);
   });
 
-  it('are nodes or clients', () => {
+  it('are classified as nodes or clients', () => {
     const all = [process('node kts.js console-producer', 1), process('java kts.js kafka.Kafka a', 2)];
     expect(ktsNodes(all).map(({ pid }) => pid)).toEqual([2]);
   });

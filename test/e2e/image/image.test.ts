@@ -1,9 +1,9 @@
-/** Compose files of other images of which only the image's name was changed: volumes, health checks, commands. */
+/** Runs compose files for other images with only the image name changed: volumes, health checks and commands. */
 import { describe, expect, it } from 'vitest';
 import { certificate } from '../../support/certificates/certificates.ts';
 import { hasImage, IMAGE_TIMEOUT_MS, inImage } from '../../support/image.ts';
 
-/** As Docker makes one: what the image has there comes first, with its owner. */
+/** Mounts a volume as Docker does: it starts with the image's content at that path, and the same owner. */
 const VOLUME = `volume() {
   mkdir -p "/volumes$1"
   cp -a "$1/." "/volumes$1/"
@@ -12,7 +12,7 @@ const VOLUME = `volume() {
 `;
 
 describe.runIf(hasImage())('the image', { timeout: IMAGE_TIMEOUT_MS }, () => {
-  it("keeps the data of Bitnami's compose files in their volume, and is healthy on their port", async () => {
+  it('keeps the data of a Bitnami compose file in its volume, and is healthy on its port', async () => {
     const { text } = await inImage(`${VOLUME}
 volume /bitnami/kafka
 container KAFKA_CFG_NODE_ID=5 KAFKA_CFG_PROCESS_ROLES=controller,broker \
@@ -30,7 +30,7 @@ wait $node || true
     expect(text).toBe('healthy\nCreated topic kept.\n1\n');
   });
 
-  it('asks the node that runs with a file where the file says', async () => {
+  it('checks the health of a node at the address in its properties file', async () => {
     const { text } = await inImage(`
 sed 's/9092/19092/g' /opt/kafka/config/server.properties >/mine.properties
 /opt/kafka/bin/kafka-storage.sh format -t 4L6g3nShT-eMCtK--X86sw -c /mine.properties >/dev/null
@@ -42,7 +42,7 @@ healthy && echo healthy
     expect(text).toBe('healthy\n');
   });
 
-  it('runs commands of other images, and names the owner of a folder that it cannot write', async () => {
+  it('runs commands from other images, and names the owner of a directory that it cannot write', async () => {
     const { text } = await inImage(`
 mkdir /theirs
 container -- /opt/kafka_2.13-2.8.1/bin/kafka-topics.sh --version
@@ -60,7 +60,7 @@ wait $node || grep kts: /log
     ]);
   });
 
-  it('has what compose files wait with: nc and cub', async () => {
+  it('provides nc and cub for wait scripts', async () => {
     const { text } = await inImage(`
 nc -z localhost 9092 || echo closed
 container KAFKA_ZOOKEEPER_CONNECT=localhost:2181 --

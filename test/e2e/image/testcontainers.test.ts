@@ -1,7 +1,7 @@
 /**
- * The start sequences of testcontainers' Kafka modules with this image: the container's command waits for a script, the
- * library writes it once it knows the published port, and then waits for a line of the log. What they write is what the
- * modules for Java, Node, Go, Python and .NET write today and wrote before.
+ * Runs the start sequences of the Testcontainers Kafka modules against this image. The container's command waits for a
+ * script, which the library writes once it knows the published port; the library then waits for a log line. The scripts
+ * follow current and earlier versions of the Java, Node.js, Go, Python and .NET modules.
  */
 import { describe, expect, it } from 'vitest';
 import { hasImage, IMAGE_TIMEOUT_MS, inImage } from '../../support/image.ts';
@@ -25,7 +25,7 @@ const KRAFT = [
   'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9094',
 ];
-/** Of a module with the port 9093 for clients. */
+/** The settings of a module that uses port 9093 for clients. */
 const CONFLUENT = [
   ...KRAFT,
   'KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9093,BROKER://0.0.0.0:9092,CONTROLLER://0.0.0.0:9094',
@@ -101,7 +101,7 @@ const SEQUENCES: readonly Sequence[] = [
   },
 ];
 
-describe.runIf(hasImage())('testcontainers starts this image in the place of', { timeout: IMAGE_TIMEOUT_MS }, () => {
+describe.runIf(hasImage())('Testcontainers can start the image in place of', { timeout: IMAGE_TIMEOUT_MS }, () => {
   it.each(SEQUENCES)('$name', async ({ settings, script, lines, waitsFor, port }) => {
     const { text } = await inImage(`
 container ${settings.map((each) => `'${each}'`).join(' ')} -- sh -c 'while [ ! -f ${script} ]; do sleep 0.1; done; ${script}'

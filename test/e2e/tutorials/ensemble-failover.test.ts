@@ -83,7 +83,7 @@ describe.skipIf(isolated === undefined)('the tutorial of an ensemble and three b
           /^WARN unknown configuration eplica\.lag\.time\.max\.ms is ignored; did you mean replica/,
         ),
         'WARN unknown configuration replica.lag.max.messages is ignored',
-        'WARN set, but without effect in kts so far: num.network.threads',
+        'WARN set, but without effect in kts: num.network.threads',
         expect.stringMatching(/^WARN Every client that reaches PLAINTEXT/),
       ],
       create: ['Created topic topic.', 'in sync: 0,1,2 (3 partitions)'],

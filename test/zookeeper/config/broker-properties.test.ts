@@ -65,7 +65,7 @@ describe('a ZooKeeper-era server.properties', () => {
     expect(properties.get('controller.quorum.bootstrap.servers')).toBe('zk1:2181,zk2:2182');
     expect(config.controllerListenerNames).toEqual(['ZOOKEEPER']);
     expect(config['offsets.topic.replication.factor']).toBe(3);
-    expect(note).toContain('node.id=2 from broker.id, of the controllers at zk1:2181,zk2:2182');
+    expect(note).toContain('node.id=2 from broker.id, using the controllers at zk1:2181,zk2:2182');
   });
 
   it('is rejected if it has two different ids', () => {

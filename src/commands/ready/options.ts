@@ -1,0 +1,21 @@
+/** The options of `kts ready`. */
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const readyTable = tool({
+  name: 'ready',
+  parser: 'joptsimple',
+  summary: 'wait until a broker responds, for scripts and health checks',
+  options: [
+    value('--timeout', 'TIME', 'the maximum time to wait, such as 5s, 500ms or 1m', { default: '30s', ktsOnly: true }),
+    value('--brokers', 'COUNT', 'the number of brokers to wait for', {
+      type: 'int32',
+      default: '1',
+      ktsOnly: true,
+    }),
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [{ what: 'check that the local broker is healthy', line: 'kts ready --timeout 5s' }],
+});

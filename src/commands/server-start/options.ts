@@ -1,0 +1,29 @@
+/** The options of `kts server-start`. */
+import { flag, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const serverStartTable = tool({
+  name: 'server-start',
+  parser: 'joptsimple',
+  summary: 'run a node',
+  word: {
+    name: 'server.properties',
+    help: 'the configuration file; without one, a broker starts on localhost:9092 and keeps its data in your home directory',
+  },
+  options: [
+    value('--override', 'KEY=VALUE', 'override a property of the file; may be repeated', { many: true }),
+    flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
+    value('--port', 'PORT', 'the port of a node without a file (default: 9092)', { ktsOnly: true, type: 'int32' }),
+    value('--data-dir', 'DIRECTORY', 'the data directory of a node without a file', { ktsOnly: true }),
+    flag('--show-config', 'print the effective properties with secrets hidden, and exit', {
+      ktsOnly: true,
+    }),
+    flag('--help', 'print this page', { ktsOnly: 'wrapper' }),
+    VERSION,
+  ],
+  examples: [
+    { what: 'run a local broker', line: 'kts server-start' },
+    { what: 'run it on another port', line: 'kts server-start --port 9192' },
+    { what: 'run a node from a properties file', line: 'kts server-start config/server.properties' },
+    { what: 'in the background', line: 'kts server-start -daemon config/server.properties' },
+  ],
+});
