@@ -232,6 +232,18 @@ describe('dynamic configs', () => {
   });
 });
 
+it('does not start a broker whose metadata holds a restriction that it would not apply', async () => {
+  const base = await brokerSettings();
+  const open = await startBroker({ dataDirectory: base['log.dirs'] as string });
+  const alter = '--alter --entity-type brokers --entity-name 1 --add-config sasl.enabled.mechanisms=SCRAM-SHA-512';
+  const altered = await runTool(['configs', ...alter.split(' '), '--bootstrap-server', open.bootstrapServers]);
+  await open.stop();
+  expect(altered.exitCode).toBe(0);
+  const text = expect.stringContaining('dynamic config that this node cannot enforce: sasl.enabled.mechanisms');
+  expect(await embedded(base, {})).toEqual({ isStarted: false, text });
+  expect(await embedded(base, { 'kts.ignore.dynamic.access.configs': 'true' })).toMatchObject({ isStarted: true });
+});
+
 it('warns that ssl.client.auth needs a prefix on a SASL_SSL listener', async () => {
   const settings = await withController({ ...(await brokerSettings()), 'ssl.client.auth': 'required' });
   expect(configReport(BrokerConfig.from(new Map(Object.entries(settings)))).warnings).toEqual([
