@@ -201,6 +201,14 @@ async function workers() {
   return outputsOf(await build({ ...OPTIONS, splitting: false, outbase: 'src', entryPoints }));
 }
 
+/** Bundles the dashboard's browser code, which src/web/server/assets.ts serves. */
+async function browserCode() {
+  const entryPoints = ['app.tsx', 'icon.svg'].map((name) => path.join(source, 'web', 'ui', name));
+  const browser = { platform: 'browser', target: 'es2022', packages: 'bundle', splitting: false, minify: true };
+  const files = { outdir: 'dist/web', loader: { '.svg': 'copy' }, charset: 'utf8' };
+  return outputsOf(await build({ ...OPTIONS, ...browser, ...files, entryPoints }));
+}
+
 /**
  * Rewrites the command table for a single-command program, with that command preloaded. Other commands use
  * dist/start.js.
@@ -393,7 +401,9 @@ const entries = entryPoints();
 // The bundler prints its own errors.
 async function buildAll() {
   const pages = await drawnPages();
-  return (await Promise.all([bundle(entries, pages), library(), quickPrograms(pages), workers()])).flat();
+  return (
+    await Promise.all([bundle(entries, pages), library(), quickPrograms(pages), workers(), browserCode()])
+  ).flat();
 }
 const written = await buildAll().catch(fail);
 if (flags.has('--clean')) fs.rmSync(listPath, { force: true });

@@ -47,6 +47,7 @@ import { tailTable } from './tail/options.ts';
 import { topTable } from './top/options.ts';
 import { topicsTable } from './topics/options.ts';
 import { transactionsTable } from './transactions/options.ts';
+import { uiTable } from './ui/options.ts';
 import { verifiableConsumerTable } from './verifiable-consumer/options.ts';
 import { verifiableProducerTable } from './verifiable-producer/options.ts';
 import { verifiableShareConsumerTable } from './verifiable-share-consumer/options.ts';
@@ -67,6 +68,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   consumerGroupsTable,
   lagTable,
   topTable,
+  uiTable,
   configsTable,
   aclsTable,
   certificatesTable,
@@ -98,6 +100,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   shareConsumerPerfTestTable,
   serverStartTable,
   serverStopTable,
+  uiTable,
   storageTable,
   clusterTable,
   readyTable,
@@ -107,6 +110,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   jpsTable,
   zookeeperServerStartTable,
   zookeeperServerStopTable,
+  uiTable,
   zkServerTable,
   zkCliTable,
 ];

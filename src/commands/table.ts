@@ -14,6 +14,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   import: () => import('./import/command.ts'),
   'consumer-groups': () => import('./consumer-groups/command.ts'),
   top: () => import('./top/command.ts'),
+  ui: () => import('./ui/command.ts'),
   lag: () => import('./lag/command.ts'),
   configs: () => import('./configs/command.ts'),
   'reassign-partitions': () => import('./reassign-partitions/command.ts'),

@@ -83,6 +83,15 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/asn1-schema': ['commands'],
   '@peculiar/asn1-x509': ['commands'],
   'jose/jws/compact/verify': ['security'],
+  hono: ['web'],
+  'hono/body-limit': ['web'],
+  'hono/cookie': ['web'],
+  '@hono/node-server': ['web'],
+  '@hono/zod-openapi': ['web'],
+  zod: ['web'],
+  // Bundled into the dashboard's browser code.
+  preact: ['web'],
+  'preact/hooks': ['web'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
 };

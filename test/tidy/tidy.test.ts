@@ -141,6 +141,8 @@ describe('bans', () => {
   it('I/O, time and randomness go through src/runtime', () => {
     const wrong: string[] = [];
     for (const file of sources) {
+      // Browser code has no Runtime.
+      if (file.path.startsWith('src/web/ui/')) continue;
       for (const ban of BANS) {
         if (ban.home.some((home) => file.path.startsWith(`src/${home}`))) continue;
         file.code.split('\n').forEach((line, index) => {

@@ -29,6 +29,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
       ['configs --describe orders', 'show or change configs; kts acls manages permissions'],
       ['top', 'watch topics, groups and brokers live'],
+      ['ui', 'run the web dashboard'],
       ['profile set NAME …', "save a cluster's address and credentials"],
     ],
   },

@@ -1,0 +1,100 @@
+/** `kts ui`: runs the web dashboard for one or more clusters until it is stopped. */
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { checkProperties } from '../../console/connection/connect.ts';
+import { profileNamed, selectedProfile } from '../../console/connection/profiles.ts';
+import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../console/connection/target.ts';
+import type { ClusterOptions } from '../../web/server/cluster.ts';
+import { startDashboard } from '../../web/server/dashboard.ts';
+import { uiTable } from './options.ts';
+
+const DEFAULT_PORT = 8048;
+const DEFAULT_SERVERS = 'localhost:9092';
+const MIN_TOKEN_LENGTH = 16;
+
+export default class Ui extends Command<void> {
+  static readonly table = uiTable;
+
+  async run(): Promise<void> {
+    const { context, options } = this;
+    const [extra] = options.words;
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'name a cluster with --cluster');
+    const port = options.integer('port') ?? DEFAULT_PORT;
+    if (port < 0 || port > 65_535) {
+      throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
+    }
+    const token = context.env['KTS_UI_TOKEN'] || undefined;
+    if (token !== undefined && token.length < MIN_TOKEN_LENGTH) {
+      throw usageError(`KTS_UI_TOKEN is shorter than ${MIN_TOKEN_LENGTH} characters`, 'try openssl rand -hex 24');
+    }
+    const stopped = Promise.withResolvers<unknown>();
+    const release = context.onStop(stopped.resolve);
+    try {
+      const dashboard = await startDashboard({
+        runtime: context.runtime,
+        clusters: await this.#clusters(),
+        port,
+        token,
+        isReadOnly: options.has('read-only'),
+        publicUrl: options.value('public-url'),
+        log: (line) => context.output.err(`kts: ${line}\n`),
+      });
+      this.print(`dashboard: ${dashboard.url}`);
+      context.output.flush();
+      await stopped.promise;
+      await dashboard.close();
+    } finally {
+      release();
+    }
+  }
+
+  async #clusters(): Promise<ClusterOptions[]> {
+    const given = this.options.values('cluster');
+    if (given.length === 0) return [await this.#selectedCluster()];
+    const conflict = ['bootstrap-server', 'command-config', 'profile'].find((name) => this.options.has(name));
+    if (conflict !== undefined) {
+      throw usageError(`--cluster cannot be combined with --${conflict}`, 'give each cluster its own --cluster');
+    }
+    const clusters = await Promise.all(given.map((text) => this.#namedCluster(text)));
+    const repeated = clusters.find(({ name }, index) => clusters.findIndex((other) => other.name === name) < index);
+    if (repeated !== undefined) throw usageError(`cluster '${repeated.name}' is given twice`, 'use distinct names');
+    return clusters;
+  }
+
+  /** The cluster that any other command would connect to. */
+  async #selectedCluster(): Promise<ClusterOptions> {
+    const { context, options } = this;
+    const servers = await bootstrapOf(context, options, '');
+    const file = options.value('command-config');
+    const properties = await clientProperties(context, file);
+    const profile = selectedProfile(context, { isRequired: false });
+    const usesProfile = profile !== undefined && (await profileServers(context, profile)) === servers;
+    const target = usesProfile ? ['--profile', profile.name] : ['--bootstrap-server', servers];
+    const name = usesProfile ? profile.name : (servers.split(',')[0] as string).replace(/^.*:\/\//, '');
+    return this.#cluster(name, servers, properties, [...target, ...(file ? ['--command-config', file] : [])]);
+  }
+
+  async #namedCluster(text: string): Promise<ClusterOptions> {
+    const { context } = this;
+    if (text.includes('=')) {
+      const [, name, servers] = /^(\w[^=/]*)=(.+)$/.exec(text) ?? [];
+      if (!name || !servers) throw usageError(`invalid cluster '${text}'`, 'for example --cluster dev=localhost:9092');
+      return this.#cluster(name, servers, new Map(), ['--bootstrap-server', servers]);
+    }
+    const profile = profileNamed(context, text);
+    const servers = (await profileServers(context, profile)) ?? DEFAULT_SERVERS;
+    return this.#cluster(text, servers, await profileProperties(context, profile, undefined), ['--profile', text]);
+  }
+
+  async #cluster(
+    name: string,
+    bootstrapServers: string,
+    properties: ReadonlyMap<string, string>,
+    commandArguments: readonly string[],
+  ): Promise<ClusterOptions> {
+    const checked = await checkProperties(this.context, 'admin', properties);
+    return { name, settings: { ...checked?.settings, bootstrapServers }, commandArguments };
+  }
+
+  render(): void {}
+}

@@ -1,0 +1,31 @@
+/** The options of `kts ui`. */
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const uiTable = tool({
+  name: 'ui',
+  parser: 'joptsimple',
+  summary: 'run the web dashboard',
+  options: [
+    value('--port', 'PORT', 'the port on localhost; 0 picks a free port (default: 8048)', {
+      ktsOnly: true,
+      type: 'int32',
+    }),
+    value('--cluster', 'PROFILE|NAME=SERVERS', 'a cluster to show; may be repeated', { ktsOnly: true, many: true }),
+    flag('--read-only', 'reject every request that would change a cluster', { ktsOnly: true }),
+    value('--public-url', 'URL', 'the address of the dashboard behind a reverse proxy, with any path prefix', {
+      ktsOnly: true,
+    }),
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'show the local node at http://localhost:8048', line: 'kts ui' },
+    { what: 'show another cluster', line: 'kts ui --bootstrap-server kafka1:9092' },
+    {
+      what: 'show two profiles, without allowing changes',
+      line: 'kts ui --cluster prod --cluster staging --read-only',
+    },
+  ],
+});

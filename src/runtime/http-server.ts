@@ -1,0 +1,32 @@
+/** An HTTP server for applications that handle requests themselves, such as the dashboard. */
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { ListenerHandle } from './runtime.ts';
+
+const MAX_CONNECTIONS = 512;
+/** The time that a client has to send a whole request. Responses may stream for longer. */
+const REQUEST_TIMEOUT_MS = 30_000;
+
+/** Rejects with the socket's error, such as EADDRINUSE. */
+export async function serveHttp(
+  address: { readonly host: string; readonly port: number },
+  listener: RequestListener,
+): Promise<ListenerHandle> {
+  const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS }, listener);
+  server.maxConnections = MAX_CONNECTIONS;
+  await new Promise<void>((resolve, reject) => {
+    // The handler stays registered, so that a later failure to accept a connection does not end the process.
+    server.on('error', reject);
+    server.listen({ host: address.host, port: address.port }, resolve);
+  });
+  const bound = server.address() as AddressInfo;
+  return {
+    host: bound.address,
+    port: bound.port,
+    close: () => {
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      server.closeAllConnections();
+      return closed;
+    },
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * A cluster that the dashboard shows: its client, and the latest snapshot. All viewers share that snapshot, so the load
+ * on the brokers does not grow with the number of open pages.
+ */
+import { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import type { ClientSettings } from '../../client/settings.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
+import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { History } from './history.ts';
+import { Sampler, type Snapshot } from './snapshot.ts';
+
+const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
+/** A snapshot of this age is served without asking the brokers. */
+const FRESH_MS = 2_000;
+/** How long a request waits for a new snapshot before it takes the previous one. */
+const REFRESH_WAIT_MS = 250;
+/** The sampling interval while no page is open. */
+const IDLE_INTERVAL_MS = 30_000;
+/** A large cluster is sampled less often: the pause is at least this multiple of the time that a sample takes. */
+const PAUSE_FACTOR = 4;
+const MAX_FRESH_MS = 10_000;
+
+export interface ClusterOptions {
+  readonly name: string;
+  readonly settings: Partial<ClientSettings> & Pick<ClientSettings, 'bootstrapServers'>;
+  /** The arguments that make a kts command connect to this cluster. They are shown to users, so they hold no secret. */
+  readonly commandArguments?: readonly string[];
+}
+
+export class Cluster {
+  readonly name: string;
+  readonly commandArguments: readonly string[];
+  readonly client: ClusterClient;
+  readonly coordinators: Coordinators;
+  readonly history = new History();
+  readonly #sampler: Sampler;
+  #latest: Promise<Snapshot> | undefined;
+  #pending: Promise<Snapshot> | undefined;
+  #freshUntilMs = 0;
+  #timer: TimerHandle | undefined;
+
+  constructor(runtime: Runtime, { name, settings, commandArguments }: ClusterOptions) {
+    this.name = name;
+    this.commandArguments = commandArguments ?? ['--bootstrap-server', settings.bootstrapServers];
+    this.client = new ClusterClient({
+      runtime,
+      isShared: true,
+      memberCheckMs: 2_000,
+      settings: { clientId: 'kts-ui', metricsPush: false, ...TIMEOUTS, ...settings },
+    });
+    this.coordinators = new Coordinators(this.client);
+    this.#sampler = new Sampler(this.client);
+  }
+
+  start(): void {
+    void this.#refresh();
+  }
+
+  /** Returns a recent snapshot. Rejects if the latest attempt to take one failed. */
+  async snapshot(): Promise<Snapshot> {
+    const { clock, timers } = this.client.runtime;
+    if (this.#latest !== undefined && clock.monotonicMs() < this.#freshUntilMs) return this.#latest;
+    const pending = this.#pending ?? this.#refresh();
+    await waitAtMost(timers, REFRESH_WAIT_MS, Promise.allSettled([pending]));
+    return this.#latest ?? pending;
+  }
+
+  /** Makes the next `snapshot()` wait for current data. Call it after a change. */
+  invalidate(): void {
+    this.#latest = undefined;
+    this.#pending = undefined;
+  }
+
+  #refresh(): Promise<Snapshot> {
+    const { clock, timers } = this.client.runtime;
+    const startMs = clock.monotonicMs();
+    const pending = this.#sampler.sample();
+    this.#pending = pending;
+    const settle = (snapshot?: Snapshot) => {
+      if (this.#pending !== pending || this.client.isClosed) return;
+      const pauseMs = (clock.monotonicMs() - startMs) * PAUSE_FACTOR;
+      if (snapshot !== undefined) this.history.add(snapshot);
+      this.#pending = undefined;
+      this.#latest = pending;
+      this.#freshUntilMs = clock.monotonicMs() + Math.min(Math.max(FRESH_MS, snapshot ? pauseMs : 0), MAX_FRESH_MS);
+      this.#timer?.cancel();
+      this.#timer = timers.after(IDLE_INTERVAL_MS, () => void (this.#pending ?? this.#refresh()), { unref: true });
+    };
+    pending.then(settle, () => settle());
+    return pending;
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.client.close();
+  }
+}

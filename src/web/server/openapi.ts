@@ -1,0 +1,31 @@
+/** Builds the OpenAPI document from the route definitions. Loaded when the document is first requested. */
+import { OpenAPIHono } from '@hono/zod-openapi';
+import { z } from 'zod';
+import type { Route } from './route.ts';
+
+const errorSchema = z.object({ error: z.string(), hint: z.string().optional(), code: z.string().optional() });
+
+export function openApiDocument(routes: readonly Route[], prefix: string): object {
+  const app = new OpenAPIHono();
+  for (const { method, path, summary, action, input, body, output, mediaType = 'application/json' } of routes) {
+    const inPath = [...path.matchAll(/:(\w+)/g)].map(([, name]) => name as string);
+    const inQuery = Object.entries(input?.shape ?? {}).filter(([name]) => !inPath.includes(name));
+    app.openAPIRegistry.registerPath({
+      method,
+      path: path.replace(/:(\w+)/g, '{$1}'),
+      summary,
+      description: `Requires the permission '${action}'.`,
+      request: {
+        params: z.object(Object.fromEntries(inPath.map((name) => [name, input?.shape[name] ?? z.string()]))),
+        query: z.object(Object.fromEntries(inQuery)),
+        ...(body === undefined ? {} : { body: { content: { 'application/json': { schema: body } } } }),
+      },
+      responses: {
+        200: { description: 'Success', content: { [mediaType]: { schema: output } } },
+        default: { description: 'Error', content: { 'application/json': { schema: errorSchema } } },
+      },
+    });
+  }
+  const info = { title: 'kts dashboard API', version: '1' };
+  return app.getOpenAPI31Document({ openapi: '3.1.0', info, servers: [{ url: `${prefix}/api` }] });
+}

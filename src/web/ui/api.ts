@@ -1,0 +1,113 @@
+/** Calls the HTTP API. Paths, parameters and responses are typed by the server's route definitions. */
+import { useEffect, useState } from 'preact/hooks';
+import type { z } from 'zod';
+import type { ROUTES } from '../server/features.ts';
+import type { ErrorBody } from '../server/http-error.ts';
+import type { Method } from '../server/route.ts';
+import { currentCluster, type Query, queryString } from './router.ts';
+import { common } from './strings.ts';
+
+type AnyRoute = (typeof ROUTES)[number];
+type PathOf<M extends Method> = Extract<AnyRoute, { method: M }>['path'];
+type RouteOf<M extends Method, Path> = Extract<AnyRoute, { method: M; path: Path }>;
+type Input<M extends Method, Path> = {
+  [Name in keyof NonNullable<RouteOf<M, Path>['input']>['shape']]?: Query[string];
+};
+export type Output<Path extends PathOf<M>, M extends Method = 'get'> = z.output<RouteOf<M, Path>['output']>;
+
+const REFRESH_MS = 5_000;
+const MAX_CACHED_RESPONSES = 50;
+
+export class ApiError extends Error {
+  /** 0 if the dashboard's server did not respond. */
+  readonly status: number;
+  readonly hint: string | undefined;
+
+  constructor(status: number, { error, hint }: ErrorBody) {
+    super(error);
+    this.status = status;
+    this.hint = hint;
+  }
+}
+
+/** Fills the path's parameters from `input` and the current cluster. The rest of `input` becomes the query. */
+export function apiUrl(path: AnyRoute['path'], input: Query = {}): string {
+  const rest: Record<string, Query[string]> = { ...input };
+  const filled = path.replace(/:(\w+)/g, (_, name: string) => {
+    const value = rest[name] ?? (name === 'cluster' ? currentCluster() : '');
+    delete rest[name];
+    return encodeURIComponent(value);
+  });
+  return `api${filled}${queryString(rest)}`;
+}
+
+/** Like `fetch`, but rejects with an ApiError unless the response is a success. */
+export async function fetchApi(url: string, init?: RequestInit): Promise<Response> {
+  const response = await fetch(url, init).catch((error) => {
+    throw init?.signal?.aborted ? error : new ApiError(0, { error: common.serverDown });
+  });
+  if (response.ok) return response;
+  const body = await response.json().catch(() => ({ error: `HTTP ${response.status}` }));
+  throw new ApiError(response.status, body);
+}
+
+export async function send<M extends Method, Path extends PathOf<M>>(
+  method: M,
+  path: Path,
+  input: Input<M, Path>,
+  body?: z.input<NonNullable<RouteOf<M, Path>['body']>>,
+): Promise<Output<Path, M>> {
+  const init = { method: method.toUpperCase(), headers: { 'content-type': 'application/json' } };
+  return (await fetchApi(apiUrl(path, input as Query), { ...init, body: JSON.stringify(body) })).json();
+}
+
+export interface Resource<Data> {
+  /** The latest data. It is kept when a refresh fails, and while a changed query loads. */
+  readonly data: Data | undefined;
+  readonly error: ApiError | undefined;
+  readonly loadedAtMs: number;
+  readonly reload: () => void;
+}
+
+/** The last responses by URL, so that a page that was visited before appears at once. */
+const cache = new Map<string, { data: unknown; loadedAtMs: number }>();
+
+/** Loads a GET route, and refreshes it while the page is visible. `refreshMs: 0` loads it once. */
+export function useData<Path extends PathOf<'get'>>(
+  path: Path,
+  input: Input<'get', Path> = {},
+  { refreshMs = REFRESH_MS } = {},
+): Resource<Output<Path>> {
+  const url = apiUrl(path, input as Query);
+  const [state, setState] = useState<{ data?: unknown; error?: ApiError; loadedAtMs?: number }>(cache.get(url) ?? {});
+  const [reloads, setReloads] = useState(0);
+  useEffect(() => {
+    const abort = new AbortController();
+    let timer: number | undefined;
+    const load = async (isRefresh: boolean) => {
+      try {
+        if (!isRefresh || !document.hidden) {
+          const data = await (await fetchApi(url, { signal: abort.signal })).json();
+          const loaded = { data, loadedAtMs: Date.now() };
+          if (cache.size >= MAX_CACHED_RESPONSES) cache.delete(cache.keys().next().value as string);
+          cache.set(url, loaded);
+          setState(loaded);
+        }
+      } catch (error) {
+        if (!abort.signal.aborted) setState((previous) => ({ ...previous, error: error as ApiError }));
+      }
+      if (refreshMs > 0 && !abort.signal.aborted) timer = window.setTimeout(() => load(true), refreshMs);
+    };
+    void load(false);
+    return () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+  }, [url, refreshMs, reloads]);
+  return {
+    data: state.data as Output<Path> | undefined,
+    error: state.error,
+    loadedAtMs: state.loadedAtMs ?? 0,
+    reload: () => setReloads((count) => count + 1),
+  };
+}

@@ -1,0 +1,41 @@
+/** Shows the kts command that is equivalent to a view or a change. */
+import { useState } from 'preact/hooks';
+import { currentCluster } from '../router.ts';
+import { useSession } from '../session.ts';
+import { common } from '../strings.ts';
+
+/** Quotes an argument for a POSIX shell, so that a name is never interpreted when the line is pasted. */
+function quote(argument: string): string {
+  if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(argument)) return argument;
+  if (!/\p{Cc}/u.test(argument)) return `'${argument.replaceAll("'", "'\\''")}'`;
+  const escapeOf = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return `$'${argument.replace(/[\\']/g, '\\$&').replace(/\p{Cc}/gu, escapeOf)}'`;
+}
+
+export function CopyButton({ text, label = common.copy }: { text: string; label?: string }) {
+  const [isCopied, setCopied] = useState(false);
+  const copy = async () => {
+    await navigator.clipboard.writeText(text);
+    setCopied(true);
+    setTimeout(() => setCopied(false), 1500);
+  };
+  // Browsers offer the clipboard only on localhost and over HTTPS.
+  if (!isSecureContext) return null;
+  return (
+    <button type="button" class="link" aria-live="polite" onClick={copy}>
+      {isCopied ? common.copied : label}
+    </button>
+  );
+}
+
+/** `args` follow `kts`. The options that select the current cluster are appended. */
+export function CommandLine({ args }: { args: readonly (string | number)[] }) {
+  const cluster = useSession().clusters.find(({ name }) => name === currentCluster());
+  const line = ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
+  return (
+    <div class="command">
+      <code class="grow">{line}</code>
+      <CopyButton text={line} />
+    </div>
+  );
+}

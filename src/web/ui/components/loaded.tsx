@@ -1,0 +1,40 @@
+/** The states of loaded data: loading, failed, stale and current. */
+import type { ComponentChildren } from 'preact';
+import type { ApiError, Resource } from '../api.ts';
+import { formatTime } from '../format.ts';
+import { common } from '../strings.ts';
+import { Card, EmptyState, Note } from './layout.tsx';
+
+export function errorText({ message, hint }: ApiError): string {
+  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}${hint ? `; ${hint}` : ''}.`;
+}
+
+/** Renders `children` once there is data. After a failed refresh the data stays, below a note with the cause. */
+export function Loaded<Data>(props: { resource: Resource<Data>; children: (data: Data) => ComponentChildren }) {
+  const { data, error, loadedAtMs, reload } = props.resource;
+  if (data !== undefined && error?.status !== 404) {
+    return (
+      <>
+        {error && (
+          <div role="alert">
+            <Note tone="bad">
+              {errorText(error)} <b>{common.stale(formatTime(loadedAtMs))}</b>
+            </Note>
+          </div>
+        )}
+        {props.children(data)}
+      </>
+    );
+  }
+  if (error === undefined) return <div class="card loading" role="status" aria-label={common.loading} />;
+  return (
+    <Card>
+      <EmptyState title={common.failures[error.status] ?? common.failed}>
+        <p role="alert">{errorText(error)}</p>
+        <button type="button" class="button" onClick={reload}>
+          {common.retry}
+        </button>
+      </EmptyState>
+    </Card>
+  );
+}

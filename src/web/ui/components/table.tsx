@@ -1,0 +1,101 @@
+/** A table, its pager and its search box. The order, the page and the search text are kept in the URL. */
+import type { ComponentChildren } from 'preact';
+import { formatCount } from '../format.ts';
+import { currentQuery, hrefWith, navigate } from '../router.ts';
+import { common } from '../strings.ts';
+
+export interface Column<Row> {
+  readonly label: ComponentChildren;
+  readonly cell: (row: Row) => ComponentChildren;
+  readonly isNumeric?: boolean;
+  /** The value of the `sort` parameter that orders by this column. A leading `-` means descending. */
+  readonly sort?: string;
+  /** Hides the column on a phone. */
+  readonly isOptional?: boolean;
+}
+
+interface TableProps<Row> {
+  readonly label: string;
+  readonly columns: readonly Column<Row>[];
+  readonly rows: readonly Row[];
+  readonly rowKey: (row: Row) => string | number;
+  /** The current order, if the table can be sorted. */
+  readonly sort?: string;
+}
+
+function classOf({ isNumeric, isOptional }: { isNumeric?: boolean; isOptional?: boolean }): string {
+  return `${isNumeric ? 'numeric' : ''} ${isOptional ? 'optional' : ''}`;
+}
+
+function Heading<Row>({ column, sort }: { column: Column<Row>; sort: string | undefined }) {
+  if (sort === undefined || column.sort === undefined) return <th class={classOf(column)}>{column.label}</th>;
+  const field = column.sort.replace('-', '');
+  const order = sort === field ? 'ascending' : sort === `-${field}` ? 'descending' : undefined;
+  const next = order === undefined ? column.sort : order === 'ascending' ? `-${field}` : field;
+  return (
+    <th class={classOf(column)} aria-sort={order}>
+      <a href={hrefWith({ sort: next, page: undefined })}>{column.label}</a>
+    </th>
+  );
+}
+
+export function Table<Row>({ label, columns, rows, rowKey, sort }: TableProps<Row>) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll a wide table
+    <div class="scroll" tabIndex={0}>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map((column, index) => (
+              <Heading key={index} column={column} sort={sort} />
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr key={rowKey(row)}>
+              {columns.map((column, index) => (
+                <td key={index} class={classOf(column)}>
+                  {column.cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+export function Pager({ page, pageSize, total }: { page: number; pageSize: number; total: number }) {
+  if (total <= pageSize) return null;
+  const last = Math.min(total, page * pageSize);
+  const step = (label: string, to: number, isEnabled: boolean) => (
+    <button type="button" class="button" disabled={!isEnabled} onClick={() => navigate(hrefWith({ page: to }))}>
+      {label}
+    </button>
+  );
+  return (
+    <div class="pager">
+      <span class="grow dim">
+        {common.range(formatCount((page - 1) * pageSize + 1), formatCount(last), formatCount(total))}
+      </span>
+      {step(common.previous, page - 1, page > 1)}
+      {step(common.next, page + 1, last < total)}
+    </div>
+  );
+}
+
+export function SearchBox({ label }: { label: string }) {
+  return (
+    <input
+      type="search"
+      class="field search"
+      aria-label={label}
+      placeholder={label}
+      maxLength={300}
+      value={currentQuery()['q'] ?? ''}
+      onInput={(event) => navigate(hrefWith({ q: event.currentTarget.value, page: undefined }), { replace: true })}
+    />
+  );
+}

@@ -1,0 +1,51 @@
+/** Formats numbers, sizes, durations and times. An unavailable value is shown as a dash, never as zero. */
+import { defineStrings, locale } from './language.ts';
+
+type Value = number | null | undefined;
+
+const UNKNOWN = '–';
+const UNITS = defineStrings({ en: ['d', 'h', 'min', 's'], zh: ['天', '小时', '分', '秒'] });
+const UNIT_SECONDS = [86_400, 3_600, 60, 1];
+const integers = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 });
+const decimals = new Intl.NumberFormat(locale, { maximumFractionDigits: 1 });
+
+export function formatCount(value: Value): string {
+  return value == null ? UNKNOWN : integers.format(value);
+}
+
+export function formatRate(value: Value): string {
+  return value == null ? UNKNOWN : (Math.abs(value) < 10 ? decimals : integers).format(value);
+}
+
+export function formatBytes(value: Value): string {
+  if (value == null) return UNKNOWN;
+  const power = Math.min(5, Math.max(0, Math.floor(Math.log2(Math.max(1, value)) / 10)));
+  const scaled = value / 1024 ** power;
+  const unit = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'][power];
+  return `${(power > 0 && scaled < 100 ? decimals : integers).format(scaled)} ${unit}`;
+}
+
+/** The two largest units, such as `4 min 12 s`. */
+export function formatDuration(ms: Value): string {
+  if (ms == null) return UNKNOWN;
+  if (ms < 10_000) return `${decimals.format(ms / 1000)} ${UNITS[3]}`;
+  const seconds = Math.round(ms / 1000);
+  const index = UNIT_SECONDS.findIndex((size) => seconds >= size);
+  const size = UNIT_SECONDS[index] as number;
+  const rest = Math.floor((seconds % size) / (UNIT_SECONDS[index + 1] ?? 1));
+  return `${Math.floor(seconds / size)} ${UNITS[index]}${rest > 0 ? ` ${rest} ${UNITS[index + 1]}` : ''}`;
+}
+
+/** The local time with its zone, such as `2026-03-01 14:06:55 UTC+8`. */
+export function formatTime(ms: Value, { withMs = false } = {}): string {
+  if (ms == null || ms < 0) return UNKNOWN;
+  const offset = -new Date(ms).getTimezoneOffset();
+  const local = new Date(ms + offset * 60_000);
+  if (Number.isNaN(local.getTime())) return String(ms);
+  const [hours, minutes] = [Math.floor(Math.abs(offset) / 60), Math.abs(offset) % 60];
+  const zone = offset === 0 ? '' : `${offset < 0 ? '-' : '+'}${hours}${minutes === 0 ? '' : `:${minutes}`}`;
+  return `${local
+    .toISOString()
+    .slice(0, withMs ? -1 : -5)
+    .replace('T', ' ')} UTC${zone}`;
+}

@@ -1,0 +1,76 @@
+/** The sidebar: the cluster, the navigation, and the language and theme switches. On a phone it is a menu. */
+import { useEffect, useState } from 'preact/hooks';
+import { Tag } from './components/layout.tsx';
+import { PAGES } from './features.ts';
+import { switchLanguage } from './language.ts';
+import { currentCluster, href, navigate } from './router.ts';
+import { useSession } from './session.ts';
+import { common } from './strings.ts';
+import { switchTheme } from './theme.ts';
+
+function ClusterPicker({ section }: { section: string }) {
+  const { clusters } = useSession();
+  if (clusters.length === 1) return <div class="field cluster">{currentCluster()}</div>;
+  return (
+    <select
+      class="field cluster"
+      aria-label={common.cluster}
+      value={currentCluster()}
+      onChange={(event) => navigate(href(section ? [section] : [], {}, event.currentTarget.value))}
+    >
+      {clusters.map(({ name }) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}
+
+function Navigation({ section }: { section: string }) {
+  const links = (group: string) =>
+    PAGES.filter(({ navigation }) => navigation?.section === group).map(({ path, navigation }) => (
+      <a key={path} href={href(path ? [path] : [])} aria-current={path === section ? 'page' : undefined}>
+        {navigation?.label}
+      </a>
+    ));
+  return (
+    <nav aria-label={common.navigation}>
+      {Object.entries(common.sections).map(([group, title]) => [
+        title && links(group).length > 0 && <small key={group}>{title}</small>,
+        links(group),
+      ])}
+    </nav>
+  );
+}
+
+export function Sidebar({ section }: { section: string }) {
+  const { isReadOnly } = useSession();
+  const [isOpen, setOpen] = useState(false);
+  useEffect(() => setOpen(false), [location.pathname]);
+  return (
+    <aside class={isOpen ? 'sidebar open' : 'sidebar'}>
+      <div class="brand">
+        <a href={href([])}>
+          <img src={document.querySelector<HTMLLinkElement>('link[rel=icon]')?.href} alt="" width={22} height={22} />
+          kts
+        </a>
+        {isReadOnly && <Tag>{common.readOnly}</Tag>}
+        <button type="button" class="button menu" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {common.menu}
+        </button>
+      </div>
+      <ClusterPicker section={section} />
+      <Navigation section={section} />
+      <div class="preferences">
+        <button type="button" class="link dim" onClick={switchLanguage}>
+          {common.otherLanguage}
+        </button>
+        <button type="button" class="link dim" onClick={switchTheme}>
+          {common.theme}
+        </button>
+        <a class="dim" href="api/openapi.json">
+          API
+        </a>
+      </div>
+    </aside>
+  );
+}
