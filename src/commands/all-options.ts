@@ -40,6 +40,7 @@ import { serverStopTable } from './server-stop/options.ts';
 import { shareConsumerPerfTestTable } from './share-consumer-perf-test/options.ts';
 import { shareGroupsTable } from './share-groups/options.ts';
 import { shimsTable } from './shims/options.ts';
+import { sqlTable } from './sql/options.ts';
 import { storageTable } from './storage/options.ts';
 import { streamsApplicationResetTable } from './streams-application-reset/options.ts';
 import { streamsGroupsTable } from './streams-groups/options.ts';
@@ -62,6 +63,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   consoleConsumerTable,
   tailTable,
   grepTable,
+  sqlTable,
   copyTable,
   exportTable,
   importTable,

@@ -9,6 +9,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   'console-consumer': () => import('./console-consumer/command.ts'),
   tail: () => import('./tail/command.ts'),
   grep: () => import('./grep/command.ts'),
+  sql: () => import('./sql/command.ts'),
   copy: () => import('./copy/command.ts'),
   export: () => import('./export/command.ts'),
   import: () => import('./import/command.ts'),

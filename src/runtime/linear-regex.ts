@@ -15,10 +15,20 @@ let re2: typeof Re2 | undefined;
 
 /** Returns a function that tests whether a whole string matches. Throws if the pattern is invalid or too large. */
 export function compileLinearRegex(pattern: string): (text: string) => boolean {
+  const regex = compile(pattern);
+  return (text) => regex.matches(text);
+}
+
+/** Like `compileLinearRegex`, but the pattern may match any part of the string. */
+export function compileLinearSearch(pattern: string): (text: string) => boolean {
+  const regex = compile(pattern);
+  return (text) => regex.matcher(text).find();
+}
+
+function compile(pattern: string): Re2.RE2JS {
   if (expandedLength(pattern) > MAX_EXPANDED_LENGTH) throw new SyntaxError('regular expression is too large');
   re2 ??= createRequire(import.meta.url)('re2js') as typeof Re2;
-  const regex = re2.RE2JS.compile(re2.RE2JS.translateRegExp(pattern));
-  return (text) => regex.matches(text);
+  return re2.RE2JS.compile(re2.RE2JS.translateRegExp(pattern));
 }
 
 /** Estimates the number of tokens in the pattern once its counted repetitions are written out. */

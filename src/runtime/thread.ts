@@ -12,7 +12,7 @@ const BUILT_FOLDER = '/dist/';
 
 /** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
 export function startThread(name: string, workerData: unknown): Thread {
-  const file = fileOf(name);
+  const file = workerFile(name);
   // Otherwise the thread would fail later, with an error that looks like a disk failure.
   if (!process.getBuiltinModule('node:fs').existsSync(file)) {
     throw new Error(`${file.pathname} is missing: kts was removed or replaced while it was running; restart it`);
@@ -22,7 +22,7 @@ export function startThread(name: string, workerData: unknown): Thread {
   return new Worker(file, { stdout: true, stderr: true, workerData });
 }
 
-function fileOf(name: string): URL {
+export function workerFile(name: string): URL {
   const here = import.meta.url;
   if (typeof __KTS_BUILT__ === 'undefined') return new URL(`../${name}.ts`, here);
   const root = here.slice(0, here.lastIndexOf(BUILT_FOLDER) + BUILT_FOLDER.length);

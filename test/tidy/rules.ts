@@ -92,6 +92,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],
+  '@msgpack/msgpack': ['admin'],
   chalk: ['console', 'commands'],
   ora: ['console', 'commands'],
 };
@@ -113,6 +114,8 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
  */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/console/output.ts': ['node:fs', 'node:tty'],
+  // SQL over topics uses an in-memory database, which touches no file.
+  'src/admin/records/sql/query-worker.ts': ['node:sqlite'],
   'src/console/input.ts': ['node:fs'],
   'src/console/consumer/bulk-output.ts': ['node:fs'],
   'src/protocol/compression/native.ts': ['node:module'],

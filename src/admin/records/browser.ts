@@ -59,12 +59,18 @@ export class RecordBrowser {
   }
 
   /** Visits the newest `count` records of each topic, oldest first. Returns the range of the records that follow them. */
-  async readNewest(count: number, visit: RecordVisitor, progress: ScanProgress): Promise<PlannedRange> {
+  async readNewest(
+    count: number,
+    visit: RecordVisitor,
+    progress: ScanProgress,
+    selection: Pick<ScanOptions, 'accepts' | 'acceptsBatch'> = {},
+  ): Promise<PlannedRange> {
     const { partitions } = this.selection;
     const end = offsetsOf(await this.consumer.endOffsets(partitions));
     if (count > 0) {
       const logs = { first: offsetsOf(await this.consumer.beginningOffsets(partitions)), end };
-      const read = (range: PlannedRange, visitor: RecordVisitor) => this.read(range, { visit: visitor, progress });
+      const read = (range: PlannedRange, visitor: RecordVisitor) =>
+        this.read(range, { ...selection, visit: visitor, progress });
       await visitNewestRecords({ partitions, logs, count, read, progress }, visit);
     }
     return { starts: partitions.map((one) => ({ ...one, offset: offsetIn(end, one) })), ends: undefined };

@@ -28,6 +28,14 @@ function isAscii(text: string): boolean {
   return /^[\x20-\x7e]+$/.test(text);
 }
 
+/** Returns the decompressed records of the batch at this position. */
+export function batchPayload(records: Buffer, at: number): Buffer {
+  const whole = records.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(records, at));
+  const codec = codecAt(records, at);
+  const decompressed = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_DECOMPRESSED_BYTES);
+  return Buffer.from(decompressed.buffer, decompressed.byteOffset, decompressed.length);
+}
+
 export class RecordSearch {
   readonly #pattern: RegExp;
   readonly #parts: ReadonlySet<RecordPart>;
@@ -52,10 +60,7 @@ export class RecordSearch {
   /** False when no record of the batch at this position can match. */
   readonly mayMatch = (records: Buffer, at: number): boolean => {
     if (this.#needed === undefined && this.#neededInAnyCase === undefined) return true;
-    const whole = records.subarray(at + BATCH_HEADER_BYTES, at + batchSizeAt(records, at));
-    const codec = codecAt(records, at);
-    const decompressed = codec === CODEC.none ? whole : decompress(codec, whole, DEFAULT_MAX_DECOMPRESSED_BYTES);
-    const bytes = Buffer.from(decompressed.buffer, decompressed.byteOffset, decompressed.length);
+    const bytes = batchPayload(records, at);
     return this.#needed === undefined
       ? (this.#neededInAnyCase as RegExp).test(bytes.toString('latin1'))
       : bytes.includes(this.#needed);

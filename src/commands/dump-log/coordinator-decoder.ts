@@ -3,7 +3,7 @@
  * key's type, the value's version, and the fields of both.
  */
 
-import { withStatusNames } from '../../console/consumer/transaction-status.ts';
+import { withStatusNames } from '../../admin/records/transaction-status.ts';
 import { javaError } from '../../console/dump/java-error.ts';
 import { decodeMessage, decodePrefix } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';

@@ -1,5 +1,5 @@
 /** The options of `kts export`. */
-import { FROM, PARTITION, TO, TOPIC_PATTERNS } from '../../console/options/records.ts';
+import { FROM, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../console/options/records.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const exportTable = tool({
@@ -16,6 +16,7 @@ export const exportTable = tool({
     FROM,
     TO,
     PARTITION,
+    WHERE,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

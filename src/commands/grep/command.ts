@@ -28,7 +28,8 @@ export default class Grep extends Command<Found> {
 
   async run(): Promise<Found> {
     const { context, options } = this;
-    const [text, ...args] = options.words;
+    const hasPattern = !options.has('where') || options.words.length > 1;
+    const [text, ...args] = hasPattern ? options.words : ['', ...options.words];
     const usage = "kts grep PATTERN TOPIC, for example kts grep timeout 'orders-*'";
     if (text === undefined) throw usageError('missing search pattern', `usage: ${usage}`);
     const pattern = this.#pattern(text);
@@ -36,9 +37,9 @@ export default class Grep extends Command<Found> {
     const topics = topicArguments(context, args, usage);
     return withRecordReader(this, { topics, clientId: 'kts-grep' }, async (reader) => {
       const range = await reader.range({ follows: options.has('follow') });
-      const format = await this.#format(reader, pattern);
+      const format = await this.#format(reader, hasPattern ? pattern : undefined);
       const counts = new Map(reader.topics.map((topic) => [topic, 0]));
-      const matches = this.#matches(search, counts);
+      const matches = this.#matches(hasPattern ? search : undefined, reader.filter?.matches, counts);
       const sizes = this.#context();
       const matchContext = new GrepContext(sizes, format.format);
       const accepts = this.#withContext(reader, matchContext, matches);
@@ -46,7 +47,7 @@ export default class Grep extends Command<Found> {
       if (range.starts.length > 0) {
         await reader.print(range, format, {
           accepts: isDirect ? matches : accepts,
-          acceptsBatch: isDirect ? search.mayMatch : undefined,
+          acceptsBatch: isDirect ? (reader.filter?.batchCheck(reader.topics) ?? search.mayMatch) : undefined,
           // Context records after a match are printed too, but must not count towards the limit.
           maxRecords: options.has('quiet') ? 1 : sizes.after > 0 ? undefined : options.integer('max-count'),
         });
@@ -67,10 +68,15 @@ export default class Grep extends Command<Found> {
     };
   }
 
-  #matches(search: RecordSearch, counts: Map<string, number>): RecordFilter {
+  #matches(
+    search: RecordSearch | undefined,
+    where: RecordFilter | undefined,
+    counts: Map<string, number>,
+  ): RecordFilter {
     const isInverted = this.options.has('invert-match');
-    return (record, _, topic) => {
-      if (search.matches(record) === isInverted) return false;
+    return (record, partition, topic) => {
+      const isMatch = (search?.matches(record) ?? true) && (where?.(record, partition, topic) ?? true);
+      if (isMatch === isInverted) return false;
       counts.set(topic, (counts.get(topic) ?? 0) + 1);
       return true;
     };
@@ -102,10 +108,10 @@ export default class Grep extends Command<Found> {
     return sizes;
   }
 
-  async #format(reader: RecordReader, pattern: RegExp): Promise<RecordFormat> {
+  async #format(reader: RecordReader, pattern: RegExp | undefined): Promise<RecordFormat> {
     const { context, options } = this;
     if (options.has('count') || options.has('quiet')) return { format: () => undefined, flush: () => undefined };
-    const found = options.has('invert-match') ? undefined : new RegExp(pattern.source, `${pattern.flags}g`);
+    const found = options.has('invert-match') ? undefined : pattern && new RegExp(pattern.source, `${pattern.flags}g`);
     return chooseFormat(context, options, reader.output, { withTopic: reader.hasManyTopics, found });
   }
 

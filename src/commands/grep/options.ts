@@ -1,5 +1,14 @@
 /** The options of `kts grep`. */
-import { FOLLOW, FROM, PARTITION, RECORD_OUTPUT, TO, TOPIC_PATTERNS, VALUES } from '../../console/options/records.ts';
+import {
+  FOLLOW,
+  FROM,
+  PARTITION,
+  RECORD_OUTPUT,
+  TO,
+  TOPIC_PATTERNS,
+  VALUES,
+  WHERE,
+} from '../../console/options/records.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
 const count = (name: string, short: string, help: string) =>
@@ -10,7 +19,10 @@ export const grepTable = tool({
   exitCodes: '0 a record matched, 1 no record matched, 2 error',
   parser: 'joptsimple',
   summary: 'search the records of topics',
-  word: { name: 'PATTERN TOPIC…', help: `a regular expression, followed by ${TOPIC_PATTERNS}` },
+  word: {
+    name: 'PATTERN TOPIC…',
+    help: `a regular expression, followed by ${TOPIC_PATTERNS}; with --where, a single argument is the topic`,
+  },
   options: [
     flag('--ignore-case', 'match case-insensitively', { short: '-i', ktsOnly: true }),
     flag('--invert-match', 'select the records that do not match', { short: '-v', ktsOnly: true }),
@@ -19,6 +31,7 @@ export const grepTable = tool({
     TO,
     FOLLOW,
     PARTITION,
+    WHERE,
     flag('--count', 'print only the number of matches in each topic', { short: '-c', ktsOnly: true }),
     count('--max-count', '-m', 'stop after N matches'),
     flag('--quiet', 'print nothing and stop at the first match; use the exit code', { short: '-q', ktsOnly: true }),
@@ -35,6 +48,7 @@ export const grepTable = tool({
   examples: [
     { what: 'search a whole topic', line: 'kts grep timeout orders' },
     { what: 'search the last ten minutes of several topics', line: "kts grep -i error 'orders-*' --from 10m" },
+    { what: 'search by a JSON field', line: `kts grep --where 'value.total > 100' orders` },
     { what: 'test for a key in a script', line: "kts grep -q --in key '^42$' orders && echo yes" },
   ],
 });

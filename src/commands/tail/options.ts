@@ -8,6 +8,7 @@ import {
   TO,
   TOPIC_PATTERNS,
   VALUES,
+  WHERE,
 } from '../../console/options/records.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
@@ -27,6 +28,7 @@ export const tailTable = tool({
     { ...FROM, help: `print all records from here on, instead of -n: ${POSITIONS}` },
     TO,
     PARTITION,
+    WHERE,
     VALUES,
     RECORD_OUTPUT,
     BOOTSTRAP,

@@ -2,6 +2,8 @@
  * Kafka's formatters for internal topics. Each record of a matching type is printed as JSON, without a separator.
  * Records of unknown types and records without a key are skipped.
  */
+
+import { withStatusNames } from '../../admin/records/transaction-status.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';
@@ -13,7 +15,6 @@ import type { Message } from '../../protocol/schema.ts';
 import { CommandError } from '../command-error.ts';
 import type { BulkOutput } from './bulk-output.ts';
 import type { FormatRecord } from './formatter.ts';
-import { withStatusNames } from './transaction-status.ts';
 
 const PACKAGE = 'org.apache.kafka.tools.consumer.';
 

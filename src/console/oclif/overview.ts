@@ -19,7 +19,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     lines: [
       ['topics --create orders', 'create a topic; also --list, --describe, --delete'],
       ['console-producer orders', 'send lines from stdin; kts console-consumer reads them'],
-      ['tail -f orders', 'follow new records; kts grep searches them'],
+      ['tail -f orders', 'follow new records; kts grep and kts sql search them'],
       ['copy orders backup', 'copy a topic; kts export and kts import use files'],
     ],
   },

@@ -17,6 +17,12 @@ export const FOLLOW: OptionRow = flag('--follow', 'keep reading new records unti
   short: '-f',
   ktsOnly: true,
 });
+export const WHERE: OptionRow = value(
+  '--where',
+  'FILTER',
+  `select only the records that match a filter, such as 'value.status = "failed" and partition = 0'`,
+  { ktsOnly: true },
+);
 export const VALUES: OptionRow = flag('--values', 'print only the record values', { ktsOnly: true });
 export const RECORD_OUTPUT: OptionRow = value(
   '--output',

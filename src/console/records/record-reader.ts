@@ -1,5 +1,6 @@
 /** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
 import { RecordBrowser } from '../../admin/records/browser.ts';
+import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { PlannedRange } from '../../admin/records/range.ts';
 import type { ScanOptions } from '../../admin/records/scan.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
@@ -24,11 +25,14 @@ export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRe
 export class RecordReader {
   readonly browser: RecordBrowser;
   readonly topics: readonly string[];
+  /** The filter of `--where`. */
+  readonly filter: Filter | undefined;
   readonly output: BulkOutput;
   readonly progress: ConsumeProgress = { count: 0, stopped: false, quiet: false };
   readonly #command: Command<unknown>;
 
-  constructor(command: Command<unknown>, browser: RecordBrowser) {
+  constructor(command: Command<unknown>, browser: RecordBrowser, filter: Filter | undefined) {
+    this.filter = filter;
     this.#command = command;
     this.browser = browser;
     this.topics = browser.selection.topics;
@@ -50,9 +54,10 @@ export class RecordReader {
     return range;
   }
 
-  /** Prints the records of a range. */
-  async print(range: PlannedRange, format: RecordFormat, options: PrintOptions = {}): Promise<void> {
-    const { browser, progress } = this;
+  /** Prints the records of a range. By default, these are the records that `--where` selects. */
+  async print(range: PlannedRange, format: RecordFormat, selection?: PrintOptions): Promise<void> {
+    const { browser, progress, filter } = this;
+    const options = selection ?? { accepts: filter?.matches, acceptsBatch: filter?.batchCheck(this.topics) };
     const printed = new PrintedOffsets(this.output, browser.consumer, format);
     const callbacks = outputCallbacks(this.#command.context.output, printed, progress);
     await this.#run(format, () => browser.read(range, { ...options, ...callbacks, visit: format.format, progress }));
@@ -60,7 +65,9 @@ export class RecordReader {
 
   /** Prints the newest records of each topic. Returns the range that follows them, unless the command was stopped. */
   async printNewest(count: number, format: RecordFormat): Promise<PlannedRange | undefined> {
-    const rest = await this.#run(format, () => this.browser.readNewest(count, format.format, this.progress));
+    const { browser, progress, filter } = this;
+    const selection = { accepts: filter?.matches, acceptsBatch: filter?.batchCheck(this.topics) };
+    const rest = await this.#run(format, () => browser.readNewest(count, format.format, progress, selection));
     return this.progress.stopped ? undefined : rest;
   }
 
@@ -119,6 +126,13 @@ async function configuredSettings(context: CommandContext, options: ParsedOption
   return { checked, settings: consumerSettings(checked.values) };
 }
 
+async function whereFilter(context: CommandContext, options: ParsedOptions): Promise<Filter | undefined> {
+  const text = options.value('where');
+  if (text === undefined) return undefined;
+  const { compileFilter } = await import('../../admin/records/filter/filter.ts');
+  return compileFilter(text, context.runtime.clock.nowMs());
+}
+
 /** Connects, calls `work` with a reader, and disconnects. */
 export async function withRecordReader<Result>(
   command: Command<unknown>,
@@ -126,6 +140,7 @@ export async function withRecordReader<Result>(
   work: (reader: RecordReader) => Promise<Result>,
 ): Promise<Result> {
   const { context, options } = command;
+  const filter = await whereFilter(context, options);
   const bootstrap = await bootstrapOf(context, options, '');
   const configured = await configuredSettings(context, options);
   const cluster = connect(context, { bootstrap, clientId, checked: configured.checked });
@@ -137,7 +152,7 @@ export async function withRecordReader<Result>(
   try {
     const partition = options.integer('partition');
     const browserOptions = { topics, partition, settings: { ...configured.settings, ...settings } };
-    reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions));
+    reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions), filter);
     return await work(reader);
   } catch (error) {
     throw error instanceof NoMatchingTopicError ? noSuchTopic(error.pattern, error.existing) : error;

@@ -1,0 +1,165 @@
+/**
+ * Compiles a filter to a predicate on records. If every match must contain certain bytes, batches and records without
+ * those bytes are skipped before they are decoded.
+ */
+import type { AcceptsBatch } from '../../../client/consumer/fetch/fetched-partition.ts';
+import { batchPayload } from '../../../client/consumer/record-search.ts';
+import { decodedText } from '../decode.ts';
+import { hasInternalFormat } from '../internal-topics.ts';
+import { parseJson, valuesAt } from '../json-path.ts';
+import type { RecordView } from '../record-view.ts';
+import type { RecordFilter } from '../scan.ts';
+import { DATE_TIME_FORMS, parseTime } from '../time.ts';
+import { numberOf, valueTest } from './compare.ts';
+import { type Expression, type Field, filterError, type Literal, parseFilter } from './parse.ts';
+
+export interface Filter {
+  readonly matches: RecordFilter;
+  /** Returns a check that rejects batches of these topics in which no record can match, if the filter allows one. */
+  batchCheck(topics: readonly string[]): AcceptsBatch | undefined;
+  /** The strings that the filter searches for, for highlighting. */
+  readonly terms: readonly string[];
+}
+
+/** The record that is being tested. Its key and value are parsed at most once. */
+interface Subject {
+  readonly record: RecordView;
+  readonly partition: number;
+  readonly topic: string;
+  readonly documents: { key?: unknown; value?: unknown };
+}
+
+type Test = (subject: Subject) => boolean;
+type BytesTest = (bytes: Buffer) => boolean;
+
+function payloadValues({ record, topic, documents }: Subject, part: 'key' | 'value', path: Field['path']): unknown[] {
+  const bytes = record[part];
+  if (bytes === null) return path.length === 0 ? [null] : [];
+  const origin = { topic, part, key: record.key };
+  if (path.length === 0) return [decodedText(bytes, origin)];
+  if (!(part in documents)) documents[part] = parseJson(decodedText(bytes, origin));
+  return valuesAt(documents[part], path);
+}
+
+function fieldReader({ name, path }: Field): (subject: Subject) => unknown[] {
+  switch (name) {
+    case 'key':
+    case 'value':
+      return (subject) => payloadValues(subject, name, path);
+    case 'header': {
+      const wanted = path.join('.');
+      return ({ record }) =>
+        record.headers
+          .filter(({ key }) => path.length === 0 || key === wanted)
+          .map(({ value }) => value?.toString() ?? null);
+    }
+    case 'topic':
+    case 'partition':
+      return (subject) => [subject[name]];
+    case 'offset':
+    case 'timestamp':
+      return ({ record }) => [record[name]];
+    case 'size':
+      return ({ record }) => [(record.key?.length ?? 0) + (record.value?.length ?? 0)];
+  }
+}
+
+/** Converts a time to milliseconds, and rejects a literal that a numeric field can never equal. */
+function checkedLiteral({ name }: Field, literal: Literal, nowMs: number): Literal {
+  if (!['partition', 'offset', 'size', 'timestamp'].includes(name) || numberOf(literal.text) !== undefined)
+    return literal;
+  if (name !== 'timestamp') throw filterError(`${name} must be compared with a number, not '${literal.text}'`);
+  const ms = parseTime(literal.text, nowMs);
+  if (ms === undefined) throw filterError(`'${literal.text}' is not a time`, `use an age (10m), ${DATE_TIME_FORMS}`);
+  return { text: String(ms), isQuoted: false };
+}
+
+function textSearch(text: string): Test {
+  const wanted = Buffer.from(text);
+  const isIn = (bytes: Buffer | null) => bytes?.includes(wanted) === true;
+  return ({ record }) =>
+    isIn(record.value) ||
+    isIn(record.key) ||
+    record.headers.some(({ key, value }) => key.includes(text) || isIn(value));
+}
+
+/** Words that a key or value contains verbatim, unless JSON escapes them. Hex digits may stand for binary data. */
+const VERBATIM = /^(?![\da-f]+$|null$|true$|false$)[A-Za-z][\w @-]*$/;
+const UNICODE_ESCAPE = Buffer.from('\\u00');
+
+/** Returns a test that the raw bytes of every matching record pass, or undefined if there is none. */
+function requiredBytes(expression: Expression): BytesTest | undefined {
+  if (expression.kind === 'text') {
+    const wanted = Buffer.from(expression.text);
+    return (bytes) => bytes.includes(wanted);
+  }
+  if (expression.kind === 'compare') {
+    const { field, operator, literal } = expression;
+    if (operator !== '=' || !['key', 'value'].includes(field.name) || !VERBATIM.test(literal.text)) return undefined;
+    const wanted = Buffer.from(literal.text);
+    return (bytes) => bytes.includes(wanted) || bytes.includes(UNICODE_ESCAPE);
+  }
+  if (!('operands' in expression)) return undefined;
+  const tests = expression.operands.flatMap((operand) => requiredBytes(operand) ?? []);
+  if (expression.kind === 'and') return tests.length === 0 ? undefined : (bytes) => tests.every((test) => test(bytes));
+  return tests.length < expression.operands.length ? undefined : (bytes) => tests.some((test) => test(bytes));
+}
+
+function comparison(expression: Extract<Expression, { kind: 'compare' }>, nowMs: number): Test {
+  const { field, operator, literal } = expression;
+  const read = fieldReader(field);
+  const test = valueTest(operator, checkedLiteral(field, literal, nowMs));
+  const required = requiredBytes(expression);
+  if (required === undefined) return (subject) => read(subject).some(test);
+  return (subject) => {
+    const bytes = subject.record[field.name as 'key' | 'value'];
+    return bytes !== null && (required(bytes) || hasInternalFormat(subject.topic)) && read(subject).some(test);
+  };
+}
+
+function compile(expression: Expression, nowMs: number): Test {
+  switch (expression.kind) {
+    case 'and':
+    case 'or': {
+      const tests = expression.operands.map((operand) => compile(operand, nowMs));
+      const quantifier = expression.kind === 'and' ? 'every' : 'some';
+      return (subject) => tests[quantifier]((test) => test(subject));
+    }
+    case 'not': {
+      const test = compile(expression.operand, nowMs);
+      return (subject) => !test(subject);
+    }
+    case 'text':
+      return textSearch(expression.text);
+    case 'exists': {
+      const { name, path } = expression.field;
+      const read = fieldReader(expression.field);
+      const allowsNull = path.length > 0 || name === 'header';
+      return (subject) => read(subject).some((value) => allowsNull || value !== null);
+    }
+    case 'compare':
+      return comparison(expression, nowMs);
+  }
+}
+
+function termsOf(expression: Expression): string[] {
+  if ('operands' in expression) return expression.operands.flatMap(termsOf);
+  if (expression.kind === 'text') return [expression.text];
+  if (expression.kind !== 'compare' || !['key', 'value', 'header'].includes(expression.field.name)) return [];
+  return ['=', 'contains', 'startswith', 'endswith'].includes(expression.operator) ? [expression.literal.text] : [];
+}
+
+/** Throws a `KtsError` if the filter is invalid. Ages such as `10m` are relative to `nowMs`. */
+export function compileFilter(text: string, nowMs: number): Filter {
+  const expression = parseFilter(text);
+  const test = compile(expression, nowMs);
+  const required = requiredBytes(expression);
+  return {
+    matches: (record, partition, topic) => test({ record, partition, topic, documents: {} }),
+    batchCheck: (topics) =>
+      required === undefined || topics.some(hasInternalFormat)
+        ? undefined
+        : (records, at) => required(batchPayload(records, at)),
+    terms: termsOf(expression).filter((term) => term !== ''),
+  };
+}

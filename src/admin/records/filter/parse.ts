@@ -1,0 +1,172 @@
+/**
+ * The parser of the record filter language: comparisons such as `value.total > 100` and plain search terms, combined with
+ * `and`, `or`, `not` and parentheses. A filter is data and is never evaluated as code.
+ */
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { type PathStep, parsePath } from '../json-path.ts';
+
+const MAX_FILTER_LENGTH = 4096;
+const MAX_DEPTH = 32;
+
+export interface Field {
+  readonly name: 'key' | 'value' | 'header' | 'topic' | 'partition' | 'offset' | 'timestamp' | 'size';
+  readonly path: readonly PathStep[];
+}
+
+export interface Literal {
+  readonly text: string;
+  /** Without quotes, `null`, `true` and `false` are keywords. */
+  readonly isQuoted: boolean;
+}
+
+export type Operator = '=' | '<' | '<=' | '>' | '>=' | 'contains' | 'startswith' | 'endswith' | 'matches';
+
+export type Expression =
+  | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] }
+  | { readonly kind: 'not'; readonly operand: Expression }
+  | { readonly kind: 'text'; readonly text: string }
+  | { readonly kind: 'exists'; readonly field: Field }
+  | { readonly kind: 'compare'; readonly field: Field; readonly operator: Operator; readonly literal: Literal };
+
+const FIELD = /(?:key|value|headers?|topic|partition|offset|timestamp|size)\b/iy;
+const OPERATOR =
+  /==|!=|<>|<=|>=|=~|!~|[=<>~]|(?:not\s+)?(?:contains|startswith|endswith|matches|in|exists)\b|is(?:\s+not)?\b/iy;
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
+const QUOTED_TERM = new RegExp(`(?:${QUOTED.source})(?=[\\s)]|$)`, 'sy');
+const ALIASES: Readonly<Record<string, string>> = {
+  '==': '=',
+  is: '=',
+  '!=': 'not =',
+  '<>': 'not =',
+  'is not': 'not =',
+  '~': 'matches',
+  '=~': 'matches',
+  '!~': 'not matches',
+};
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
+const EXAMPLE = 'for example: value.status = "failed" and partition in (0, 1)';
+
+export function filterError(problem: string, hint = EXAMPLE): KtsError {
+  return new KtsError(`invalid filter: ${problem}`, { exitCode: EXIT.usage, hint });
+}
+
+/** Other backslashes are kept, so that a regex such as "\d+" needs no double escaping. */
+function unquote(quoted: string): string {
+  return quoted.slice(1, -1).replace(/\\(["'\\nrt])/g, (_, character: string) => ESCAPES[character] ?? character);
+}
+
+class Parser {
+  readonly #text: string;
+  #at = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  parse(): Expression {
+    const expression = this.#or(0);
+    if (!this.#sees(/$/y)) throw this.#expected('the end of the filter');
+    return expression;
+  }
+
+  #take(pattern: RegExp): string | undefined {
+    while (/\s/.test(this.#text[this.#at] ?? '')) this.#at++;
+    pattern.lastIndex = this.#at;
+    const token = pattern.exec(this.#text)?.[0];
+    this.#at += token?.length ?? 0;
+    return token;
+  }
+
+  #sees(pattern: RegExp): boolean {
+    const token = this.#take(pattern);
+    this.#at -= token?.length ?? 0;
+    return token !== undefined;
+  }
+
+  #expected(what: string): KtsError {
+    const rest = this.#text.slice(this.#at, this.#at + 20);
+    return filterError(
+      `expected ${what} ${rest === '' ? 'at the end' : `at position ${this.#at + 1}, near '${rest}'`}`,
+    );
+  }
+
+  #or(depth: number): Expression {
+    const operands = [this.#and(depth)];
+    while (this.#take(/or(?=[\s(]|$)|\|\|/iy)) operands.push(this.#and(depth));
+    return operands.length === 1 ? (operands[0] as Expression) : { kind: 'or', operands };
+  }
+
+  /** `and` is optional between conditions. */
+  #and(depth: number): Expression {
+    const operands = [this.#condition(depth)];
+    while (this.#take(/and(?=[\s(]|$)|&&/iy) || !this.#sees(/or(?=[\s(]|$)|\|\||\)|$/iy)) {
+      operands.push(this.#condition(depth));
+    }
+    return operands.length === 1 ? (operands[0] as Expression) : { kind: 'and', operands };
+  }
+
+  #condition(depth: number): Expression {
+    if (depth > MAX_DEPTH) throw filterError(`it is nested more than ${MAX_DEPTH} levels deep`, 'remove parentheses');
+    if (this.#take(/not(?=[\s(])/iy)) return { kind: 'not', operand: this.#condition(depth + 1) };
+    if (!this.#take(/\(/y)) return this.#comparison() ?? this.#searchTerm();
+    const inner = this.#or(depth + 1);
+    if (!this.#take(/\)/y)) throw this.#expected("')'");
+    return inner;
+  }
+
+  /** Returns undefined, and consumes nothing, unless a field and an operator follow. */
+  #comparison(): Expression | undefined {
+    const start = this.#at;
+    const name = this.#take(FIELD)?.toLowerCase().replace('headers', 'header') as Field['name'] | undefined;
+    if (name === undefined) return undefined;
+    const { steps, end } = parsePath(this.#text, this.#at);
+    this.#at = end;
+    const written = this.#take(OPERATOR)?.toLowerCase().replace(/\s+/, ' ');
+    if (written === undefined) {
+      if (steps.length > 0) throw this.#expected('an operator such as =, >, contains or exists');
+      this.#at = start;
+      return undefined;
+    }
+    if (steps.length > 0 && !['key', 'value', 'header'].includes(name)) throw filterError(`${name} has no fields`);
+    const operator = ALIASES[written] ?? written;
+    const expression = this.#operation({ name, path: steps }, operator.replace('not ', ''));
+    return operator.startsWith('not ') ? { kind: 'not', operand: expression } : expression;
+  }
+
+  #operation(field: Field, operator: string): Expression {
+    if (operator === 'exists') return { kind: 'exists', field };
+    if (operator !== 'in') return { kind: 'compare', field, operator: operator as Operator, literal: this.#literal() };
+    if (!this.#take(/[([]/y)) throw this.#expected("'('");
+    const operands: Expression[] = [];
+    do operands.push(this.#operation(field, '='));
+    while (this.#take(/,/y));
+    if (!this.#take(/[)\]]/y)) throw this.#expected("',' or ')'");
+    return { kind: 'or', operands };
+  }
+
+  #literal(): Literal {
+    const quoted = this.#take(QUOTED);
+    if (quoted !== undefined) return { text: unquote(quoted), isQuoted: true };
+    if (this.#sees(/["']/y)) throw this.#expected('a closing quote for the string');
+    const text = this.#take(/[^\s()\],=<>][^\s()\],]*/y);
+    if (text === undefined) throw this.#expected('a value');
+    return { text, isQuoted: false };
+  }
+
+  /** Quotes delimit a term only if they enclose all of it, so that JSON such as `"id":7` can be pasted. */
+  #searchTerm(): Expression {
+    const quoted = this.#take(QUOTED_TERM);
+    const text = quoted === undefined ? this.#take(/[^\s()]+/y) : unquote(quoted);
+    if (text === undefined) throw this.#expected('a condition');
+    if (this.#sees(/(?:[=!<>]=|[=<>~])\s|(?:contains|startswith|endswith|matches)\s+["']/iy)) {
+      const hint = `for a JSON field, write value.${text}; to search for text, put all of it in quotes`;
+      throw filterError(`unknown field '${text}'`, hint);
+    }
+    return { kind: 'text', text };
+  }
+}
+
+export function parseFilter(text: string): Expression {
+  if (text.length > MAX_FILTER_LENGTH) throw filterError(`it exceeds ${MAX_FILTER_LENGTH} characters`, 'shorten it');
+  return new Parser(text).parse();
+}

@@ -1,0 +1,103 @@
+/**
+ * Derives from a statement which records need not be loaded. SQLite still evaluates the whole statement, so a condition
+ * that is not recognized here costs time but never changes the result.
+ */
+import { is, type Statement, type Token } from './statement.ts';
+
+/** Both bounds are inclusive. */
+interface Interval {
+  min: number;
+  max: number;
+}
+
+export interface Pushdown {
+  partitions: readonly number[] | undefined;
+  readonly offset: Interval;
+  readonly timespan: Interval;
+  /** Patterns that `msg` must match. */
+  readonly patterns: RegExp[];
+  /** This many records that meet the conditions above are enough. */
+  limit: number;
+}
+
+const CLAUSES = ['group', 'having', 'order', 'limit', 'window'];
+
+/** Splits at `and`, except within parentheses and `between`. Quoted strings keep a leading quote. */
+function conjuncts(tokens: readonly Token[]): string[][] {
+  const parts: string[][] = [[]];
+  let isInBetween = false;
+  for (const token of tokens) {
+    const isAnd = token.depth === 0 && is(token, 'and');
+    if (isAnd && !isInBetween) parts.push([]);
+    else parts.at(-1)?.push(token.kind === 'string' ? `'${token.text}` : token.text);
+    if (token.depth === 0) isInBetween = is(token, 'between') || (isInBetween && !isAnd);
+  }
+  return parts;
+}
+
+function intervalOf(condition: string): Interval | undefined {
+  const between = /^between (\d+) and (\d+)$/.exec(condition);
+  if (between !== null) return { min: Number(between[1]), max: Number(between[2]) };
+  const [, operator, digits] = /^(==?|[<>]=?) '?(\d+)$/.exec(condition) ?? [];
+  if (operator === undefined) return undefined;
+  const value = Number(digits);
+  const gap = operator.endsWith('=') ? 0 : 1;
+  return {
+    min: operator.startsWith('<') ? Number.NEGATIVE_INFINITY : value + gap,
+    max: operator.startsWith('>') ? Number.POSITIVE_INFINITY : value - gap,
+  };
+}
+
+/** Applies one condition. Returns whether every record that passes the pushdown also meets the condition. */
+function push(pushdown: Pushdown, [column, ...rest]: readonly string[]): boolean {
+  const condition = rest.join(' ');
+  if (column === 'partition' && /^(?:==? \d+|in \( \d+(?: , \d+)* \))$/.test(condition)) {
+    const listed = (condition.match(/\d+/g) ?? []).map(Number);
+    pushdown.partitions = listed.filter((partition) => pushdown.partitions?.includes(partition) ?? true);
+    return true;
+  }
+  if (column === 'msg' && rest.length === 2 && condition.startsWith("like '")) {
+    const literals = condition.slice("like '".length).split(/[%_]/);
+    pushdown.patterns.push(...literals.map((text) => new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i')));
+    return false;
+  }
+  const interval = intervalOf(condition);
+  if (interval === undefined || (column !== 'offset' && column !== 'timespan')) return false;
+  pushdown[column].min = Math.max(pushdown[column].min, interval.min);
+  pushdown[column].max = Math.min(pushdown[column].max, interval.max);
+  return true;
+}
+
+export function planPushdown({ tokens, tables }: Statement): Pushdown {
+  const all = () => ({ min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY });
+  const pushdown: Pushdown = { partitions: undefined, offset: all(), timespan: all(), patterns: [], limit: all().max };
+  const isOuter =
+    (...words: string[]) =>
+    (token: Token) =>
+      token.depth === 0 && words.some((word) => is(token, word));
+  const from = tokens.findIndex(isOuter('from'));
+  const where = tokens.findIndex(isOuter('where'));
+  const clause = tokens.findIndex(isOuter(...CLAUSES));
+  const end = clause < 0 ? tokens.length : clause;
+  const hasJoin = tokens.slice(from, where < 0 ? end : where).some(isOuter(',', 'join'));
+  const hasSubquery = tokens.some((token, i) => i > 0 && is(token, 'select'));
+  const conditions = where < 0 ? [] : tokens.slice(where + 1, end);
+  if (tables.length !== 1 || hasJoin || hasSubquery || conditions.some(isOuter('or', 'case'))) return pushdown;
+  const pushed = where < 0 ? [] : conjuncts(conditions).map((parts) => push(pushdown, parts));
+  // Any function other than JSON() may be an aggregate, which needs all records.
+  const columns = tokens.slice(0, from);
+  const isPlain = columns.every(
+    (token, i) => !is(token, 'distinct') && (!is(token, '(') || is(columns[i - 1], 'json')),
+  );
+  const clauses = tokens.slice(end).map(({ text }) => text);
+  const limit = /^limit (\d+)$/.exec(clauses.join(' '));
+  if (!pushed.includes(false) && isPlain && limit !== null) pushdown.limit = Number(limit[1]);
+  return pushdown;
+}
+
+/** Returns whether the statement may read a column, by name or through `*`. */
+export function usesColumn({ tokens }: Statement, column: string): boolean {
+  return tokens.some(
+    (token, i) => token.text === column || is(token, 'natural') || (is(token, '*') && !is(tokens[i - 1], '(')),
+  );
+}

@@ -1,0 +1,97 @@
+/**
+ * Runs read-only SQL over topics. The selected records are loaded into an in-memory SQLite database in a child process,
+ * which can be killed when it exceeds its time or memory. SQLite cannot be interrupted within a thread.
+ */
+import { KtsError } from '../../../base/kts-error.ts';
+import { listTopics } from '../../../client/admin/topics.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { runChildTask } from '../../../runtime/child-task.ts';
+import { RecordBrowser } from '../browser.ts';
+import type { ScanProgress } from '../scan.ts';
+import { NoMatchingTopicError } from '../topic-selection.ts';
+import { loadTable, type TableRow, type TopicCoverage } from './load-table.ts';
+import { planPushdown } from './pushdown.ts';
+import type { QueryRequest, QueryResponse, ResultRows } from './query-worker.ts';
+import { type Statement, sqlError } from './statement.ts';
+
+export interface QueryLimits {
+  /** The number of result rows. */
+  readonly maxRows: number;
+  /** The number of records that are loaded, from all topics together. */
+  readonly maxRecords: number;
+  readonly timeoutMs: number;
+}
+
+export const DEFAULT_QUERY_LIMITS: QueryLimits = { maxRows: 5_000, maxRecords: 250_000, timeoutMs: 30_000 };
+
+/** The limits on bytes grow with `maxRecords`. */
+const MIN_LOADED_BYTES = 64 << 20;
+const BYTES_PER_RECORD = 256;
+const MEMORY_FACTOR = 12;
+const COLUMNS_HINT = "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field";
+
+export interface QueryOptions extends QueryLimits {
+  /** Counts the records that have been read. */
+  readonly progress?: ScanProgress;
+  readonly signal?: AbortSignal;
+}
+
+export interface QueryResult extends ResultRows {
+  readonly topics: TopicCoverage[];
+}
+
+async function loadTables(cluster: ClusterClient, statement: Statement, options: QueryOptions, maxBytes: number) {
+  const { progress = { count: 0, stopped: false }, signal } = options;
+  signal?.addEventListener('abort', () => Object.assign(progress, { stopped: true }), { once: true });
+  const topics = [...new Set(statement.tables)];
+  const existing = (await listTopics(cluster)).map(({ name }) => name);
+  const missing = topics.find((topic) => !existing.includes(topic));
+  if (missing !== undefined) throw new NoMatchingTopicError(missing, existing);
+  const tables = new Map<string, TableRow[]>();
+  const coverage: TopicCoverage[] = [];
+  for (const topic of topics) {
+    const settings = { readCommitted: true, fetchMaxWaitMs: 0 };
+    const browser = await RecordBrowser.open(cluster, { topics: [topic], settings });
+    try {
+      const table = await loadTable(browser, topic, {
+        statement,
+        progress,
+        pushdown: planPushdown(statement),
+        maxRecords: Math.ceil(options.maxRecords / topics.length),
+        maxBytes: maxBytes / topics.length,
+        // Reading may take half of the time. The rest is for SQLite.
+        deadlineMs: cluster.runtime.clock.monotonicMs() + options.timeoutMs / 2 / topics.length,
+      });
+      tables.set(topic, table.rows);
+      coverage.push(table.coverage);
+    } finally {
+      browser.close();
+    }
+  }
+  return { tables, coverage };
+}
+
+export async function runQuery(
+  cluster: ClusterClient,
+  statement: Statement,
+  options: QueryOptions,
+): Promise<QueryResult> {
+  const { clock } = cluster.runtime;
+  const deadlineMs = clock.monotonicMs() + options.timeoutMs;
+  const maxBytes = Math.max(MIN_LOADED_BYTES, options.maxRecords * BYTES_PER_RECORD);
+  const { tables, coverage } = await loadTables(cluster, statement, options, maxBytes);
+  const request = { sql: statement.sql, tables, maxRows: options.maxRows, maxResultBytes: maxBytes / 4 };
+  const outcome = await runChildTask<QueryRequest, QueryResponse>('admin/records/sql/query-worker', request, {
+    timeoutMs: Math.max(1, deadlineMs - clock.monotonicMs()),
+    maxMemoryBytes: maxBytes * MEMORY_FACTOR,
+    signal: options.signal,
+  });
+  if (outcome.kind === 'cancelled') throw new KtsError('the query was cancelled');
+  if (outcome.kind !== 'done') {
+    const limit = outcome.kind === 'timeout' ? `time limit of ${options.timeoutMs / 1000} s` : 'memory limit';
+    throw sqlError(`it exceeded the ${limit}`, 'select fewer records by partition, offset or timespan, or simplify it');
+  }
+  const { response } = outcome;
+  if (!('error' in response)) return { ...response, topics: coverage };
+  throw sqlError(response.error, response.error.startsWith('no such column') ? COLUMNS_HINT : undefined);
+}

@@ -1,0 +1,83 @@
+/** `kts sql`: runs a SELECT statement over the records of topics. */
+import type { TopicCoverage } from '../../admin/records/sql/load-table.ts';
+import { type QueryLimits, type QueryResult, runQuery } from '../../admin/records/sql/query.ts';
+import { parseStatement } from '../../admin/records/sql/statement.ts';
+import { parseSpan } from '../../admin/records/time.ts';
+import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
+import { noSuchTopic } from '../../console/topics/select.ts';
+import { sqlTable } from './options.ts';
+
+const MAX_TIME_MS = 86_400_000;
+
+export default class Sql extends Command<QueryResult> {
+  static readonly table = sqlTable;
+  static readonly isReadOnly = true;
+
+  async run(): Promise<QueryResult> {
+    const { context, options } = this;
+    if (options.words.length === 0) throw usageError('missing query', "usage: kts sql 'select * from TOPIC limit 10'");
+    if (options.words.length > 1) throw usageError('the query must be one argument', 'put it in quotes');
+    const statement = parseStatement(options.words[0] as string);
+    const limits = this.#limits();
+    const cluster = await connectAdmin(context, options, '');
+    const progress = { count: 0, stopped: false };
+    const spinner = startProgress(context, () => `${counted(progress.count, 'record')} so far`);
+    try {
+      const result = await runQuery(cluster, statement, { ...limits, progress }).finally(() => spinner?.stop());
+      this.#warn(result);
+      return result;
+    } catch (error) {
+      throw error instanceof NoMatchingTopicError ? noSuchTopic(error.pattern, error.existing) : error;
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #limits(): QueryLimits {
+    const { options } = this;
+    const positive = (name: string) => {
+      if (options.integerOrDefault(name) < 1) throw usageError(`--${name} must be 1 or greater`);
+      return options.integerOrDefault(name);
+    };
+    const time = options.value('max-time') ?? '30s';
+    const timeoutMs = parseSpan(time) ?? 0;
+    if (timeoutMs <= 0 || timeoutMs > MAX_TIME_MS) {
+      throw usageError(`invalid value '${time}' for --max-time`, 'use a time of up to one day, such as 30s or 5m');
+    }
+    return { maxRows: positive('max-rows'), maxRecords: positive('max-records'), timeoutMs };
+  }
+
+  #warn({ topics, rows, isTruncated }: QueryResult): void {
+    const warn = (text: string) => this.context.output.err(`kts: ${text}\n`);
+    for (const coverage of topics) {
+      const { topic, missingPartitions, stoppedBy } = coverage;
+      if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);
+      if (stoppedBy !== null) warn(incompleteText(coverage));
+    }
+    if (isTruncated)
+      warn(`the result was cut off after ${counted(rows.length, 'row')}; add a LIMIT or raise --max-rows`);
+    if (isTruncated || topics.some(({ stoppedBy }) => stoppedBy !== null)) this.exitCode = EXIT.partial;
+  }
+
+  render(): void {}
+
+  override async show({ columns, rows }: QueryResult): Promise<Shown> {
+    // Joins can repeat a column name, which an object cannot.
+    const keys = columns.map((name, i) => (columns.indexOf(name) === i ? name : `${name}:${i + 1}`));
+    const data = rows.map((row) => Object.fromEntries(keys.map((key, i) => [key, row[i]])));
+    const heads = keys.map((key, i) => ({ head: key, key, right: rows.some((row) => typeof row[i] === 'number') }));
+    return { data, sheets: [{ columns: heads, rows }], empty: 'no rows' };
+  }
+}
+
+function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): string {
+  const part = `${scanned.toLocaleString('en-US')} of ${counted(total, 'record')} of ${topic}`;
+  const option = stoppedBy === 'time' ? '--max-time' : '--max-records';
+  return `the result covers only ${part}; restrict partition, offset or timespan, or raise ${option}`;
+}

@@ -1,0 +1,31 @@
+/** The options of `kts sql`. */
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+
+export const sqlTable = tool({
+  name: 'sql',
+  parser: 'joptsimple',
+  summary: 'query the records of topics with SQL',
+  word: {
+    name: 'QUERY',
+    help: 'a SELECT statement; each topic is a table with the columns partition, offset, key, msg, timespan, date and headers',
+  },
+  exitCodes: '0 success, 2 invalid query, 3 not found, 4 rejected, 5 unreachable, 6 incomplete result',
+  options: [
+    value('--max-rows', 'N', 'print at most N rows', { type: 'int32', default: '5000', ktsOnly: true }),
+    value('--max-records', 'N', 'load at most the newest N records', {
+      type: 'int32',
+      default: '250000',
+      ktsOnly: true,
+    }),
+    value('--max-time', 'TIME', 'stop the query after this time', { default: '30s', ktsOnly: true }),
+    { ...OUTPUT, help: 'table, json, yaml or csv' },
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'print the newest ten records', line: "kts sql 'select * from orders limit 10'" },
+    { what: 'count by a JSON field', line: `kts sql "select JSON(msg, 'status'), count(*) from orders group by 1"` },
+  ],
+});

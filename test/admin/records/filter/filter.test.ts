@@ -1,0 +1,108 @@
+import { encode } from '@msgpack/msgpack';
+import { describe, expect, it } from 'vitest';
+import { decode } from '../../../../src/admin/records/decode.ts';
+import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
+import { KtsError } from '../../../../src/base/kts-error.ts';
+
+const NOW_MS = 1_769_860_800_000;
+const ORDER = String.raw`{"status":"f\u0061iled","total":129.90,"id":9007199254740993,"zip":"01234","paid":false,"note":null,
+  "items":[{"sku":"A-1"},{"sku":"C-7"}],"unit price":3,"城市":"北京"}`;
+
+function matches(filter: string, value: Buffer | null = Buffer.from(ORDER)): boolean {
+  const headers = [{ key: 'trace.id', value: Buffer.from('abc') }];
+  const record = {
+    offset: 7,
+    timestamp: NOW_MS - 60_000,
+    isLogAppendTime: false,
+    headers,
+    key: Buffer.from('42'),
+    value,
+  };
+  return compileFilter(filter, NOW_MS).matches(record, 2, 'orders');
+}
+
+const MATCHING = [
+  'value.status = "failed"',
+  'value.status=failed && value.total >= 129.9',
+  'value.id = 9007199254740993 and value.id != 9007199254740992',
+  'value.zip = 1234 and value.zip != "1234"',
+  'value.paid = false value.note is null value.note exists value.other not exists',
+  'value.items[*].sku = C-7 and value.items[0].sku startswith A',
+  'value["unit price"] < 4 and value.城市 = 北京',
+  'key = 42 and key > 9 and key in (1, 42) and partition not in (0, 1)',
+  'header.trace.id = abc and header contains b',
+  'timestamp > 10m and timestamp < 30s and offset = 7 and topic = orders and size > 100',
+  String.raw`value.items ~ "(?i)c-\d"`,
+  'missing or not (total and absent)',
+  '"total":129.90',
+  '"unit price" trace',
+  'value.constructor not exists',
+];
+
+describe('filters', () => {
+  it.each(MATCHING)('selects a record with %s, and not with its negation', (filter) => {
+    expect([matches(filter), matches(`not (${filter})`)]).toEqual([true, false]);
+  });
+
+  it('distinguishes null, empty and unstructured values', () => {
+    expect([matches('value = null', null), matches('value = ""', null), matches('value exists', null)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    expect([matches('value = ""', Buffer.alloc(0)), matches('value.a = 1', Buffer.from('{"a'))]).toEqual([true, false]);
+  });
+
+  it('reads the fields of MessagePack', () => {
+    expect(matches('value.user.name = kim', Buffer.from(encode({ user: { name: 'kim' } })))).toBe(true);
+  });
+
+  it.each([
+    ['status = "failed"', "unknown field 'status'"],
+    ['value.a =', 'expected a value at the end'],
+    ['value.a like 1', 'expected an operator'],
+    ['key = "a', 'closing quote'],
+    ['(a', "expected ')'"],
+    ['offset > x', 'must be compared with a number'],
+    ['timestamp > soon', "'soon' is not a time"],
+    ['key ~ "(?=a)"', 'not a regular expression'],
+    ['('.repeat(100), 'more than 32 levels'],
+    ['a'.repeat(5000), 'exceeds 4096 characters'],
+  ])('rejects invalid filter %#', (filter, message) => {
+    expect(() => matches(filter)).toThrow(message);
+  });
+
+  it('accepts or cleanly rejects every truncated filter', () => {
+    for (const filter of MATCHING.flatMap((whole) => [...whole].map((_, end) => whole.slice(0, end)))) {
+      try {
+        matches(filter);
+      } catch (error) {
+        expect(error, filter).toBeInstanceOf(KtsError);
+      }
+    }
+  });
+});
+
+describe('decoding', () => {
+  const origin = { topic: 'orders', part: 'value', key: null } as const;
+
+  it.each([
+    [Buffer.from('{"a": 1.50}'), 'json', '{"a": 1.50}'],
+    [Buffer.from('{"a"'), 'text', '{"a"'],
+    [Buffer.from([0, 0, 0, 7]), 'binary', '00000007'],
+    [Buffer.from([0xdd, 255, 255, 255, 255]), 'binary', 'ddffffffff'],
+    [
+      Buffer.from(encode([2n ** 60n, Uint8Array.of(255)], { useBigInt64: true })),
+      'msgpack',
+      '[1152921504606846976,"0xff"]',
+    ],
+  ])('detects format %#', (bytes, format, text) => {
+    expect(decode(bytes, origin)).toEqual({ format, text });
+  });
+
+  it('decodes the key of a committed offset', () => {
+    const key = Buffer.from('000100016700017400000003', 'hex');
+    const { text } = decode(key, { topic: '__consumer_offsets', part: 'key', key });
+    expect(text).toBe('{"group":"g","topic":"t","partition":3}');
+  });
+});

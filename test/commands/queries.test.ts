@@ -1,0 +1,137 @@
+/** `--where`, `kts sql` and paged searches against the embedded broker. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RecordBrowser } from '../../src/admin/records/browser.ts';
+import { compileFilter } from '../../src/admin/records/filter/filter.ts';
+import { findMessagePage, spansOf } from '../../src/admin/records/message-page.ts';
+import { planPushdown } from '../../src/admin/records/sql/pushdown.ts';
+import { parseStatement } from '../../src/admin/records/sql/statement.ts';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { type Client, connect } from '../../src/entry/client.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
+import { runTool } from '../support/run-tool.ts';
+
+const TOPIC = 'shop.orders-eu';
+const IDS = Array.from({ length: 300 }, (_, id) => id);
+
+let broker: Broker;
+let client: Client;
+
+const kts = (...args: string[]) => runTool(args, { env: { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers } });
+const sql = (query: string, ...args: string[]) => kts('sql', query, '--output', 'csv', ...args);
+
+beforeAll(async () => {
+  broker = await startBroker();
+  client = connect({ bootstrapServers: broker.bootstrapServers });
+  await kts('topics', '--create', TOPIC, '--partitions', '3');
+  const startMs = nodeRuntime.clock.nowMs() - 60_000;
+  const records = IDS.map((id) => {
+    const value = JSON.stringify({ id, status: id % 50 === 0 ? 'failed' : 'paid', items: [{ n: 1 }, { n: 2 }] });
+    return { partition: id < 200 ? id % 2 : 2, key: `k${id}`, value, timestamp: startMs + id };
+  });
+  const producer = client.producer();
+  await producer.sendAll(TOPIC, records);
+  await producer.close();
+});
+
+afterAll(async () => {
+  await client?.close();
+  await broker?.stop();
+});
+
+describe('--where', () => {
+  const failed = ['--where', 'value.status = failed'];
+
+  it('selects records in tail, grep and export', async () => {
+    expect((await kts('tail', TOPIC, '-n', '3', ...failed)).stdout.match(/k\d+/g)).toEqual(['k150', 'k200', 'k250']);
+    expect((await kts('grep', '-c', ...failed, TOPIC)).stdout).toBe('6\n');
+    expect((await kts('grep', '-c', ...failed, 'k1', TOPIC)).stdout).toBe('2\n');
+    expect((await kts('grep', '-cv', ...failed, TOPIC)).stdout).toBe('294\n');
+    expect((await kts('export', TOPIC, ...failed)).stdout.trim().split('\n')).toHaveLength(6);
+  });
+
+  it('reports an invalid filter as a usage error', async () => {
+    const { exitCode, stderr } = await kts('tail', TOPIC, '--where', 'status = 1');
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('write value.status')]);
+  });
+});
+
+describe('message pages', () => {
+  it.each([
+    ['newest', undefined, IDS.toReversed()],
+    ['oldest', undefined, IDS],
+    ['newest', 'paid', IDS.filter((id) => id % 50 !== 0).reverse()],
+    ['oldest', 'failed', IDS.filter((id) => id % 50 === 0)],
+  ] as const)('returns every match once, %s first, with the filter %s', async (order, where, expected) => {
+    const { cluster } = client.producer();
+    const browser = await RecordBrowser.open(cluster, { topics: [TOPIC], settings: { fetchMaxWaitMs: 0 } });
+    const query = { topic: TOPIC, order, limit: 40, budgetMs: 60_000, filter: where && compileFilter(where, 0) };
+    const ids: number[] = [];
+    let spans = spansOf(await browser.plan({ from: undefined, to: { kind: 'latest' } }), TOPIC);
+    while (spans.length > 0) {
+      const progress = { count: 0, stopped: false };
+      const page = await findMessagePage(browser, {
+        ...query,
+        spans,
+        progress,
+        toItem: ({ key }) => Number(`${key}`.slice(1)),
+      });
+      ids.push(...page.items);
+      spans = page.remaining;
+    }
+    browser.close();
+    expect(ids).toEqual(expected);
+  });
+});
+
+describe('kts sql', () => {
+  it("runs queries in EFAK's form, and warns about partitions that do not exist", async () => {
+    const { stdout, stderr, exitCode } = await sql(
+      `select JSON(msg,'id') as 编号, JSONS(JSON(msg,'items'),'n') n from "${TOPIC}" where \`partition\` in (0,9)
+       and msg like '%FAILED%' and (JSON(msg,'id')='50' or JSON(msg,'id')=100) order by timespan desc limit 10;`,
+    );
+    expect([stdout, stderr, exitCode]).toEqual([
+      '编号,n\n100,"[1,2]"\n50,"[1,2]"\n',
+      `kts: ${TOPIC} has no partition 9\n`,
+      0,
+    ]);
+  });
+
+  it('reports a result that a limit has made incomplete', async () => {
+    const { stdout, stderr, exitCode } = await sql(`select count(*) n from ${TOPIC}`, '--max-records', '30');
+    expect([stdout, stderr, exitCode]).toEqual(['n\n30\n', expect.stringContaining('only 30 of 300 records'), 6]);
+  });
+
+  it('kills a query that does not end', async () => {
+    const query = 'with recursive c(n) as (select 1 union all select n + 1 from c) select count(*) from c';
+    expect((await sql(query, '--max-time', '300ms')).stderr).toContain('time limit of 0.3 s');
+  });
+
+  it.each([
+    ['drop table t', 2, 'only SELECT'],
+    ['with c as (select 1) delete from t', 2, 'only SELECT'],
+    ['select 1; select 2', 2, 'more than one statement'],
+    ['select * from nothing', 3, 'nothing'],
+  ])('rejects %s', async (query, code, message) => {
+    const { exitCode, stderr } = await sql(query);
+    expect([exitCode, stderr]).toEqual([code, expect.stringContaining(message)]);
+  });
+
+  it('finds the topics of joins and subqueries', () => {
+    const query =
+      'with c as (select * from a.b) select x, y from c, `D` join (select 1, 2 from e) on 1, json_each(msg)';
+    expect(parseStatement(query).tables).toEqual(['a.b', 'D', 'e']);
+  });
+
+  it('skips records only where the result cannot change', () => {
+    const plan = (rest: string, columns = '*') => planPushdown(parseStatement(`select ${columns} from t ${rest}`));
+    expect(plan('where offset between 5 and 9 and partition = 1 limit 3')).toMatchObject({
+      offset: { min: 5, max: 9 },
+      partitions: [1],
+      limit: 3,
+    });
+    expect(plan('where partition = 1 and offset > 5 or key = 1')).toEqual(plan(''));
+    expect(plan('where not partition = 1 and offset > 5 - 2 limit 3')).toEqual(plan(''));
+    expect(plan('order by key limit 3')).toEqual(plan(''));
+    expect(plan('limit 3', 'count(*)')).toEqual(plan(''));
+  });
+});
