@@ -42,7 +42,7 @@ export function jsonText(value: unknown): string {
 
 /** Returns the values at a path: none if it does not exist, and possibly several if it contains `[*]`. */
 export function valuesAt(document: unknown, steps: readonly PathStep[]): unknown[] {
-  let values = document === undefined ? [] : [document];
+  let values: unknown[] = document === undefined ? [] : [document];
   for (const step of steps) {
     const next: unknown[] = [];
     for (const value of values) {

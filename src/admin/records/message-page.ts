@@ -33,7 +33,6 @@ export interface PageQuery<Item> {
 export interface MessagePage<Item> {
   readonly items: Item[];
   readonly remaining: OffsetSpan[];
-  readonly scannedBytes: number;
 }
 
 interface Match<Item> {
@@ -84,7 +83,6 @@ class PageSearch<Item> {
   readonly #isNewest: boolean;
   readonly #cursors: Cursor<Item>[];
   readonly #items: Item[] = [];
-  #scannedBytes = 0;
 
   constructor(browser: RecordBrowser, query: PageQuery<Item>) {
     this.#browser = browser;
@@ -114,7 +112,7 @@ class PageSearch<Item> {
       return this.#isNewest ? { partition, start, end: next.offset + 1 } : { partition, start: next.offset, end };
     });
     const unfinished = remaining.filter(({ start, end }) => start < end);
-    return { items: this.#items, remaining: unfinished, scannedBytes: this.#scannedBytes };
+    return { items: this.#items, remaining: unfinished };
   }
 
   /** Moves matches to the page until it is full, or returns the partitions that must be read further first. */
@@ -168,13 +166,12 @@ class PageSearch<Item> {
         // One match more than a page is kept. It is never consumed, so it marks where the next page starts.
         if (matches.length > limit + 1) matches.shift();
       },
-      onConsumed: ({ partition, records }, offset) => {
+      onConsumed: ({ partition }, offset) => {
         const cursor = byPartition.get(partition);
         // Reading forwards, skipped batches after the window say nothing about the records that precede them.
         const isPastWindow = !isNewest && mayMatch !== undefined && offset > (windowEnds.get(partition) ?? 0);
         if (cursor !== undefined && !isPastWindow) cursor.frontier = Math.min(cursor.frontier, lowest);
         lowest = Number.POSITIVE_INFINITY;
-        this.#scannedBytes += records.length;
       },
     });
     for (const { partition, start, end } of windows) {

@@ -1,5 +1,5 @@
 /** Shows batches, index entries and producers as rows. They are parsed from the `name: value` pairs of Kafka's tool. */
-import { csvLine } from '../../console/show/csv.ts';
+import { csvLine } from '../../base/csv.ts';
 import type { Cell, Format } from '../../console/show/shown.ts';
 import { drawTable, type TableOptions } from '../../console/show/table.ts';
 import { yamlText } from '../../console/show/yaml.ts';

@@ -3,7 +3,7 @@
  * data stay distinguishable: null is null, empty is an empty string, and binary data is marked as Base64.
  */
 import { type JsonBytes, type RecordVisitor, recordData } from '../../admin/records/record-view.ts';
-import { csvLine } from '../show/csv.ts';
+import { csvLine } from '../../base/csv.ts';
 import type { Paint } from '../show/paint.ts';
 import type { Format } from '../show/shown.ts';
 import { drawTable } from '../show/table.ts';

@@ -4,13 +4,13 @@
  * spreadsheet exports and the output of `--output csv`, whose columns it identifies by the header row.
  */
 
+import { withoutFormulaGuard } from '../../base/csv.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type CsvRow, parseCsv } from '../files/csv-parser.ts';
 import { readText } from '../files/text-file.ts';
-import { withoutFormulaGuard } from '../show/csv.ts';
 
 export interface NewOffset extends TopicPartition {
   readonly group: string;

@@ -1,7 +1,7 @@
 /** Parsing CSV as programs and spreadsheets write it. */
 import { describe, expect, it } from 'vitest';
+import { csvLine } from '../../../src/base/csv.ts';
 import { parseCsv } from '../../../src/console/files/csv-parser.ts';
-import { csvLine } from '../../../src/console/show/csv.ts';
 
 const cells = (text: string, only?: ',') => parseCsv(text, only).map((row) => row.cells);
 

@@ -1,7 +1,8 @@
 /** Tables, CSV and YAML preserve missing values, empty strings and wide characters. */
 import { describe, expect, it } from 'vitest';
+import { csvLine, withoutFormulaGuard } from '../../../src/base/csv.ts';
 import { printable } from '../../../src/base/printable.ts';
-import { csvLine, csvText, withoutFormulaGuard } from '../../../src/console/show/csv.ts';
+import { csvText } from '../../../src/console/show/csv.ts';
 import { paints } from '../../../src/console/show/paint.ts';
 import type { Sheet } from '../../../src/console/show/shown.ts';
 import { drawTable } from '../../../src/console/show/table.ts';

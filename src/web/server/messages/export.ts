@@ -1,0 +1,109 @@
+/** Streams the committed messages of a topic as a download. The next part is read only when the client has taken the last. */
+import { decodedText } from '../../../admin/records/decode.ts';
+import { rangeOf } from '../../../admin/records/message-page.ts';
+import { type RecordView, recordData } from '../../../admin/records/record-view.ts';
+import { csvLine } from '../../../base/csv.ts';
+import type { Cluster } from '../cluster.ts';
+import { Slots } from './slots.ts';
+import { openTopic, type Selection, type TopicReader, withDeadline } from './topic-reader.ts';
+
+const EXPORTS = new Slots(4, 'exports');
+/** A part ends at this size or after this time, whichever comes first. */
+const PART_LENGTH = 4 << 20;
+const PART_MS = 2_000;
+
+type Encode = (record: RecordView, partition: number, topic: string) => string;
+
+const ndjson: Encode = (...record) => `${JSON.stringify(recordData(...record))}\n`;
+
+const csv: Encode = (record, partition, topic) => {
+  const { timestamp, headers } = recordData(record, partition, topic);
+  const [key = null, value = null] = (['key', 'value'] as const).map(
+    (part) => record[part] && decodedText(record[part], { topic, part, key: record.key }),
+  );
+  return csvLine([
+    partition,
+    record.offset,
+    timestamp,
+    key,
+    value,
+    headers.length > 0 ? JSON.stringify(headers) : null,
+  ]);
+};
+
+/** The byte order mark makes Excel read the CSV file as UTF-8. */
+const FORMATS = {
+  ndjson: { encode: ndjson, mediaType: 'application/x-ndjson', header: '' },
+  csv: {
+    encode: csv,
+    mediaType: 'text/csv; charset=utf-8',
+    header: '\ufeffpartition,offset,timestamp,key,value,headers\n',
+  },
+};
+
+async function* parts(cluster: Cluster, reader: TopicReader, topic: string, encode: Encode, signal: AbortSignal) {
+  const { browser, filter, spans } = reader;
+  const { clock } = cluster.client.runtime;
+  for (const { partition, start, end } of spans) {
+    for (let next = start; next < end; ) {
+      let text = '';
+      const untilMs = clock.monotonicMs() + PART_MS;
+      await withDeadline(cluster, signal, async (progress) => {
+        await browser.read(rangeOf([{ partition, start: next, end }], topic), {
+          progress,
+          accepts: filter?.matches,
+          acceptsBatch: filter?.batchCheck([topic]),
+          visit: (record) => {
+            text += encode(record, partition, topic);
+          },
+          onConsumed: (_, offset) => {
+            next = offset;
+            progress.stopped ||= text.length >= PART_LENGTH || clock.monotonicMs() > untilMs;
+          },
+        });
+        if (!progress.stopped) next = end;
+      });
+      if (text !== '') yield Buffer.from(text);
+    }
+  }
+}
+
+export async function exportMessages(
+  cluster: Cluster,
+  selection: Selection & { readonly format: keyof typeof FORMATS },
+  signal: AbortSignal,
+): Promise<Response> {
+  const { topic, format } = selection;
+  const { encode, mediaType, header } = FORMATS[format];
+  const release = EXPORTS.take(cluster);
+  const reader = await openTopic(cluster, selection, true).catch((error: unknown) => {
+    release();
+    throw error;
+  });
+  const ended = new AbortController();
+  const end = () => {
+    if (ended.signal.aborted) return;
+    ended.abort();
+    reader.browser.close();
+    release();
+  };
+  if (signal.aborted) end();
+  signal.addEventListener('abort', end);
+  const source = parts(cluster, reader, topic, encode, ended.signal);
+  const body = new ReadableStream<Uint8Array>({
+    start: (controller) => controller.enqueue(Buffer.from(header)),
+    pull: async (controller) => {
+      try {
+        const { value } = await source.next();
+        if (value !== undefined) return controller.enqueue(value);
+        controller.close();
+      } catch (error) {
+        if (!ended.signal.aborted) controller.error(error);
+      }
+      end();
+    },
+    cancel: end,
+  });
+  const disposition = `attachment; filename="${topic}.${format}"`;
+  return new Response(body, { headers: { 'content-type': mediaType, 'content-disposition': disposition } });
+}

@@ -1,0 +1,110 @@
+/** Reads one topic on behalf of a request. Every read ends when the client disconnects or the brokers stop responding. */
+import { RecordBrowser } from '../../../admin/records/browser.ts';
+import { compileFilter, type Filter } from '../../../admin/records/filter/filter.ts';
+import { type OffsetSpan, spansOf } from '../../../admin/records/message-page.ts';
+import { type Bound, parseBound } from '../../../admin/records/range.ts';
+import type { ScanProgress } from '../../../admin/records/scan.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { Slots } from './slots.ts';
+
+const READ_TIMEOUT_MS = 20_000;
+const SEARCHES = new Slots(8, 'searches');
+/** Reads stop at end offsets that are known in advance, so brokers never need to wait for records. */
+const SETTINGS = { fetchMaxWaitMs: 0, fetchMaxBytes: 8 << 20 };
+
+export interface Selection {
+  readonly topic: string;
+  readonly partition?: number | undefined;
+  readonly where?: string | undefined;
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+}
+
+export interface TopicReader {
+  readonly browser: RecordBrowser;
+  readonly filter: Filter | undefined;
+  /** The selected offsets that exist. */
+  readonly spans: readonly OffsetSpan[];
+}
+
+function boundOf(name: string, text: string | undefined, nowMs: number): Bound | undefined {
+  if (!text) return undefined;
+  const bound = parseBound(text.trim(), nowMs);
+  if (bound !== undefined) return bound;
+  throw new HttpError(
+    400,
+    `invalid '${name}': '${text}'`,
+    'use an offset (120), an age (10m) or a time (2026-01-31T12:00Z)',
+  );
+}
+
+/** The caller must close the reader's browser. */
+export async function openTopic(
+  { client }: Cluster,
+  selection: Selection,
+  readCommitted: boolean,
+): Promise<TopicReader> {
+  const { topic, partition, where } = selection;
+  const nowMs = client.runtime.clock.nowMs();
+  const filter = where?.trim() ? compileFilter(where, nowMs) : undefined;
+  const from = boundOf('from', selection.from, nowMs);
+  const to = boundOf('to', selection.to, nowMs) ?? { kind: 'latest' };
+  const browser = await RecordBrowser.open(client, {
+    topics: [topic],
+    partition,
+    settings: { ...SETTINGS, readCommitted },
+  });
+  try {
+    // A name that does not exist must not act as a pattern, because permissions were checked for the name.
+    if (browser.selection.hasPattern) throw new HttpError(404, `topic '${topic}' does not exist`);
+    return { browser, filter, spans: spansOf(await browser.plan({ from, to }), topic) };
+  } catch (error) {
+    browser.close();
+    throw error;
+  }
+}
+
+/** Runs `read`, and stops it through its argument after a timeout or when `signal` is aborted. */
+export async function withDeadline<Result>(
+  { client }: Cluster,
+  signal: AbortSignal,
+  read: (progress: ScanProgress) => Promise<Result>,
+): Promise<Result> {
+  const progress = { count: 0, stopped: signal.aborted };
+  let isInterrupted = signal.aborted;
+  const interrupt = () => {
+    isInterrupted = true;
+    progress.stopped = true;
+  };
+  const timer = client.runtime.timers.after(READ_TIMEOUT_MS, interrupt);
+  signal.addEventListener('abort', interrupt);
+  try {
+    const result = await read(progress);
+    if (!isInterrupted) return result;
+    const problem = `the messages could not be read within ${READ_TIMEOUT_MS / 1000} s`;
+    throw new HttpError(504, problem, 'check that every partition has a leader');
+  } finally {
+    timer.cancel();
+    signal.removeEventListener('abort', interrupt);
+  }
+}
+
+/** Opens a topic, runs one read and closes the topic. Like a consumer's default, it includes uncommitted records. */
+export async function readTopic<Result>(
+  { cluster, signal }: { readonly cluster: Cluster; readonly signal: AbortSignal },
+  selection: Selection,
+  read: (reader: TopicReader, progress: ScanProgress) => Promise<Result>,
+): Promise<Result> {
+  const release = SEARCHES.take(cluster);
+  let reader: TopicReader | undefined;
+  try {
+    return await withDeadline(cluster, signal, async (progress) => {
+      reader = await openTopic(cluster, selection, false);
+      return read(reader, progress);
+    });
+  } finally {
+    reader?.browser.close();
+    release();
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * Searching, following, exporting and producing messages. The server keeps no state between requests: a search returns
+ * after about a second with the offsets that remain, and the client continues or cancels it.
+ */
+import { z } from 'zod';
+import { findMessagePage, type OffsetSpan, offsetCount, rangeOf } from '../../../admin/records/message-page.ts';
+import { Producer } from '../../../client/producer/producer.ts';
+import { codecAt } from '../../../protocol/batch/batch.ts';
+import { CODEC } from '../../../protocol/compression/compression.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { exportMessages } from '../messages/export.ts';
+import { fullMessage, messageSchema, previewer, previewSchema } from '../messages/message.ts';
+import { openTopic, readTopic } from '../messages/topic-reader.ts';
+import { defineRoute } from '../route.ts';
+
+const SEARCH_BUDGET_MS = 1_000;
+const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000, maxRequestSize: 4 << 20 };
+
+const topic = z.string().regex(/^[\w.-]{1,249}$/, 'not a topic name');
+const index = z.int().min(0);
+const parameter = z.coerce.number().int().min(0);
+const where = z.string().optional().describe('A filter, as in kts grep --where');
+const bound = z.string().max(100).optional().describe('An offset, an age or a time, as in kts grep --from');
+const limit = z.int().min(1).max(500).default(50);
+const spanSchema = z.object({ partition: index, start: index, end: index });
+const positionSchema = z.object({ partition: index, offset: index });
+const bytesSchema = z.union([z.string(), z.object({ base64: z.base64() })]).nullable();
+const found = { messages: z.array(previewSchema), terms: z.array(z.string()).describe('The text to highlight') };
+
+function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]): OffsetSpan[] {
+  const byPartition = new Map(wanted.map((span) => [span.partition, span]));
+  return spans.flatMap(({ partition, start, end }) => {
+    const other = byPartition.get(partition);
+    const common = other && { partition, start: Math.max(start, other.start), end: Math.min(end, other.end) };
+    return common !== undefined && common.start < common.end ? [common] : [];
+  });
+}
+
+function bytesOf(data: z.output<typeof bytesSchema>): string | Buffer | null {
+  return data === null || typeof data === 'string' ? data : Buffer.from(data.base64, 'base64');
+}
+
+/** Returns the groups that have committed an offset in the partition, and whether that offset is past the message. */
+async function readersOf(cluster: Cluster, name: string, partition: number, offset: number) {
+  const groups = (await cluster.snapshot().catch(() => undefined))?.groups.values() ?? [];
+  return [...groups].flatMap(({ id, delay }) => {
+    const position = delay?.partitions.find((one) => one.topic === name && one.partition === partition);
+    return position === undefined ? [] : [{ group: id, hasConsumed: position.committed > offset }];
+  });
+}
+
+export const messageRoutes = [
+  defineRoute({
+    method: 'post',
+    path: '/clusters/:cluster/topics/:topic/messages/search',
+    summary: 'Find a page of messages; to continue, repeat the request with the returned `remaining`',
+    action: 'read-messages',
+    input: z.object({ topic }),
+    body: z.object({
+      where,
+      partition: index.optional(),
+      from: bound,
+      to: bound,
+      order: z.enum(['newest', 'oldest']).default('newest'),
+      limit,
+      remaining: z.array(spanSchema).optional(),
+    }),
+    output: z.object({ ...found, scanned: z.number(), remaining: z.array(spanSchema) }),
+    handle: ({ input, body, ...request }) =>
+      readTopic(request, { ...body, ...input }, async ({ browser, filter, spans: all }, progress) => {
+        const spans = intersect(all, body.remaining ?? all);
+        const toItem = previewer(input.topic, filter?.terms);
+        const query = { ...body, ...input, spans, filter, toItem, progress, budgetMs: SEARCH_BUDGET_MS };
+        const { items, remaining } = await findMessagePage(browser, query);
+        const scanned = offsetCount(spans) - offsetCount(remaining);
+        return { messages: items, terms: [...(filter?.terms ?? [])], scanned, remaining };
+      }),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/clusters/:cluster/topics/:topic/messages/tail',
+    summary: 'Get the newest messages after `positions`, and the number that did not fit; repeat it to follow a topic',
+    action: 'read-messages',
+    input: z.object({ topic }),
+    body: z.object({ where, partition: index.optional(), limit, positions: z.array(positionSchema).optional() }),
+    output: z.object({ ...found, skipped: z.number(), positions: z.array(positionSchema) }),
+    handle: ({ input, body, ...request }) =>
+      readTopic(request, { ...body, ...input }, async ({ browser, filter, spans: all }, progress) => {
+        const seen = new Map(body.positions?.map(({ partition, offset }) => [partition, offset]));
+        const unseen = all.map((span) => ({ ...span, start: seen.get(span.partition) ?? 0 }));
+        const toItem = previewer(input.topic, filter?.terms);
+        const query = { ...input, limit: body.limit, spans: intersect(all, unseen), filter, toItem, progress };
+        const page = await findMessagePage(browser, { ...query, order: 'newest', budgetMs: SEARCH_BUDGET_MS });
+        return {
+          messages: page.items,
+          terms: [...(filter?.terms ?? [])],
+          skipped: body.positions === undefined ? 0 : offsetCount(page.remaining),
+          positions: all.map(({ partition, end }) => ({ partition, offset: end })),
+        };
+      }),
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/topics/:topic/messages/export',
+    summary: 'Download all committed messages that match, as NDJSON for kts import or as CSV',
+    action: 'read-messages',
+    input: z.object({
+      topic,
+      where,
+      partition: parameter.optional(),
+      from: bound,
+      to: bound,
+      format: z.enum(['ndjson', 'csv']).default('ndjson'),
+    }),
+    output: z.string(),
+    mediaType: 'application/x-ndjson',
+    handle: ({ cluster, input, signal }) => exportMessages(cluster, input, signal),
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/topics/:topic/messages/:partition/:offset',
+    summary: 'Get a whole message, and the groups that have consumed it',
+    action: 'read-messages',
+    input: z.object({ topic, partition: parameter, offset: parameter }),
+    output: messageSchema.extend({
+      compression: z.string(),
+      groups: z.array(z.object({ group: z.string(), hasConsumed: z.boolean() })),
+    }),
+    handle: ({ input: { topic: name, partition, offset }, ...request }) =>
+      readTopic(request, { topic: name, partition }, async ({ browser, spans }, progress) => {
+        let codec = 0;
+        let message: z.output<typeof messageSchema> | undefined;
+        await browser.read(rangeOf(intersect(spans, [{ partition, start: offset, end: offset + 1 }]), name), {
+          progress,
+          acceptsBatch: (records, at) => {
+            if (message === undefined) codec = codecAt(records, at);
+            return true;
+          },
+          visit: (record) => {
+            message = fullMessage(record, partition, name);
+          },
+        });
+        if (message === undefined) {
+          const problem = `partition ${partition} of ${name} has no message at offset ${offset}`;
+          throw new HttpError(404, problem, 'it may have been deleted or compacted');
+        }
+        const compression = Object.entries(CODEC).find(([, id]) => id === codec)?.[0] ?? 'none';
+        return { ...message, compression, groups: await readersOf(request.cluster, name, partition, offset) };
+      }),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/clusters/:cluster/topics/:topic/messages',
+    summary: 'Produce a message to an existing topic',
+    action: 'produce',
+    input: z.object({ topic }),
+    body: z.object({
+      partition: index.optional(),
+      key: bytesSchema.default(null),
+      value: bytesSchema,
+      headers: z
+        .array(z.object({ key: z.string(), value: bytesSchema }))
+        .max(1_000)
+        .default([]),
+    }),
+    output: positionSchema,
+    handle: async ({ cluster, input, body }) => {
+      // Fails at once if the topic or the partition does not exist, instead of creating the topic or waiting for it.
+      (await openTopic(cluster, { ...input, partition: body.partition }, false)).browser.close();
+      const producer = new Producer(cluster.client, PRODUCER_SETTINGS);
+      try {
+        const headers = body.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }));
+        const record = {
+          ...input,
+          partition: body.partition,
+          key: bytesOf(body.key),
+          value: bytesOf(body.value),
+          headers,
+        };
+        const { partition, offset } = await producer.send(record);
+        cluster.invalidate();
+        return { partition, offset };
+      } finally {
+        await producer.close({ timeoutMs: 0 });
+      }
+    },
+  }),
+] as const;

@@ -1,0 +1,43 @@
+/** SQL over topics. */
+import { z } from 'zod';
+import { DEFAULT_QUERY_LIMITS, runQuery } from '../../../admin/records/sql/query.ts';
+import { parseStatement } from '../../../admin/records/sql/statement.ts';
+import { HttpError } from '../http-error.ts';
+import { Slots } from '../messages/slots.ts';
+import { defineRoute } from '../route.ts';
+
+const QUERIES = new Slots(2, 'queries');
+
+export const sqlRoutes = [
+  defineRoute({
+    method: 'post',
+    path: '/clusters/:cluster/sql',
+    summary: 'Run a SELECT statement; it requires the permission to read the messages of each topic',
+    action: 'view',
+    body: z.object({ query: z.string() }),
+    output: z.object({
+      columns: z.array(z.string()),
+      rows: z.array(z.array(z.union([z.string(), z.number()]).nullable())),
+      isTruncated: z.boolean(),
+      timeZone: z.string().describe('The time zone of the column date'),
+      topics: z.array(
+        z.object({
+          topic: z.string(),
+          scanned: z.number(),
+          total: z.number(),
+          stoppedBy: z.enum(['records', 'bytes', 'time']).nullable(),
+          missingPartitions: z.array(z.number()),
+        }),
+      ),
+    }),
+    handle: async ({ cluster, body, access, signal }) => {
+      const statement = parseStatement(body.query);
+      const denied = statement.tables.find((topic) => !access.can('read-messages', cluster.name, topic));
+      if (denied !== undefined)
+        throw new HttpError(403, `user '${access.user}' may not read the messages of '${denied}'`);
+      const release = QUERIES.take(cluster);
+      const result = await runQuery(cluster.client, statement, { ...DEFAULT_QUERY_LIMITS, signal }).finally(release);
+      return { ...result, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
+    },
+  }),
+] as const;
