@@ -5,6 +5,11 @@ export function defaultDataDirectory(env: NodeJS.ProcessEnv, home: string): stri
   return join(env['XDG_DATA_HOME'] || join(home, '.local', 'share'), 'kts', 'default');
 }
 
+/** The dashboard's history and alerts. */
+export function defaultDashboardFile(env: NodeJS.ProcessEnv, home: string): string {
+  return join(defaultDataDirectory(env, home), '..', 'dashboard.db');
+}
+
 export function logDirectory(env: NodeJS.ProcessEnv, home: string): string {
   return env['LOG_DIR'] || join(env['XDG_STATE_HOME'] || join(home, '.local', 'state'), 'kts', 'logs');
 }

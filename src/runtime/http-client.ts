@@ -24,6 +24,7 @@ export interface HttpTarget extends HttpRoute {
   readonly url: string;
   /** Covers the whole exchange, including redirects. */
   readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
 }
 
 export interface HttpForm extends HttpTarget {
@@ -71,14 +72,21 @@ export async function httpPost({ headers, fields, ...target }: HttpForm): Promis
   return exchange({ url: new URL(target.url), method: 'POST', headers: all, body }, target);
 }
 
-async function exchange(first: HttpRequest, target: HttpTarget): Promise<HttpResponse> {
-  const signal = AbortSignal.timeout(target.timeoutMs);
+/** Returns a redirect instead of following it, because a GET of the new address would look like a delivery. */
+export function httpPostJson(target: HttpTarget, json: string, headers: HttpForm['headers']): Promise<HttpResponse> {
+  const all = { 'content-type': 'application/json; charset=utf-8', ...USER_AGENT, ...headers };
+  return exchange({ url: new URL(target.url), method: 'POST', headers: all, body: json }, target, false);
+}
+
+async function exchange(first: HttpRequest, target: HttpTarget, follows = true): Promise<HttpResponse> {
+  const timeout = AbortSignal.timeout(target.timeoutMs);
+  const signal = target.signal === undefined ? timeout : AbortSignal.any([timeout, target.signal]);
   let request = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     const proxy = target.proxyFor?.(request.url);
     try {
       const response = await send(request, { tls: target.tls, proxy, signal });
-      if (!REDIRECTS.includes(response.statusCode) || response.headers.location === undefined) {
+      if (!follows || !REDIRECTS.includes(response.statusCode) || response.headers.location === undefined) {
         return await readResponse(response);
       }
       response.destroy();
@@ -86,7 +94,7 @@ async function exchange(first: HttpRequest, target: HttpTarget): Promise<HttpRes
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException;
       // An AggregateError, which Node throws for a host with several addresses, has a code but no message.
-      const reason = signal.aborted ? `no response within ${target.timeoutMs} ms` : message || code;
+      const reason = timeout.aborted ? `no response within ${target.timeoutMs} ms` : message || code;
       const route = proxy === undefined ? '' : ` (through proxy ${proxy.host}:${proxy.port})`;
       throw new Error(`${reason}${route}`, { cause: error });
     }

@@ -89,6 +89,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@hono/node-server': ['web'],
   '@hono/zod-openapi': ['web'],
   zod: ['web'],
+  nodemailer: ['runtime'],
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],

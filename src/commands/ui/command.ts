@@ -4,12 +4,16 @@ import { usageError } from '../../console/command-error.ts';
 import { checkProperties } from '../../console/connection/connect.ts';
 import { profileNamed, selectedProfile } from '../../console/connection/profiles.ts';
 import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../console/connection/target.ts';
+import { defaultDashboardFile } from '../../console/data-directory.ts';
+import { nodeProcesses } from '../../runtime/processes.ts';
 import type { ClusterOptions } from '../../web/server/cluster.ts';
 import { startDashboard } from '../../web/server/dashboard.ts';
+import type { StorageOptions } from '../../web/server/storage.ts';
 import { uiTable } from './options.ts';
 
 const DEFAULT_PORT = 8048;
 const DEFAULT_SERVERS = 'localhost:9092';
+const MAX_HISTORY_DAYS = 90;
 const MIN_TOKEN_LENGTH = 16;
 
 export default class Ui extends Command<void> {
@@ -31,6 +35,7 @@ export default class Ui extends Command<void> {
     const release = context.onStop(stopped.resolve);
     try {
       const dashboard = await startDashboard({
+        ...this.#storage(),
         runtime: context.runtime,
         clusters: await this.#clusters(),
         port,
@@ -46,6 +51,17 @@ export default class Ui extends Command<void> {
     } finally {
       release();
     }
+  }
+
+  #storage(): StorageOptions {
+    const historyDays = this.options.integer('history-days');
+    if (historyDays !== undefined && (historyDays < 1 || historyDays > MAX_HISTORY_DAYS)) {
+      throw usageError(`invalid --history-days ${historyDays}`, `use a number from 1 to ${MAX_HISTORY_DAYS}`);
+    }
+    const given = this.options.value('data-file');
+    if (given === '') throw usageError('--data-file must not be empty', 'give the path of a file');
+    const dataFile = given ?? defaultDashboardFile(this.context.env, nodeProcesses.homeDirectory);
+    return { historyDays, dataFile, isDataFileOptional: given === undefined };
   }
 
   async #clusters(): Promise<ClusterOptions[]> {

@@ -15,6 +15,13 @@ export const uiTable = tool({
     value('--public-url', 'URL', 'the address of the dashboard behind a reverse proxy, with any path prefix', {
       ktsOnly: true,
     }),
+    value('--data-file', 'FILE', 'the file for history and alerts (default: ~/.local/share/kts/dashboard.db)', {
+      ktsOnly: true,
+    }),
+    value('--history-days', 'DAYS', 'how long to keep the history of rates, sizes and lag (default: 15)', {
+      ktsOnly: true,
+      type: 'int32',
+    }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

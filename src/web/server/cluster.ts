@@ -34,6 +34,8 @@ export class Cluster {
   readonly client: ClusterClient;
   readonly coordinators: Coordinators;
   readonly history = new History();
+  /** Receives each snapshot, or undefined if a sample failed. */
+  onSample: ((snapshot: Snapshot | undefined) => void) | undefined;
   readonly #sampler: Sampler;
   #latest: Promise<Snapshot> | undefined;
   #pending: Promise<Snapshot> | undefined;
@@ -53,8 +55,9 @@ export class Cluster {
     this.#sampler = new Sampler(this.client);
   }
 
-  start(): void {
-    void this.#refresh();
+  /** Takes a sample unless one is in flight. Sampling then continues until `close()`. */
+  sampleNow(): void {
+    void (this.#pending ?? this.#refresh());
   }
 
   /** Returns a recent snapshot. Rejects if the latest attempt to take one failed. */
@@ -78,14 +81,16 @@ export class Cluster {
     const pending = this.#sampler.sample();
     this.#pending = pending;
     const settle = (snapshot?: Snapshot) => {
-      if (this.#pending !== pending || this.client.isClosed) return;
+      if (this.client.isClosed) return;
+      this.#timer?.cancel();
+      this.#timer = timers.after(IDLE_INTERVAL_MS, () => this.sampleNow(), { unref: true });
+      if (this.#pending !== pending) return;
       const pauseMs = (clock.monotonicMs() - startMs) * PAUSE_FACTOR;
       if (snapshot !== undefined) this.history.add(snapshot);
       this.#pending = undefined;
       this.#latest = pending;
       this.#freshUntilMs = clock.monotonicMs() + Math.min(Math.max(FRESH_MS, snapshot ? pauseMs : 0), MAX_FRESH_MS);
-      this.#timer?.cancel();
-      this.#timer = timers.after(IDLE_INTERVAL_MS, () => void (this.#pending ?? this.#refresh()), { unref: true });
+      this.onSample?.(snapshot);
     };
     pending.then(settle, () => settle());
     return pending;

@@ -5,8 +5,9 @@ import { serveHttp } from '../../runtime/http-server.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { createApp } from './app.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
+import { openStorage, type StorageOptions } from './storage.ts';
 
-export interface DashboardOptions {
+export interface DashboardOptions extends StorageOptions {
   readonly runtime: Runtime;
   readonly clusters: readonly ClusterOptions[];
   /** 0 picks a free port. */
@@ -50,12 +51,15 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   const needsToken = publicUrl !== undefined || options.clusters.some(({ settings }) => settings.security);
   const token = options.token ?? (needsToken ? Buffer.from(runtime.random.bytes(24)).toString('hex') : undefined);
   const clusters = new Map(options.clusters.map((cluster) => [cluster.name, new Cluster(runtime, cluster)]));
-  const app = createApp({ runtime, clusters, isReadOnly }, { publicUrl, token, log });
+  const storage = openStorage(runtime, options, log);
+  const app = createApp({ runtime, clusters, isReadOnly, storage }, { publicUrl, token, log });
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = await serveHttp({ host: '127.0.0.1', port: options.port }, listener).catch((error) => {
+    storage.close();
     throw listenError(error, options.port);
   });
-  for (const cluster of clusters.values()) cluster.start();
+  storage.start(clusters.values());
+  for (const cluster of clusters.values()) cluster.sampleNow();
   const base = publicUrl?.href.replace(/\/$/, '') ?? `http://localhost:${server.port}`;
   return {
     url: token === undefined ? base : `${base}/?token=${encodeURIComponent(token)}`,
@@ -63,6 +67,7 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     async close() {
       for (const cluster of clusters.values()) cluster.close();
       await server.close();
+      storage.close();
     },
   };
 }

@@ -6,6 +6,7 @@ import type { z } from 'zod';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Access, Action } from './access.ts';
 import type { Cluster } from './cluster.ts';
+import type { Storage } from './storage.ts';
 
 export type Method = 'get' | 'post' | 'put' | 'delete';
 
@@ -14,6 +15,7 @@ export interface Services {
   readonly runtime: Runtime;
   readonly clusters: ReadonlyMap<string, Cluster>;
   readonly isReadOnly: boolean;
+  readonly storage: Storage;
 }
 
 export interface RouteRequest<Path extends string, Input, Body> extends Services {

@@ -13,7 +13,7 @@ type RouteOf<M extends Method, Path> = Extract<AnyRoute, { method: M; path: Path
 type Input<M extends Method, Path> = {
   [Name in keyof NonNullable<RouteOf<M, Path>['input']>['shape']]?: Query[string];
 };
-export type Output<Path extends PathOf<M>, M extends Method = 'get'> = z.output<RouteOf<M, Path>['output']>;
+export type Output<Path extends AnyRoute['path'], M extends Method = 'get'> = z.output<RouteOf<M, Path>['output']>;
 
 const REFRESH_MS = 5_000;
 const MAX_CACHED_RESPONSES = 50;

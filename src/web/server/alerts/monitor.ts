@@ -1,0 +1,178 @@
+/**
+ * Evaluates the rules after each sample of a cluster. An alert is pending while its condition holds, fires after the
+ * rule's duration, and resolves only when a measurement shows that the condition has ended. A change of state and its
+ * notifications are stored in one transaction, so a restart neither repeats nor loses a notification.
+ */
+import type { Database } from '../database.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { Conditions, isBreached } from './conditions.ts';
+import type { Outbox } from './outbox.ts';
+import type { Measurement, RuleKind } from './rule-kinds.ts';
+import type { Rule } from './schemas.ts';
+import type { AlertStore, Silence } from './store.ts';
+
+/** Groups are missing from listings while their coordinator moves, so a subject counts as deleted only after this. */
+const MISSING_MS = 300_000;
+const MAX_ALERTS_PER_RULE = 1_000;
+const MAX_EVENTS = 5_000;
+
+interface Alert {
+  readonly subject: string;
+  readonly sinceMs: number;
+  readonly value: number;
+  /** The condition has held for the duration of the rule. */
+  readonly isDue?: boolean;
+  readonly isFiring: boolean;
+  readonly isNotified: boolean;
+  readonly missingSinceMs?: number | undefined;
+}
+
+type Change = Measurement & { readonly sinceMs: number };
+
+interface AlertEvent extends Measurement {
+  readonly id: number;
+  readonly atMs: number;
+  readonly status: 'firing' | 'resolved';
+  readonly ruleName: string;
+  readonly kind: RuleKind;
+}
+
+export function isSilenced(silences: readonly Silence[], ruleId: number, subject: string): boolean {
+  return silences.some((silence) => (silence.ruleId ?? ruleId) === ruleId && (silence.subject ?? subject) === subject);
+}
+
+export class Monitor {
+  readonly #database: Database;
+  readonly #store: AlertStore;
+  readonly #outbox: Outbox;
+  readonly #conditions = new Map<string, Conditions>();
+  /** By rule. Only firing alerts are stored: nothing shows that a pending condition held while the dashboard was down. */
+  readonly #alerts = new Map<number, readonly Alert[]>();
+
+  constructor(database: Database, store: AlertStore, outbox: Outbox) {
+    this.#database = database;
+    this.#store = store;
+    this.#outbox = outbox;
+  }
+
+  alertsOf(ruleId: number): readonly Alert[] {
+    const stored = () =>
+      this.#database
+        .all<Pick<Alert, 'subject' | 'value' | 'sinceMs'> & { isNotified: number }>(
+          'SELECT subject, value, since_ms AS sinceMs, is_notified AS isNotified FROM alert_firing WHERE rule = ?',
+          ruleId,
+        )
+        .map((row) => ({ ...row, isFiring: true, isNotified: row.isNotified === 1 }));
+    return this.#alerts.get(ruleId) ?? stored();
+  }
+
+  /** Drops a rule's alerts without a notification, because the rule no longer measures the same thing. */
+  forget(ruleId: number): void {
+    this.#database.run('DELETE FROM alert_firing WHERE rule = ?', ruleId);
+    this.#alerts.delete(ruleId);
+  }
+
+  events(cluster: string, limit: number): AlertEvent[] {
+    return this.#database.all(
+      `SELECT id, at_ms AS atMs, status, rule_name AS ruleName, kind, subject, value FROM alert_events
+       WHERE cluster = ? ORDER BY id DESC LIMIT ?`,
+      cluster,
+      limit,
+    );
+  }
+
+  /** `snapshot` is undefined if the cluster could not be reached. */
+  evaluate(cluster: string, snapshot: Snapshot | undefined, nowMs: number): void {
+    const rules = this.#store.rules(cluster).filter(({ isEnabled }) => isEnabled);
+    if (rules.length === 0) return;
+    const conditions = this.#conditions.get(cluster) ?? new Conditions();
+    this.#conditions.set(cluster, conditions);
+    conditions.update(snapshot);
+    const silences = this.#store.silences(cluster, nowMs);
+    for (const rule of rules) {
+      // The disks of an offline broker are missing from the snapshot, but they still exist.
+      const isComplete =
+        snapshot !== undefined && (rule.kind !== 'disk-usage' || snapshot.brokers.every(({ isOnline }) => isOnline));
+      const { alerts, resolved } = planAlerts(
+        rule,
+        this.alertsOf(rule.id),
+        conditions.measure(rule),
+        isComplete,
+        nowMs,
+      );
+      this.#alerts.set(
+        rule.id,
+        this.#database.transaction(() => this.#apply({ cluster, rule, silences, nowMs }, alerts, resolved)),
+      );
+    }
+  }
+
+  #apply(
+    { cluster, rule, silences, nowMs }: { cluster: string; rule: Rule; silences: readonly Silence[]; nowMs: number },
+    alerts: readonly Alert[],
+    resolved: readonly (Change & { readonly isNotified: boolean })[],
+  ): Alert[] {
+    const database = this.#database;
+    const record = (status: AlertEvent['status'], { subject, value }: Measurement) => {
+      const row = [cluster, nowMs, status, rule.name, rule.kind, subject, value];
+      const id = database.run('INSERT INTO alert_events VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)', ...row);
+      database.run('DELETE FROM alert_events WHERE id <= ?', id - MAX_EVENTS);
+    };
+    const notify = (status: AlertEvent['status'], changes: readonly Change[]) => {
+      if (changes.length === 0) return;
+      const { id, name, kind, threshold } = rule;
+      const listed = changes.map(({ subject, value, sinceMs }) => ({ subject, value, sinceMs }));
+      const notification = { status, atMs: nowMs, cluster, rule: { id, name, kind, threshold }, alerts: listed };
+      for (const channelId of rule.channelIds) this.#outbox.add(channelId, notification);
+    };
+    const announced: Alert[] = [];
+    const next = alerts.map((alert) => {
+      const { subject, value, sinceMs, isFiring, isNotified } = alert;
+      if (!isFiring && !alert.isDue) return alert;
+      const shouldNotify = !isNotified && rule.channelIds.length > 0 && !isSilenced(silences, rule.id, subject);
+      if (isFiring && !shouldNotify) return alert;
+      if (!isFiring) record('firing', alert);
+      if (shouldNotify) announced.push(alert);
+      const row = [rule.id, subject, value, sinceMs, Number(shouldNotify)];
+      database.run('INSERT OR REPLACE INTO alert_firing VALUES (?, ?, ?, ?, ?)', ...row);
+      return { ...alert, isFiring: true, isNotified: shouldNotify };
+    });
+    for (const change of resolved) {
+      record('resolved', change);
+      database.run('DELETE FROM alert_firing WHERE rule = ? AND subject = ?', rule.id, change.subject);
+    }
+    notify('firing', announced);
+    notify(
+      'resolved',
+      resolved.filter(({ isNotified }) => isNotified),
+    );
+    return next;
+  }
+}
+
+/** Returns the alerts that continue or begin, and the firing alerts that have ended. */
+function planAlerts(
+  rule: Rule,
+  previous: readonly Alert[],
+  values: ReadonlyMap<string, number | null>,
+  isComplete: boolean,
+  nowMs: number,
+): { alerts: Alert[]; resolved: (Change & { isNotified: boolean })[] } {
+  const alerts: Alert[] = [];
+  const resolved: (Change & { isNotified: boolean })[] = [];
+  const breached = (alert: Alert) => alerts.push({ ...alert, isDue: nowMs - alert.sinceMs >= rule.forSeconds * 1000 });
+  for (const alert of previous) {
+    const value = values.get(alert.subject);
+    const missingSinceMs = value === undefined && isComplete ? (alert.missingSinceMs ?? nowMs) : undefined;
+    if (value == null && nowMs - (missingSinceMs ?? nowMs) < MISSING_MS) alerts.push({ ...alert, missingSinceMs });
+    else if (value != null && isBreached(rule, value)) breached({ ...alert, value, missingSinceMs });
+    else if (alert.isFiring) resolved.push({ ...alert, value: value ?? null });
+  }
+  const known = new Set(previous.map(({ subject }) => subject));
+  for (const [subject, value] of values) {
+    if (value === null || !isBreached(rule, value) || known.has(subject)) continue;
+    if (alerts.length >= MAX_ALERTS_PER_RULE) break;
+    breached({ subject, value, sinceMs: nowMs, isFiring: false, isNotified: false });
+  }
+  return { alerts, resolved };
+}

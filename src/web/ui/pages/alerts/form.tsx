@@ -1,0 +1,88 @@
+/** The dialog, the request state and the row actions that rules, silences and channels share. */
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { ApiError } from '../../api.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Note } from '../../components/layout.tsx';
+import { errorText } from '../../components/loaded.tsx';
+import type { Column } from '../../components/table.tsx';
+import { useSession } from '../../session.ts';
+import { text } from './strings.ts';
+
+/** Runs a request, and renders its error in `failure`. */
+export function useRequest() {
+  const [{ isBusy = false, error }, setState] = useState<{ isBusy?: boolean; error?: ApiError }>({});
+  const run = (request: () => Promise<unknown>) => {
+    setState({ isBusy: true });
+    request().then(
+      () => setState({}),
+      (reason) => setState({ error: reason }),
+    );
+  };
+  const failure = error && (
+    <div role="alert">
+      <Note tone="bad">{errorText(error)}</Note>
+    </div>
+  );
+  return { isBusy, run, failure };
+}
+
+interface FormProps {
+  readonly title: string;
+  readonly action?: string;
+  readonly submit: (field: (name: string) => string, form: FormData) => Promise<unknown>;
+  /** Called after saving, and after cancelling. */
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+export function FormDialog({ title, action = text.save, submit, onClose, children }: FormProps) {
+  const { isBusy, run, failure } = useRequest();
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget as HTMLFormElement);
+    run(() => submit((name) => String(form.get(name) ?? ''), form).then(onClose));
+  };
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <form class="card-body alert-form" onSubmit={onSubmit}>
+        {children}
+        {failure}
+        <div class="row">
+          <span class="grow" />
+          <button type="button" class="button" onClick={onClose}>
+            {text.cancel}
+          </button>
+          <button type="submit" class={action === text.delete ? 'button danger' : 'button primary'} disabled={isBusy}>
+            {action}
+          </button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}
+
+export function DeleteDialog({ name, ...props }: Pick<FormProps, 'submit' | 'onClose'> & { name: string }) {
+  return (
+    <FormDialog title={text.delete} action={text.delete} {...props}>
+      <p class="alert-text">{text.confirmDelete(name)}</p>
+    </FormDialog>
+  );
+}
+
+/** Returns the column of buttons, or no column if the dashboard is read-only. */
+export function useActionColumn<Row>(
+  actions: Readonly<Record<string, (row: Row) => void>>,
+  isBusy = false,
+): Column<Row>[] {
+  const cell = (row: Row) => (
+    <div class="alert-actions">
+      {Object.entries(actions).map(([label, act]) => (
+        <button key={label} type="button" class="link" disabled={isBusy} onClick={() => act(row)}>
+          {label}
+        </button>
+      ))}
+    </div>
+  );
+  return useSession().isReadOnly ? [] : [{ label: text.actions, isNumeric: true, cell }];
+}

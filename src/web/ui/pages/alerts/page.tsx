@@ -1,0 +1,71 @@
+/** The alerts page, with tabs for the active alerts, the rules and the channels. */
+import './alerts.css';
+import { useState } from 'preact/hooks';
+import { useData } from '../../api.ts';
+import { Note, PageHeader, Tabs, Tag } from '../../components/layout.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { currentQuery, href, navigate } from '../../router.ts';
+import { useSession } from '../../session.ts';
+import { ActiveTab, SilenceDialog } from './active.tsx';
+import { ChannelDialog, ChannelsTab } from './channels.tsx';
+import { RuleDialog, RulesTab } from './rules.tsx';
+import { text } from './strings.ts';
+
+const TABS = { active: ActiveTab, rules: RulesTab, channels: ChannelsTab };
+const TAB_NAMES = Object.keys(TABS) as (keyof typeof TABS)[];
+
+export function AlertsPage() {
+  const resource = useData('/clusters/:cluster/alerts');
+  const channelResource = useData('/alert-channels');
+  const channels = channelResource.data?.channels ?? [];
+  const [dialog, setDialog] = useState<'rule' | 'channel' | 'silence'>();
+  const tab = TAB_NAMES.find((name) => name === currentQuery()['tab']) ?? 'active';
+  const Tab = TABS[tab];
+  const { firing = 0, rules = [] } = resource.data ?? {};
+  const reload = () => {
+    resource.reload();
+    channelResource.reload();
+  };
+  const close = () => {
+    setDialog(undefined);
+    reload();
+  };
+  const create = () => {
+    if (tab === 'active') navigate(href(['alerts'], { tab: 'rules' }));
+    setDialog(tab === 'channels' ? 'channel' : 'rule');
+  };
+  const status = firing > 0 ? <Tag tone="bad">{text.firingCount(firing)}</Tag> : <Tag tone="ok">{text.noneFiring}</Tag>;
+  return (
+    <>
+      <PageHeader title={text.alerts} status={rules.length > 0 && status}>
+        {!useSession().isReadOnly && (
+          <>
+            {tab === 'active' && rules.length > 0 && (
+              <button type="button" class="button" onClick={() => setDialog('silence')}>
+                {text.silenceAll}
+              </button>
+            )}
+            <button type="button" class="button primary" onClick={create}>
+              {tab === 'channels' ? text.newChannel : text.newRule}
+            </button>
+          </>
+        )}
+      </PageHeader>
+      <Tabs
+        label={text.alerts}
+        tabs={TAB_NAMES.map((name) => ({
+          label: text.tabs[name],
+          href: href(['alerts'], { tab: name }),
+          isCurrent: name === tab,
+        }))}
+      />
+      {resource.data?.isPersistent === false && <Note tone="warn">{text.notSaved}</Note>}
+      <Loaded resource={resource}>
+        {(data) => channelResource.data && <Tab data={data} channels={channels} reload={reload} />}
+      </Loaded>
+      {dialog === 'rule' && <RuleDialog channels={channels} onClose={close} />}
+      {dialog === 'channel' && <ChannelDialog onClose={close} />}
+      {dialog === 'silence' && <SilenceDialog onClose={close} />}
+    </>
+  );
+}

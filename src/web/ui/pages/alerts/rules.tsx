@@ -1,0 +1,210 @@
+/** The list of alert rules, and the dialog that edits one. */
+import { useState } from 'preact/hooks';
+import { describeThreshold, RULE_KINDS, type RuleKind } from '../../../server/alerts/rule-kinds.ts';
+import { type Output, send } from '../../api.ts';
+import { Field } from '../../components/dialog.tsx';
+import { Card, EmptyState, Tag } from '../../components/layout.tsx';
+import { Table } from '../../components/table.tsx';
+import { formatDuration } from '../../format.ts';
+import { language } from '../../language.ts';
+import { useSession } from '../../session.ts';
+import { DeleteDialog, FormDialog, useActionColumn, useRequest } from './form.tsx';
+import { text } from './strings.ts';
+
+export interface TabProps {
+  readonly data: Output<'/clusters/:cluster/alerts'>;
+  readonly channels: Output<'/alert-channels'>['channels'];
+  readonly reload: () => void;
+}
+
+type Rule = TabProps['data']['rules'][number];
+
+const RECOMMENDED_FOR_SECONDS: Readonly<Partial<Record<RuleKind, number>>> = {
+  'broker-down': 60,
+  'controller-missing': 60,
+  'offline-partitions': 60,
+  'under-replicated': 300,
+  'disk-usage': 300,
+  'lag-seconds': 300,
+};
+
+export function RuleDialog({
+  rule,
+  channels,
+  onClose,
+}: Pick<TabProps, 'channels'> & { rule?: Rule; onClose: () => void }) {
+  const [kind, setKind] = useState<RuleKind>(rule?.kind ?? 'lag-seconds');
+  const { selects, defaultThreshold, [language]: wording } = RULE_KINDS[kind];
+  const submit = (field: (name: string) => string, form: FormData) => {
+    const body = {
+      kind,
+      name: field('name').trim() || wording.label,
+      pattern: field('pattern'),
+      threshold: Number(field('threshold')),
+      forSeconds: Number(field('forSeconds')),
+      channelIds: form.getAll('channel').map(Number),
+      isEnabled: form.has('isEnabled'),
+    };
+    if (rule === undefined) return send('post', '/clusters/:cluster/alerts/rules', {}, body);
+    return send('put', '/clusters/:cluster/alerts/rules/:id', { id: rule.id }, body);
+  };
+  return (
+    <FormDialog title={rule ? text.editRule : text.newRule} submit={submit} onClose={onClose}>
+      <Field label={text.condition}>
+        <select class="field" value={kind} onChange={(event) => setKind(event.currentTarget.value as RuleKind)}>
+          {Object.entries(RULE_KINDS).map(([value, { [language]: words }]) => (
+            <option key={value} value={value}>
+              {words.label}
+            </option>
+          ))}
+        </select>
+      </Field>
+      {selects && (
+        <Field label={text.selects[selects]} hint={text.patternHint}>
+          <input
+            class="field"
+            name="pattern"
+            maxLength={255}
+            defaultValue={rule?.pattern ?? ''}
+            placeholder={text.all[selects]}
+          />
+        </Field>
+      )}
+      <div class="alert-fields">
+        {wording.unit && (
+          <Field key={kind} label={(kind === 'rate-below' ? text.below : text.above)(wording.unit)}>
+            <input
+              class="field"
+              name="threshold"
+              type="number"
+              min={0}
+              step="any"
+              required
+              defaultValue={String(kind === rule?.kind ? rule.threshold : defaultThreshold)}
+            />
+          </Field>
+        )}
+        <Field label={text.forSeconds}>
+          <input
+            class="field"
+            name="forSeconds"
+            type="number"
+            min={0}
+            max={86_400}
+            required
+            defaultValue={String(rule?.forSeconds ?? 60)}
+          />
+        </Field>
+      </div>
+      <fieldset>
+        <legend>{text.notify}</legend>
+        {channels.length === 0 && <span class="dim">{text.noChannelsHint}</span>}
+        {channels.map(({ id, settings }) => (
+          <label key={id} class="check">
+            <input type="checkbox" name="channel" value={id} defaultChecked={rule?.channelIds.includes(id) ?? true} />
+            {settings.name}
+          </label>
+        ))}
+      </fieldset>
+      <Field label={text.name}>
+        <input class="field" name="name" maxLength={80} defaultValue={rule?.name ?? ''} placeholder={wording.label} />
+      </Field>
+      <label class="check">
+        <input type="checkbox" name="isEnabled" defaultChecked={rule?.isEnabled ?? true} />
+        {text.enabled}
+      </label>
+    </FormDialog>
+  );
+}
+
+export function NoRules({ channels, reload }: TabProps) {
+  const { isBusy, run, failure } = useRequest();
+  const addRecommended = async () => {
+    const channelIds = channels.slice(0, 20).map(({ id }) => id);
+    for (const [kind, forSeconds] of Object.entries(RECOMMENDED_FOR_SECONDS) as [RuleKind, number][]) {
+      const { defaultThreshold: threshold = 0, [language]: wording } = RULE_KINDS[kind];
+      await send(
+        'post',
+        '/clusters/:cluster/alerts/rules',
+        {},
+        { name: wording.label, kind, threshold, forSeconds, channelIds },
+      );
+    }
+    reload();
+  };
+  return (
+    <Card>
+      <EmptyState title={text.noRules}>
+        <p>{text.noRulesHint}</p>
+        {!useSession().isReadOnly && (
+          <button type="button" class="button" disabled={isBusy} onClick={() => run(addRecommended)}>
+            {text.addRecommended}
+          </button>
+        )}
+        {failure}
+      </EmptyState>
+    </Card>
+  );
+}
+
+function RuleState({ rule, alerts }: { rule: Rule; alerts: TabProps['data']['alerts'] }) {
+  const own = alerts.filter(({ ruleId }) => ruleId === rule.id);
+  if (!rule.isEnabled) return <Tag>{text.states.off}</Tag>;
+  if (own.some(({ isFiring }) => isFiring)) return <Tag tone="bad">{text.states.firing}</Tag>;
+  return own.length > 0 ? <Tag tone="warn">{text.states.pending}</Tag> : <Tag tone="ok">{text.states.ok}</Tag>;
+}
+
+export function RulesTab(props: TabProps) {
+  const { data, channels, reload } = props;
+  const [edited, setEdited] = useState<Rule>();
+  const [deleted, setDeleted] = useState<Rule>();
+  const actions = useActionColumn<Rule>({ [text.edit]: setEdited, [text.delete]: setDeleted });
+  const close = () => {
+    setEdited(undefined);
+    setDeleted(undefined);
+    reload();
+  };
+  const notified = ({ channelIds }: Rule) =>
+    channels.flatMap(({ id, settings }) => (channelIds.includes(id) ? [settings.name] : [])).join(', ');
+  if (data.rules.length === 0) return <NoRules {...props} />;
+  return (
+    <Card>
+      <Table
+        label={text.tabs.rules}
+        rows={data.rules}
+        rowKey={({ id }) => id}
+        columns={[
+          { label: text.state, cell: (rule) => <RuleState rule={rule} alerts={data.alerts} /> },
+          { label: text.name, cell: ({ name }) => <b class="alert-text">{name}</b> },
+          {
+            label: text.condition,
+            isOptional: true,
+            cell: ({ kind, threshold }) =>
+              `${RULE_KINDS[kind][language].label} ${describeThreshold(kind, threshold, language)}`,
+          },
+          {
+            label: text.appliesTo,
+            isOptional: true,
+            cell: ({ kind, pattern }) =>
+              pattern ? <code>{pattern}</code> : text.all[RULE_KINDS[kind].selects ?? 'cluster'],
+          },
+          { label: text.holdsFor, isOptional: true, cell: ({ forSeconds }) => formatDuration(forSeconds * 1000) },
+          {
+            label: text.notify,
+            isOptional: true,
+            cell: (rule) => notified(rule) || <span class="dim">{text.pageOnly}</span>,
+          },
+          ...actions,
+        ]}
+      />
+      {edited && <RuleDialog rule={edited} channels={channels} onClose={close} />}
+      {deleted && (
+        <DeleteDialog
+          name={deleted.name}
+          submit={() => send('delete', '/clusters/:cluster/alerts/rules/:id', { id: deleted.id })}
+          onClose={close}
+        />
+      )}
+    </Card>
+  );
+}
