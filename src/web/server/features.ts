@@ -2,12 +2,23 @@
 
 import { alertChannelRoutes } from './routes/alert-channels.ts';
 import { alertRoutes } from './routes/alerts.ts';
+import { configRoutes } from './routes/configs.ts';
+import { groupRoutes } from './routes/groups.ts';
 import { messageRoutes } from './routes/messages.ts';
+import { nodeRoutes } from './routes/nodes.ts';
+import { overviewRoutes } from './routes/overview.ts';
 import { sessionRoutes } from './routes/session.ts';
 import { sqlRoutes } from './routes/sql.ts';
+import { topicRoutes } from './routes/topics.ts';
+import { transactionRoutes } from './routes/transactions.ts';
 
 export const ROUTES = [
-  // Cluster state
+  ...configRoutes,
+  ...groupRoutes,
+  ...nodeRoutes,
+  ...overviewRoutes,
+  ...topicRoutes,
+  ...transactionRoutes,
   ...sessionRoutes,
   // Messages
   ...messageRoutes,

@@ -12,6 +12,8 @@ const GAP_MS = 75_000;
 
 export interface HistoryPoint {
   readonly atMs: number;
+  /** The produce rate of all topics that are not internal. */
+  readonly messagesPerSecond: number;
   readonly topics: ReadonlyMap<string, { readonly messages: number; readonly bytes: number }>;
   readonly groups: ReadonlyMap<string, { readonly lag: number; readonly behindMs: number }>;
   /** The value of a topic or group that is not listed: 0, or null if the list was cut off. */
@@ -40,6 +42,7 @@ export class History {
     this.#points = this.#points.filter((point) => point.atMs > atMs - RETENTION_MS);
     this.#points.push({
       atMs,
+      messagesPerSecond: busy.reduce((sum, [, { messages }]) => sum + messages, 0),
       topics: new Map(busy.slice(0, MAX_SERIES)),
       groups: new Map(behind.slice(0, MAX_SERIES)),
       otherTopics: busy.length > MAX_SERIES ? null : 0,

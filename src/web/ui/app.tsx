@@ -1,6 +1,7 @@
 /** The entry point of the browser code: loads the session, and shows the page that the URL names. */
 import './styles/base.css';
 import './styles/components.css';
+import './styles/pages.css';
 import { render } from 'preact';
 import { useData } from './api.ts';
 import { Card, EmptyState, PageHeader } from './components/layout.tsx';

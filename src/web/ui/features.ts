@@ -2,6 +2,16 @@
 import type { ComponentType } from 'preact';
 import { AlertsPage } from './pages/alerts/page.tsx';
 import { text as alertText } from './pages/alerts/strings.ts';
+import { BrokerPage, BrokersPage } from './pages/brokers.tsx';
+import { FlowPage } from './pages/flow.tsx';
+import { GroupPage } from './pages/group.tsx';
+import { GroupsPage } from './pages/groups.tsx';
+import { OverviewPage, WallPage } from './pages/overview.tsx';
+import { QuorumPage } from './pages/quorum.tsx';
+import { TopicPage } from './pages/topic.tsx';
+import { TopicsPage } from './pages/topics.tsx';
+import { TransactionsPage } from './pages/transactions.tsx';
+import { common } from './strings.ts';
 
 export interface Page {
   /** The path below `/clusters/NAME`. `:name` matches one segment, which the component receives as `name`. */
@@ -11,5 +21,17 @@ export interface Page {
 }
 
 export const PAGES: readonly Page[] = [
+  { path: '', component: OverviewPage, navigation: { label: common.overview, section: 'explore' } },
+  { path: 'tv', component: WallPage },
+  { path: 'topics', component: TopicsPage, navigation: { label: common.topics, section: 'explore' } },
+  { path: 'topics/:name', component: TopicPage },
+  { path: 'groups', component: GroupsPage, navigation: { label: common.groups, section: 'explore' } },
+  { path: 'groups/:name', component: GroupPage },
+  { path: 'flow', component: FlowPage, navigation: { label: common.map, section: 'explore' } },
+  { path: 'brokers', component: BrokersPage, navigation: { label: common.brokers, section: 'operate' } },
+  { path: 'brokers/:name', component: BrokerPage },
+  { path: 'quorum', component: QuorumPage, navigation: { label: common.quorum, section: 'operate' } },
+  { path: 'transactions', component: TransactionsPage, navigation: { label: common.transactions, section: 'operate' } },
+
   { path: 'alerts', component: AlertsPage, navigation: { label: alertText.alerts, section: 'operate' } },
 ];

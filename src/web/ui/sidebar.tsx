@@ -1,8 +1,11 @@
 /** The sidebar: the cluster, the navigation, and the language and theme switches. On a phone it is a menu. */
 import { useEffect, useState } from 'preact/hooks';
+import { useData } from './api.ts';
 import { Tag } from './components/layout.tsx';
 import { PAGES } from './features.ts';
+import { formatCount } from './format.ts';
 import { switchLanguage } from './language.ts';
+import { Palette } from './palette.tsx';
 import { currentCluster, href, navigate } from './router.ts';
 import { useSession } from './session.ts';
 import { common } from './strings.ts';
@@ -26,10 +29,12 @@ function ClusterPicker({ section }: { section: string }) {
 }
 
 function Navigation({ section }: { section: string }) {
+  const counts: Record<string, number> = useData('/clusters/:cluster/search').data?.counts ?? {};
   const links = (group: string) =>
     PAGES.filter(({ navigation }) => navigation?.section === group).map(({ path, navigation }) => (
       <a key={path} href={href(path ? [path] : [])} aria-current={path === section ? 'page' : undefined}>
         {navigation?.label}
+        {path in counts && <small class="dim">{formatCount(counts[path])}</small>}
       </a>
     ));
   return (
@@ -59,7 +64,8 @@ export function Sidebar({ section }: { section: string }) {
         </button>
       </div>
       <ClusterPicker section={section} />
-      <Navigation section={section} />
+      <Palette />
+      <Navigation key={currentCluster()} section={section} />
       <div class="preferences">
         <button type="button" class="link dim" onClick={switchLanguage}>
           {common.otherLanguage}

@@ -1,0 +1,112 @@
+/** A time series chart and a sparkline. Missing samples are drawn as gaps. */
+import 'uplot/dist/uPlot.min.css';
+import { useEffect, useRef } from 'preact/hooks';
+import Plot from 'uplot';
+import { locale } from '../language.ts';
+import { text } from '../pages/strings.ts';
+import { Card } from './layout.tsx';
+
+const COLORS = ['--accent', '--series-2', '--series-3'];
+
+interface ChartProps {
+  readonly title: string;
+  /** All series have the same times. */
+  readonly series: readonly { label: string; points: readonly [number, number | null][] }[];
+  readonly format: (value: number | null) => string;
+  /** The smallest top of the axis, which keeps noise from filling the chart. */
+  readonly minTop?: number;
+}
+
+function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: ChartProps): Plot.Options {
+  const style = getComputedStyle(element);
+  const color = (token: string) => () => style.getPropertyValue(token);
+  const axis = { stroke: color('--dim'), font: `11px ${style.fontFamily}`, ticks: { show: false } };
+  const time = (ms: number, withSeconds: boolean) =>
+    new Date(ms).toLocaleTimeString(locale, { hourCycle: 'h23', timeStyle: withSeconds ? 'medium' : 'short' });
+  return {
+    width: element.clientWidth,
+    height: element.clientHeight,
+    ms: 1,
+    padding: [10, 26, 0, 0],
+    legend: { show: false },
+    cursor: { show: false },
+    scales: { y: { range: (_, __, max) => [0, Math.max(minTop, max * 1.15)] } },
+    axes: [
+      {
+        ...axis,
+        size: 28,
+        space: 100,
+        grid: { show: false },
+        values: (_, ticks, __, ___, step) => ticks.map((ms) => time(ms, step < 60_000)),
+      },
+      {
+        ...axis,
+        size: 76,
+        space: 36,
+        grid: { stroke: color('--line'), width: 1 },
+        values: (_, ticks) => ticks.map(format),
+      },
+    ],
+    series: [
+      {},
+      ...series.map((_, index) => {
+        const stroke = color(COLORS[index] as string);
+        return { stroke, fill: () => `${stroke()}16`, width: 1.6, points: { show: false } };
+      }),
+    ],
+  };
+}
+
+function Canvas(props: ChartProps) {
+  const element = useRef<HTMLDivElement>(null);
+  const plot = useRef<Plot>(null);
+  const { series } = props;
+  useEffect(() => {
+    const target = element.current as HTMLElement;
+    const created = new Plot(plotOptions(target, props), [[]], target);
+    const resizes = new ResizeObserver(() =>
+      created.setSize({ width: target.clientWidth, height: target.clientHeight }),
+    );
+    const redraw = () => created.redraw();
+    plot.current = created;
+    resizes.observe(target);
+    addEventListener('themechange', redraw);
+    return () => {
+      removeEventListener('themechange', redraw);
+      resizes.disconnect();
+      created.destroy();
+    };
+  }, [series.length]);
+  useEffect(() => {
+    const times = series[0]?.points.map(([ms]) => ms) ?? [];
+    plot.current?.setData([times, ...series.map(({ points }) => points.map(([, value]) => value))]);
+  }, [series]);
+  return <div ref={element} class="chart" role="img" aria-label={props.title} />;
+}
+
+export function Chart(props: ChartProps) {
+  const legend = props.series.map(({ label, points }, index) => (
+    <span key={label} class="legend">
+      <i style={{ background: `var(${COLORS[index]})` }} /> {label} <b>{props.format(points.at(-1)?.[1] ?? null)}</b>
+    </span>
+  ));
+  const hasLine = (props.series[0]?.points.length ?? 0) > 1;
+  return (
+    <Card title={props.title} actions={legend}>
+      {hasLine ? <Canvas {...props} /> : <div class="chart empty">{text.collecting}</div>}
+    </Card>
+  );
+}
+
+export function Sparkline({ values }: { values: readonly (number | null)[] }) {
+  const top = Math.max(1, ...values.map((value) => value ?? 0));
+  const steps = values.map((value, index) => {
+    const point = `${1 + (index * 82) / Math.max(1, values.length - 1)} ${18 - ((value ?? 0) / top) * 16}`;
+    return value === null ? '' : `${values[index - 1] == null ? 'M' : 'L'}${point}`;
+  });
+  return (
+    <svg class="sparkline" width="84" height="20" aria-hidden="true">
+      <path d={steps.join('')} />
+    </svg>
+  );
+}

@@ -1,0 +1,125 @@
+/** The list of brokers, and the page of one broker with its log directories and configs. */
+import { type Output, useData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { Table } from '../components/table.tsx';
+import { formatBytes, formatCount } from '../format.ts';
+import { href } from '../router.ts';
+import { common } from '../strings.ts';
+import { ConfigTable } from './configs.tsx';
+import { Bar, LinkTo } from './status.tsx';
+import { text } from './strings.ts';
+
+type Broker = Output<'/clusters/:cluster/brokers'>[number];
+
+export const DISK_WARNING = 0.9;
+
+export function formatShare(share: number | null): string {
+  return share === null ? formatCount(null) : `${Math.round(share * 100)} %`;
+}
+
+function Role({ isOnline, role }: Broker) {
+  if (!isOnline) return <Tag tone="bad">{text.offline}</Tag>;
+  return <Tag tone={role === 'leader' ? 'ok' : 'plain'}>{role === null ? text.online : text.roles[role]}</Tag>;
+}
+
+export function BrokerTable({ brokers }: { brokers: readonly Broker[] }) {
+  return (
+    <Table
+      label={common.brokers}
+      rows={brokers}
+      rowKey={({ id }) => id}
+      columns={[
+        { label: text.broker, cell: ({ id }) => <LinkTo kind="brokers" name={id} /> },
+        {
+          label: text.address,
+          cell: ({ address, rack }) => (
+            <>
+              <code>{address}</code> {rack && <Tag>{rack}</Tag>}
+            </>
+          ),
+        },
+        { label: text.status, cell: (broker) => <Role {...broker} /> },
+        { label: text.leaders, cell: ({ leaders }) => formatCount(leaders), isNumeric: true, isOptional: true },
+        { label: text.replicas, cell: ({ replicas }) => formatCount(replicas), isNumeric: true, isOptional: true },
+        { label: text.stored, cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumeric: true, isOptional: true },
+        {
+          label: text.diskUsed,
+          cell: ({ diskUsed }) => (
+            <>
+              {diskUsed !== null && <Bar kind="meter" share={diskUsed} />} {formatShare(diskUsed)}
+            </>
+          ),
+          isNumeric: true,
+          isOptional: true,
+        },
+      ]}
+    />
+  );
+}
+
+export function BrokersPage() {
+  const resource = useData('/clusters/:cluster/brokers');
+  const all = resource.data ?? [];
+  const online = all.filter(({ isOnline }) => isOnline).length;
+  const status = <Tag tone={online < all.length ? 'bad' : 'ok'}>{`${online} ${text.ofOnline(all.length)}`}</Tag>;
+  return (
+    <>
+      <PageHeader title={common.brokers} status={resource.data && !resource.error && status} />
+      <Loaded resource={resource}>
+        {(brokers) => (
+          <Card>
+            <BrokerTable brokers={brokers} />
+            <CommandLine args={['cluster', 'list-endpoints']} />
+          </Card>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export function BrokerPage({ name }: { name: string }) {
+  const broker = useData('/clusters/:cluster/brokers').data?.find(({ id }) => String(id) === name);
+  const configs = useData('/clusters/:cluster/brokers/:broker/configs', { broker: name }, { refreshMs: 15_000 });
+  return (
+    <>
+      <PageHeader
+        title={name}
+        parent={{ label: common.brokers, href: href(['brokers']) }}
+        status={broker && <Role {...broker} />}
+      >
+        <code class="dim">{broker?.address}</code>
+      </PageHeader>
+      <Stats>
+        <Stat label={text.leaders} value={formatCount(broker?.leaders)} />
+        <Stat label={text.replicas} value={formatCount(broker?.replicas)} />
+        <Stat label={text.stored} value={formatBytes(broker?.sizeBytes)} />
+        <Stat label={text.diskUsed} value={formatShare(broker?.diskUsed ?? null)} />
+      </Stats>
+      {broker && broker.directories.length > 0 && (
+        <Card title={text.directories}>
+          <Table
+            label={text.directories}
+            rows={broker.directories}
+            rowKey={({ path }) => path}
+            columns={[
+              { label: text.path, cell: ({ path }) => <code class="wrap">{path}</code> },
+              {
+                label: text.status,
+                cell: ({ isOffline }) => (
+                  <Tag tone={isOffline ? 'bad' : 'ok'}>{isOffline ? text.offline : text.online}</Tag>
+                ),
+              },
+              { label: text.replicas, cell: ({ replicas }) => formatCount(replicas), isNumeric: true },
+              { label: text.size, cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumeric: true },
+              { label: text.free, cell: ({ usableBytes }) => formatBytes(usableBytes), isNumeric: true },
+            ]}
+          />
+          <CommandLine args={['log-dirs', '--describe', '--broker-list', name]} />
+        </Card>
+      )}
+      <ConfigTable resource={configs} entityType="brokers" name={name} />
+    </>
+  );
+}

@@ -1,0 +1,63 @@
+/** The table of a topic's or a broker's configs. */
+import type { Output, Resource } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { SearchBox, Table } from '../components/table.tsx';
+import { formatBytes, formatDuration } from '../format.ts';
+import { currentQuery } from '../router.ts';
+import { common } from '../strings.ts';
+import { text } from './strings.ts';
+
+type Configs = Output<'/clusters/:cluster/topics/:topic/configs'>;
+
+function Value({ name, value, isSensitive }: Configs[number]) {
+  if (isSensitive) return <Tag>{text.hidden}</Tag>;
+  if (!value) return <span class="dim">{value === null ? text.notSet : text.empty}</span>;
+  const number = Number(value);
+  const format = name.endsWith('.ms') ? formatDuration : name.endsWith('.bytes') ? formatBytes : undefined;
+  const isReadable = format !== undefined && Number.isSafeInteger(number) && number >= 1000;
+  return (
+    <span class="wrap">
+      <code>{value}</code> {isReadable && <span class="dim">({format(number)})</span>}
+    </span>
+  );
+}
+
+export function ConfigTable(props: { resource: Resource<Configs>; entityType: 'topics' | 'brokers'; name: string }) {
+  const wanted = (currentQuery()['q'] ?? '').trim().toLowerCase();
+  return (
+    <Loaded resource={props.resource}>
+      {(configs) => {
+        const rows = configs.filter(({ name }) => name.includes(wanted));
+        return (
+          <Card title={text.configuration} actions={<SearchBox label={text.filter} />}>
+            {rows.length === 0 ? (
+              <EmptyState title={common.noMatches} />
+            ) : (
+              <Table
+                label={text.configuration}
+                rows={rows}
+                rowKey={({ name }) => name}
+                columns={[
+                  { label: text.name, cell: ({ name }) => <code class="wrap">{name}</code> },
+                  { label: text.value, cell: (config) => <Value {...config} /> },
+                  {
+                    label: text.source,
+                    cell: ({ source }) => (
+                      <span class={source === 'default' ? 'dim' : 'strong'}>{text.sources[source] ?? source}</span>
+                    ),
+                    isOptional: true,
+                  },
+                ]}
+              />
+            )}
+            <CommandLine
+              args={['configs', '--describe', '--all', '--entity-type', props.entityType, '--entity-name', props.name]}
+            />
+          </Card>
+        );
+      }}
+    </Loaded>
+  );
+}

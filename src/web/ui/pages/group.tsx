@@ -1,0 +1,118 @@
+/** The page of one group: its lag over time, its position in each partition and its members. */
+import { type Output, useData } from '../api.ts';
+import { Chart } from '../components/chart.tsx';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { type Column, Pager, Table } from '../components/table.tsx';
+import { Term } from '../components/term.tsx';
+import { formatCount, formatDuration, formatRate } from '../format.ts';
+import { currentQuery, href } from '../router.ts';
+import { common } from '../strings.ts';
+import { Bar, GroupState, LagTrend, lagTone, TimeBehind } from './status.tsx';
+import { text } from './strings.ts';
+
+type Details = Output<'/clusters/:cluster/groups/:group'>;
+type Position = Details['positions']['rows'][number];
+
+const TOOLS: Readonly<Record<string, string>> = { Share: 'share-groups', Streams: 'streams-groups' };
+
+function PositionBar({ startOffset, committed, endOffset, lag }: Position) {
+  if (startOffset === null || endOffset === null) return null;
+  return (
+    <Bar kind="position" share={lag === 0 ? 1 : (committed - startOffset) / Math.max(1, endOffset - startOffset)} />
+  );
+}
+
+const POSITION_COLUMNS: readonly Column<Position>[] = [
+  { label: text.partition, cell: ({ name, topic }) => <a href={href(['topics', topic])}>{name}</a>, sort: 'name' },
+  { label: text.position, cell: (position) => <PositionBar {...position} />, isOptional: true },
+  {
+    label: <Term term={text.committed} />,
+    cell: ({ committed }) => formatCount(committed),
+    isNumeric: true,
+    isOptional: true,
+  },
+  { label: text.end, cell: ({ endOffset }) => formatCount(endOffset), isNumeric: true, isOptional: true },
+  {
+    label: text.timeBehind,
+    cell: ({ behindMs }) => <TimeBehind behindMs={behindMs} />,
+    sort: '-behindMs',
+    isNumeric: true,
+  },
+  { label: text.lag, cell: ({ lag }) => formatCount(lag), sort: '-lag', isNumeric: true },
+  { label: text.clientId, cell: ({ clientId }) => <span class="dim">{clientId ?? '–'}</span>, isOptional: true },
+];
+
+const MEMBER_COLUMNS: readonly Column<NonNullable<Details['members']>[number]>[] = [
+  { label: text.clientId, cell: ({ clientId }) => clientId },
+  { label: text.host, cell: ({ host }) => <code>{host.replace(/^\//, '')}</code> },
+  { label: text.memberId, cell: ({ memberId }) => <code class="dim">{memberId}</code>, isOptional: true },
+  { label: text.partitions, cell: ({ assignment }) => formatCount(assignment.length || null), isNumeric: true },
+];
+
+function GroupDetails({ group }: { group: Details }) {
+  const { positions, members, growth } = group;
+  return (
+    <>
+      <Stats>
+        <Stat
+          label={<Term term={text.behindTerm} />}
+          value={formatDuration(group.behindMs)}
+          tone={lagTone(group) === 'warn' ? 'warn' : undefined}
+        />
+        <Stat label={text.lagInMessages} value={formatCount(group.lag)} />
+        <Stat label={text.lagChange} value={`${(growth ?? 0) > 0 ? '+' : ''}${formatRate(growth)}`} unit="/s" />
+        <Stat label={text.members} value={formatCount(members?.length)} />
+      </Stats>
+      {positions.total > 0 && (
+        <div class="columns">
+          <Chart
+            title={text.timeBehind}
+            series={[{ label: '', points: group.behindHistory }]}
+            format={formatDuration}
+            minTop={10_000}
+          />
+          <Chart title={text.lagInMessages} series={[{ label: '', points: group.lagHistory }]} format={formatCount} />
+        </div>
+      )}
+      <Card title={text.partitions}>
+        {positions.total === 0 ? (
+          <EmptyState title={text.noOffsets} />
+        ) : (
+          <Table label={text.partitions} {...positions} rowKey={({ name }) => name} columns={POSITION_COLUMNS} />
+        )}
+        <Pager {...positions} />
+        <CommandLine args={[TOOLS[group.type] ?? 'consumer-groups', '--describe', '--group', group.name]} />
+      </Card>
+      {members && (
+        <Card title={text.members}>
+          {members.length === 0 ? (
+            <EmptyState title={text.noMembers} />
+          ) : (
+            <Table label={text.members} rows={members} rowKey={({ memberId }) => memberId} columns={MEMBER_COLUMNS} />
+          )}
+        </Card>
+      )}
+    </>
+  );
+}
+
+export function GroupPage({ name }: { name: string }) {
+  const { sort, page } = currentQuery();
+  const resource = useData('/clusters/:cluster/groups/:group', { group: name, sort, page });
+  const { data } = resource;
+  const status = data && (
+    <>
+      <Tag>{data.type}</Tag>
+      <GroupState state={data.state} />
+      <LagTrend group={data} />
+    </>
+  );
+  return (
+    <>
+      <PageHeader title={name} parent={{ label: common.groups, href: href(['groups']) }} status={status} />
+      <Loaded resource={resource}>{(group) => <GroupDetails group={group} />}</Loaded>
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+/** The list of groups, with the one that is furthest behind first. */
+import { useData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState, PageHeader } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { type Column, Pager, SearchBox, Table } from '../components/table.tsx';
+import { formatCount } from '../format.ts';
+import { currentQuery } from '../router.ts';
+import { common } from '../strings.ts';
+import { type Group, GroupState, LagTrend, LinkTo, TimeBehind, TopicLinks } from './status.tsx';
+import { text } from './strings.ts';
+
+const COLUMNS: readonly Column<Group>[] = [
+  {
+    label: text.group,
+    cell: (group) => (
+      <>
+        <LinkTo kind="groups" name={group.name} />{' '}
+        <span class="optional">
+          <LagTrend group={group} />
+        </span>
+      </>
+    ),
+    sort: 'name',
+  },
+  { label: text.state, cell: ({ state }) => <GroupState state={state} />, sort: 'state', isOptional: true },
+  { label: text.type, cell: ({ type }) => <span class="dim">{type}</span>, isOptional: true },
+  { label: common.topics, cell: ({ topics }) => <TopicLinks topics={topics} />, isOptional: true },
+  {
+    label: text.timeBehind,
+    cell: ({ behindMs }) => <TimeBehind behindMs={behindMs} />,
+    sort: '-behindMs',
+    isNumeric: true,
+  },
+  { label: text.lag, cell: ({ lag }) => formatCount(lag), sort: '-lag', isNumeric: true },
+];
+
+/** With `topic`, lists the groups that read it. */
+export function GroupList({ topic }: { topic?: string }) {
+  const { q, sort, page } = currentQuery();
+  return (
+    <Loaded resource={useData('/clusters/:cluster/groups', { q, sort, page, topic })}>
+      {(list) => (
+        <Card>
+          {list.total === 0 ? (
+            <EmptyState title={q ? common.noMatches : text.noGroups}>{!q && text.firstGroup}</EmptyState>
+          ) : (
+            <Table label={common.groups} {...list} rowKey={({ name }) => name} columns={COLUMNS} />
+          )}
+          <Pager {...list} />
+          <CommandLine args={['lag']} />
+        </Card>
+      )}
+    </Loaded>
+  );
+}
+
+export function GroupsPage() {
+  return (
+    <>
+      <PageHeader title={common.groups}>
+        <SearchBox label={text.filter} />
+      </PageHeader>
+      <GroupList />
+    </>
+  );
+}

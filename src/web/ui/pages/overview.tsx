@@ -1,0 +1,169 @@
+/** The overview of a cluster, which states its problems first, and the same view as a wall display. */
+import { type Output, useData } from '../api.ts';
+import { Chart, Sparkline } from '../components/chart.tsx';
+import { Card, EmptyState, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { Table } from '../components/table.tsx';
+import { Term } from '../components/term.tsx';
+import { formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
+import { currentCluster, href } from '../router.ts';
+import { common } from '../strings.ts';
+import { BrokerTable, DISK_WARNING, formatShare } from './brokers.tsx';
+import { FlowMap } from './flow.tsx';
+import { LinkTo, lagTone } from './status.tsx';
+import { text } from './strings.ts';
+import { FirstTopic } from './topics.tsx';
+
+type Overview = Output<'/clusters/:cluster/overview'>;
+
+function Problems({ data: { brokers, offline, underReplicated, slowestGroups } }: { data: Overview }) {
+  const unhealthy = { label: text.viewTopics, href: href(['topics'], { show: 'unhealthy' }) };
+  const [slowest] = slowestGroups;
+  return (
+    <>
+      {offline > 0 && (
+        <Note tone="bad" link={unhealthy}>
+          {text.partitionsOffline(offline)}
+        </Note>
+      )}
+      {brokers.map(
+        ({ id, isOnline, diskUsed }) =>
+          (!isOnline || (diskUsed ?? 0) >= DISK_WARNING) && (
+            <Note
+              key={id}
+              tone={isOnline ? 'warn' : 'bad'}
+              link={{ label: text.viewBroker, href: href(['brokers', id]) }}
+            >
+              {isOnline ? text.diskFull(id, formatShare(diskUsed)) : text.brokerOffline(id)}
+            </Note>
+          ),
+      )}
+      {underReplicated > 0 && (
+        <Note tone="warn" link={unhealthy}>
+          {text.partitionsUnderReplicated(underReplicated)}
+        </Note>
+      )}
+      {slowest && lagTone(slowest) === 'warn' && (
+        <Note tone="warn" link={{ label: text.viewGroup, href: href(['groups', slowest.name]) }}>
+          <b>{slowest.name}</b>
+          {text.groupBehind(formatDuration(slowest.behindMs), slowest.topics[0] ?? '')}
+        </Note>
+      )}
+    </>
+  );
+}
+
+function Figures({ data }: { data: Overview }) {
+  const { brokers, underReplicated } = data;
+  const online = brokers.filter(({ isOnline }) => isOnline).length;
+  const sizes = brokers.flatMap(({ sizeBytes }) => sizeBytes ?? []);
+  return (
+    <Stats>
+      <Stat
+        label={common.brokers}
+        value={formatCount(online)}
+        unit={text.ofOnline(brokers.length)}
+        tone={online < brokers.length ? 'bad' : undefined}
+      />
+      <Stat
+        label={common.topics}
+        value={formatCount(data.topicCount)}
+        unit={text.partitionCount(data.partitionCount)}
+      />
+      <Stat
+        label={<Term term={text.underReplicated} />}
+        value={formatCount(underReplicated)}
+        tone={underReplicated > 0 ? 'warn' : undefined}
+      />
+      <Stat
+        label={text.messagesIn}
+        value={formatRate(data.messagesPerSecond)}
+        unit={data.bytesPerSecond ? `/s · ${formatBytes(data.bytesPerSecond)}/s` : '/s'}
+      />
+      <Stat label={text.stored} value={formatBytes(sizes.length === 0 ? null : sizes.reduce((a, b) => a + b))} />
+    </Stats>
+  );
+}
+
+function Activity({ data }: { data: Overview }) {
+  const lags = data.slowestGroups.map(({ name, history }) => ({ label: name, points: history }));
+  return (
+    <>
+      <div class="columns">
+        <Chart title={text.throughput} series={[{ label: '', points: data.throughput }]} format={formatRate} />
+        {lags.length > 0 ? (
+          <Chart title={text.consumerLag} series={lags} format={formatDuration} minTop={10_000} />
+        ) : (
+          <Card title={text.consumerLag}>
+            <EmptyState title={text.noOffsets}>{text.firstGroup}</EmptyState>
+          </Card>
+        )}
+      </div>
+      <div class="columns">
+        <Card title={text.whoReads} actions={<a href={href(['flow'])}>{text.fullMap} →</a>}>
+          <FlowMap flow={data.flow} />
+        </Card>
+        <Card title={text.busiest} actions={<a href={href(['topics'])}>{text.allTopics} →</a>}>
+          <Table
+            label={text.busiest}
+            rows={data.busiestTopics}
+            rowKey={({ name }) => name}
+            columns={[
+              { label: text.topic, cell: ({ name }) => <LinkTo kind="topics" name={name} /> },
+              { label: text.trend, cell: ({ trend }) => <Sparkline values={trend} />, isOptional: true },
+              { label: text.messageRate, cell: (topic) => formatRate(topic.messagesPerSecond), isNumeric: true },
+              { label: text.size, cell: (topic) => formatBytes(topic.sizeBytes), isNumeric: true },
+            ]}
+          />
+        </Card>
+      </div>
+    </>
+  );
+}
+
+function Health({ data }: { data: Overview }) {
+  const isHealthy = data.offline + data.underReplicated === 0 && data.brokers.every(({ isOnline }) => isOnline);
+  return isHealthy ? (
+    <Tag tone="ok">{text.healthy}</Tag>
+  ) : (
+    <Tag tone={data.offline > 0 ? 'bad' : 'warn'}>{text.degraded}</Tag>
+  );
+}
+
+function OverviewView({ isWall }: { isWall: boolean }) {
+  const resource = useData('/clusters/:cluster/overview');
+  const { data, error } = resource;
+  return (
+    <>
+      <PageHeader title={isWall ? currentCluster() : common.overview} status={data && !error && <Health data={data} />}>
+        {data && <span class="dim optional">{formatTime(data.atMs)}</span>}
+        <a class="button optional" href={href(isWall ? [] : ['tv'])}>
+          {isWall ? text.exit : common.wallDisplay}
+        </a>
+      </PageHeader>
+      <Loaded resource={resource}>
+        {(data) => (
+          <>
+            <Problems data={data} />
+            <Figures data={data} />
+            {data.topicCount === 0 ? (
+              <Card>
+                <FirstTopic />
+              </Card>
+            ) : (
+              <Activity data={data} />
+            )}
+            {!isWall && (
+              <Card>
+                <BrokerTable brokers={data.brokers} />
+              </Card>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export const OverviewPage = () => <OverviewView isWall={false} />;
+export const WallPage = () => <OverviewView isWall />;

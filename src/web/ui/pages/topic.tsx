@@ -1,0 +1,132 @@
+/** The page of one topic: its figures, and tabs for its partitions, consumers, metrics and configs. */
+import { type Output, useData } from '../api.ts';
+import { Chart } from '../components/chart.tsx';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, PageHeader, Stat, Stats, Tabs, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { type Column, Pager, Table } from '../components/table.tsx';
+import { Term } from '../components/term.tsx';
+import { formatBytes, formatCount, formatRate } from '../format.ts';
+import { currentQuery, href } from '../router.ts';
+import { useSession } from '../session.ts';
+import { common } from '../strings.ts';
+import { ConfigTable } from './configs.tsx';
+import { GroupList } from './groups.tsx';
+import { LinkTo, TopicHealth } from './status.tsx';
+import { text } from './strings.ts';
+import { TOPIC_ACTIONS, TOPIC_TABS, type TopicProps, type TopicTab } from './topic-tabs.ts';
+
+type Partition = Output<'/clusters/:cluster/topics/:topic/partitions'>['rows'][number];
+
+function Replicas({ replicas }: Partition) {
+  return (
+    <span class="list">
+      {replicas.map(({ broker, isInSync, sizeBytes }) => (
+        <span key={broker} title={formatBytes(sizeBytes)}>
+          <Tag tone={isInSync ? 'ok' : 'bad'}>{isInSync ? broker : `${broker} · ${text.outOfSync}`}</Tag>
+        </span>
+      ))}
+    </span>
+  );
+}
+
+const PARTITION_COLUMNS: readonly Column<Partition>[] = [
+  { label: text.partition, cell: ({ partition }) => partition, sort: 'partition' },
+  {
+    label: text.leader,
+    cell: ({ leader }) => (leader < 0 ? <Tag tone="bad">{text.offline}</Tag> : <LinkTo kind="brokers" name={leader} />),
+  },
+  { label: <Term term={text.isr} />, cell: (row) => <Replicas {...row} /> },
+  { label: <Term term={text.startOffset} />, cell: (row) => formatCount(row.startOffset), isNumeric: true },
+  {
+    label: <Term term={text.stableOffset} />,
+    cell: (row) => formatCount(row.lastStableOffset),
+    isNumeric: true,
+    isOptional: true,
+  },
+  { label: <Term term={text.highWatermark} />, cell: (row) => formatCount(row.highWatermark), isNumeric: true },
+  { label: text.size, cell: (row) => formatBytes(row.sizeBytes), sort: '-sizeBytes', isNumeric: true },
+];
+
+function Partitions({ topic }: TopicProps) {
+  const { sort, page } = currentQuery();
+  return (
+    <Loaded resource={useData('/clusters/:cluster/topics/:topic/partitions', { topic, sort, page })}>
+      {(list) => (
+        <Card>
+          <Table label={text.partitions} {...list} rowKey={({ partition }) => partition} columns={PARTITION_COLUMNS} />
+          <Pager {...list} />
+          <CommandLine args={['topics', '--describe', '--topic', topic]} />
+        </Card>
+      )}
+    </Loaded>
+  );
+}
+
+function Metrics({ topic }: TopicProps) {
+  const points = useData('/clusters/:cluster/topics/:topic', { topic }).data?.throughput ?? [];
+  return <Chart title={text.throughput} series={[{ label: '', points }]} format={formatRate} />;
+}
+
+function Configs({ topic }: TopicProps) {
+  return (
+    <ConfigTable
+      resource={useData('/clusters/:cluster/topics/:topic/configs', { topic })}
+      entityType="topics"
+      name={topic}
+    />
+  );
+}
+
+const TABS: readonly TopicTab[] = [
+  ...TOPIC_TABS,
+  { id: 'partitions', label: text.partitions, component: Partitions },
+  { id: 'consumers', label: text.consumers, component: ({ topic }) => <GroupList topic={topic} /> },
+  { id: 'metrics', label: text.metrics, component: Metrics },
+  { id: 'configuration', label: text.configuration, component: Configs },
+];
+
+export function TopicPage({ name }: { name: string }) {
+  const resource = useData('/clusters/:cluster/topics/:topic', { topic: name });
+  const { isReadOnly } = useSession();
+  const { data, error } = resource;
+  const current = TABS.find(({ id }) => id === currentQuery()['tab']) ?? (TABS[0] as TopicTab);
+  const tabs = TABS.map(({ id, label }) => ({
+    label,
+    href: href(['topics', name], { tab: id }),
+    isCurrent: id === current.id,
+  }));
+  return (
+    <>
+      <PageHeader
+        title={name}
+        parent={{ label: common.topics, href: href(['topics']) }}
+        status={data && !error && <TopicHealth topic={data} />}
+      >
+        {data &&
+          !isReadOnly &&
+          TOPIC_ACTIONS.map((Action, index) => (
+            <Action key={index} topic={name} partitionCount={data.partitionCount} />
+          ))}
+      </PageHeader>
+      <Loaded resource={resource}>
+        {(topic) => (
+          <>
+            <Stats>
+              <Stat label={text.messages} value={formatCount(topic.messages)} />
+              <Stat label={text.size} value={formatBytes(topic.sizeBytes)} />
+              <Stat
+                label={text.partitions}
+                value={formatCount(topic.partitionCount)}
+                unit={text.timesReplicas(topic.replicationFactor)}
+              />
+              <Stat label={text.messagesIn} value={formatRate(topic.messagesPerSecond)} unit="/s" />
+            </Stats>
+            <Tabs label={text.topic} tabs={tabs} />
+            <current.component topic={name} partitionCount={topic.partitionCount} />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

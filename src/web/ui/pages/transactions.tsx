@@ -1,0 +1,66 @@
+/** The transactional producers, starting with those that have an open transaction. */
+import { useData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { Pager, SearchBox, Table } from '../components/table.tsx';
+import { formatDuration } from '../format.ts';
+import { currentQuery } from '../router.ts';
+import { common } from '../strings.ts';
+import { LinkTo, TopicLinks } from './status.tsx';
+import { text } from './strings.ts';
+
+export function TransactionsPage() {
+  const { q, sort, page } = currentQuery();
+  const resource = useData('/clusters/:cluster/transactions', { q, sort, page });
+  return (
+    <>
+      <PageHeader
+        title={common.transactions}
+        status={resource.data && <Tag>{text.openCount(resource.data.openCount)}</Tag>}
+      >
+        <SearchBox label={text.filter} />
+      </PageHeader>
+      <Loaded resource={resource}>
+        {(list) => (
+          <Card>
+            {list.total === 0 ? (
+              <EmptyState title={q ? common.noMatches : text.noTransactions}>{!q && text.firstTransaction}</EmptyState>
+            ) : (
+              <Table
+                label={common.transactions}
+                {...list}
+                rowKey={({ name }) => name}
+                columns={[
+                  { label: text.transactionalId, cell: ({ name }) => name, sort: 'name' },
+                  {
+                    label: text.state,
+                    cell: ({ state, isOpen }) => <Tag tone={isOpen ? 'ok' : 'plain'}>{state}</Tag>,
+                    sort: '-isOpen',
+                  },
+                  { label: common.topics, cell: ({ topics }) => <TopicLinks topics={topics} />, isOptional: true },
+                  { label: text.openFor, cell: ({ openMs }) => formatDuration(openMs), isNumeric: true },
+                  {
+                    label: text.timeout,
+                    cell: ({ timeoutMs }) => formatDuration(timeoutMs),
+                    isNumeric: true,
+                    isOptional: true,
+                  },
+                  { label: text.producerId, cell: ({ producerId }) => producerId, isNumeric: true, isOptional: true },
+                  {
+                    label: text.coordinator,
+                    cell: ({ coordinator }) => <LinkTo kind="brokers" name={coordinator} />,
+                    isNumeric: true,
+                    isOptional: true,
+                  },
+                ]}
+              />
+            )}
+            <Pager {...list} />
+            <CommandLine args={['transactions', 'list']} />
+          </Card>
+        )}
+      </Loaded>
+    </>
+  );
+}
