@@ -17,6 +17,7 @@ const LONG_TESTS = [
   'test/e2e/packaging/guides.test.ts',
   'test/e2e/packaging/security-page.test.ts',
   'test/server/security-migration.test.ts',
+  'test/web/server/changes/reassignments.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/determinism.test.ts',
   'test/simulation/more-canaries.test.ts',

@@ -79,7 +79,8 @@ export function createApp(services: Services, { publicUrl, token, log }: AppOpti
   for (const route of routes) {
     app.on(route.method.toUpperCase(), `/api${route.path}`, async (context) => {
       const response = await handleRoute(route, context, services, access);
-      if (isChange(route.action)) log(`${access.user}: ${context.req.method} ${context.req.path}`);
+      const isPreview = route.input?.shape['dryRun'] !== undefined && context.req.query('dryRun') === 'true';
+      if (isChange(route.action) && !isPreview) log(`${access.user}: ${context.req.method} ${context.req.path}`);
       return response;
     });
   }

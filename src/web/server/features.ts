@@ -1,5 +1,6 @@
 /** The routes of all features. A feature is one line here, and its pages are listed in ui/features.ts. */
 
+import { changeRoutes } from './changes/routes.ts';
 import { alertChannelRoutes } from './routes/alert-channels.ts';
 import { alertRoutes } from './routes/alerts.ts';
 import { configRoutes } from './routes/configs.ts';
@@ -26,4 +27,6 @@ export const ROUTES = [
   // Alerts
   ...alertRoutes,
   ...alertChannelRoutes,
+  // Changes
+  ...changeRoutes,
 ] as const;

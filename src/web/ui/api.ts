@@ -72,6 +72,14 @@ export interface Resource<Data> {
 /** The last responses by URL, so that a page that was visited before appears at once. */
 const cache = new Map<string, { data: unknown; loadedAtMs: number }>();
 
+const reloaders = new Set<() => void>();
+
+/** Reloads the data on the current page. Call it after a change. */
+export function reloadAllData(): void {
+  cache.clear();
+  for (const reload of reloaders) reload();
+}
+
 /** Loads a GET route, and refreshes it while the page is visible. `refreshMs: 0` loads it once. */
 export function useData<Path extends PathOf<'get'>>(
   path: Path,
@@ -81,6 +89,11 @@ export function useData<Path extends PathOf<'get'>>(
   const url = apiUrl(path, input as Query);
   const [state, setState] = useState<{ data?: unknown; error?: ApiError; loadedAtMs?: number }>(cache.get(url) ?? {});
   const [reloads, setReloads] = useState(0);
+  useEffect(() => {
+    const reload = () => setReloads((count) => count + 1);
+    reloaders.add(reload);
+    return () => void reloaders.delete(reload);
+  }, []);
   useEffect(() => {
     const abort = new AbortController();
     let timer: number | undefined;

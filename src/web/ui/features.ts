@@ -1,5 +1,6 @@
 /** The pages of all features, and their places in the navigation. The routes are listed in server/features.ts. */
 import type { ComponentType } from 'preact';
+import { CHANGE_PAGES } from './changes/pages.ts';
 import { AlertsPage } from './pages/alerts/page.tsx';
 import { text as alertText } from './pages/alerts/strings.ts';
 import { BrokerPage, BrokersPage } from './pages/brokers.tsx';
@@ -34,4 +35,5 @@ export const PAGES: readonly Page[] = [
   { path: 'transactions', component: TransactionsPage, navigation: { label: common.transactions, section: 'operate' } },
 
   { path: 'alerts', component: AlertsPage, navigation: { label: alertText.alerts, section: 'operate' } },
+  ...CHANGE_PAGES,
 ];

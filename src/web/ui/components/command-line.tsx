@@ -29,9 +29,10 @@ export function CopyButton({ text, label = common.copy }: { text: string; label?
 }
 
 /** `args` follow `kts`. The options that select the current cluster are appended. */
-export function CommandLine({ args }: { args: readonly (string | number)[] }) {
+export function CommandLine({ args, stdin }: { args: readonly (string | number)[]; stdin?: string | undefined }) {
   const cluster = useSession().clusters.find(({ name }) => name === currentCluster());
-  const line = ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
+  const command = ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
+  const line = stdin === undefined ? command : `printf '%s\\n' ${stdin.split('\n').map(quote).join(' ')} | ${command}`;
   return (
     <div class="command">
       <code class="grow">{line}</code>

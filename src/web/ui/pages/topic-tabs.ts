@@ -1,5 +1,6 @@
 /** The parts that features add to the page of a topic. */
 import type { ComponentType } from 'preact';
+import { TopicChanges } from '../changes/topics.tsx';
 
 export interface TopicProps {
   readonly topic: string;
@@ -17,4 +18,4 @@ export interface TopicTab {
 export const TOPIC_TABS: readonly TopicTab[] = [];
 
 /** Buttons in the page header. They are hidden in read-only mode. */
-export const TOPIC_ACTIONS: readonly ComponentType<TopicProps>[] = [];
+export const TOPIC_ACTIONS: readonly ComponentType<TopicProps>[] = [TopicChanges];

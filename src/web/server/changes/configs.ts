@@ -1,0 +1,105 @@
+/** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
+import { z } from 'zod';
+import { describeEntityConfigs, entityNames } from '../../../admin/configs.ts';
+import { unknownKey } from '../../../admin/known-configs.ts';
+import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { defineRoute } from '../route.ts';
+import { defineChange, requirePermission } from './change.ts';
+import { alterEntity, configsCommand, HIDDEN } from './entity-configs.ts';
+import { configKey, configValues } from './fields.ts';
+import { existingTopic } from './topics.ts';
+
+const entitySchema = z.object({
+  type: z.enum(['topics', 'brokers', 'broker-loggers', 'groups']),
+  name: z.string().max(1000).default('').describe('For brokers, an empty name is the default of all brokers'),
+});
+
+type Entity = z.output<typeof entitySchema>;
+
+/** Matches secrets that the broker does not list, such as those of a new listener. */
+const SECRET_KEY = /password|secret|jaas\.config|keystore\.key/;
+
+function ownSource({ type, name }: Entity): number | undefined {
+  if (type === 'brokers') return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
+  return { topics: ConfigSource.topic, groups: ConfigSource.group, 'broker-loggers': undefined }[type];
+}
+
+async function currentEntries(cluster: Cluster, { type, name }: Entity): Promise<readonly ConfigEntry[]> {
+  const admin = { cluster: cluster.client };
+  if (name === '' && type !== 'brokers') throw new HttpError(400, `missing 'name' for type '${type}'`);
+  if (type === 'topics') await existingTopic(cluster, name);
+  // A request for the configs of an unknown broker would only time out.
+  if (type.startsWith('broker') && name !== '' && !(await entityNames(admin, 'brokers')).includes(name)) {
+    throw new HttpError(404, `broker '${name}' is not online`);
+  }
+  return (await describeEntityConfigs(admin, type, [name], { all: true }))[0]?.entries ?? [];
+}
+
+/** A synonym such as `log.retention.hours` may have another unit, so it is shown with its name. */
+function synonymText(key: string, synonym: ConfigEntry['synonyms'][number] | undefined): string | null {
+  if (synonym === undefined || synonym.value === null) return null;
+  return synonym.name === key ? synonym.value : `${synonym.name}=${synonym.value}`;
+}
+
+export const configChanges = [
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/editable-configs',
+    summary: 'List the configs of an entity that can be changed without a restart',
+    action: 'view',
+    input: entitySchema,
+    output: z.array(
+      z.object({ key: z.string(), value: z.string().nullable(), isSet: z.boolean(), isSecret: z.boolean() }),
+    ),
+    handle: async ({ input, cluster, access }) => {
+      if (input.type === 'topics') requirePermission(access, 'view', cluster, input.name);
+      const entries = (await currentEntries(cluster, input)).filter(({ isReadOnly }) => !isReadOnly);
+      return entries.map(({ name, value, source, isSensitive }) => {
+        const isSecret = isSensitive || SECRET_KEY.test(name);
+        return { key: name, value: isSecret ? null : value, isSet: source === ownSource(input), isSecret };
+      });
+    },
+  }),
+  defineChange({
+    name: 'alter-configs',
+    summary: 'Set or remove configs of a topic, broker or group',
+    body: z.strictObject({
+      ...entitySchema.shape,
+      set: configValues.default({}),
+      remove: z.array(configKey).default([]),
+    }),
+    details: z.array(z.object({ key: z.string(), before: z.string().nullable(), after: z.string().nullable() })),
+    plan: async (body, cluster, access) => {
+      const { type, name, remove } = body;
+      // Broker configs include listeners and keystores.
+      if (type === 'brokers') requirePermission(access, 'admin', cluster);
+      const changes = { set: new Map(Object.entries(body.set)), removed: remove };
+      if (changes.set.size + remove.length === 0)
+        throw new HttpError(400, "give at least one key in 'set' or 'remove'");
+      const entries = new Map((await currentEntries(cluster, body)).map((entry) => [entry.name, entry]));
+      const unlisted = [...changes.set.keys()].filter((key) => !entries.has(key));
+      // Brokers accept unknown keys for plug-ins, so only a probable typo is rejected.
+      const unknown = await unknownKey(type, unlisted);
+      if (unknown?.near) throw new HttpError(400, `unknown config '${unknown.name}'`, `use '${unknown.near}'`);
+      const entities = { types: [type], names: [name] };
+      await alterEntity(cluster, entities, changes, { validateOnly: true });
+      const visible = <Value>(key: string, value: Value) =>
+        entries.get(key)?.isSensitive || SECRET_KEY.test(key) ? HIDDEN : value;
+      const inherited = (key: string) => entries.get(key)?.synonyms.find(({ source }) => source !== ownSource(body));
+      const details = [...changes.set.keys(), ...remove].map((key) => ({
+        key,
+        before: visible(key, entries.get(key)?.value ?? null),
+        after: visible(key, changes.set.get(key) ?? synonymText(key, inherited(key))),
+      }));
+      const set = new Map([...changes.set].map(([key, value]) => [key, visible(key, value)]));
+      return {
+        details,
+        commands: [configsCommand(entities, { set, removed: remove })],
+        topics: type === 'topics' ? [name] : [],
+        apply: () => alterEntity(cluster, entities, changes),
+      };
+    },
+  }),
+] as const;

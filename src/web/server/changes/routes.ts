@@ -1,0 +1,24 @@
+/** The routes that change a cluster, and the lists that their pages show. */
+import { aclChanges } from './acls.ts';
+import { configChanges } from './configs.ts';
+import { electionChanges } from './elections.ts';
+import { groupChanges } from './groups.ts';
+import { quotaChanges } from './quotas.ts';
+import { reassignmentChanges } from './reassignments.ts';
+import { throttleChanges } from './throttles.ts';
+import { topicChanges } from './topics.ts';
+import { transactionChanges } from './transactions.ts';
+import { userChanges } from './users.ts';
+
+export const changeRoutes = [
+  ...topicChanges,
+  ...groupChanges,
+  ...configChanges,
+  ...aclChanges,
+  ...userChanges,
+  ...quotaChanges,
+  ...electionChanges,
+  ...transactionChanges,
+  ...reassignmentChanges,
+  ...throttleChanges,
+] as const;

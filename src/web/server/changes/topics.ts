@@ -1,0 +1,159 @@
+/** Creates, extends, empties and deletes topics. */
+import { z } from 'zod';
+import { describeEntityConfigs } from '../../../admin/configs.ts';
+import { deleteRecordsBefore } from '../../../admin/delete-records.ts';
+import { addPartitions } from '../../../admin/topics.ts';
+import { createTopics, deleteTopics, describeTopics, type TopicDescription } from '../../../client/admin/topics.ts';
+import { offsetsOfGroups } from '../../../client/group-offsets.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { pause } from '../../../runtime/deadline.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { optional } from '../snapshot.ts';
+import { defineChange, option, throwFirstError } from './change.ts';
+import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
+
+const PROPAGATION_CHECKS = 20;
+const PROPAGATION_PAUSE_MS = 100;
+
+const partitionCount = z.int().min(1).max(MAX_PARTITIONS);
+const lossSchema = z.object({
+  partitions: z.number(),
+  messages: z.number().nullable(),
+  sizeBytes: z.number().nullable(),
+  groups: z.array(z.string()).describe('The groups that have committed offsets for the topic'),
+});
+
+export async function existingTopic(cluster: Cluster, name: string): Promise<TopicDescription> {
+  const topic = (await describeTopics(cluster.client, [name])).get(name);
+  if (topic instanceof KafkaError && topic.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') throw topic;
+  if (topic === undefined || topic instanceof KafkaError) throw new HttpError(404, `topic '${name}' does not exist`);
+  return topic;
+}
+
+/** Coordinators keep their state in the internal topics, and locate it by the partition count. */
+async function userTopic(cluster: Cluster, name: string): Promise<TopicDescription> {
+  const topic = await existingTopic(cluster, name);
+  if (topic.isInternal) throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
+  return topic;
+}
+
+/** Brokers learn of a change after the controller has confirmed it. Waits briefly, so that the next page shows it. */
+async function awaitPartitions({ client }: Cluster, name: string, isExpected: (count: number) => boolean) {
+  for (let check = 0; check < PROPAGATION_CHECKS; check++) {
+    const topic = (await optional(describeTopics(client, [name])))?.get(name);
+    if (topic === undefined || isExpected(topic instanceof KafkaError ? 0 : topic.partitions.length)) return;
+    await pause(client.runtime, PROPAGATION_PAUSE_MS);
+  }
+}
+
+async function describeLoss(cluster: Cluster, { name, partitions }: TopicDescription) {
+  cluster.invalidate();
+  const [snapshot, groups = []] = await Promise.all([cluster.snapshot(), optional(offsetsOfGroups(cluster.client))]);
+  const { messages = null, sizeBytes = null } = snapshot.topics.get(name) ?? {};
+  const readers = groups.filter(({ offsets }) => offsets.some(({ topic }) => topic === name));
+  return { partitions: partitions.length, messages, sizeBytes, groups: readers.map(({ group }) => group.id).sort() };
+}
+
+/** `kts topics` reads `--topic` as a regex, in which a dot would also match other topics. */
+function exactTopic(name: string): string[] {
+  return option('--topic', name.replaceAll('.', '\\.'));
+}
+
+export const topicChanges = [
+  defineChange({
+    name: 'create-topic',
+    summary: 'Create a topic',
+    body: z.strictObject({
+      topic: topicName,
+      partitions: partitionCount.optional(),
+      replicationFactor: replicationFactor.optional(),
+      configs: configValues.optional(),
+    }),
+    details: z.object({}),
+    plan: async ({ topic, ...settings }, cluster) => {
+      const create = async (validateOnly: boolean) =>
+        throwFirstError(
+          (await createTopics(cluster.client, [{ name: topic, ...settings }], { validateOnly })).values(),
+        );
+      await create(true);
+      const args = [
+        ...['topics', '--create', ...option('--topic', topic)],
+        ...option('--partitions', settings.partitions),
+        ...option('--replication-factor', settings.replicationFactor),
+        ...Object.entries(settings.configs ?? {}).flatMap(([key, value]) => option('--config', `${key}=${value}`)),
+      ];
+      const apply = async () => {
+        await create(false);
+        await awaitPartitions(cluster, topic, (count) => count > 0);
+      };
+      return { details: {}, commands: [{ args }], topics: [topic], apply };
+    },
+  }),
+  defineChange({
+    name: 'add-partitions',
+    summary: 'Increase the partition count of a topic',
+    body: z.strictObject({ topic: topicName, partitions: partitionCount }),
+    details: z.object({ before: z.number(), after: z.number() }),
+    plan: async ({ topic, partitions: count }, cluster) => {
+      const before = (await userTopic(cluster, topic)).partitions.length;
+      const add = async (validateOnly: boolean) =>
+        throwFirstError((await addPartitions({ cluster: cluster.client }, [topic], { count, validateOnly })).values());
+      await add(true);
+      return {
+        details: { before, after: count },
+        commands: [{ args: ['topics', '--alter', ...exactTopic(topic), ...option('--partitions', count)] }],
+        topics: [topic],
+        apply: async () => {
+          await add(false);
+          await awaitPartitions(cluster, topic, (current) => current >= count);
+        },
+      };
+    },
+  }),
+  defineChange({
+    name: 'empty-topic',
+    summary: 'Delete all records of a topic',
+    body: z.strictObject({ topic: topicName }),
+    details: lossSchema,
+    plan: async ({ topic }, cluster) => {
+      const description = await userTopic(cluster, topic);
+      const admin = { cluster: cluster.client };
+      const configs = await optional(describeEntityConfigs(admin, 'topics', [topic], { all: true }));
+      if (configs?.[0]?.entries.find(({ name }) => name === 'cleanup.policy')?.value === 'compact') {
+        const hint = "set cleanup.policy to 'compact,delete' first";
+        throw new HttpError(400, `topic '${topic}' is compacted, so its records cannot be deleted`, hint);
+      }
+      // The offset -1 is the high watermark.
+      const wanted = description.partitions.map(({ partition }) => ({ topic, partition, beforeOffset: -1 }));
+      const stdin = JSON.stringify({
+        version: 1,
+        partitions: wanted.map(({ partition }) => ({ topic, partition, offset: -1 })),
+      });
+      return {
+        details: await describeLoss(cluster, description),
+        commands: [{ args: ['delete-records', '--offset-json-file', '-'], stdin }],
+        topics: [topic],
+        confirmation: topic,
+        apply: async () =>
+          throwFirstError((await deleteRecordsBefore(cluster.client, wanted)).map(({ error }) => error)),
+      };
+    },
+  }),
+  defineChange({
+    name: 'delete-topic',
+    summary: 'Delete a topic',
+    body: z.strictObject({ topic: topicName }),
+    details: lossSchema,
+    plan: async ({ topic }, cluster) => ({
+      details: await describeLoss(cluster, await userTopic(cluster, topic)),
+      commands: [{ args: ['topics', '--delete', ...exactTopic(topic)] }],
+      topics: [topic],
+      confirmation: topic,
+      apply: async () => {
+        throwFirstError((await deleteTopics(cluster.client, [topic])).values());
+        await awaitPartitions(cluster, topic, (count) => count === 0);
+      },
+    }),
+  }),
+] as const;

@@ -1,0 +1,80 @@
+/** Finds and aborts hanging transactions, and terminates the open transaction of a transactional ID. */
+import { z } from 'zod';
+import { findHangingTransactions, type TransactionsClient, transactionAt } from '../../../admin/transactions.ts';
+import { abortTransaction, describeTransaction, fenceProducer } from '../../../client/admin/transactions.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { defineRoute } from '../route.ts';
+import { defineChange, option } from './change.ts';
+import { entityName, topicPartition } from './fields.ts';
+
+function transactionsClient({ client }: Cluster): TransactionsClient {
+  return { cluster: client, coordinators: new Coordinators(client, 'transaction') };
+}
+
+export const transactionChanges = [
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/hanging-transactions',
+    summary: 'Find transactions that are open in a partition but unknown to their coordinator',
+    action: 'view',
+    input: z.object({ minutes: z.coerce.number().int().min(0).default(15).describe('The minimum age') }),
+    output: z.array(
+      topicPartition.extend({ startOffset: z.number(), producerId: z.number(), lastTimestamp: z.number() }),
+    ),
+    handle: async ({ input, cluster, access }) => {
+      const found = await findHangingTransactions(transactionsClient(cluster), { olderThanMs: input.minutes * 60_000 });
+      return found
+        .filter(({ topic }) => access.can('view', cluster.name, topic))
+        .map(({ topic, partition, transactionStartOffset: startOffset, producerId, lastTimestamp }) => {
+          return { topic, partition, startOffset, producerId, lastTimestamp };
+        });
+    },
+  }),
+  defineChange({
+    name: 'abort-transaction',
+    summary: 'Abort a hanging transaction',
+    body: z.strictObject({ ...topicPartition.shape, startOffset: z.int().min(0) }),
+    details: z.object({ producerId: z.number() }),
+    plan: async ({ topic, partition, startOffset }, cluster) => {
+      const place = `offset ${startOffset} of ${topic}-${partition}`;
+      const transaction = await transactionAt(cluster.client, { topic, partition }, startOffset);
+      if (transaction === undefined) throw new HttpError(404, `no open transaction starts at ${place}`);
+      // Aborting one partition of a live transaction would break its atomicity.
+      const filter = { topic, partition, olderThanMs: Number.NEGATIVE_INFINITY };
+      const hanging = await findHangingTransactions(transactionsClient(cluster), filter);
+      if (!hanging.some(({ transactionStartOffset }) => transactionStartOffset === startOffset)) {
+        throw new HttpError(409, `the transaction at ${place} is not hanging`, 'terminate it by its transactional ID');
+      }
+      const args = [
+        ...['transactions', 'abort', ...option('--topic', topic)],
+        ...[...option('--partition', partition), ...option('--start-offset', startOffset)],
+      ];
+      return {
+        details: { producerId: transaction.producerId },
+        commands: [{ args }],
+        topics: [topic],
+        confirmation: topic,
+        apply: () => abortTransaction(cluster.client, transaction),
+      };
+    },
+  }),
+  defineChange({
+    name: 'terminate-transaction',
+    summary: 'Abort the open transaction of a transactional ID and fence its producer',
+    body: z.strictObject({ transactionalId: entityName }),
+    details: z.object({ state: z.string(), partitions: z.number() }),
+    plan: async ({ transactionalId }, cluster) => {
+      const { coordinators } = transactionsClient(cluster);
+      const { state, partitions } = await describeTransaction(cluster.client, coordinators, transactionalId);
+      return {
+        details: { state, partitions: partitions.length },
+        commands: [{ args: ['transactions', 'force-terminate', ...option('--transactional-id', transactionalId)] }],
+        topics: partitions.map(({ topic }) => topic),
+        confirmation: transactionalId,
+        apply: () => fenceProducer(cluster.client, coordinators, transactionalId),
+      };
+    },
+  }),
+] as const;

@@ -1,0 +1,173 @@
+/**
+ * The dialog that every change uses: a form, a preview that follows the form, the equivalent command, and a
+ * confirmation if the change is destructive. A change can only be submitted while its own preview is shown.
+ */
+import './changes.css';
+import { type ComponentChildren, createContext } from 'preact';
+import { useContext, useEffect, useState } from 'preact/hooks';
+import type { z } from 'zod';
+import type { changeRoutes } from '../../server/changes/routes.ts';
+import { type ApiError, apiUrl, fetchApi, reloadAllData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Dialog } from '../components/dialog.tsx';
+import { Note } from '../components/layout.tsx';
+import { errorText } from '../components/loaded.tsx';
+import { useSession } from '../session.ts';
+import { TextField } from './fields.tsx';
+import { text } from './strings.ts';
+
+type ChangePath<Name extends string> = `/clusters/:cluster/changes/${Name}`;
+type ChangeRoute = Extract<(typeof changeRoutes)[number], { path: ChangePath<string> }>;
+type ChangeName = ChangeRoute['path'] extends ChangePath<infer Name> ? Name : never;
+type RouteOf<Name extends ChangeName> = Extract<ChangeRoute, { path: ChangePath<Name> }>;
+export type ChangeBody<Name extends ChangeName> = z.input<NonNullable<RouteOf<Name>['body']>>;
+export type ChangeDetails<Name extends ChangeName> = z.output<RouteOf<Name>['output']['shape']['details']>;
+
+const TYPING_PAUSE_MS = 200;
+const TOAST_MS = 5_000;
+/** Some brokers learn of a change a moment after the controller has confirmed it. */
+const SECOND_RELOAD_MS = 1_000;
+
+async function post<Data>(url: string, body: string, signal: AbortSignal | null = null): Promise<Data> {
+  const headers = { 'content-type': 'application/json' };
+  return (await fetchApi(url, { method: 'POST', headers, body, signal })).json();
+}
+
+/** Posts `body` whenever it changes. The previous result stays visible until the current one arrives. */
+export function usePreview<Data>(url: string, body: unknown): { data?: Data; error?: ApiError; isCurrent: boolean } {
+  const json: string | undefined = JSON.stringify(body);
+  const [state, setState] = useState<{ json?: string; data?: Data; error?: ApiError }>({});
+  useEffect(() => {
+    if (json === undefined) return;
+    const abort = new AbortController();
+    const load = () =>
+      post<Data>(url, json, abort.signal).then(
+        (data) => setState({ json, data }),
+        (error) => abort.signal.aborted || setState({ json, error }),
+      );
+    const timer = setTimeout(load, TYPING_PAUSE_MS);
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [url, json]);
+  return json === undefined ? { isCurrent: false } : { ...state, isCurrent: state.json === json };
+}
+
+/** The element is outside the page, so that it survives the navigation that follows some changes. */
+function showToast(message: string): void {
+  document.querySelector('.toast')?.remove();
+  const toast = Object.assign(document.createElement('div'), { className: 'toast', role: 'status' });
+  document.body.append(toast);
+  // Screen readers announce only the text that is added to an existing live region.
+  requestAnimationFrame(() => toast.append(message));
+  setTimeout(() => toast.remove(), TOAST_MS);
+}
+
+export const CloseContext = createContext(() => {});
+
+/** A button that opens the dialog in `children`. It is hidden in read-only mode. */
+export function ChangeButton(props: { label: string; class?: string; children: ComponentChildren }) {
+  const [isOpen, setOpen] = useState(false);
+  if (useSession().isReadOnly) return null;
+  return (
+    <>
+      <button type="button" class={props.class ?? 'button'} onClick={() => setOpen(true)}>
+        {props.label}
+      </button>
+      {isOpen && <CloseContext.Provider value={() => setOpen(false)}>{props.children}</CloseContext.Provider>}
+    </>
+  );
+}
+
+export function ErrorNote({ error }: { error: ApiError | undefined }) {
+  if (error === undefined) return null;
+  return (
+    <div role="alert">
+      <Note tone="bad">{errorText(error)}</Note>
+    </div>
+  );
+}
+
+interface ChangeDialogProps<Name extends ChangeName> {
+  readonly change: Name;
+  readonly title: string;
+  /** Undefined while the form is incomplete. */
+  readonly body: ChangeBody<Name> | undefined;
+  /** Fields that are sent with the change, but not with its previews. */
+  readonly secrets?: Partial<ChangeBody<Name>>;
+  readonly preview: (details: ChangeDetails<Name>) => ComponentChildren;
+  readonly hasEffect?: (details: ChangeDetails<Name>) => boolean;
+  readonly submit: string;
+  readonly done: string;
+  readonly onDone?: () => void;
+  readonly isWide?: boolean;
+  readonly children?: ComponentChildren;
+}
+
+export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<Name>) {
+  const { body, hasEffect = () => true } = props;
+  const path = `/clusters/:cluster/changes/${props.change}` as ChangeRoute['path'];
+  const close = useContext(CloseContext);
+  const { data, error, isCurrent } = usePreview<z.output<ChangeRoute['output']>>(apiUrl(path, { dryRun: true }), body);
+  const [typed, setTyped] = useState('');
+  const [attempt, setAttempt] = useState<{ isRunning?: boolean; error?: ApiError }>({});
+  const details = data?.details as ChangeDetails<Name>;
+  const confirmation = data?.confirmation;
+  const isConfirmed = confirmation === undefined || typed === confirmation || typed.trim() === confirmation;
+  const isReady = isCurrent && data !== undefined && hasEffect(details) && isConfirmed && !attempt.isRunning;
+  const submit = async (event: Event) => {
+    event.preventDefault();
+    if (!isReady) return;
+    setAttempt({ isRunning: true });
+    try {
+      await post(apiUrl(path, { confirm: confirmation }), JSON.stringify({ ...(body as object), ...props.secrets }));
+    } catch (failure) {
+      return setAttempt({ error: failure as ApiError });
+    }
+    (event.target as HTMLElement).closest('dialog')?.close();
+    showToast(props.done);
+    props.onDone?.();
+    reloadAllData();
+    setTimeout(reloadAllData, SECOND_RELOAD_MS);
+  };
+  return (
+    <Dialog title={props.title} onClose={close}>
+      <form class={`change ${props.isWide ? 'change-wide' : ''}`} onSubmit={submit}>
+        <div class="card-body">
+          {props.children}
+          {(data || (body && !error)) && (
+            <div class="change-preview" aria-live="polite" aria-busy={!isCurrent}>
+              <small class="dim">{text.preview}</small>
+              {data ? props.preview(details) : <p class="dim">{text.checking}</p>}
+            </div>
+          )}
+          {confirmation !== undefined && (
+            <TextField label={text.confirm(confirmation)} value={typed} onChange={setTyped} />
+          )}
+          <ErrorNote error={error ?? attempt.error} />
+        </div>
+        {data && (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll a long command
+          <div class="change-commands" tabIndex={0}>
+            {data.commands.map(({ args, stdin }) => (
+              <CommandLine key={String(args)} args={args} stdin={stdin} />
+            ))}
+          </div>
+        )}
+        <div class="change-buttons">
+          <button type="button" class="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
+            {text.cancel}
+          </button>
+          <button
+            type="submit"
+            class={`button ${confirmation === undefined ? 'primary' : 'danger'}`}
+            disabled={!isReady}
+          >
+            {props.submit}
+          </button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

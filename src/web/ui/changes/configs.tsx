@@ -1,0 +1,120 @@
+/** The dialog that sets or resets a config or a log level, and the menu on a broker's page. */
+import { useState } from 'preact/hooks';
+import { useData } from '../api.ts';
+import { formatBytes, formatDuration } from '../format.ts';
+import { defineStrings } from '../language.ts';
+import { type ChangeBody, ChangeDialog, ErrorNote } from './change-dialog.tsx';
+import { ChangeMenu } from './change-menu.tsx';
+import { Checkbox, PreviewTable, TextField } from './fields.tsx';
+import { text } from './strings.ts';
+
+type EntityType = ChangeBody<'alter-configs'>['type'];
+
+const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
+
+const strings = defineStrings({
+  en: {
+    edit: 'Edit configuration',
+    editAll: 'Edit for all brokers',
+    logLevel: 'Change log level',
+    key: 'Config',
+    logger: 'Logger',
+    keyHint: 'Type to search the settings that can change without a restart.',
+    value: 'Value',
+    reset: 'Remove the override and use the default',
+    default: 'Default',
+    saved: (key: string) => `Saved ${key}.`,
+  },
+  zh: {
+    edit: '编辑配置',
+    editAll: '编辑所有 Broker 的配置',
+    logLevel: '更改日志级别',
+    key: '配置项',
+    logger: '日志记录器',
+    keyHint: '输入以搜索无需重启即可更改的设置。',
+    value: '值',
+    reset: '移除覆盖值并使用默认值',
+    default: '默认值',
+    saved: (key) => `已保存 ${key}。`,
+  },
+});
+
+/** Adds the readable form of a duration or a size, which exposes a missing or extra zero. */
+function readable(key: string, value: string | null): string {
+  if (value === null) return strings.default;
+  if (!/^\d{4,15}$/.test(value)) return value;
+  if (key.endsWith('.ms')) return `${value} (${formatDuration(Number(value))})`;
+  return key.endsWith('.bytes') ? `${value} (${formatBytes(Number(value))})` : value;
+}
+
+function ConfigDialog({ type, name, title }: { type: EntityType; name: string; title: string }) {
+  const { data: entries, error } = useData('/clusters/:cluster/editable-configs', { type, name }, { refreshMs: 0 });
+  const [typedKey, setKey] = useState('');
+  const [typedValue, setValue] = useState<string>();
+  const [wantsReset, setReset] = useState(false);
+  const key = typedKey.trim();
+  const entry = entries?.find((candidate) => candidate.key === key);
+  const isReset = wantsReset && entry?.isSet === true;
+  const isLogger = type === 'broker-loggers';
+  const value = typedValue ?? entry?.value ?? '';
+  const change = isReset ? { remove: [key] } : { set: { [key]: value } };
+  const isComplete = key !== '' && (isReset || typedValue !== undefined);
+  return (
+    <ChangeDialog
+      change="alter-configs"
+      title={title}
+      body={isComplete ? { type, name, ...change } : undefined}
+      preview={(rows) => (
+        <PreviewTable
+          rows={rows}
+          columns={[
+            { label: text.before, cell: (row) => readable(row.key, row.before) },
+            { label: text.after, cell: (row) => <b>{readable(row.key, row.after)}</b> },
+          ]}
+        />
+      )}
+      submit={text.save}
+      done={strings.saved(key)}
+    >
+      <TextField
+        label={isLogger ? strings.logger : strings.key}
+        hint={strings.keyHint}
+        value={typedKey}
+        suggestions={entries?.map((candidate) => candidate.key)}
+        onChange={setKey}
+      />
+      {!isReset && (
+        <TextField
+          label={strings.value}
+          type={entry?.isSecret ? 'password' : 'text'}
+          value={value}
+          suggestions={isLogger ? LOG_LEVELS : undefined}
+          onChange={setValue}
+        />
+      )}
+      {entry?.isSet && (
+        <Checkbox isChecked={isReset} onChange={setReset}>
+          {strings.reset}
+        </Checkbox>
+      )}
+      <ErrorNote error={error} />
+    </ChangeDialog>
+  );
+}
+
+export function configMenuItem(type: EntityType, name: string, label = strings.edit) {
+  const subject = type.startsWith('broker') ? text.broker(name) : name;
+  return {
+    label,
+    dialog: <ConfigDialog type={type} name={name} title={name === '' ? label : `${label} · ${subject}`} />,
+  };
+}
+
+export function BrokerChanges({ id }: { id: string }) {
+  const items = [
+    configMenuItem('brokers', id),
+    configMenuItem('brokers', '', strings.editAll),
+    configMenuItem('broker-loggers', id, strings.logLevel),
+  ];
+  return <ChangeMenu items={items} />;
+}

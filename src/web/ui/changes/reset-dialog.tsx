@@ -1,0 +1,211 @@
+/** The dialog that resets a group's offsets, and shows for each partition what is read again or skipped. */
+import { useState } from 'preact/hooks';
+import { Note } from '../components/layout.tsx';
+import type { Column } from '../components/table.tsx';
+import { formatCount, formatTime } from '../format.ts';
+import { defineStrings } from '../language.ts';
+import { type ChangeBody, type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
+import { Bar, PreviewTable, SelectField, TextField } from './fields.tsx';
+import { counted, text } from './strings.ts';
+
+type Body = ChangeBody<'reset-offsets'>;
+type Row = ChangeDetails<'reset-offsets'>[number];
+
+export interface GroupProps {
+  readonly group: string;
+  readonly kind: NonNullable<Body['kind']>;
+  /** The topics that the group reads. */
+  readonly topics: readonly string[];
+}
+
+const strings = defineStrings({
+  en: {
+    reset: 'Reset offsets',
+    done: (group: string) => `Reset the offsets of ${group}.`,
+    target: 'Reset to',
+    modes: {
+      earliest: 'The beginning',
+      latest: 'The end',
+      time: 'A point in time',
+      duration: 'Some time ago',
+      offset: 'An offset',
+      shift: 'Shift by a count',
+      current: 'The current offsets',
+      list: 'A list of offsets',
+    },
+    inputs: {
+      time: 'Local time',
+      duration: 'Minutes ago',
+      offset: 'Offset',
+      shift: 'Messages (negative goes back)',
+      list: 'Offsets',
+    },
+    listHint: 'One topic,partition,offset per line.',
+    allTopics: 'All topics of the group',
+    allPartitions: 'All, or for example 0,2',
+    position: 'Affected part of the log',
+    committed: 'Committed',
+    end: 'End',
+    newOffset: 'New offset',
+    effect: 'Effect',
+    again: (count: string) => `Reads ${count} again`,
+    skips: (count: string) => `Skips ${count}`,
+    first: 'First commit',
+    summary: (again: number, skipped: number) =>
+      `The group will read ${counted(again, 'message')} again and skip ${formatCount(skipped)}.`,
+    clamped: 'Where the position is outside the log, the nearest end of the log is used.',
+  },
+  zh: {
+    reset: '重置位移',
+    done: (group) => `已重置 ${group} 的位移。`,
+    target: '重置到',
+    modes: {
+      earliest: '最早位置',
+      latest: '最新位置',
+      time: '指定时间点',
+      duration: '一段时间之前',
+      offset: '指定位移',
+      shift: '按数量偏移',
+      current: '当前位移',
+      list: '位移列表',
+    },
+    inputs: { time: '本地时间', duration: '分钟数', offset: '位移', shift: '消息数（负数表示回退）', list: '位移' },
+    listHint: '每行一个 topic,partition,offset。',
+    allTopics: '该组的所有主题',
+    allPartitions: '全部，或如 0,2',
+    position: '日志中受影响的部分',
+    committed: '已提交',
+    end: '末尾',
+    newOffset: '新位移',
+    effect: '效果',
+    again: (count) => `重新读取 ${count} 条`,
+    skips: (count) => `跳过 ${count} 条`,
+    first: '首次提交',
+    summary: (again, skipped) => `该组将重新读取 ${formatCount(again)} 条消息，跳过 ${formatCount(skipped)} 条。`,
+    clamped: '超出日志范围的位置将改用日志最近的一端。',
+  },
+});
+
+export const resetLabel = strings.reset;
+
+type Mode = keyof typeof strings.modes;
+
+function takesValue(mode: Mode): mode is keyof typeof strings.inputs {
+  return mode in strings.inputs;
+}
+
+function targetOf(mode: Exclude<Mode, 'list'>, value: string): Body['to'] {
+  if (mode === 'time') return { timestamp: new Date(value).getTime() };
+  if (mode === 'duration') return { durationMs: Math.round(Number(value) * 60_000) };
+  if (mode === 'offset') return { offset: Number(value) };
+  return mode === 'shift' ? { shiftBy: Number(value) } : mode;
+}
+
+/** A missing number becomes NaN, which the server rejects, rather than offset 0. */
+function parseOffsets(lines: string): Body['offsets'] {
+  return lines
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .map((line) => {
+      const [topic = '', partition, offset] = line.split(',').map((field) => field.trim() || undefined);
+      return { topic, partition: Number(partition), offset: Number(offset) };
+    });
+}
+
+/** Positive if messages are skipped. Messages that retention has deleted are not counted. */
+function distance({ before, after, startOffset }: Row): number {
+  return before === null ? 0 : after - Math.max(before, startOffset);
+}
+
+function effectOf(row: Row): string {
+  const count = distance(row);
+  if (count === 0) return row.before === null ? strings.first : text.noChange;
+  return count < 0 ? strings.again(formatCount(-count)) : strings.skips(formatCount(count));
+}
+
+function AffectedRange({ row }: { row: Row }) {
+  const fraction = (offset: number) => (offset - row.startOffset) / (row.endOffset - row.startOffset);
+  const ends = [fraction(row.after), fraction(row.after - distance(row))];
+  return <Bar from={Math.min(...ends)} to={Math.max(...ends)} tone={distance(row) > 0 ? 'warn' : ''} />;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
+  { label: strings.position, cell: (row) => <AffectedRange row={row} />, isOptional: true },
+  { label: strings.committed, cell: ({ before }) => formatCount(before), isNumeric: true },
+  { label: strings.end, cell: ({ endOffset }) => formatCount(endOffset), isNumeric: true, isOptional: true },
+  { label: strings.newOffset, cell: ({ after }) => <b>{formatCount(after)}</b>, isNumeric: true },
+  { label: strings.effect, cell: (row) => <span class="dim">{effectOf(row)}</span> },
+];
+
+function ResetPreview({ rows }: { rows: readonly Row[] }) {
+  const total = (sign: number) => rows.reduce((sum, row) => sum + Math.max(0, sign * distance(row)), 0);
+  return (
+    <>
+      <p>{strings.summary(total(-1), total(1))}</p>
+      <PreviewTable rows={rows} columns={COLUMNS} />
+      {rows.some(({ isClamped }) => isClamped) && <Note tone="plain">{strings.clamped}</Note>}
+    </>
+  );
+}
+
+export function ResetDialog({ group, kind, topics }: GroupProps) {
+  const [mode, setMode] = useState<Mode>('earliest');
+  const [value, setValue] = useState('');
+  const [topic, setTopic] = useState('');
+  const [partitionList, setPartitionList] = useState('');
+  const partitions = partitionList
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map(Number);
+  const scope = topic.trim() === '' ? {} : { topic: topic.trim(), ...(partitions.length > 0 && { partitions }) };
+  const selection = mode === 'list' ? { offsets: parseOffsets(value) } : { ...scope, to: targetOf(mode, value) };
+  const changeMode = (next: Mode) => {
+    setMode(next);
+    setValue('');
+  };
+  return (
+    <ChangeDialog
+      change="reset-offsets"
+      title={`${strings.reset} · ${group}`}
+      isWide
+      body={takesValue(mode) && value.trim() === '' ? undefined : { group, kind, ...selection }}
+      preview={(rows) => <ResetPreview rows={rows} />}
+      submit={strings.reset}
+      done={strings.done(group)}
+    >
+      <div class="change-fields">
+        <SelectField label={strings.target} value={mode} options={strings.modes} onChange={changeMode} />
+        {takesValue(mode) && mode !== 'list' && (
+          <TextField
+            label={strings.inputs[mode]}
+            type={mode === 'time' ? 'datetime-local' : 'number'}
+            hint={mode === 'time' && value !== '' ? formatTime(new Date(value).getTime()) : undefined}
+            value={value}
+            onChange={setValue}
+          />
+        )}
+        {mode !== 'list' && (
+          <TextField
+            label={text.topic}
+            placeholder={strings.allTopics}
+            suggestions={topics}
+            value={topic}
+            onChange={setTopic}
+          />
+        )}
+        {mode !== 'list' && topic !== '' && (
+          <TextField
+            label={text.partitions}
+            placeholder={strings.allPartitions}
+            value={partitionList}
+            onChange={setPartitionList}
+          />
+        )}
+      </div>
+      {mode === 'list' && (
+        <TextField type="lines" label={strings.inputs.list} hint={strings.listHint} value={value} onChange={setValue} />
+      )}
+    </ChangeDialog>
+  );
+}

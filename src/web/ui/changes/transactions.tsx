@@ -1,0 +1,118 @@
+/** The search for hanging transactions, and the dialogs that abort a transaction. */
+import { useState } from 'preact/hooks';
+import { type Output, useData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { type Column, Table } from '../components/table.tsx';
+import { formatCount, formatTime } from '../format.ts';
+import { defineStrings } from '../language.ts';
+import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
+import { counted, text } from './strings.ts';
+
+type Hanging = Output<'/clusters/:cluster/hanging-transactions'>[number];
+
+const strings = defineStrings({
+  en: {
+    hanging: 'Hanging transactions',
+    purpose:
+      'A hanging transaction is open in a partition but unknown to its coordinator. It blocks read_committed consumers until it is aborted.',
+    find: 'Search all partitions',
+    none: 'No transaction has been hanging for 15 minutes or more',
+    startOffset: 'Start offset',
+    producer: 'Producer ID',
+    lastWrite: 'Last write',
+    abort: 'Abort',
+    abortTitle: 'Abort transaction',
+    aborted: 'Aborted the transaction.',
+    willAbort: (producerId: number) =>
+      `read_committed consumers will skip the open transaction of producer ${producerId} and continue.`,
+    willTerminate: (count: number) =>
+      `Aborts the transaction in ${counted(count, 'partition')} and fences its producer, which must be restarted.`,
+  },
+  zh: {
+    hanging: '悬挂事务',
+    purpose: '悬挂事务在分区中仍未结束，但其协调器并不知晓。在被中止之前，它会阻塞 read_committed 消费者。',
+    find: '搜索所有分区',
+    none: '没有悬挂 15 分钟以上的事务',
+    startOffset: '起始位移',
+    producer: '生产者 ID',
+    lastWrite: '最后写入',
+    abort: '中止',
+    abortTitle: '中止事务',
+    aborted: '已中止事务。',
+    willAbort: (producerId) => `read_committed 消费者将跳过生产者 ${producerId} 未结束的事务并继续消费。`,
+    willTerminate: (count) => `将中止 ${count} 个分区上的事务并隔离其生产者，该生产者需要重启。`,
+  },
+});
+
+const ABORT_TEXTS = { title: strings.abortTitle, submit: strings.abortTitle, done: strings.aborted };
+
+const COLUMNS: readonly Column<Hanging>[] = [
+  { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
+  { label: strings.startOffset, cell: ({ startOffset }) => formatCount(startOffset), isNumeric: true },
+  { label: strings.producer, cell: ({ producerId }) => producerId, isNumeric: true },
+  { label: strings.lastWrite, cell: ({ lastTimestamp }) => formatTime(lastTimestamp), isOptional: true },
+  {
+    label: text.actions,
+    isNumeric: true,
+    cell: ({ topic, partition, startOffset }) => (
+      <ChangeButton label={strings.abort} class="link">
+        <ChangeDialog
+          change="abort-transaction"
+          {...ABORT_TEXTS}
+          body={{ topic, partition, startOffset }}
+          preview={({ producerId }) => <p>{strings.willAbort(producerId)}</p>}
+        />
+      </ChangeButton>
+    ),
+  },
+];
+
+function HangingList() {
+  const resource = useData('/clusters/:cluster/hanging-transactions', {}, { refreshMs: 0 });
+  const rowKey = ({ topic, partition, startOffset }: Hanging) => `${topic}-${partition}-${startOffset}`;
+  return (
+    <Loaded resource={resource}>
+      {(rows) =>
+        rows[0] === undefined ? (
+          <EmptyState title={strings.none} />
+        ) : (
+          <>
+            <Table label={strings.hanging} columns={COLUMNS} rows={rows} rowKey={rowKey} />
+            <CommandLine args={['transactions', 'find-hanging', '--topic', rows[0].topic]} />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}
+
+/** The search asks about every partition, so it runs only on request. */
+export function HangingTransactions() {
+  const [searches, setSearches] = useState(0);
+  const button = (
+    <button type="button" class="button" onClick={() => setSearches(searches + 1)}>
+      {strings.find}
+    </button>
+  );
+  return (
+    <Card title={strings.hanging} actions={button}>
+      <p class="card-body dim">{strings.purpose}</p>
+      {searches > 0 && <HangingList key={searches} />}
+    </Card>
+  );
+}
+
+export function TerminateButton({ transactionalId }: { transactionalId: string }) {
+  return (
+    <ChangeButton label={strings.abort} class="link">
+      <ChangeDialog
+        change="terminate-transaction"
+        {...ABORT_TEXTS}
+        body={{ transactionalId }}
+        preview={({ partitions }) => <p>{strings.willTerminate(partitions)}</p>}
+      />
+    </ChangeButton>
+  );
+}

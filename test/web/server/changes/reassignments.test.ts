@@ -1,0 +1,55 @@
+/** Reassignments, throttles and elections on two real nodes. */
+import process from 'node:process';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { TestCluster } from '../../../e2e/cluster/support/nodes.ts';
+import { KTS_SOURCE } from '../../../support/kts-source.ts';
+import { type ChangeApi, startChangeApi } from './support.ts';
+
+const eventually = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 40_000, interval: 100 });
+
+let cluster: TestCluster;
+let api: ChangeApi;
+
+beforeAll(async () => {
+  process.env['KTS_SOURCE'] = KTS_SOURCE;
+  const nodes = [1, 2].map((id) => ({ id, engine: 'kts' as const }));
+  cluster = await TestCluster.start({
+    nodes,
+    properties: { 'min.insync.replicas': '1', 'auto.leader.rebalance.enable': 'false' },
+  });
+  api = await startChangeApi(cluster.bootstrap().join(','));
+}, 90_000);
+
+afterAll(async () => {
+  await api?.close();
+  await cluster?.close();
+});
+
+it.each(['api', 'command'] as const)(
+  'throttles, cancels and completes a move, and elects its leader, through the %s',
+  async (way) => {
+    const topic = way;
+    const apply = api.apply[way];
+    await api.kts(['topics', '--create', '--topic', topic, '--replica-assignment', '1']);
+    await api.kts(['console-producer', '--topic', topic], `${'x'.repeat(100_000)}\n`.repeat(60));
+    const request = { topics: [topic], brokers: [1, 2], replicationFactor: 2 };
+    const { partitions } = await api.post<{ partitions: unknown }>('reassignment-proposal', request);
+    expect(partitions).toEqual([{ topic, partition: 0, replicas: [1, 2] }]);
+
+    await apply('reassign-partitions', { partitions, throttle: 1024 });
+    await eventually(() => api.get('reassignments')).toMatchObject([{ topic, adding: [2] }]);
+    await eventually(() => api.get('throttles')).toEqual([1, 2].map((broker) => ({ broker, bytesPerSecond: 1024 })));
+    await apply('cancel-reassignments', {});
+    await eventually(() => api.get('reassignments')).toEqual([]);
+    await apply('remove-throttles', {});
+    await eventually(() => api.get('throttles')).toEqual([]);
+
+    const elections = async () => (await api.preview('elect-leaders', { topic })).details;
+    await apply('reassign-partitions', { partitions: [{ topic, partition: 0, replicas: [2, 1] }] });
+    await eventually(() => api.get('reassignments')).toEqual([]);
+    await eventually(elections).toMatchObject({ elections: [{ before: 1, after: 2 }] });
+    await apply('elect-leaders', { topic });
+    await eventually(elections).toMatchObject({ elections: [] });
+  },
+  120_000,
+);
