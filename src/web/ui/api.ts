@@ -56,9 +56,10 @@ export async function send<M extends Method, Path extends PathOf<M>>(
   path: Path,
   input: Input<M, Path>,
   body?: z.input<NonNullable<RouteOf<M, Path>['body']>>,
+  signal: AbortSignal | null = null,
 ): Promise<Output<Path, M>> {
   const init = { method: method.toUpperCase(), headers: { 'content-type': 'application/json' } };
-  return (await fetchApi(apiUrl(path, input as Query), { ...init, body: JSON.stringify(body) })).json();
+  return (await fetchApi(apiUrl(path, input as Query), { ...init, signal, body: JSON.stringify(body) })).json();
 }
 
 export interface Resource<Data> {

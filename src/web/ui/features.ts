@@ -7,6 +7,7 @@ import { BrokerPage, BrokersPage } from './pages/brokers.tsx';
 import { FlowPage } from './pages/flow.tsx';
 import { GroupPage } from './pages/group.tsx';
 import { GroupsPage } from './pages/groups.tsx';
+import { SqlPage } from './pages/messages/sql.tsx';
 import { OverviewPage, WallPage } from './pages/overview.tsx';
 import { QuorumPage } from './pages/quorum.tsx';
 import { TopicPage } from './pages/topic.tsx';
@@ -34,6 +35,7 @@ export const PAGES: readonly Page[] = [
   { path: 'quorum', component: QuorumPage, navigation: { label: common.quorum, section: 'operate' } },
   { path: 'transactions', component: TransactionsPage, navigation: { label: common.transactions, section: 'operate' } },
 
+  { path: 'sql', component: SqlPage, navigation: { label: 'SQL', section: 'explore' } },
   { path: 'alerts', component: AlertsPage, navigation: { label: alertText.alerts, section: 'operate' } },
   ...CHANGE_PAGES,
 ];

@@ -1,0 +1,109 @@
+/** The panel that shows one whole message. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { type Output, useData } from '../../api.ts';
+import { CopyButton } from '../../components/command-line.tsx';
+import { Tabs } from '../../components/layout.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { formatBytes, formatCount, formatTime } from '../../format.ts';
+import { currentQuery, hrefWith } from '../../router.ts';
+import { useSession } from '../../session.ts';
+import { common } from '../../strings.ts';
+import type { TopicProps } from '../topic-tabs.ts';
+import { FullPayload, InlinePayload } from './payload.tsx';
+import { ProduceDialog } from './produce.tsx';
+import { strings } from './strings.ts';
+
+const MESSAGE = '/clusters/:cluster/topics/:topic/messages/:partition/:offset';
+const PARTS = ['value', 'key', 'headers', 'raw'] as const;
+
+export type Message = Output<typeof MESSAGE>;
+type Part = (typeof PARTS)[number];
+
+function payloadOf({ key, value }: Message, part: Part): Message['value'] {
+  if (part !== 'raw' || value === null) return part === 'key' ? key : value;
+  const text = atob(value.base64).replace(/./gs, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0'));
+  return { ...value, format: 'binary', text };
+}
+
+function Facts({ message, payload }: { message: Message; payload: Message['value'] }) {
+  const groups = (hasConsumed: boolean) =>
+    message.groups.flatMap((one) => (one.hasConsumed === hasConsumed ? [one.group] : [])).join(', ');
+  const facts = [
+    [message.timestampType, formatTime(message.timestamp, { withMs: true })],
+    [strings.format, payload && `${strings.formats[payload.format]}, ${formatBytes(payload.sizeBytes)}`],
+    [strings.compression, message.compression],
+    [strings.consumedBy, groups(true)],
+    [strings.notConsumedBy, groups(false)],
+  ].filter(([, text]) => text);
+  return (
+    <dl class="message-facts">
+      {facts.map(([label, text]) => (
+        <div key={label}>
+          <dt class="dim">{label}</dt>
+          <dd>{text}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+function Content({ message, terms, ...topic }: TopicProps & { message: Message; terms: readonly string[] }) {
+  const [isProducing, setProducing] = useState(false);
+  const { isReadOnly } = useSession();
+  const part = PARTS.find((one) => one === currentQuery()['part']) ?? 'value';
+  const payload = payloadOf(message, part);
+  const { headers } = message;
+  const tabs = PARTS.map((one) => ({
+    label: one === 'headers' ? `${strings.headers} ${headers.length}` : strings[one],
+    href: hrefWith({ part: one }),
+    isCurrent: one === part,
+  }));
+  const headerLines = headers.map(({ key, value }) => `${key}: ${value?.text ?? null}`).join('\n');
+  return (
+    <>
+      <Tabs label={strings.parts} tabs={tabs} />
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll a long message */}
+      <div class="message-content" tabIndex={0}>
+        {part !== 'headers' && <FullPayload payload={payload} terms={terms} />}
+        {part === 'headers' && headers.length === 0 && <p class="dim">{strings.noHeaders}</p>}
+        {part === 'headers' &&
+          headers.map(({ key, value }, i) => (
+            <p key={i}>
+              <code class="dim">{key}:</code> <InlinePayload payload={value} terms={terms} />
+            </p>
+          ))}
+      </div>
+      <Facts message={message} payload={part === 'key' ? message.key : message.value} />
+      <div class="card-head message-actions">
+        <CopyButton text={part === 'headers' ? headerLines : (payload?.text ?? '')} />
+        <CopyButton text={location.href} label={strings.copyLink} />
+        {!isReadOnly && (
+          <button type="button" class="link" onClick={() => setProducing(true)}>
+            {strings.produceAgain}
+          </button>
+        )}
+      </div>
+      {isProducing && <ProduceDialog {...topic} original={message} onClose={() => setProducing(false)} />}
+    </>
+  );
+}
+
+export function MessageDetail(props: TopicProps & { partition: number; offset: number; terms: readonly string[] }) {
+  const { partition, offset, ...rest } = props;
+  const resource = useData(MESSAGE, { topic: props.topic, partition, offset }, { refreshMs: 0 });
+  const title = strings.position(partition, formatCount(offset));
+  const panel = useRef<HTMLElement>(null);
+  // On a narrow screen, the panel is above the list.
+  useEffect(() => void panel.current?.scrollIntoView({ block: 'nearest' }), []);
+  return (
+    <section ref={panel} class="card message-detail" aria-label={title}>
+      <div class="card-head">
+        <h2 class="grow">{title}</h2>
+        <a class="dim" href={hrefWith({ message: undefined, part: undefined })} aria-label={common.close}>
+          ✕
+        </a>
+      </div>
+      <Loaded resource={resource}>{(message) => <Content {...rest} message={message} />}</Loaded>
+    </section>
+  );
+}

@@ -1,0 +1,125 @@
+/** The Messages tab of a topic: the toolbar, the list and the selected message. */
+import './messages.css';
+import { CommandLine } from '../../components/command-line.tsx';
+import { EmptyState, Note, Tag } from '../../components/layout.tsx';
+import { errorText } from '../../components/loaded.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { formatCount, formatDuration, formatTime } from '../../format.ts';
+import { currentQuery, hrefWith } from '../../router.ts';
+import type { TopicProps } from '../topic-tabs.ts';
+import { MessageDetail } from './detail.tsx';
+import { InlinePayload } from './payload.tsx';
+import { strings } from './strings.ts';
+import { Toolbar } from './toolbar.tsx';
+import { type MessageList, type MessageQuery, type Preview, useMessages } from './use-messages.ts';
+
+const idOf = ({ partition, offset }: Preview) => `${partition}:${offset}`;
+
+function commandOf(topic: string, { where, partition, from, to, order }: MessageQuery, isLive: boolean): string[] {
+  const hasStart = order === 'oldest' || from !== undefined || to !== undefined;
+  const range = hasStart ? { from: from ?? 'earliest', to } : { lines: 50 };
+  const options = Object.entries({ where, partition, ...(isLive ? {} : range) });
+  const args = options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
+  return ['tail', topic, ...(isLive ? ['--follow'] : []), ...args];
+}
+
+function columnsOf(terms: readonly string[], selected: string | undefined): Column<Preview>[] {
+  const [today, , zone] = formatTime(Date.now()).split(' ');
+  const timeOf = ({ timestamp }: Preview) =>
+    formatTime(timestamp, { withMs: true })
+      .replace(`${today} `, '')
+      .replace(new RegExp(` ${zone?.replace('+', '\\+')}$`), '');
+  return [
+    {
+      label: `${strings.time} (${zone})`,
+      isOptional: true,
+      cell: (message) => <span class="dim">{timeOf(message)}</span>,
+    },
+    { label: strings.partition, isNumeric: true, isOptional: true, cell: ({ partition }) => partition },
+    {
+      label: strings.offset,
+      isNumeric: true,
+      cell: (message) => (
+        <a href={hrefWith({ message: idOf(message) })} aria-current={idOf(message) === selected ? 'true' : undefined}>
+          {formatCount(message.offset)}
+        </a>
+      ),
+    },
+    { label: strings.key, cell: ({ key }) => <InlinePayload payload={key} terms={terms} /> },
+    { label: strings.value, cell: ({ value }) => <InlinePayload payload={value} terms={terms} /> },
+  ];
+}
+
+function Summary({ list, hasFilter, isLive }: { list: MessageList; hasFilter: boolean; isLive: boolean }) {
+  const { messages, remaining, scanned, skipped } = list;
+  if (remaining === undefined) return <p class="grow dim">{list.isRunning && strings.searching}</p>;
+  const total = formatCount(remaining.reduce((sum, { start, end }) => sum + end - start, scanned));
+  const searched = strings.searched(formatCount(scanned), total, formatDuration(list.elapsedMs));
+  const rest = remaining.length > 0 && strings.ofTotal(total);
+  return (
+    <p class="grow" role={isLive ? undefined : 'status'}>
+      <b>{(hasFilter ? strings.matches : strings.shown)(messages.length, formatCount(messages.length))}</b>{' '}
+      {isLive ? <Tag tone="ok">{strings.following}</Tag> : <span class="dim">{hasFilter ? searched : rest}</span>}{' '}
+      {skipped > 0 && <Tag tone="warn">{strings.skipped(formatCount(skipped))}</Tag>}
+    </p>
+  );
+}
+
+export function MessagesTab(props: TopicProps) {
+  const { where, partition, from, to, order, live, message } = currentQuery();
+  const query: MessageQuery = {
+    where,
+    from,
+    to,
+    partition: partition ? Number(partition) : undefined,
+    order: order === 'oldest' ? order : 'newest',
+  };
+  const isLive = live !== undefined;
+  const { list, reload, cancel, more } = useMessages(props.topic, query, isLive);
+  const { messages, terms, error, isRunning, remaining } = list;
+  const selected = /^(\d+):(\d+)$/.exec(message ?? '');
+  const isNarrowed = [where, partition, from, to].some(Boolean);
+  const action = isRunning ? strings.cancel : where ? strings.further : strings.more;
+  const button = !isLive && remaining?.length !== 0 && error?.status !== 400 && (
+    <button type="button" class="link" onClick={isRunning ? cancel : more}>
+      {action}
+    </button>
+  );
+  return (
+    <>
+      <Toolbar {...props} query={query} isLive={isLive} onReload={reload} />
+      {error && (
+        <div role="alert">
+          <Note tone="bad">{errorText(error)}</Note>
+        </div>
+      )}
+      <div class="message-panels">
+        <section class="card message-list">
+          <div class="card-head">
+            <Summary list={list} hasFilter={Boolean(where)} isLive={isLive} />
+            {button}
+          </div>
+          {messages.length > 0 && (
+            <Table label={strings.messages} columns={columnsOf(terms, message)} rows={messages} rowKey={idOf} />
+          )}
+          {messages.length > 20 && button && <div class="pager">{button}</div>}
+          {messages.length === 0 && remaining?.length === 0 && (
+            <EmptyState title={isNarrowed ? strings.noMatches : strings.noMessages}>
+              {!isLive && <p>{isNarrowed ? strings.noMatchesHint : strings.noMessagesHint}</p>}
+            </EmptyState>
+          )}
+          <CommandLine args={commandOf(props.topic, query, isLive)} />
+        </section>
+        {selected && (
+          <MessageDetail
+            key={message}
+            {...props}
+            partition={Number(selected[1])}
+            offset={Number(selected[2])}
+            terms={terms}
+          />
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+/** The filter and the other controls above the message list. Their state is the query of the URL. */
+import { apiUrl } from '../../api.ts';
+import { hrefWith, navigate } from '../../router.ts';
+import type { TopicProps } from '../topic-tabs.ts';
+import { PartitionOptions } from './produce.tsx';
+import { strings } from './strings.ts';
+import type { MessageQuery } from './use-messages.ts';
+
+const EXAMPLES = [
+  'value.status = "failed"',
+  'value.total > 100',
+  'key = "42"',
+  'header.trace-id exists',
+  'value ~ "(?i)error"',
+];
+const LOCAL_TIME = /^(?:\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?|\d\d?:\d\d(?::\d\d)?)$/;
+
+/** Gives a time without a zone the browser's zone, because the server may be in another one. */
+function withZone(text: string): string {
+  if (!LOCAL_TIME.test(text)) return text;
+  const isTimeOfDay = !text.includes('-');
+  const time = new Date(
+    isTimeOfDay ? `${new Date().toDateString()} ${text}` : text.replace(' ', 'T').padEnd(16, 'T00:00'),
+  );
+  if (Number.isNaN(time.getTime())) return text;
+  if (isTimeOfDay && time > new Date()) time.setDate(time.getDate() - 1);
+  return time.toISOString();
+}
+
+export function Toolbar(props: TopicProps & { query: MessageQuery; isLive: boolean; onReload: () => void }) {
+  const { topic, query, isLive } = props;
+  const apply = (form: HTMLFormElement | null, live = isLive) => {
+    const fields = Object.fromEntries(new FormData(form ?? undefined)) as Record<string, string | undefined>;
+    const [from, to] = [fields['from'], fields['to']].map((text) => withZone(text?.trim() ?? ''));
+    const order = fields['order'] === 'oldest' ? 'oldest' : undefined;
+    const url = hrefWith({ ...fields, from, to, order, live: live ? 1 : undefined });
+    if (url === hrefWith({})) props.onReload();
+    else navigate(url);
+  };
+  const exportUrl = (format: string) =>
+    apiUrl('/clusters/:cluster/topics/:topic/messages/export', { ...query, order: undefined, topic, format });
+  return (
+    <form
+      class="row message-toolbar"
+      onSubmit={(event) => {
+        event.preventDefault();
+        apply(event.currentTarget);
+      }}
+    >
+      <input
+        key={`where ${query.where}`}
+        class="field mono filter"
+        name="where"
+        list="filter-examples"
+        autocomplete="off"
+        spellcheck={false}
+        aria-label={strings.filter}
+        placeholder={strings.filterHint}
+        defaultValue={query.where ?? ''}
+      />
+      <datalist id="filter-examples" aria-label={strings.examples}>
+        {EXAMPLES.map((example) => (
+          <option key={example} value={example} />
+        ))}
+      </datalist>
+      <button type="submit" class="button">
+        {strings.search}
+      </button>
+      <div class="row options">
+        <select
+          class="field"
+          name="order"
+          aria-label={strings.order}
+          disabled={isLive}
+          value={query.order}
+          onChange={(event) => apply(event.currentTarget.form)}
+        >
+          <option value="newest">{strings.newest}</option>
+          <option value="oldest">{strings.oldest}</option>
+        </select>
+        <select
+          class="field"
+          name="partition"
+          aria-label={strings.partition}
+          value={query.partition ?? ''}
+          onChange={(event) => apply(event.currentTarget.form)}
+        >
+          <option value="">{strings.allPartitions}</option>
+          <PartitionOptions count={props.partitionCount} />
+        </select>
+        {(['from', 'to'] as const).map((name) => (
+          <input
+            key={`${name} ${query[name]}`}
+            class="field bound"
+            name={name}
+            disabled={isLive}
+            aria-label={strings[name]}
+            placeholder={strings[`${name}Hint`]}
+            defaultValue={query[name] ?? ''}
+          />
+        ))}
+        <span class="grow" />
+        <button type="button" class="button" onClick={(event) => apply(event.currentTarget.form, !isLive)}>
+          <span aria-hidden="true">{isLive ? '■' : '▶'}</span> {isLive ? strings.stopLive : strings.live}
+        </button>
+        <a class="button" download href={exportUrl('ndjson')}>
+          {strings.export} NDJSON
+        </a>
+        <a class="button" download href={exportUrl('csv')}>
+          {strings.export} CSV
+        </a>
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,121 @@
+/** Loads the messages of a topic, page by page or live. Each request is short, so a search can be cancelled at any time. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { type ApiError, type Output, send } from '../../api.ts';
+
+const SEARCH = '/clusters/:cluster/topics/:topic/messages/search';
+const TAIL = '/clusters/:cluster/topics/:topic/messages/tail';
+const PAGE_SIZE = 50;
+/** A search pauses after this time, until the user continues it. */
+const SEARCH_MS = 20_000;
+const LIVE_INTERVAL_MS = 1_000;
+const LIVE_ROWS = 200;
+
+/** Dispatched on the window after this page has produced a message. */
+export const PRODUCED_EVENT = 'kts-produced';
+
+type Page = Output<typeof SEARCH, 'post'>;
+export type Preview = Page['messages'][number];
+
+export interface MessageQuery {
+  readonly where: string | undefined;
+  readonly partition: number | undefined;
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  readonly order: 'newest' | 'oldest';
+}
+
+export interface MessageList extends Omit<Page, 'remaining'> {
+  /** Undefined before the first response. */
+  readonly remaining: Page['remaining'] | undefined;
+  readonly skipped: number;
+  readonly elapsedMs: number;
+  readonly isRunning: boolean;
+  readonly error: ApiError | undefined;
+}
+
+const INITIAL: MessageList = {
+  messages: [],
+  terms: [],
+  scanned: 0,
+  remaining: undefined,
+  skipped: 0,
+  elapsedMs: 0,
+  isRunning: true,
+  error: undefined,
+};
+
+type Report = (list: MessageList) => void;
+
+async function searchPage(
+  topic: string,
+  query: MessageQuery,
+  before: MessageList,
+  report: Report,
+  signal: AbortSignal,
+) {
+  const startMs = performance.now();
+  const wanted = before.messages.length + PAGE_SIZE;
+  for (let list = before; list.isRunning && !signal.aborted; ) {
+    const body = { ...query, limit: wanted - list.messages.length, remaining: list.remaining };
+    const page = await send('post', SEARCH, { topic }, body, signal);
+    const messages = [...list.messages, ...page.messages];
+    const ms = performance.now() - startMs;
+    const isRunning = messages.length < wanted && page.remaining.length > 0 && ms < SEARCH_MS;
+    list = {
+      ...list,
+      ...page,
+      messages,
+      isRunning,
+      scanned: list.scanned + page.scanned,
+      elapsedMs: before.elapsedMs + ms,
+    };
+    report(list);
+  }
+}
+
+/** Failed requests are repeated from the same positions, unless the request itself is invalid. */
+async function follow(topic: string, { where, partition }: MessageQuery, report: Report, signal: AbortSignal) {
+  let positions: Output<typeof TAIL, 'post'>['positions'] | undefined;
+  for (let list = INITIAL; !signal.aborted; ) {
+    try {
+      const body = { where, partition, positions, limit: positions === undefined ? PAGE_SIZE : LIVE_ROWS };
+      const page = await send('post', TAIL, { topic }, body, signal);
+      positions = page.positions;
+      const messages = [...page.messages, ...list.messages].slice(0, LIVE_ROWS);
+      list = { ...list, messages, terms: page.terms, remaining: [], skipped: list.skipped + page.skipped };
+      report(list);
+    } catch (error) {
+      if ((error as ApiError).status === 400) throw error;
+      report({ ...list, error: error as ApiError });
+    }
+    await new Promise((resolve) => setTimeout(resolve, LIVE_INTERVAL_MS));
+  }
+}
+
+export function useMessages(topic: string, query: MessageQuery, isLive: boolean) {
+  const [list, setList] = useState(INITIAL);
+  const running = useRef<AbortController | undefined>(undefined);
+  const start = (before: MessageList) => {
+    running.current?.abort();
+    running.current = new AbortController();
+    const { signal } = running.current;
+    const report: Report = (next) => signal.aborted || setList(next);
+    report(before);
+    const pending = isLive ? follow(topic, query, report, signal) : searchPage(topic, query, before, report, signal);
+    pending.catch((error) => signal.aborted || setList((last) => ({ ...last, error, isRunning: false })));
+  };
+  const reload = () => start(INITIAL);
+  useEffect(() => {
+    reload();
+    addEventListener(PRODUCED_EVENT, reload);
+    return () => {
+      running.current?.abort();
+      removeEventListener(PRODUCED_EVENT, reload);
+    };
+  }, [topic, JSON.stringify(query), isLive]);
+  const cancel = () => {
+    running.current?.abort();
+    setList((last) => ({ ...last, isRunning: false }));
+  };
+  return { list, reload, cancel, more: () => start({ ...list, isRunning: true, error: undefined }) };
+}
