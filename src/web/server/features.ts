@@ -12,6 +12,7 @@ import { sessionRoutes } from './routes/session.ts';
 import { sqlRoutes } from './routes/sql.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { transactionRoutes } from './routes/transactions.ts';
+import { historyRoutes } from './routes/history.ts';
 
 export const ROUTES = [
   ...configRoutes,
@@ -24,7 +25,8 @@ export const ROUTES = [
   // Messages
   ...messageRoutes,
   ...sqlRoutes,
-  // Alerts
+  // History and alerts
+  ...historyRoutes,
   ...alertRoutes,
   ...alertChannelRoutes,
   // Changes

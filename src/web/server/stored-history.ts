@@ -14,7 +14,7 @@ const MAX_SERIES_PER_KIND = 200;
 const MAX_NAME_LENGTH = 255;
 const MAX_BYTES = 256 * 1024 * 1024;
 /** A large cluster's samples can be more than a minute apart, so one missing bucket is not yet a gap. */
-const GAP_STEPS = 2;
+const TOLERANCE_MS = MINUTE_MS;
 
 /** `a`, `b` and `c` are the metrics of the series' kind, in the order of METRICS. */
 const MIGRATIONS = [
@@ -41,6 +41,7 @@ export type Metric = keyof typeof METRICS;
 /** The name of the series that sums all topics. No topic has an empty name. */
 export const ALL_TOPICS = '';
 
+export type Point = [atMs: number, value: number | null];
 type Values = readonly [a: number | null, b: number | null, c: number | null];
 
 class Mean {
@@ -174,22 +175,27 @@ export class StoredHistory {
     database.run('DELETE FROM history_series WHERE seen_ms < (SELECT min(at_ms) FROM history_buckets)');
   }
 
-  /** Returns `[time, value]` pairs of the last `rangeMs` in time order, with a null value where nothing is known. */
-  series(cluster: string, metric: Metric, name: string, nowMs: number, rangeMs: number): [number, number | null][] {
+  /**
+   * Returns the points of the last `rangeMs` in time order, with a null value where nothing is known. The finer points
+   * in `recent` replace the stored ones from their first point on.
+   */
+  series(cluster: string, metric: Metric, name: string, nowMs: number, rangeMs: number, recent: Point[] = []): Point[] {
     const { kind, column } = METRICS[metric];
-    const stepMs = stepOf(rangeMs);
+    const stepMs = rangeMs <= DAY_MS ? FINE_STEP_MS : COARSE_STEP_MS;
+    const [first] = recent;
     const rows = this.#database.all<{ atMs: number; value: number | null }>(
       `SELECT at_ms AS atMs, ${column} AS value FROM history_buckets LEFT JOIN history_points
        ON bucket = id AND series = (SELECT id FROM history_series WHERE kind = ? AND name = ?)
        WHERE cluster = ? AND step_ms = ? AND at_ms BETWEEN ? AND ? ORDER BY at_ms`,
-      ...[kind, name, cluster, stepMs, nowMs - rangeMs, nowMs],
+      ...[kind, name, cluster, stepMs, nowMs - rangeMs, first === undefined ? nowMs : first[0] - stepMs],
     );
-    const gapMs = stepMs === FINE_STEP_MS ? stepMs * GAP_STEPS : stepMs;
-    return rows.flatMap(({ atMs, value }, index): [number, number | null][] => {
-      const previousMs = rows[index - 1]?.atMs ?? atMs;
-      const pair: [number, number | null] = [atMs, value];
-      return atMs - previousMs > gapMs ? [[previousMs + 1, null], pair] : [pair];
+    const points = [...rows.map(({ atMs, value }): Point => [atMs, value]), ...recent.slice(0, 1)];
+    const withGaps = points.flatMap((point, index): Point[] => {
+      const previousMs = points[index - 1]?.[0] ?? point[0];
+      const isGap = point[0] - previousMs >= 2 * stepMs + (stepMs === FINE_STEP_MS ? TOLERANCE_MS : 0);
+      return isGap ? [[previousMs + 1, null], point] : [point];
     });
+    return [...withGaps, ...recent.slice(1)];
   }
 
   /** The groups that were furthest behind during the last `rangeMs`. */
@@ -203,8 +209,4 @@ export class StoredHistory {
     );
     return rows.map(({ name }) => name);
   }
-}
-
-function stepOf(rangeMs: number): number {
-  return rangeMs <= DAY_MS ? FINE_STEP_MS : COARSE_STEP_MS;
 }

@@ -1,0 +1,30 @@
+/** Joins the stored history with the last hour in memory, for the time range that a page asks for. */
+import { z } from 'zod';
+import type { Cluster } from './cluster.ts';
+import type { Services } from './route.ts';
+import type { Metric, Point } from './stored-history.ts';
+
+const HOUR_MS = 3_600_000;
+const RANGE_HOURS = { '1h': 1, '6h': 6, '24h': 24, '7d': 168, all: Number.POSITIVE_INFINITY };
+
+export type Range = keyof typeof RANGE_HOURS;
+
+export const rangeSchema = z
+  .enum(Object.keys(RANGE_HOURS) as Range[])
+  .default('1h')
+  .describe('The period that the history covers; all is the whole retention period');
+
+interface HistoryRequest extends Pick<Services, 'runtime' | 'storage'> {
+  readonly cluster: Cluster;
+  readonly input: { readonly range: Range };
+}
+
+export function rangeMsOf({ storage, input }: HistoryRequest): number {
+  return Math.min(RANGE_HOURS[input.range] * HOUR_MS, storage.history.retentionMs);
+}
+
+/** Returns the stored points that precede `recent`, followed by `recent`. */
+export function seriesInRange(request: HistoryRequest, metric: Metric, name: string, recent: Point[] = []): Point[] {
+  const { cluster, storage, runtime } = request;
+  return storage.history.series(cluster.name, metric, name, runtime.clock.nowMs(), rangeMsOf(request), recent);
+}
