@@ -45,6 +45,12 @@ import { MAX_DEPTH } from '../../src/security/tls/der.ts';
 import { MAX_ITERATIONS as PASSWORD_ENCRYPTION_MAX_ITERATIONS } from '../../src/security/tls/password-encryption.ts';
 import { MAX_SERIES } from '../../src/server/metrics/client-series.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
+import { TIMEOUT_MS as CHANNEL_TIMEOUT_MS } from '../../src/web/server/alerts/channels.ts';
+import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/web/server/alerts/monitor.ts';
+import { MAX_LIST_BYTES } from '../../src/web/server/alerts/notification.ts';
+import { MAX_QUEUED } from '../../src/web/server/alerts/outbox.ts';
+import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/web/server/alerts/store.ts';
+import { MAX_BYTES as MAX_HISTORY_BYTES, MAX_SERIES_PER_KIND } from '../../src/web/server/stored-history.ts';
 import { ROOT } from './tree.ts';
 
 /** By the first cell of each row. Rows that name a broker config in parentheses use its default instead. */
@@ -78,6 +84,16 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Duration of a TLS handshake': HANDSHAKES_TIME_LIMIT_MS,
   'Duration of the first SASL authentication': SASL_LOGIN_TIME_LIMIT_MS,
   'Segment and index files that are open at once': MAX_POOL_SIZE,
+  'Alert rules of a cluster': MAX_ALERT_ROWS.rules,
+  'Silences of a cluster': MAX_ALERT_ROWS.silences,
+  'Alert channels': MAX_ALERT_ROWS.channels,
+  'Active alerts of a rule': MAX_ALERTS_PER_RULE,
+  'List of alerts in one message': MAX_LIST_BYTES,
+  'Messages waiting for a channel': MAX_QUEUED,
+  'Response time of a channel': CHANNEL_TIMEOUT_MS,
+  'Stored alert events': MAX_EVENTS,
+  'Topics, and groups, in a step of the history': MAX_SERIES_PER_KIND,
+  "Data in the dashboard's file": MAX_HISTORY_BYTES,
   'Iterations of a stored SCRAM credential': SCRAM_MAX_ITERATIONS,
   'Key derivation iterations in a key store': PASSWORD_ENCRYPTION_MAX_ITERATIONS,
   'Nesting of ASN.1 in a key store': MAX_DEPTH,

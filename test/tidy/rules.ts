@@ -84,7 +84,6 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/asn1-x509': ['commands'],
   'jose/jws/compact/verify': ['security'],
   hono: ['web'],
-  'hono/body-limit': ['web'],
   'hono/cookie': ['web'],
   '@hono/node-server': ['web'],
   '@hono/zod-openapi': ['web'],

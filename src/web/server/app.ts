@@ -1,6 +1,5 @@
 /** Assembles the HTTP application: the guards, then the API routes, then the pages. */
 import { type Context, Hono } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import type { z } from 'zod';
 import { type Access, isChange, sharedAccess } from './access.ts';
 import { Assets } from './assets.ts';
@@ -25,13 +24,26 @@ function validated<Schema extends z.ZodType>(schema: Schema, value: unknown): z.
   throw new HttpError(400, `invalid ${path.length === 0 ? 'request' : `'${path.join('.')}'`}: ${message}`);
 }
 
+const tooLarge = () => new HttpError(413, `the request body is larger than ${MAX_BODY_BYTES / 1024 / 1024} MiB`);
+
 async function jsonBody({ req }: Context): Promise<unknown> {
+  if (Number(req.header('content-length')) > MAX_BODY_BYTES) throw tooLarge();
   if (!/^application\/json\b/i.test(req.header('content-type') ?? '')) {
     throw new HttpError(415, 'the request body must be JSON', 'send Content-Type: application/json');
   }
-  return req.json().catch(() => {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  // Cancelling the stream would close the connection before the client has read the error.
+  for await (const chunk of req.raw.body?.values({ preventCancel: true }) ?? []) {
+    size += chunk.length;
+    if (size > MAX_BODY_BYTES) throw tooLarge();
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(new TextDecoder().decode(Buffer.concat(chunks)));
+  } catch {
     throw new HttpError(400, 'the request body is not valid JSON');
-  });
+  }
 }
 
 async function handleRoute(route: Route, context: Context, services: Services, access: Access): Promise<Response> {
@@ -72,10 +84,6 @@ export function createApp(services: Services, { publicUrl, token, log }: AppOpti
   const app = new Hono({ getPath });
   app.use(securityHeaders, originGuard(publicUrl));
   if (token !== undefined) app.use(tokenGuard(token, prefix, publicUrl?.protocol === 'https:'));
-  const onError = () => {
-    throw new HttpError(413, `the request body is larger than ${MAX_BODY_BYTES / 1024 / 1024} MiB`);
-  };
-  app.use(bodyLimit({ maxSize: MAX_BODY_BYTES, onError }));
   for (const route of routes) {
     app.on(route.method.toUpperCase(), `/api${route.path}`, async (context) => {
       const response = await handleRoute(route, context, services, access);

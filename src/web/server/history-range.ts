@@ -19,7 +19,7 @@ interface HistoryRequest extends Pick<Services, 'runtime' | 'storage'> {
   readonly input: { readonly range: Range };
 }
 
-export function rangeMsOf({ storage, input }: HistoryRequest): number {
+function rangeMsOf({ storage, input }: HistoryRequest): number {
   return Math.min(RANGE_HOURS[input.range] * HOUR_MS, storage.history.retentionMs);
 }
 

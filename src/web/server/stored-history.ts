@@ -10,9 +10,9 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const FINE_STEP_MS = MINUTE_MS;
 const COARSE_STEP_MS = 10 * MINUTE_MS;
-const MAX_SERIES_PER_KIND = 200;
+export const MAX_SERIES_PER_KIND = 200;
 const MAX_NAME_LENGTH = 255;
-const MAX_BYTES = 256 * 1024 * 1024;
+export const MAX_BYTES = 256 * 1024 * 1024;
 /** A large cluster's samples can be more than a minute apart, so one missing bucket is not yet a gap. */
 const TOLERANCE_MS = MINUTE_MS;
 
@@ -196,17 +196,5 @@ export class StoredHistory {
       return isGap ? [[previousMs + 1, null], point] : [point];
     });
     return [...withGaps, ...recent.slice(1)];
-  }
-
-  /** The groups that were furthest behind during the last `rangeMs`. */
-  slowestGroups(cluster: string, nowMs: number, rangeMs: number, limit: number): string[] {
-    const rows = this.#database.all<{ name: string }>(
-      `SELECT name FROM history_buckets AS buckets CROSS JOIN history_points ON bucket = buckets.id
-       CROSS JOIN history_series AS names ON series = names.id
-       WHERE cluster = ? AND step_ms = ? AND at_ms >= ? AND b > 0 AND c IS NULL AND kind = 'group'
-       GROUP BY name ORDER BY max(b) DESC LIMIT ?`,
-      ...[cluster, COARSE_STEP_MS, nowMs - rangeMs - COARSE_STEP_MS, limit],
-    );
-    return rows.map(({ name }) => name);
   }
 }

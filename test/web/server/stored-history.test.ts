@@ -29,7 +29,11 @@ it('stores the mean rate and the peak lag of each minute, and reports downtime a
   expect(reopened.series('c', 'lag', 'g', 10 * MINUTE, 2 * DAY)).toEqual([[0, 70]]);
   expect(reopened.series('c', 'lag', 'unknown', 10 * MINUTE, 2 * DAY)).toEqual([[0, null]]);
   expect(reopened.series('other', 'lag', 'g', 10 * MINUTE, DAY)).toEqual([]);
-  expect(reopened.slowestGroups('c', 10 * MINUTE, DAY, 4)).toEqual(['g']);
+  expect(reopened.series('c', 'lag', 'g', 10 * MINUTE, DAY, [[2 * MINUTE, 4]])).toEqual([
+    [0, 0],
+    [MINUTE, 70],
+    [2 * MINUTE, 4],
+  ]);
 });
 
 it('deletes points and names after the retention period', () => {

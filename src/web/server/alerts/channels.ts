@@ -8,7 +8,7 @@ import { sendMail } from '../../../runtime/mail.ts';
 import { type Notification, renderNotification } from './notification.ts';
 import type { Channel, WebhookChannel } from './schemas.ts';
 
-const TIMEOUT_MS = 10_000;
+export const TIMEOUT_MS = 10_000;
 /** The chat providers count messages per minute. */
 const RATE_LIMIT_WAIT_MS = 60_000;
 

@@ -13,8 +13,8 @@ import type { AlertStore, Silence } from './store.ts';
 
 /** Groups are missing from listings while their coordinator moves, so a subject counts as deleted only after this. */
 const MISSING_MS = 300_000;
-const MAX_ALERTS_PER_RULE = 1_000;
-const MAX_EVENTS = 5_000;
+export const MAX_ALERTS_PER_RULE = 1_000;
+export const MAX_EVENTS = 5_000;
 
 interface Alert {
   readonly subject: string;

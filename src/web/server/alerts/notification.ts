@@ -8,7 +8,7 @@ import {
 } from './rule-kinds.ts';
 
 /** WeCom's limit of 2,048 bytes is the lowest among the providers. The rest is for the title and the footer. */
-const MAX_LIST_BYTES = 1_000;
+export const MAX_LIST_BYTES = 1_000;
 const MAX_SUBJECT_LENGTH = 250;
 
 export type Notification =

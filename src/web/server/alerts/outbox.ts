@@ -12,7 +12,7 @@ const RETRY_DELAYS_MS = [5_000, 15_000, 60_000, 120_000, 300_000, 600_000, 900_0
 const MAX_RETRY_AFTER_MS = 1_800_000;
 /** DingTalk and WeCom accept 20 messages per minute. */
 const PAUSE_MS = 3_100;
-const MAX_QUEUED = 200;
+export const MAX_QUEUED = 200;
 
 export class Outbox {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;

@@ -4,7 +4,7 @@ import { HttpError } from '../http-error.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
 import type { Channel, Rule, RuleSettings } from './schemas.ts';
 
-const MAX_ROWS = { rules: 200, channels: 50, silences: 200 };
+export const MAX_ROWS = { rules: 200, channels: 50, silences: 200 };
 
 const MIGRATIONS = [
   `CREATE TABLE alert_rules (id INTEGER PRIMARY KEY AUTOINCREMENT, cluster TEXT NOT NULL, settings TEXT NOT NULL);

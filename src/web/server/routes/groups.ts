@@ -5,6 +5,7 @@ import { describeShareGroup } from '../../../client/admin/share-groups.ts';
 import { describeStreamsGroup } from '../../../client/admin/streams-groups.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';
+import { rangeSchema, seriesInRange } from '../history-range.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
@@ -77,9 +78,9 @@ export const groupRoutes = [
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/groups/:group',
-    summary: 'Describe a group: its members, its position in each partition and its lag during the last hour',
+    summary: 'Describe a group: its members, its position in each partition and its lag over time',
     action: 'view',
-    input: z.object({ group: z.string(), ...listParameters(['name', 'lag', 'behindMs'], 'name') }),
+    input: z.object({ group: z.string(), range: rangeSchema, ...listParameters(['name', 'lag', 'behindMs'], 'name') }),
     output: groupSchema.extend({
       members: z.array(memberSchema).nullable().describe('Null if the coordinator did not describe the group'),
       positions: pageSchema(positionSchema),
@@ -112,7 +113,12 @@ export const groupRoutes = [
         clientId: owners.get(partitionKey(topic, partition)) ?? null,
       }));
       const history = (field: 'lag' | 'behindMs') =>
-        cluster.history.series((point) => point.groups.get(group.id)?.[field] ?? point.otherGroups);
+        seriesInRange(
+          request,
+          field,
+          group.id,
+          cluster.history.series((point) => point.groups.get(group.id)?.[field] ?? point.otherGroups),
+        );
       return {
         ...groupSummary(group, positions),
         members: members ?? null,

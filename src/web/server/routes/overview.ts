@@ -1,9 +1,11 @@
 /** The routes that look at a whole cluster: its health, which groups read which topics, and the search by name. */
 import { z } from 'zod';
 import type { HistoryPoint } from '../history.ts';
+import { rangeSchema, seriesInRange } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
 import { defineRoute } from '../route.ts';
 import { type Snapshot, sumKnown } from '../snapshot.ts';
+import { ALL_TOPICS } from '../stored-history.ts';
 import {
   brokerSchema,
   brokerSummaries,
@@ -65,6 +67,7 @@ export const overviewRoutes = [
     path: '/clusters/:cluster/overview',
     summary: 'Summarize the health, throughput and lag of a cluster',
     action: 'view',
+    input: z.object({ range: rangeSchema }),
     output: z.object({
       atMs: z.number(),
       brokers: z.array(brokerSchema),
@@ -94,7 +97,12 @@ export const overviewRoutes = [
         offline: all.reduce((sum, topic) => sum + topic.offline, 0),
         messagesPerSecond: sumKnown(topics.map((topic) => topic.messagesPerSecond)),
         bytesPerSecond: sumKnown(topics.map((topic) => topic.bytesPerSecond)),
-        throughput: history.series((point) => point.messagesPerSecond),
+        throughput: seriesInRange(
+          request,
+          'messages',
+          ALL_TOPICS,
+          history.series((point) => point.messagesPerSecond),
+        ),
         busiestTopics: top(topics, '-messagesPerSecond', TOP).map((topic) => ({
           ...topic,
           trend: history
@@ -106,7 +114,12 @@ export const overviewRoutes = [
           .filter(({ lag }) => lag !== null)
           .map((group) => ({
             ...group,
-            history: history.series((point) => point.groups.get(group.name)?.behindMs ?? point.otherGroups),
+            history: seriesInRange(
+              request,
+              'behindMs',
+              group.name,
+              history.series((point) => point.groups.get(group.name)?.behindMs ?? point.otherGroups),
+            ),
           })),
         flow: flowOf(snapshot, TOP - 1),
       };

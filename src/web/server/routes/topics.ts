@@ -7,7 +7,7 @@ import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type TopicSnapshot } from '../snapshot.ts';
-import { figure, seriesSchema, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
+import { figure, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
 
 const SORT_FIELDS = ['name', 'partitionCount', 'messages', 'sizeBytes', 'messagesPerSecond'];
 
@@ -56,14 +56,13 @@ export const topicRoutes = [
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/topics/:topic',
-    summary: 'Describe a topic, with its produce rate during the last hour',
+    summary: 'Describe a topic',
     action: 'view',
     input: z.object({ topic: topicName }),
-    output: topicSchema.extend({ id: z.string(), throughput: seriesSchema }),
+    output: topicSchema.extend({ id: z.string() }),
     async handle({ cluster, input }) {
       const topic = await findTopic(cluster, input.topic);
-      const throughput = cluster.history.series((point) => point.topics.get(topic.name)?.messages ?? point.otherTopics);
-      return { ...topicSummary(topic), id: topic.id, throughput };
+      return { ...topicSummary(topic), id: topic.id };
     },
   }),
   defineRoute({

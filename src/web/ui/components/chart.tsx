@@ -23,6 +23,11 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
   const axis = { stroke: color('--dim'), font: `11px ${style.fontFamily}`, ticks: { show: false } };
   const time = (ms: number, withSeconds: boolean) =>
     new Date(ms).toLocaleTimeString(locale, { hourCycle: 'h23', timeStyle: withSeconds ? 'medium' : 'short' });
+  const day = (ms: number) => new Date(ms).toLocaleDateString(locale, { month: 'short', day: 'numeric' });
+  const label = (ms: number, stepMs: number) => {
+    const isMidnight = new Date(ms).setHours(0, 0, 0, 0) === ms;
+    return isMidnight ? day(ms) : time(ms, stepMs < 60_000);
+  };
   return {
     width: element.clientWidth,
     height: element.clientHeight,
@@ -37,7 +42,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
         size: 28,
         space: 100,
         grid: { show: false },
-        values: (_, ticks, __, ___, step) => ticks.map((ms) => time(ms, step < 60_000)),
+        values: (_, ticks, __, ___, step) => ticks.map((ms) => label(ms, step)),
       },
       {
         ...axis,

@@ -4,6 +4,7 @@ import { Chart } from '../components/chart.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
 import { formatCount, formatDuration, formatRate } from '../format.ts';
@@ -100,7 +101,7 @@ function GroupDetails({ group }: { group: Details }) {
 
 export function GroupPage({ name }: { name: string }) {
   const { sort, page } = currentQuery();
-  const resource = useData('/clusters/:cluster/groups/:group', { group: name, sort, page });
+  const resource = useData('/clusters/:cluster/groups/:group', { group: name, range: currentRange(), sort, page });
   const { data } = resource;
   const status = data && (
     <>
@@ -111,7 +112,9 @@ export function GroupPage({ name }: { name: string }) {
   );
   return (
     <>
-      <PageHeader title={name} parent={{ label: common.groups, href: href(['groups']) }} status={status} />
+      <PageHeader title={name} parent={{ label: common.groups, href: href(['groups']) }} status={status}>
+        <RangePicker />
+      </PageHeader>
       <Loaded resource={resource}>{(group) => <GroupDetails group={group} />}</Loaded>
     </>
   );

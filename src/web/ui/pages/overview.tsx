@@ -3,6 +3,7 @@ import { type Output, useData } from '../api.ts';
 import { Chart, Sparkline } from '../components/chart.tsx';
 import { Card, EmptyState, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
 import { formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
@@ -131,12 +132,13 @@ function Health({ data }: { data: Overview }) {
 }
 
 function OverviewView({ isWall }: { isWall: boolean }) {
-  const resource = useData('/clusters/:cluster/overview');
+  const resource = useData('/clusters/:cluster/overview', { range: currentRange() });
   const { data, error } = resource;
   return (
     <>
       <PageHeader title={isWall ? currentCluster() : common.overview} status={data && !error && <Health data={data} />}>
         {data && <span class="dim optional">{formatTime(data.atMs)}</span>}
+        <RangePicker />
         <a class="button optional" href={href(isWall ? [] : ['tv'])}>
           {isWall ? text.exit : common.wallDisplay}
         </a>

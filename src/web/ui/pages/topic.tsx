@@ -4,6 +4,7 @@ import { Chart } from '../components/chart.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, PageHeader, Stat, Stats, Tabs, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
 import { formatBytes, formatCount, formatRate } from '../format.ts';
@@ -64,8 +65,23 @@ function Partitions({ topic }: TopicProps) {
 }
 
 function Metrics({ topic }: TopicProps) {
-  const points = useData('/clusters/:cluster/topics/:topic', { topic }).data?.throughput ?? [];
-  return <Chart title={text.throughput} series={[{ label: '', points }]} format={formatRate} />;
+  const resource = useData('/clusters/:cluster/topics/:topic/history', { topic, range: currentRange() });
+  return (
+    <>
+      <div class="row">
+        <RangePicker />
+      </div>
+      <Loaded resource={resource}>
+        {({ messagesPerSecond, bytesPerSecond, sizeBytes }) => (
+          <div class="columns">
+            <Chart title={text.throughput} series={[{ label: '', points: messagesPerSecond }]} format={formatRate} />
+            <Chart title={text.bytesPerSecond} series={[{ label: '', points: bytesPerSecond }]} format={formatBytes} />
+            <Chart title={text.size} series={[{ label: '', points: sizeBytes }]} format={formatBytes} />
+          </div>
+        )}
+      </Loaded>
+    </>
+  );
 }
 
 function Configs({ topic }: TopicProps) {

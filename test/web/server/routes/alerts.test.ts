@@ -49,7 +49,8 @@ it('alerts on a real broker, hides secrets, and keeps its state across a restart
     ['POST', '/clusters/c/alerts/rules', { ...rule, threshold: 100 }, 400],
     ['POST', '/clusters/c/alerts/rules', { ...rule, channelIds: [9] }, 404],
     ['POST', '/clusters/c/alerts/silences', { ruleId: 9, minutes: 1 }, 404],
-    ['GET', '/clusters/c/history?range=year', undefined, 400],
+    ['GET', '/clusters/c/overview?range=year', undefined, 400],
+    ['POST', '/alert-channels', { name: 'x'.repeat(5_000_000) }, 413],
     ['GET', '/openapi.json', undefined, 200],
   ] as const) {
     expect(await call(method, path, body), `${method} ${path}`).toMatchObject({ status });
@@ -62,8 +63,8 @@ it('alerts on a real broker, hides secrets, and keeps its state across a restart
     rules: [rule],
     events: [{ status: 'firing' }],
   });
-  expect(await call('GET', '/clusters/c/history')).toMatchObject({
-    sizeBytes: expect.arrayContaining([[expect.any(Number), 0]]),
+  expect(await call('GET', '/clusters/c/topics/t/history')).toMatchObject({
+    sizeBytes: expect.arrayContaining([[expect.any(Number), null]]),
   });
   expect(await call('DELETE', '/clusters/c/alerts/rules/1')).toMatchObject({ status: 403 });
 });

@@ -116,7 +116,9 @@ function Silences({ data: { silences, rules }, reload }: TabProps) {
         columns={[
           {
             label: text.appliesTo,
-            cell: ({ ruleId, subject }) => targetText(rules.find(({ id }) => id === ruleId)?.name, subject),
+            cell: ({ ruleId, subject }) => (
+              <span class="alert-text">{targetText(rules.find(({ id }) => id === ruleId)?.name, subject)}</span>
+            ),
           },
           { label: text.until, cell: ({ untilMs }) => <span class="alert-text">{formatTime(untilMs)}</span> },
           { label: text.comment, isOptional: true, cell: ({ comment }) => comment },
@@ -149,8 +151,8 @@ export function ActiveTab(props: TabProps) {
               { label: text.rule, isOptional: true, cell: ({ ruleName }) => ruleName },
               {
                 label: text.time,
-                isNumeric: true,
-                cell: ({ atMs }) => <span class="alert-text">{formatTime(atMs)}</span>,
+                isOptional: true,
+                cell: ({ atMs }) => formatTime(atMs),
               },
             ]}
           />
