@@ -136,10 +136,10 @@ export async function addAcls(
   let begun: PartiallyAddedAcls | undefined;
   try {
     for (const { resource, entries } of acls) {
-      const there = await findAcls(client, [{ resource }]);
-      const isThere = (entry: AclEntry) => there.some((acl) => isSameEntry(acl.entry, entry));
-      const missing = entries.filter((entry) => !isThere(entry));
-      const step: AddedAcls = { resource, entries: missing, existing: entries.filter(isThere) };
+      const existing = await findAcls(client, [{ resource }]);
+      const exists = (entry: AclEntry) => existing.some((acl) => isSameEntry(acl.entry, entry));
+      const missing = entries.filter((entry) => !exists(entry));
+      const step: AddedAcls = { resource, entries: missing, existing: entries.filter(exists) };
       begun = { ...step, created: [] };
       const wanted = missing.map((entry) => ({ resource, entry }));
       const outcomes = wanted.length === 0 || validateOnly ? [] : await createAcls(client.cluster, wanted);

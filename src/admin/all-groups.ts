@@ -19,8 +19,8 @@ export interface AnyGroupFilter {
 export async function listAllGroups(cluster: ClusterClient, filter: AnyGroupFilter = {}): Promise<ListedGroup[]> {
   const { type, protocol, ofConsumers = false } = filter;
   return (await listGroups(cluster)).filter((group) => {
-    const isOfConsumers = group.type === 'Consumer' || group.protocolType === 'consumer' || group.protocolType === '';
-    const isOfType = type === undefined || group.type === type;
-    return isOfType && (protocol === undefined || group.protocolType === protocol) && (!ofConsumers || isOfConsumers);
+    const isConsumerGroup = group.type === 'Consumer' || group.protocolType === 'consumer' || group.protocolType === '';
+    const hasType = type === undefined || group.type === type;
+    return hasType && (protocol === undefined || group.protocolType === protocol) && (!ofConsumers || isConsumerGroup);
   });
 }

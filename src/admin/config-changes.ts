@@ -103,8 +103,8 @@ async function alterResource(
   changes: ConfigChanges,
   { validateOnly = false }: AlterOptions,
 ): Promise<ConfigFault | null> {
-  const isOfBroker = type === 'brokers' || type === 'broker-loggers';
-  let fault = isOfBroker && name !== '' ? await unknownBroker(client, name) : null;
+  const isBrokerEntity = type === 'brokers' || type === 'broker-loggers';
+  let fault = isBrokerEntity && name !== '' ? await unknownBroker(client, name) : null;
   if (type === 'broker-loggers') fault ??= await unknownLoggers(client, name, changes);
   if (fault !== null) return fault;
   const resource = { type: RESOURCE_TYPES[type], name };
@@ -223,7 +223,7 @@ export async function alterEntityConfigs(
   if (!isQuotaType(type)) return alterResource(client, { type, name }, changes, options);
   const fault = type === 'ips' ? ipFault(changes) : userFault(entities, changes);
   if (fault !== null) return fault;
-  const isOfCredentials = [...changes.set.keys(), ...changes.removed].some(isScram);
-  if (isOfCredentials) return alterCredentials(client, name, changes, options);
+  const changesCredentials = [...changes.set.keys(), ...changes.removed].some(isScram);
+  if (changesCredentials) return alterCredentials(client, name, changes, options);
   return alterQuotas(client, entities, changes, options);
 }

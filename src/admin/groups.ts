@@ -37,8 +37,8 @@ export async function listConsumerGroups(
   const groups = await listGroups(cluster, states === undefined ? {} : { states });
   return groups.filter((group) => {
     const type = group.type.toLowerCase();
-    const isMeant = wanted.length === 0 || wanted.includes(type);
-    return isMeant && isOfConsumers(group) && (type === '' || type === 'classic' || type === 'consumer');
+    const isSelected = wanted.length === 0 || wanted.includes(type);
+    return isSelected && isOfConsumers(group) && (type === '' || type === 'classic' || type === 'consumer');
   });
 }
 
@@ -170,19 +170,19 @@ export async function deleteConsumerGroupOffsets(
 ): Promise<DeletedOffsets> {
   const { cluster, coordinators } = client;
   await cluster.refresh([...new Set(topics.map(({ topic }) => topic))]);
-  const meant: TopicPartition[] = [];
+  const selected: TopicPartition[] = [];
   const missing: DeletedOffsets['partitions'][number][] = [];
   for (const { topic, partitions } of topics) {
     const view = cluster.metadata.topic(topic);
-    if (partitions !== undefined) meant.push(...partitions.map((partition) => ({ topic, partition })));
+    if (partitions !== undefined) selected.push(...partitions.map((partition) => ({ topic, partition })));
     else if (view === undefined || view.errorCode !== 0) {
       missing.push({ topic, partition: undefined, error: toKafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) });
-    } else meant.push(...view.partitions.map(({ partition }) => ({ topic, partition })));
+    } else selected.push(...view.partitions.map(({ partition }) => ({ topic, partition })));
   }
-  const withError = (error: KafkaError | null) => [...missing, ...meant.map((one) => ({ ...one, error }))];
-  if (validateOnly || meant.length === 0) return { group, error: null, partitions: withError(null) };
+  const withError = (error: KafkaError | null) => [...missing, ...selected.map((one) => ({ ...one, error }))];
+  if (validateOnly || selected.length === 0) return { group, error: null, partitions: withError(null) };
   try {
-    const outcomes = await deleteOffsets(coordinators, group, meant);
+    const outcomes = await deleteOffsets(coordinators, group, selected);
     const deleted = [...outcomes.values()].map(({ partition, error }) => ({ ...partition, error }));
     return { group, error: null, partitions: [...missing, ...deleted] };
   } catch (error) {

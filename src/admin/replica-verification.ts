@@ -38,10 +38,10 @@ export class ReplicaVerification {
   /** `timestamp` is a time or an `OffsetSpec` value. Returns undefined if no topic matches. */
   static async start(
     cluster: ClusterClient,
-    isMeant: (topic: string) => boolean,
+    isSelected: (topic: string) => boolean,
     timestamp: number,
   ): Promise<ReplicaVerification | undefined> {
-    const topics = (await listTopics(cluster)).filter(({ name }) => isMeant(name));
+    const topics = (await listTopics(cluster)).filter(({ name }) => isSelected(name));
     const partitions = topics.flatMap(({ name: topic }) =>
       (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition, replicas }) => ({
         topic,

@@ -5,7 +5,7 @@ import { listOffsets, type OffsetResult, partitionKey, type TopicPartition } fro
 
 export interface PartitionFilter {
   readonly excludeInternal: boolean;
-  readonly isMeant: (one: TopicPartition) => boolean;
+  readonly isSelected: (one: TopicPartition) => boolean;
 }
 
 export type TopicOffset = TopicPartition & Pick<OffsetResult, 'errorCode' | 'offset'>;
@@ -21,7 +21,7 @@ export async function topicOffsets(
     .flatMap(({ name: topic }) =>
       (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
     )
-    .filter(filter.isMeant);
+    .filter(filter.isSelected);
   if (partitions.length === 0) return undefined;
   const results = await listOffsets(
     cluster,

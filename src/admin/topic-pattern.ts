@@ -41,7 +41,7 @@ export function matchingTopics(
   pattern: RegExp | undefined,
   { excludeInternal }: { readonly excludeInternal: boolean },
 ): ListedTopic[] {
-  const isMeant = ({ name, isInternal }: ListedTopic) =>
+  const isSelected = ({ name, isInternal }: ListedTopic) =>
     (pattern === undefined || pattern.test(name)) && !(excludeInternal && isInternal);
-  return topics.filter(isMeant).sort((a, b) => compareNames(a.name, b.name));
+  return topics.filter(isSelected).sort((a, b) => compareNames(a.name, b.name));
 }

@@ -115,8 +115,8 @@ export async function inTrouble(
   const live = new Set(cluster.metadata.brokers.map(({ id }) => id));
   return topics.map((topic) => {
     const facts = { minInsyncReplicas: topic.minInsyncReplicas, live };
-    const isMeant = (partition: PartitionStatus) => problems.some((one) => hasProblem(one, partition, facts));
-    return { ...topic, partitions: topic.partitions.filter(isMeant) };
+    const isSelected = (partition: PartitionStatus) => problems.some((one) => hasProblem(one, partition, facts));
+    return { ...topic, partitions: topic.partitions.filter(isSelected) };
   });
 }
 

@@ -38,14 +38,14 @@ export interface GroupOffsets {
 /** Returns the positions of all selected groups. Partitions that a group has not started to read are omitted. */
 export async function offsetsOfGroups(
   cluster: ClusterClient,
-  isMeant: (group: ListedGroup) => boolean = () => true,
+  isSelected: (group: ListedGroup) => boolean = () => true,
   silence: Pick<AllBrokersOptions, 'leaveOut' | 'retryUntil'> = {},
 ): Promise<GroupOffsets[]> {
   const deadline = cluster.deadline();
   const operation = 'listConsumerGroupOffsets';
   await cluster.refresh([], { deadline, operation });
-  const ofBrokers = await askAllBrokers(cluster, { ...silence, deadline, operation }, async (options) => {
-    const groups = (await listGroupsOf(cluster, {}, options)).filter(isMeant);
+  const perBroker = await askAllBrokers(cluster, { ...silence, deadline, operation }, async (options) => {
+    const groups = (await listGroupsOf(cluster, {}, options)).filter(isSelected);
     const found: GroupOffsets[] = [];
     for (const [fetch, list] of Map.groupBy(groups, ({ type }) => (type === 'Share' ? startOffsets : batchedOffsets))) {
       for (let at = 0; at < list.length; at += GROUPS_PER_REQUEST) {
@@ -54,7 +54,7 @@ export async function offsetsOfGroups(
     }
     return found;
   });
-  return ofBrokers.flat();
+  return perBroker.flat();
 }
 
 async function batchedOffsets(

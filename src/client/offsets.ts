@@ -128,8 +128,8 @@ function settle(
     const isRefused = !errorRow(code).retriable;
     if (isKnown || !(isRefused || missingUntil.passed)) again.push(query);
     else {
-      const told = isRefused ? code : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      results.set(partitionKey(query.topic, query.partition), missing(query, told));
+      const reportedCode = isRefused ? code : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      results.set(partitionKey(query.topic, query.partition), missing(query, reportedCode));
     }
   }
 }

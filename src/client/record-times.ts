@@ -40,8 +40,8 @@ export function timeIn(records: Buffer, offset: number): number | null | undefin
   let at = 0;
   for (;;) {
     const size = wholeBatchSize(records, at, records.length);
-    const isHeaderThere = records.length - at >= BATCH_HEADER_BYTES && magicAt(records, at) === MAGIC_V2;
-    if (size < BATCH_INCOMPLETE || !isHeaderThere) return at > 0 && at === records.length ? null : undefined;
+    const hasHeader = records.length - at >= BATCH_HEADER_BYTES && magicAt(records, at) === MAGIC_V2;
+    if (size < BATCH_INCOMPLETE || !hasHeader) return at > 0 && at === records.length ? null : undefined;
     if (lastOffsetAt(records, at) >= offset && !isControlAt(records, at)) {
       if (isLogAppendTimeAt(records, at)) return maxTimestampAt(records, at);
       // If the batch is truncated, the timestamp of its first record is close enough.

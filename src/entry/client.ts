@@ -150,7 +150,7 @@ export type {
   TransactionFilter,
   TransactionToAbort,
 } from '../client/admin/transactions.ts';
-export { type Consumer, WakeupError } from '../client/consumer/consumer.ts';
+export type { Consumer } from '../client/consumer/consumer.ts';
 export { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 export { RecordDeserializationError } from '../client/consumer/deserialization-error.ts';
 export type { Assignment, AssignmentMember, Assignor, GroupAssignor } from '../client/consumer/group/assignors.ts';
@@ -162,6 +162,7 @@ export type {
 } from '../client/consumer/record.ts';
 export type { ConsumerSettings, OffsetReset } from '../client/consumer/settings.ts';
 export { type GroupMetadata, groupMetadata } from '../client/consumer/transactional-offsets.ts';
+export { WakeupError } from '../client/consumer/wakeup-error.ts';
 export type { ClientEvents } from '../client/events/channels.ts';
 export type { Logger } from '../client/events/logger.ts';
 export type { ClientMetrics } from '../client/events/metrics.ts';

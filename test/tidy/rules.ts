@@ -48,6 +48,7 @@ export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
   'client.ts': [...SPEAKING, 'client', 'admin'],
   'broker.ts': [...SPEAKING, 'server'],
+  'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };
 
@@ -176,7 +177,8 @@ export const WIDE_CLASSES: Readonly<Record<string, number>> = {
   Admin: 37,
   BrokerConfig: 40,
   ClassicGroup: 55,
-  Consumer: 30,
+  // One of them is a deprecated alias.
+  Consumer: 32,
   LocalLog: 21,
   LogManager: 23,
   LogSegment: 28,

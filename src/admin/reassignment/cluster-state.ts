@@ -80,8 +80,8 @@ export async function placesOf(
   const away = brokers.find((id) => !live.some((broker) => broker.id === id));
   if (away !== undefined) throw unavailableBrokerError(away, live);
   const topics = [...new Set(replicas.map(({ topic }) => topic))];
-  for (const { brokerId, path, replicas: there } of await describeLogDirs(client.cluster, { brokers, topics })) {
-    for (const { topic, partition, isFuture } of there) {
+  for (const { brokerId, path, replicas: existing } of await describeLogDirs(client.cluster, { brokers, topics })) {
+    for (const { topic, partition, isFuture } of existing) {
       const key = replicaText({ topic, partition, brokerId });
       places.set(key, { ...places.get(key), ...(isFuture ? { future: path } : { current: path }) });
     }

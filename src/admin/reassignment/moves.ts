@@ -73,14 +73,14 @@ export async function moveProgress(
   { live, isStrict = false }: { readonly live: readonly LiveBroker[]; readonly isStrict?: boolean | undefined },
 ): Promise<MoveProgress[]> {
   const waits = isStrict || client.ofControllers;
-  const isAway = ({ brokerId }: ReplicaMove) => !waits && !live.some(({ id }) => id === brokerId);
+  const isUnavailable = ({ brokerId }: ReplicaMove) => !waits && !live.some(({ id }) => id === brokerId);
   const places = await placesOf(
     client,
-    moves.filter((move) => !isAway(move)),
+    moves.filter((move) => !isUnavailable(move)),
     live,
   );
   return replicasInOrder(moves).map((move) => {
-    if (isAway(move)) return { ...move, state: 'away', current: null, future: null };
+    if (isUnavailable(move)) return { ...move, state: 'away', current: null, future: null };
     const { current, future } = places.get(replicaText(move)) ?? {};
     return { ...move, state: stateOf(move, current, future), current: current ?? null, future: future ?? null };
   });

@@ -61,8 +61,8 @@ async function partitionProgress(client: AdminClient, targets: readonly PlacedPa
     }
     const present = partitionsOf(topic);
     const replicas = present?.find((one) => one.partition === partition)?.replicas ?? [];
-    const isThere = replicas.length === target.length && replicas.every((id, i) => id === target[i]);
-    const state = isThere ? 'complete' : 'differs';
+    const isComplete = replicas.length === target.length && replicas.every((id, i) => id === target[i]);
+    const state = isComplete ? 'complete' : 'differs';
     return { topic, partition, state, replicas, target, partitionCount: present?.length };
   });
   return { partitions, anyReassigned: ongoing.length > 0 };

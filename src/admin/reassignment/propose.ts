@@ -54,9 +54,9 @@ export async function currentPlan(
   const replicas = partitions.flatMap(({ topic, partition, replicas: ids }) =>
     ids.map((brokerId) => ({ topic, partition, brokerId })),
   );
-  const there = replicas.filter(({ brokerId }) => live.some(({ id }) => id === brokerId));
-  const places = await placesOf(client, there, live);
-  const moves = there.flatMap((replica) => {
+  const reachable = replicas.filter(({ brokerId }) => live.some(({ id }) => id === brokerId));
+  const places = await placesOf(client, reachable, live);
+  const moves = reachable.flatMap((replica) => {
     const directory = places.get(replicaText(replica))?.current;
     return directory === undefined ? [] : [{ ...replica, directory }];
   });

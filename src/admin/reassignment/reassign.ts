@@ -50,7 +50,7 @@ export type ReassignResult =
 
 interface ClusterState {
   readonly outcome: 'possible';
-  readonly under: readonly OngoingReassignment[];
+  readonly ongoing: readonly OngoingReassignment[];
   readonly present: readonly PlacedPartition[];
   readonly live: readonly LiveBroker[];
 }
@@ -83,13 +83,13 @@ async function inspectCluster(
     partition: one.partition,
     replicas: replicasOf(one) ?? [],
   }));
-  return { outcome: 'possible', under: ongoing, present, live };
+  return { outcome: 'possible', ongoing, present, live };
 }
 
 async function throttle(
   client: AdminClient,
   plan: ReassignmentPlan,
-  { under: ongoing, present, live }: ClusterState,
+  { ongoing, present, live }: ClusterState,
   options: ReassignOptions,
 ): Promise<void> {
   const { throttle: rate, directoryThrottle, onStep, isStrict } = options;

@@ -103,9 +103,9 @@ function splitByReachability(
   { ofControllers }: AdminClient,
   ids: readonly number[],
   { live, isStrict }: { readonly live: readonly LiveBroker[]; readonly isStrict?: boolean | undefined },
-): { readonly there: readonly number[]; readonly away: readonly number[] } {
-  const isThere = (id: number) => ofControllers || isStrict || live.some((broker) => broker.id === id);
-  return { there: ids.filter(isThere), away: ids.filter((id) => !isThere(id)).sort((a, b) => a - b) };
+): { readonly reachable: readonly number[]; readonly away: readonly number[] } {
+  const isReachable = (id: number) => ofControllers || isStrict || live.some((broker) => broker.id === id);
+  return { reachable: ids.filter(isReachable), away: ids.filter((id) => !isReachable(id)).sort((a, b) => a - b) };
 }
 
 export async function throttleBrokers(
@@ -123,9 +123,9 @@ export async function throttleBrokers(
   };
   throwFirst(await changeTopics(client, [...byTopic.keys()], replicasOf));
   const ids = [...new Set(moving.flatMap(({ sources, destinations }) => [...sources, ...destinations]))];
-  const { there, away } = splitByReachability(client, ids, { live, isStrict });
+  const { reachable, away } = splitByReachability(client, ids, { live, isStrict });
   const rates: Values = [LEADER_RATE, FOLLOWER_RATE].map((name) => [name, String(rate)]);
-  throwFirst(await changeBrokers(client, there, rates));
+  throwFirst(await changeBrokers(client, reachable, rates));
   onStep?.({ step: 'brokers throttled', rate, away });
 }
 
@@ -157,10 +157,10 @@ export async function clearThrottles(
   const live = await liveBrokers(client);
   const wanted = [...live.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)];
   const ids = numbersInSetOrder([...new Set(wanted)]);
-  const { there, away } = splitByReachability(client, ids, { live, isStrict });
+  const { reachable, away } = splitByReachability(client, ids, { live, isStrict });
   onStep?.({ step: 'clearing brokers', brokers: ids });
   const rates: Values = [LEADER_RATE, FOLLOWER_RATE, DIRECTORIES_RATE].map((name) => [name, null]);
-  const failures = await changeBrokers(client, there, rates);
+  const failures = await changeBrokers(client, reachable, rates);
   if (isStrict) throwFirst(failures);
   const names = inSetOrder([...new Set(partitions.map(({ topic }) => topic))], (topic) => topic);
   onStep?.({ step: 'clearing topics', topics: names });

@@ -155,8 +155,8 @@ function alterRequests(
   for (const list of Map.groupBy(changes, ({ resource }) => `${resource.type} ${resource.name}`).values()) {
     const { resource } = list[0] as ConfigChange;
     // The active controller alters the configs of all nodes, except their log levels.
-    const isOfActive = options.anyNode && resource.type !== ResourceType.brokerLogger;
-    const node = isOfActive ? 'any' : nodeOf(cluster, resource, options);
+    const goesToActiveController = options.anyNode && resource.type !== ResourceType.brokerLogger;
+    const node = goesToActiveController ? 'any' : nodeOf(cluster, resource, options);
     let request = latest.get(node);
     if (request === undefined || request.size + list.length > CHANGES_PER_REQUEST) {
       request = { node, lists: [], size: 0 };

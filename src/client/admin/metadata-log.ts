@@ -17,7 +17,7 @@ interface OffsetAndEpoch {
   readonly epoch: number;
 }
 
-export interface MetadataPiece {
+export interface MetadataChunk {
   /** Record batches. The last one may be truncated. */
   readonly records: Uint8Array;
   /** The snapshot to read first, if the log starts after the requested offset. */
@@ -29,7 +29,7 @@ export async function fetchMetadataLog(
   cluster: ClusterClient,
   leaderEpoch: number,
   at: OffsetAndEpoch,
-): Promise<MetadataPiece> {
+): Promise<MetadataChunk> {
   const partition = {
     partition: 0,
     currentLeaderEpoch: leaderEpoch,
@@ -59,9 +59,9 @@ export async function fetchMetadataSnapshot(
     const result = response.topics[0]?.partitions[0];
     const errorCode = response.errorCode || (result?.errorCode ?? -1);
     if (result === undefined || errorCode !== 0) throw toKafkaError(errorCode);
-    const piece = result.unalignedRecords as Uint8Array;
-    chunks.push(piece);
-    position += piece.length;
-    if (position >= result.size || piece.length === 0) return Buffer.concat(chunks);
+    const chunk = result.unalignedRecords as Uint8Array;
+    chunks.push(chunk);
+    position += chunk.length;
+    if (position >= result.size || chunk.length === 0) return Buffer.concat(chunks);
   }
 }

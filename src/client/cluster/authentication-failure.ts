@@ -12,11 +12,11 @@ const TLS_FAILED = 'SSL handshake failed';
 export function authenticationFailure(error: unknown): AuthenticationError | undefined {
   if (!(error instanceof LinkError) || !error.isRefused) return undefined;
   // Only a TLS handshake failure has a runtime error as its cause.
-  const isOfTls = error.cause !== undefined;
+  const isTls = error.cause !== undefined;
   return new AuthenticationError(error.message, {
     hint: error.hint,
-    exception: isOfTls ? 'SslAuthenticationException' : 'SaslAuthenticationException',
-    kafkaMessage: isOfTls ? TLS_FAILED : (error.brokerMessage ?? error.reason),
+    exception: isTls ? 'SslAuthenticationException' : 'SaslAuthenticationException',
+    kafkaMessage: isTls ? TLS_FAILED : (error.brokerMessage ?? error.reason),
     cause: error,
   });
 }

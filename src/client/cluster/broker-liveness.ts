@@ -16,9 +16,9 @@ export async function whileInCluster<T>(
   const gone = Promise.withResolvers<never>();
   const check = async () => {
     // If the metadata request fails, assume that the broker is still alive.
-    const answered = await cluster.refresh([], { deadline: cluster.deadline(memberCheckMs) }).catch(() => undefined);
+    const metadata = await cluster.refresh([], { deadline: cluster.deadline(memberCheckMs) }).catch(() => undefined);
     if (timer === undefined) return;
-    const isGone = answered !== undefined && cluster.metadata.broker(node) === undefined;
+    const isGone = metadata !== undefined && cluster.metadata.broker(node) === undefined;
     if (isGone) gone.reject(new LinkError(`broker ${node} is not in the cluster`));
     else timer = timers.after(memberCheckMs, check);
   };

@@ -129,8 +129,8 @@ export class ClusterConnections {
     try {
       return await this.#connect(broker, options);
     } catch (error) {
-      const refused = authenticationFailure(error);
-      if (refused !== undefined) throw refused;
+      const authError = authenticationFailure(error);
+      if (authError !== undefined) throw authError;
       const text = addressText(broker);
       const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
       if (isGiven || isTokenFailure(error) || !(error instanceof LinkError)) throw error;
@@ -174,7 +174,7 @@ export class ClusterConnections {
     const first = this.#turn;
     const attempts = new Map<number, Promise<Attempt>>();
     let last: unknown;
-    let refused: AuthenticationError | undefined;
+    let authError: AuthenticationError | undefined;
     let foreign = 0;
     for (let i = 0; i < candidates.length || attempts.size > 0; i++) {
       const turn = (first + i) % candidates.length;
@@ -185,7 +185,7 @@ export class ClusterConnections {
         attempts.set(turn, this.#attempt(turn, address, connectDeadline));
       }
       // Another round would repeat the failed authentication, which can lock the account.
-      const isLast = refused !== undefined && i >= candidates.length - 1;
+      const isLast = authError !== undefined && i >= candidates.length - 1;
       const ended = await this.#firstSettled([...attempts.values()], candidates.length > 1 && !isLast);
       if (ended === undefined && i < candidates.length - 1) continue;
       // Addresses that failed may have recovered by now. The pending attempts continue in the background.
@@ -200,11 +200,11 @@ export class ClusterConnections {
       if (!(error instanceof LinkError)) throw error;
       // The cluster has changed, so the remaining candidates are stale too.
       if (error.isOtherNode) return { link: null, error };
-      refused ??= authenticationFailure(error);
+      authError ??= authenticationFailure(error);
       if (error.speaks !== undefined) foreign++;
       last = error.speaks === undefined ? (error.cause ?? error) : error;
     }
-    if (refused !== undefined) throw refused;
+    if (authError !== undefined) throw authError;
     return { link: null, error: last, isWrongProtocol: foreign === candidates.length };
   }
 
@@ -224,10 +224,10 @@ export class ClusterConnections {
     const first = Promise.race(attempts);
     if (!hasMore) return first;
     let ended: Attempt | undefined;
-    const told = first.then((attempt) => {
+    const settled = first.then((attempt) => {
       ended = attempt;
     });
-    await waitAtMost(this.#options.runtime.timers, SLOW_MS, told);
+    await waitAtMost(this.#options.runtime.timers, SLOW_MS, settled);
     return ended;
   }
 

@@ -42,8 +42,8 @@ export class Coordinators {
       if (found !== undefined && code === 0) {
         const known = this.#cluster.metadata.broker(found.nodeId);
         // A restarted broker may have a new address.
-        const isThere = known?.host === found.host && known.port === found.port;
-        if (!isThere) await this.#cluster.refresh([], { deadline });
+        const isCurrent = known?.host === found.host && known.port === found.port;
+        if (!isCurrent) await this.#cluster.refresh([], { deadline });
         this.#nodes.set(group, found.nodeId);
         return found.nodeId;
       }

@@ -73,7 +73,7 @@ async function askBroker<Wanted extends TopicPartition, Result>(
     for (const { topic, partition } of list) found.set(partitionKey(topic, partition), error);
     return;
   }
-  const refuse = (key: string, code: number, message?: string | null) => {
+  const fail = (key: string, code: number, message?: string | null) => {
     found.set(key, toKafkaError(code, message));
     if (errorRow(code).retriable) again.add(key);
   };
@@ -81,10 +81,10 @@ async function askBroker<Wanted extends TopicPartition, Result>(
     for (const result of await ask(list, { node: broker, operation, once: true })) {
       const key = partitionKey(result.topic, result.partition);
       if (result.errorCode === 0) found.set(key, result.result);
-      else refuse(key, result.errorCode, result.errorMessage);
+      else fail(key, result.errorCode, result.errorMessage);
     }
   } catch (error) {
     if (!isUnreachable(error)) throw error;
-    for (const { topic, partition } of list) refuse(partitionKey(topic, partition), ErrorCode.NETWORK_EXCEPTION);
+    for (const { topic, partition } of list) fail(partitionKey(topic, partition), ErrorCode.NETWORK_EXCEPTION);
   }
 }

@@ -205,11 +205,11 @@ export class Commits {
       if ('denied' in identity) throw identity.denied;
       const { member } = identity;
       const options = { once, deadline, topicIds, ...(member === undefined ? {} : { member }) };
-      const refused = this.#settle(wanted, await commitOffsets(coordinators, this.#groupId, wanted, options));
-      if (refused === undefined) return;
-      const { error } = refused;
+      const rejected = this.#settle(wanted, await commitOffsets(coordinators, this.#groupId, wanted, options));
+      if (rejected === undefined) return;
+      const { error } = rejected;
       const isFinal = once || deadline.passed;
-      wanted = refused.offsets;
+      wanted = rejected.offsets;
       if (!this.#isRebalanceError(error.code, member)) {
         const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && missingUntil.passed;
         if (isFinal || isMissing || !errorRow(error.code).retriable)
@@ -228,14 +228,14 @@ export class Commits {
     outcomes: PartitionOutcomes,
   ): { readonly offsets: readonly OffsetToCommit[]; readonly error: KafkaError } | undefined {
     const done: OffsetToCommit[] = [];
-    const refused: OffsetToCommit[] = [];
+    const rejected: OffsetToCommit[] = [];
     let error: KafkaError | undefined;
     for (const entry of offsets) {
       const key = partitionKey(entry.topic, entry.partition);
-      const refusal = outcomes.get(key)?.error ?? null;
-      if (refusal !== null) {
-        error ??= refusal;
-        refused.push(entry);
+      const rejection = outcomes.get(key)?.error ?? null;
+      if (rejection !== null) {
+        error ??= rejection;
+        rejected.push(entry);
         continue;
       }
       done.push(entry);
@@ -245,8 +245,8 @@ export class Commits {
     this.#notifyInterceptors(done);
     const { reporter } = this.#options.cluster;
     if (done.length > 0) reporter.committed(this.#groupId, done, null);
-    if (error !== undefined) reporter.committed(this.#groupId, refused, error);
-    return error === undefined ? undefined : { offsets: refused, error };
+    if (error !== undefined) reporter.committed(this.#groupId, rejected, error);
+    return error === undefined ? undefined : { offsets: rejected, error };
   }
 
   /**

@@ -5,11 +5,9 @@
  */
 
 import { KtsError } from '../../base/kts-error.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
-import { describeValue } from '../describe-value.ts';
 import type { PartitionLag } from '../events/participants.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import {
@@ -22,6 +20,7 @@ import {
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
 import { waitAtMost } from '../wait-at-most.ts';
+import { checkedPartitions, checkOffset, checkTopics } from './argument-checks.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
 import { type CommitIdentity, Commits, notAMember } from './commits.ts';
 import { DeliveredRecords } from './delivered-records.ts';
@@ -37,6 +36,7 @@ import { type ConsumerSettings, consumerLabels, DEFAULT_CONSUMER_SETTINGS } from
 import { Signal } from './signal.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 import { ConsumerInTransaction } from './transactional-offsets.ts';
+import { WakeupError } from './wakeup-error.ts';
 
 /** How often a waiting poll checks for pending work, such as commits and rebalances. */
 const CHECK_INTERVAL_MS = 1_000;
@@ -45,17 +45,6 @@ const STEP_MS = 10;
 /** How long `close` waits for commits that the application has started. */
 const COMMITS_MS = 2_000;
 const LEAVE_REASON = 'the consumer is being closed';
-
-/** Thrown by the running or next poll after `wakeup` was called. */
-export class WakeupError extends KtsError {
-  constructor() {
-    super('the consumer was woken up');
-  }
-}
-
-function checkOffset(offset: number): void {
-  if (!Number.isSafeInteger(offset) || offset < NO_RECORD) throw new RangeError(`${offset} is not a valid offset`);
-}
 
 /**
  * Reads records from subscribed topics or manually assigned partitions. Get one from `client.consumer()` or
@@ -607,21 +596,4 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-}
-
-/** Rejects a regex inside the list of topics, which kafkajs allows. */
-function checkTopics(topics: readonly string[] | RegExp): void {
-  if (topics instanceof RegExp) return;
-  checkList('subscribe', topics);
-  const other = topics.find((topic) => typeof topic !== 'string');
-  if (other === undefined) return;
-  const shown = (other as unknown) instanceof RegExp ? String(other) : describeValue(other);
-  throw new ConfigError(`subscribe expects topic names or a single regex such as /^(a|b-.*)$/, not ${shown}`);
-}
-
-/** Rejects `{ topic }` without a partition, which in kafkajs means all partitions. */
-function checkedPartitions(call: string, given: Iterable<TopicPartition>): TopicPartition[] {
-  const partitions = [...given];
-  if (partitions.every((one) => Number.isInteger(one?.partition))) return partitions;
-  throw new TypeError(`${call} expects a list of { topic, partition }, such as consumer.assignment`);
 }

@@ -4,16 +4,16 @@
  */
 import { diagnosticChannel } from '../../runtime/diagnostics.ts';
 
-interface OfClient {
+interface ClientEvent {
   readonly clientId: string;
 }
 
-interface OfBroker extends OfClient {
+interface BrokerEvent extends ClientEvent {
   /** `host:port`. */
   readonly broker: string;
 }
 
-interface OfGroup extends OfClient {
+interface GroupEvent extends ClientEvent {
   readonly groupId: string | undefined;
 }
 
@@ -21,28 +21,28 @@ interface OfGroup extends OfClient {
  * The payload of each `node:diagnostics_channel` channel that the client publishes to. Durations are in milliseconds.
  */
 export interface ClientEvents {
-  readonly 'kts:client:connected': OfBroker & { readonly durationMs: number };
+  readonly 'kts:client:connected': BrokerEvent & { readonly durationMs: number };
   /** A connection failed to open, or has been unresponsive for several seconds. The client keeps retrying. */
-  readonly 'kts:client:unreachable': OfBroker & {
+  readonly 'kts:client:unreachable': BrokerEvent & {
     readonly reason: string;
     /** The number of consecutive failed attempts. */
     readonly failures: number;
   };
-  readonly 'kts:client:disconnected': OfBroker & { readonly reason: string };
+  readonly 'kts:client:disconnected': BrokerEvent & { readonly reason: string };
   /** Published for each finished request. `api` is Kafka's name, such as `Produce`. */
-  readonly 'kts:client:request': OfBroker & {
+  readonly 'kts:client:request': BrokerEvent & {
     readonly api: string;
     readonly durationMs: number;
     readonly error: Error | null;
   };
   /** A topic or partition is temporarily unavailable. `reason` is Kafka's name of the error. */
-  readonly 'kts:client:unavailable': OfClient & {
+  readonly 'kts:client:unavailable': ClientEvent & {
     readonly topic: string;
     readonly partition: number | undefined;
     readonly reason: string;
   };
   /** A batch was delivered, or failed with `error`. */
-  readonly 'kts:producer:batch': OfClient & {
+  readonly 'kts:producer:batch': ClientEvent & {
     readonly topic: string;
     readonly partition: number;
     readonly records: number;
@@ -50,18 +50,18 @@ export interface ClientEvents {
     readonly error: Error | null;
   };
   /** Records arrived from a broker. `lag` is the number of records after them in the partition. */
-  readonly 'kts:consumer:fetch': OfGroup & {
+  readonly 'kts:consumer:fetch': GroupEvent & {
     readonly topic: string;
     readonly partition: number;
     readonly bytes: number;
     readonly lag: number;
   };
   /** The group assigned partitions to this member, or evicted the member (`isMember` is false). */
-  readonly 'kts:consumer:rebalance': OfGroup & {
+  readonly 'kts:consumer:rebalance': GroupEvent & {
     readonly isMember: boolean;
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
   };
-  readonly 'kts:consumer:commit': OfGroup & {
+  readonly 'kts:consumer:commit': GroupEvent & {
     readonly offsets: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[];
     readonly error: Error | null;
   };

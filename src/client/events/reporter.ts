@@ -93,10 +93,10 @@ export class Reporter {
 
   /** Reports a problem once per reason, until `resolved` is called. */
   reportProblem(about: string, reason: string, rest = ''): void {
-    const said = this.#problems.get(about) ?? new Set();
-    this.#problems.set(about, said);
-    if (said.has(reason)) return;
-    said.add(reason);
+    const reported = this.#problems.get(about) ?? new Set();
+    this.#problems.set(about, reported);
+    if (reported.has(reason)) return;
+    reported.add(reason);
     this.log('warn', () => `${about}: ${reason.replace(/\.$/, '')}${rest}`);
   }
 

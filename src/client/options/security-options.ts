@@ -141,8 +141,8 @@ const TOKEN_MS = 30_000;
 async function tokenInTime({ token }: TokenLogin, timers: Timers): Promise<TokenResult> {
   const result = token();
   const late = Promise.withResolvers<never>();
-  const refuse = () => late.reject(new Error(`sasl.token did not return a token within ${TOKEN_MS / 1_000} s`));
-  const timer = timers.after(TOKEN_MS, refuse);
+  const fail = () => late.reject(new Error(`sasl.token did not return a token within ${TOKEN_MS / 1_000} s`));
+  const timer = timers.after(TOKEN_MS, fail);
   return Promise.race([result, late.promise]).finally(() => timer.cancel());
 }
 

@@ -6,6 +6,7 @@
  * sends nothing new until all its requests have completed. Requests in flight per broker are bounded; waiting batches
  * are combined, with one batch per partition in each request.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Link } from '../../network/client/link.ts';
@@ -18,6 +19,7 @@ import { isUnreachable } from '../unreachable-error.ts';
 import { decideRetry, expired, isOutcomeUnknown } from './batch-errors.ts';
 import { stampProducer } from './batch-writer.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
+import { LeaderConnection } from './leader-connection.ts';
 import { type Delivery, type DueBatch, type Outgoing, PartitionQueue, type SealedBatch } from './partition-queue.ts';
 import type { ProduceHead } from './produce-frame.ts';
 import {
@@ -580,23 +582,5 @@ export class Sender {
     const { count, createdAtMs } = out.batch;
     const ageMs = this.#ageMs(createdAtMs);
     return expired({ topic: queue.topic, partition: queue.partition, count, ageMs }, out.lastError ?? queue.lastError);
-  }
-}
-
-/** The connection to one broker, and the partitions that wait to send to it. */
-class LeaderConnection {
-  readonly node: number;
-  link: Link | undefined;
-  isOpening = false;
-  isScheduled = false;
-  /** The number of requests in flight. */
-  inFlight = 0;
-  /** Partitions with batches to send, the longest waiting first. */
-  readonly waiting = new Set<PartitionQueue>();
-  /** When batches started to wait without being sendable. Undefined if none are waiting. */
-  stuckSinceMs: number | undefined;
-
-  constructor(node: number) {
-    this.node = node;
   }
 }

@@ -44,9 +44,9 @@ export class StickyPartitioner {
     const candidates: number[] = [];
     for (let partition = 0; partition < partitions; partition++) {
       const leader = cluster.metadata.partition(this.#topic, partition)?.leader ?? -1;
-      const isAway =
+      const isUnavailable =
         leader < 0 || (settings.availabilityTimeoutMs > 0 && sender.isStuck(leader, settings.availabilityTimeoutMs));
-      if (!isAway) candidates.push(partition);
+      if (!isUnavailable) candidates.push(partition);
     }
     if (candidates.length === 0) return cluster.runtime.random.int(partitions);
     const near = settings.rackAware ? candidates.filter((partition) => this.#isNear(partition)) : [];

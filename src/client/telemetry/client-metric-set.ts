@@ -122,7 +122,7 @@ export class ClientMetricSet {
     const heartbeats = (isShare ? [ApiKey.ShareGroupHeartbeat] : [ApiKey.Heartbeat, ApiKey.ConsumerGroupHeartbeat]).map(
       (apiKey) => measures.latencyMs(apiKey),
     );
-    const ofBoth = [
+    const common = [
       ...this.#meter(`${kind}.fetch.manager.records.consumed`, records),
       ...this.#meter(`${kind}.fetch.manager.fetch`, () => measures.latencyMs(fetch).count),
       ...this.#measured(`${kind}.fetch.manager.fetch.latency`, measures.latencyMs(fetch)),
@@ -131,7 +131,7 @@ export class ClientMetricSet {
       ...this.#measured(`${kind}.coordinator.heartbeat.response.time`, ...heartbeats).slice(1),
       gauge(`${kind}.poll.idle.ratio.avg`, () => participants.takeIdleRatio(kind)),
     ];
-    return isShare ? ofBoth : [...ofBoth, ...this.#groupMemberRows()];
+    return isShare ? common : [...common, ...this.#groupMemberRows()];
   }
 
   #groupMemberRows(): Row[] {

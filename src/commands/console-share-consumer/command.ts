@@ -1,5 +1,5 @@
 /** `kts console-share-consumer`, the equivalent of kafka-console-share-consumer.sh. */
-import { WakeupError } from '../../client/consumer/consumer.ts';
+import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';

@@ -54,9 +54,9 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     const topic = named ?? (this.strict ? undefined : singleArgument(options, false));
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      const isMeant = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
+      const isSelected = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
       const excludeInternal = options.has('exclude-internal-topics');
-      const offsets = await topicOffsets(cluster, { isMeant, excludeInternal }, this.#timestamp());
+      const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp());
       if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
       throw new CommandError(topic === undefined ? 'no partition matches' : `there is no topic '${topic}'`, {
         stage: 'run',

@@ -15,8 +15,8 @@ export function partitionFilter(options: ParsedOptions, topic: string | undefine
     const text = '--topic-partitions cannot be used with --topic or --partitions';
     throw usageError(text, 'use only one of them', text);
   }
-  const isMeant = rules.split(',').map(parseRule);
-  return (one) => isMeant.some((rule) => rule(one));
+  const isSelected = rules.split(',').map(parseRule);
+  return (one) => isSelected.some((rule) => rule(one));
 }
 
 function namedPartitions(topic: string | undefined, partitions: string | undefined): PartitionPredicate {

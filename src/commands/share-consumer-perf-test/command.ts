@@ -1,6 +1,6 @@
 /** `kts share-consumer-perf-test`: kafka-share-consumer-perf-test.sh. */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { WakeupError } from '../../client/consumer/consumer.ts';
+import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';

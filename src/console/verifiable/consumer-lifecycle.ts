@@ -1,5 +1,5 @@
 /** The startup and shutdown events of both verifiable consumers, in the order that test harnesses expect. */
-import { WakeupError } from '../../client/consumer/consumer.ts';
+import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import type { Command } from '../command.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import { missingFeature } from '../errors/missing-feature.ts';

@@ -28,7 +28,7 @@ const login = (mechanism: string, jaas: string) => ({
   'ssl.truststore.location': certificatePath('authority.pem'),
 });
 
-/** Those of tokens: test/security/oauth/token-source.test.ts. */
+/** The token keys are tested in test/security/oauth/token-source.test.ts. */
 const OF_PASSWORDS = /^(?:ssl\.|sasl\.(?:mechanism|jaas))/;
 
 describe('keys', () => {

@@ -1,9 +1,10 @@
 /** The consumer with manual assignment, against in-memory brokers and a manual clock. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { CorruptBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
+import { WakeupError } from '../../../src/client/consumer/wakeup-error.ts';
 import { serdes } from '../../../src/client/serdes.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { OLD_MESSAGES } from '../../protocol/old-messages.ts';

@@ -1,9 +1,10 @@
 /** `for await` over a consumer with manual assignment and a manual clock. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { Consumer, WakeupError } from '../../../src/client/consumer/consumer.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
+import { WakeupError } from '../../../src/client/consumer/wakeup-error.ts';
 import { serdes } from '../../../src/client/serdes.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 

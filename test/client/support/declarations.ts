@@ -20,7 +20,7 @@ export interface Declaration extends Member {
 }
 
 const DOC = String.raw`(?:/\*\*((?:(?!\*/)[\s\S])*)\*/\n *)?`;
-const KIND = String.raw`(?:export )?(?:async )?(class|function|const|interface|type) `;
+const KIND = '(?:export )?(?:async )?(class|function|const|interface|type) ';
 const MEMBER = new RegExp(String.raw`^  ${DOC}(?:(?:override|readonly|async|get) )*(\w+|'[^']+')\??(?=[(<:])`, 'gm');
 const REEXPORT = /^export (?:type )?\{([^}]*)\} from '([^']+)'/gm;
 

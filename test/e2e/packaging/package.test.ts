@@ -28,7 +28,7 @@ describe('the manifest', () => {
 
   it('has declarations for modules, and for programs in CommonJS', () => {
     const doors = Object.entries(manifest.exports).filter(([name]) => name !== './package.json');
-    const types = ([name]: readonly [string, unknown]) => `./dist/types/${name.slice(2) || 'index'}`;
+    const types = ([name]: readonly [string, unknown]) => `./dist/types/entry/${name.slice(2) || 'index'}`;
     expect(doors.map(([, door]) => (door as { types: unknown }).types)).toEqual(
       doors.map((door) => ({ require: `${types(door)}.d.cts`, default: `${types(door)}.d.ts` })),
     );

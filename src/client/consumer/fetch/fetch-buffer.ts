@@ -47,9 +47,9 @@ export class FetchBuffer {
   }
 
   /** Adds the chunks of one response. */
-  add(answered: readonly Chunk[]): void {
-    for (const { state, fetched } of answered) if (state.paused) this.putAside(state, fetched);
-    const chunks = answered.filter(({ state }) => !state.paused);
+  add(received: readonly Chunk[]): void {
+    for (const { state, fetched } of received) if (state.paused) this.putAside(state, fetched);
+    const chunks = received.filter(({ state }) => !state.paused);
     this.#add(chunks, chunks.length);
   }
 

@@ -36,7 +36,7 @@ export class FetchSessions {
   }
 
   /**
-   * Fetches exactly these partitions from a broker. Call `onResponse` or `failed` before the next request to that
+   * Fetches exactly these partitions from a broker. Call `answered` or `failed` before the next request to that
    * broker.
    */
   fetch(node: number, wanted: readonly FetchTarget[]): Promise<FetchResponse> {

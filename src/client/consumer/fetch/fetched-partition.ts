@@ -135,9 +135,9 @@ export class ChunkReader {
     const { topic, partition, records, nextOffset: end } = this.chunk;
     const following = this.#batchAt + Math.max(0, wholeBatchSize(records, this.#batchAt, records.length));
     // The end offset in a corrupt batch may be wrong, so use the base offset of the following batch.
-    const isThere = following > this.#batchAt && wholeBatchSize(records, following, records.length) > 0;
+    const hasNextBatch = following > this.#batchAt && wholeBatchSize(records, following, records.length) > 0;
     const offset = this.#next;
-    const nextOffset = Math.max(offset + 1, isThere ? baseOffsetAt(records, following) : end);
+    const nextOffset = Math.max(offset + 1, hasNextBatch ? baseOffsetAt(records, following) : end);
     return new CorruptBatchError({ topic, partition, offset, nextOffset, cause });
   }
 

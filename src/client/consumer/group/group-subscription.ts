@@ -207,8 +207,8 @@ export class GroupSubscription {
         const before = this.#names;
         const names = await this.#lookUp();
         const isOther = names.length !== before.length || names.some((name) => !before.includes(name));
-        const ofOthers = this.#watched.filter((name) => !names.includes(name));
-        if (ofOthers.length > 0) await cluster.refresh(ofOthers);
+        const otherTopics = this.#watched.filter((name) => !names.includes(name));
+        if (otherTopics.length > 0) await cluster.refresh(otherTopics);
         if (isOther || this.#haveCountsChanged()) this.#member.rejoin();
       } catch {
         // If the error lasts, the next check or the next join reports it.

@@ -50,7 +50,7 @@ export function decodeMember(assignor: GroupAssignor, member: JoinGroupResponse[
   const owned = decoded.ownedPartitions.flatMap(({ topic, partitions }) => {
     return partitions.map((partition) => ({ topic, partition }));
   });
-  const told = decoded.userData === null ? {} : (assignor.readUserData?.(decoded.userData) ?? {});
+  const userData = decoded.userData === null ? {} : (assignor.readUserData?.(decoded.userData) ?? {});
   const generation = decoded.generationId >= 0 ? decoded.generationId : -1;
   return {
     memberId: member.memberId,
@@ -59,7 +59,7 @@ export function decodeMember(assignor: GroupAssignor, member: JoinGroupResponse[
     rack: decoded.rackId,
     owned,
     generation,
-    ...told,
+    ...userData,
   };
 }
 
