@@ -3,13 +3,13 @@ import { expect, it } from 'vitest';
 import { inSlices } from '../../src/base/in-slices.ts';
 
 it('processes several items at once and preserves their order', async () => {
-  let underWay = 0;
+  let inFlight = 0;
   let most = 0;
   const items = Array.from({ length: 100 }, (_, i) => i);
   const results = await inSlices(items, async (item) => {
-    most = Math.max(most, ++underWay);
+    most = Math.max(most, ++inFlight);
     for (let turn = item % 7; turn >= 0; turn--) await Promise.resolve();
-    underWay--;
+    inFlight--;
     return 2 * item;
   });
   expect(results).toEqual(items.map((item) => 2 * item));

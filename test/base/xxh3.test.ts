@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { xxh3 } from '../../src/base/xxh3.ts';
 
 /** Results from hash4j, which Kafka uses, at the lengths where XXH3 switches algorithms. */
-const ANSWERS = `
+const VECTORS = `
 0 2d06800538d394c2,1 e12ef9d2eb86ceeb,2 33b0814d4f061d86,3 a9088dda485b481c
 4 57648c318a7a307e,7 4f82be6987f5eea7,8 b0fb3e3c3f94990a,9 8aca5cb309437c2e
 15 c14e5d6729b9e68c,16 2bd926d88792965a,17 621f018aad19b14a,31 1c80db9a3e8ba043
@@ -15,7 +15,7 @@ const ANSWERS = `
 `;
 
 it.each(
-  ANSWERS.trim()
+  VECTORS.trim()
     .split(/[\n,]+/)
     .map((answer) => answer.split(' ') as [string, string]),
 )('hashes %s bytes', (length, hash) => {

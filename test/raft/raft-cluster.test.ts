@@ -330,8 +330,8 @@ describe('membership', () => {
     world.add(4);
     world.start(4, { autoJoin: true, logger, localEndpoints: [{ name: 'CONTROLLER', host: 'nowhere', port: 99 }] });
     await world.run(20_000);
-    const told = logger.lines.filter((line) => line.includes('is not a voter yet'));
-    expect(told).toEqual([expect.stringContaining('CONTROLLER://nowhere:99')]);
+    const warnings = logger.lines.filter((line) => line.includes('is not a voter yet'));
+    expect(warnings).toEqual([expect.stringContaining('CONTROLLER://nowhere:99')]);
   });
 
   it('follows a voter to its new listener', async () => {

@@ -57,7 +57,7 @@ function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: bo
   const what = `${kind} at change ${step}${isFull ? ' of a full disk' : ''}, seed ${seed}`;
   const host = new SimNetwork(new World(what)).host('a');
   host.disk.mount(DIRECTORY);
-  const told = new Map<number, number>();
+  const grantedVotes = new Map<number, number>();
   let isOver = false;
   const first = host.boot();
   first.after(0, 'vote', () => {
@@ -74,7 +74,7 @@ function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: bo
       const candidate = 2 + (epoch % 2);
       const response = node.handle(vote(candidate, epoch)) as RaftResponse;
       // Responses sent in the rest of the turn after a crash reach nobody.
-      if (!isOver && response.granted === true) told.set(epoch, candidate);
+      if (!isOver && response.granted === true) grantedVotes.set(epoch, candidate);
     }
     host.disk.noCrash();
     host.exit();
@@ -85,11 +85,11 @@ function voteTwice(kind: CrashKind, step: number, { isFull, seed }: { isFull: bo
   second.after(0, 'vote', () => {
     const { node, fatal } = voterOver(second.runtime, new MemoryRaftLog(), 3);
     node.start();
-    for (const [epoch, candidate] of told) {
+    for (const [epoch, candidate] of grantedVotes) {
       expect(node.handle(vote(5 - candidate, epoch)), `${what}, epoch ${epoch}`).toMatchObject({ granted: false });
     }
     expect(fatal, what).toEqual([]);
-    expect(told.size, what).toBeGreaterThan(0);
+    expect(grantedVotes.size, what).toBeGreaterThan(0);
   });
   host.world.run(20);
   if (host.world.failure !== null) throw new Error(host.world.failure);

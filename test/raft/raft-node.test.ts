@@ -393,7 +393,7 @@ describe('a voter among others', () => {
       controlBatch([leaderChangeRecord(2, [1, 2, 3], [2])], { baseOffset, epoch, nowMs: 0 });
     const log = new MemoryRaftLog();
     log.append(Buffer.concat([make(0, 1), make(1, 1), make(2, 1), make(3, 3)]));
-    const answerWith = (diverging: OffsetAndEpoch | null, ...batches: Uint8Array[]): RaftResponse => {
+    const responseWith = (diverging: OffsetAndEpoch | null, ...batches: Uint8Array[]): RaftResponse => {
       const fetched = {
         highWatermark: 9,
         logStartOffset: 0,
@@ -405,7 +405,7 @@ describe('a voter among others', () => {
     };
     // The leader has epoch 2, which this node lacks, and fewer records of epoch 1.
     const diverging = [null, { offset: 2, epoch: 2 }, { offset: 1, epoch: 1 }];
-    const answers = [...diverging.map((place) => answerWith(place)), answerWith(null, make(1, 2))];
+    const answers = [...diverging.map((place) => responseWith(place)), responseWith(null, make(1, 2))];
     const transport = {
       start: () => {},
       send: (_to: NodeAddress, request: RaftRequest) => {
@@ -427,17 +427,17 @@ describe('a voter among others', () => {
   it.each([
     ['is damaged', 2, true],
     ['is of a later epoch than the leader', 3, false],
-  ])('appends the batches before one that %s, and fetches again', async (_how, epoch, isDamaged) => {
+  ])('appends the batches before one that %s, and fetches again', async (_how, epoch, isCorrupt) => {
     const make = (baseOffset: number, ofEpoch: number) =>
       controlBatch([leaderChangeRecord(2, [1, 2, 3], [2])], { baseOffset, epoch: ofEpoch, nowMs: 0 });
     const odd = Buffer.from(make(1, epoch));
-    if (isDamaged) odd[odd.length - 1] = (odd[odd.length - 1] as number) ^ 1;
-    const answerWith = (...batches: Uint8Array[]): RaftResponse => {
+    if (isCorrupt) odd[odd.length - 1] = (odd[odd.length - 1] as number) ^ 1;
+    const responseWith = (...batches: Uint8Array[]): RaftResponse => {
       const place = { highWatermark: -1, logStartOffset: 0, diverging: null, snapshotId: null };
       const fetched = { ...place, records: Buffer.concat(batches) };
       return { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 2, nodes: [], fetched };
     };
-    const answers = [answerWith(), answerWith(make(0, 2), odd), answerWith(make(1, 2))];
+    const answers = [responseWith(), responseWith(make(0, 2), odd), responseWith(make(1, 2))];
     const transport = {
       start: () => {},
       send: (_to: NodeAddress, request: RaftRequest) => {

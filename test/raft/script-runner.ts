@@ -39,7 +39,7 @@ export function renderScript(text: string, traces: readonly string[]): string {
     .concat('\n');
 }
 
-const NO_ANSWER: RaftResponse = { errorCode: 0, errorMessage: null, leaderId: -1, epoch: -1, nodes: [] };
+const EMPTY_RESPONSE: RaftResponse = { errorCode: 0, errorMessage: null, leaderId: -1, epoch: -1, nodes: [] };
 
 /** Parses `from=2 epoch=1 pre` into a map. A key without a value maps to ''. */
 function words(text: string): Map<string, string> {
@@ -126,7 +126,7 @@ export class ScriptRun {
         this.#reply(first, verb === 'granted', args);
         return;
       case 'late':
-        this.#take(this.#q.responded(this.#late(first), { ...NO_ANSWER, granted: true }, first, this.#nowMs));
+        this.#take(this.#q.responded(this.#late(first), { ...EMPTY_RESPONSE, granted: true }, first, this.#nowMs));
         return;
       case 'failed':
         this.#take(this.#q.failed(this.#request(first), first, this.#nowMs));
@@ -292,7 +292,7 @@ export class ScriptRun {
       const before = this.#asked.get(to);
       if (before !== undefined) this.#askedBefore.set(to, before);
       this.#asked.set(to, request);
-      this.#lines.push(`-> ${to} ${askText(request)}`);
+      this.#lines.push(`-> ${to} ${requestText(request)}`);
     }
     if (this.#lines.length === 0) this.#lines.push('nothing');
   }
@@ -307,7 +307,7 @@ export class ScriptRun {
   }
 }
 
-function askText(request: ElectionRequest): string {
+function requestText(request: ElectionRequest): string {
   switch (request.kind) {
     case 'vote':
       return `${request.preVote ? 'pre-vote' : 'vote'} e${request.epoch} log ${request.lastEpoch}:${request.endOffset}`;

@@ -58,9 +58,9 @@ describe('the log file of a node', () => {
     other.write('and this\n');
     other.flush();
     for (const file of [one, other, third]) file.close();
-    const asides = readdirSync(join(root, 'logs')).filter((name) => name !== 'server.log');
-    expect(asides).toEqual([expect.stringMatching(/^server\.log\.\d{4}-\d\d-\d\d-\d\d$/)]);
-    expect(textOf(asides[0] as string)).toBe('before\n');
+    const rotated = readdirSync(join(root, 'logs')).filter((name) => name !== 'server.log');
+    expect(rotated).toEqual([expect.stringMatching(/^server\.log\.\d{4}-\d\d-\d\d-\d\d$/)]);
+    expect(textOf(rotated[0] as string)).toBe('before\n');
     expect(textOf('server.log')).toBe('behind\nbehind too\nand this\n');
   });
 });

@@ -4,7 +4,7 @@ import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimHost } from '../support/sim/sim-host.ts';
 import type { SimNetwork } from '../support/sim/sim-network.ts';
 import type { SimNode } from '../support/sim/sim-node.ts';
-import { THE_WORLD, type World } from '../support/sim/world.ts';
+import { WORLD_OWNER, type World } from '../support/sim/world.ts';
 
 export interface FaultOptions {
   readonly world: World;
@@ -94,7 +94,7 @@ export class Faults {
   }
 
   #after(ms: number, kind: string, run: () => void): void {
-    this.#options.world.after(ms, THE_WORLD, kind, run);
+    this.#options.world.after(ms, WORLD_OWNER, kind, run);
   }
 
   /** A node that is down is started again after a while, as an operator or a supervisor would. */
@@ -136,7 +136,7 @@ export class Faults {
   #inject(kind: FaultKind): void {
     const node = this.#random.pick(this.#options.nodes);
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
-    this.#options.world.note(THE_WORLD, `fault ${kind}`, node.name);
+    this.#options.world.note(WORLD_OWNER, `fault ${kind}`, node.name);
     this.#faults[kind](node);
   }
 

@@ -8,7 +8,7 @@ import { decodeRecord } from '../../src/metadata/records.ts';
 import { crc32c } from '../../src/protocol/batch/crc32c.ts';
 import { QuorumStateFile } from '../../src/raft/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
-import { THE_WORLD, type World } from '../support/sim/world.ts';
+import { WORLD_OWNER, type World } from '../support/sim/world.ts';
 import { Terms } from './terms.ts';
 
 let current: Watch | null = null;
@@ -68,7 +68,8 @@ export class Watch {
       this.#committed.set(baseOffset, text);
       this.committedOffset = Math.max(this.committedOffset, lastOffset);
       for (const value of values) this.#noteRecord(value);
-      for (const value of values) this.#world.say(THE_WORLD, () => `committed ${baseOffset} ${describeRecord(value)}`);
+      for (const value of values)
+        this.#world.say(WORLD_OWNER, () => `committed ${baseOffset} ${describeRecord(value)}`);
     } else if (before !== text) {
       this.#world.fail(`committed metadata at offset ${baseOffset} was up to ${before}, and now is up to ${text}`);
     }

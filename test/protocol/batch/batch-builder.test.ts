@@ -45,9 +45,9 @@ describe('BatchBuilder', () => {
       fc.property(fc.array(anyRecord, { minLength: 1, maxLength: 8 }), (records) => {
         const builder = new BatchBuilder();
         for (const record of records) {
-          const told = builder.sizeWith(record);
+          const predicted = builder.sizeWith(record);
           builder.append(record);
-          expect(builder.sizeInBytes).toBe(told);
+          expect(builder.sizeInBytes).toBe(predicted);
         }
         expect(builder.seal().length).toBe(builder.sizeInBytes);
       }),

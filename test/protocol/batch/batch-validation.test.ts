@@ -69,7 +69,7 @@ function around(recordBytes: Uint8Array, count = 1, codec: number = CODEC.none):
   return bytes;
 }
 
-interface Lies {
+interface FieldOverrides {
   readonly length?: number;
   readonly lengthBytes?: readonly number[];
   readonly attributes?: number;
@@ -83,25 +83,28 @@ interface Lies {
   readonly tail?: readonly number[];
 }
 
-function record(lies: Lies = {}): Buffer {
-  const { key = 'k', value = 'v' } = lies;
+function record(overrides: FieldOverrides = {}): Buffer {
+  const { key = 'k', value = 'v' } = overrides;
   const body = Buffer.alloc(500);
   let at = 1;
-  body[0] = lies.attributes ?? 0;
-  at = writeVarlong(body, at, lies.timestampDelta ?? 0);
-  at = writeVarint(body, at, lies.offsetDelta ?? 0);
-  at = writeVarint(body, at, lies.keyLength ?? key.length);
+  body[0] = overrides.attributes ?? 0;
+  at = writeVarlong(body, at, overrides.timestampDelta ?? 0);
+  at = writeVarint(body, at, overrides.offsetDelta ?? 0);
+  at = writeVarint(body, at, overrides.keyLength ?? key.length);
   at += body.write(key, at);
-  at = writeVarint(body, at, lies.valueLength ?? value.length);
+  at = writeVarint(body, at, overrides.valueLength ?? value.length);
   at += body.write(value, at);
-  at = writeVarint(body, at, lies.headerCount ?? 0);
-  const whole = Buffer.concat([body.subarray(0, at), Buffer.from(lies.tail ?? [])]);
+  at = writeVarint(body, at, overrides.headerCount ?? 0);
+  const whole = Buffer.concat([body.subarray(0, at), Buffer.from(overrides.tail ?? [])]);
   const length = Buffer.alloc(5);
-  const lengthEnd = writeVarint(length, 0, lies.length ?? whole.length);
-  return Buffer.concat([lies.lengthBytes ? Buffer.from(lies.lengthBytes) : length.subarray(0, lengthEnd), whole]);
+  const lengthEnd = writeVarint(length, 0, overrides.length ?? whole.length);
+  return Buffer.concat([
+    overrides.lengthBytes ? Buffer.from(overrides.lengthBytes) : length.subarray(0, lengthEnd),
+    whole,
+  ]);
 }
 
-const packed = (codec: number, lies?: Lies) => compress(codec, undefined, record(lies));
+const packed = (codec: number, overrides?: FieldOverrides) => compress(codec, undefined, record(overrides));
 const flipped = (bytes: Buffer, at: number) => {
   const copy = Buffer.from(bytes);
   copy[at < 0 ? copy.length + at : at]! ^= 0x55;

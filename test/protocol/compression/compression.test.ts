@@ -154,8 +154,8 @@ describe('decompression bombs', () => {
   });
 
   it('does not trust the declared length of a snappy block', () => {
-    const liar = Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0x00, 0x41]);
-    expect(() => decompress(CODEC.snappy, liar, 2 ** 33)).toThrow(ProtocolError);
+    const oversized = Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0x00, 0x41]);
+    expect(() => decompress(CODEC.snappy, oversized, 2 ** 33)).toThrow(ProtocolError);
   });
 });
 

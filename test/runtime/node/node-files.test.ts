@@ -115,21 +115,21 @@ describe('the lock of a log directory', () => {
     });`;
     const start = async () => {
       const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
-      const said = await new Promise<string>((resolve) => child.stdout.once('data', (data) => resolve(String(data))));
+      const output = await new Promise<string>((resolve) => child.stdout.once('data', (data) => resolve(String(data))));
       const stop = () =>
         new Promise<void>((resolve) => {
           child.once('exit', () => resolve());
           child.kill('SIGKILL');
         });
-      return { said, stop };
+      return { output, stop };
     };
     const held = nodeFiles.lockSync(path('.lock'));
     const refused = await start();
-    expect(refused.said).toBe('refused');
+    expect(refused.output).toBe('refused');
     await refused.stop();
     held?.release();
     const taken = await start();
-    expect(taken.said).toBe('taken');
+    expect(taken.output).toBe('taken');
     expect(nodeFiles.lockSync(path('.lock'))).toBeNull();
     await taken.stop();
     const mine = nodeFiles.lockSync(path('.lock'));

@@ -2,7 +2,7 @@
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
-import { THE_WORLD } from '../../support/sim/world.ts';
+import { WORLD_OWNER } from '../../support/sim/world.ts';
 
 /** The possible pauses of a member. Its session timeout is 6 seconds. */
 const PAUSE_DURATIONS_MS = [500, 4_000, 9_000];
@@ -34,11 +34,11 @@ export class Seat<Member extends GroupMember> {
   /** Replaces members until `untilMs`. The last one stays. */
   start(untilMs: number): void {
     const { world } = this.host;
-    world.after(0, THE_WORLD, 'member', () => this.#begin());
+    world.after(0, WORLD_OWNER, 'member', () => this.#begin());
     const next = () => {
       const ms = this.#random.pick(STAYS_MS) * this.#random.between(0.5, 1.5);
       const isLast = world.nowMs + ms > untilMs;
-      world.after(isLast ? untilMs - world.nowMs : ms, THE_WORLD, 'member', () => {
+      world.after(isLast ? untilMs - world.nowMs : ms, WORLD_OWNER, 'member', () => {
         if (this.member === null) this.#begin();
         else if (!isLast) this.#change();
         if (!isLast) next();

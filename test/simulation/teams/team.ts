@@ -11,7 +11,7 @@ import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
-import { THE_WORLD, type Trace, World } from '../../support/sim/world.ts';
+import { type Trace, WORLD_OWNER, World } from '../../support/sim/world.ts';
 import { clusterClient } from '../client.ts';
 import { buildCluster } from '../shapes.ts';
 import { Instance, STYLES, type Style, TEAM } from './instance.ts';
@@ -210,7 +210,7 @@ class Team {
     if (one?.instance == null) return;
     this.say(`${one.host.name} is killed`);
     await new Promise<void>((resolve) => {
-      this.world.after(0, THE_WORLD, 'kill', () => {
+      this.world.after(0, WORLD_OWNER, 'kill', () => {
         one.host.crash('kill');
         this.world.behind(resolve);
       });

@@ -44,7 +44,7 @@ interface Producer {
   open: number[] | null;
 }
 
-class Life {
+class Scenario {
   readonly #random: SeededRandom;
   readonly #directory: string;
   #context: TestContext;
@@ -201,10 +201,10 @@ describe('a compacted log', () => {
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       const directory = temporaryDirectory();
       try {
-        const life = new Life(seed, directory);
-        for (let i = 0; i < 150; i++) await life.step();
-        await life.finish();
-        removedBytes += life.removedBytes;
+        const scenario = new Scenario(seed, directory);
+        for (let i = 0; i < 150; i++) await scenario.step();
+        await scenario.finish();
+        removedBytes += scenario.removedBytes;
       } catch (error) {
         throw new Error(`KTS_TEST_SEED=${seed} KTS_TEST_RUNS=1`, { cause: error });
       } finally {

@@ -10,7 +10,7 @@ import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
 import { outside } from '../../support/sim/outside.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../simulated-runs.ts';
 import { LineLogger, logConfig, TOPIC_ID } from '../support.ts';
 import { committedRecords, type Keyed, keyedBatch, tableOf } from './support.ts';
 // The simulation cannot wait for a module that loads while it runs.

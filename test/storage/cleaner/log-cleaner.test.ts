@@ -15,7 +15,7 @@ let directory: string;
 let logger: LineLogger;
 const managers: LogManager[] = [];
 /** The machine may be busy. */
-const PATIENT = { timeout: 10_000 };
+const POLL_OPTIONS = { timeout: 10_000 };
 
 const config = logConfig({
   cleanupPolicy: { delete: false, compact: true },
@@ -58,7 +58,7 @@ const updates = (count: number, keys: number, word = 'v'): Keyed[] =>
 /** Waits until everything below the active segment is clean. */
 async function cleaned(log: UnifiedLog): Promise<void> {
   const end = () => log.segments.at(-1)?.baseOffset ?? 0;
-  await expect.poll(() => log.cleaning.checkpoint, PATIENT).toBe(end());
+  await expect.poll(() => log.cleaning.checkpoint, POLL_OPTIONS).toBe(end());
 }
 
 beforeEach(() => {
@@ -213,7 +213,7 @@ describe('the log cleaner', () => {
     write(log, updates(100, 3));
     usableBytes = 1 << 20;
     manager.start();
-    await expect.poll(() => logger.matching(/the disk is full; will retry/).length, PATIENT).toBeGreaterThan(1);
+    await expect.poll(() => logger.matching(/the disk is full; will retry/).length, POLL_OPTIONS).toBeGreaterThan(1);
     expect(log.cleaning.checkpoint).toBeNull();
     usableBytes = 1 << 30;
     await cleaned(log);
@@ -228,7 +228,7 @@ describe('the log cleaner', () => {
     writeSync(file, 'damage', 70);
     closeSync(file);
     manager.start();
-    await expect.poll(() => manager.cleaner.uncleanable.size, PATIENT).toBe(1);
+    await expect.poll(() => manager.cleaner.uncleanable.size, POLL_OPTIONS).toBe(1);
     expect(log.sizeInBytes).toBe(size);
     expect(log.health.failure).toBeNull();
     expect(logger.matching(/Marking its partition \(t-0\) as uncleanable: Record batch at position 0/)).toHaveLength(1);
@@ -268,7 +268,7 @@ describe('the log cleaner', () => {
     const logs = ['a', 'b'].map((topic) => manager.getOrCreateLog({ topic, partition: 0, topicId: TOPIC_ID, config }));
     for (const log of logs) write(log, updates(100, 3));
     manager.start();
-    await expect.poll(() => logs.filter(({ cleaning }) => cleaning.checkpoint !== null).length, PATIENT).toBe(1);
+    await expect.poll(() => logs.filter(({ cleaning }) => cleaning.checkpoint !== null).length, POLL_OPTIONS).toBe(1);
     expect(manager.cleaner.uncleanable.size).toBe(1);
   });
 

@@ -85,8 +85,8 @@ async function live(seed: number): Promise<void> {
   let epoch = 0;
   for (let step = 0; step < 60; step++) {
     const what = `seed ${seed}, step ${step}`;
-    const dice = random.int(20);
-    if (dice < 12) {
+    const choice = random.int(20);
+    if (choice < 12) {
       for (let i = 1 + random.int(8); i > 0; i--) {
         const records = 1 + random.int(3);
         const timestamp = 1000 + random.int(300);
@@ -99,12 +99,12 @@ async function live(seed: number): Promise<void> {
         }
         model.append(records, timestamp, epoch, gap);
       }
-    } else if (dice === 12) {
+    } else if (choice === 12) {
       epoch++;
       log.assignEpochStartOffset(epoch, log.logEndOffset);
-    } else if (dice === 13) {
+    } else if (choice === 13) {
       log.roll();
-    } else if (dice === 14 && model.end > model.start) {
+    } else if (choice === 14 && model.end > model.start) {
       // As in Kafka, an end offset inside a gap does not survive a restart, because nothing on disk records it.
       const to = model.start + random.int(model.end - model.start + 1);
       const before = model.batches.filter((b) => b.lastOffset < to).at(-1);
@@ -113,7 +113,7 @@ async function live(seed: number): Promise<void> {
         log.truncateTo(to);
         model.truncate(to);
       }
-    } else if (dice === 15) {
+    } else if (choice === 15) {
       log.updateHighWatermark(log.logEndOffset);
       const to = model.start + random.int(Math.ceil((model.end - model.start) / 3) + 1);
       log.deleteRecordsBefore(to);
@@ -121,10 +121,10 @@ async function live(seed: number): Promise<void> {
       model.start = Math.max(model.start, to);
       const floor = log.segments[0]?.baseOffset ?? 0;
       model.batches = model.batches.filter((b) => b.lastOffset >= floor);
-    } else if (dice === 16) {
+    } else if (choice === 16) {
       await log.flush();
     } else {
-      const clean = dice > 17;
+      const clean = choice > 17;
       if (clean) await log.close();
       else log.abandon();
       const recoveryPoint = log.recoveryPoint;

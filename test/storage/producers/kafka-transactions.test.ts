@@ -32,7 +32,7 @@ function open(clean: boolean): UnifiedLog {
   return log;
 }
 
-const kafkas = (suffix: string) => Object.entries(FILES).filter(([name]) => name.endsWith(suffix));
+const kafkaFiles = (suffix: string) => Object.entries(FILES).filter(([name]) => name.endsWith(suffix));
 const filesNow = (suffix: string) =>
   fs
     .readdirSync(join(directory, 't-0'))
@@ -66,10 +66,10 @@ it('stops read_committed at the open transaction, and lists the aborted ones', (
 
 it('rebuilds the same indexes and producer state from the records', async () => {
   for (const suffix of ['.txnindex', '.snapshot']) {
-    for (const [name] of kafkas(suffix)) fs.unlinkSync(join(directory, 't-0', name));
+    for (const [name] of kafkaFiles(suffix)) fs.unlinkSync(join(directory, 't-0', name));
   }
   expect(open(false).lastStableOffset).toBe(60);
   await log.close();
-  expect(filesNow('.txnindex')).toEqual(kafkas('.txnindex'));
-  expect(filesNow('.snapshot')).toEqual(kafkas('.snapshot').slice(-1));
+  expect(filesNow('.txnindex')).toEqual(kafkaFiles('.txnindex'));
+  expect(filesNow('.snapshot')).toEqual(kafkaFiles('.snapshot').slice(-1));
 });

@@ -13,7 +13,7 @@ import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
 import { outside } from '../../support/sim/outside.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../simulated-runs.ts';
 import { batch, LineLogger, logConfig, TOPIC_ID } from '../support.ts';
 import { transactionsOf, writtenIn } from './transaction-model.ts';
 
@@ -90,9 +90,9 @@ function expectAgreement(host: SimHost, what: string): void {
     });
     if (found === null) throw new Error(`${what}: the ${start} start died`);
     const { all, aborted, lastStableOffset, logEndOffset } = found;
-    const unended = all.filter(({ marker }) => marker === Infinity).map(({ first }) => first);
+    const openOffsets = all.filter(({ marker }) => marker === Infinity).map(({ first }) => first);
     const text = `${start} start after ${what}`;
-    expect(lastStableOffset, text).toBe(Math.min(logEndOffset, ...unended));
+    expect(lastStableOffset, text).toBe(Math.min(logEndOffset, ...openOffsets));
     expect(aborted, text).toEqual(
       all.filter(({ isAborted }) => isAborted).map(({ producerId, first }) => ({ producerId, firstOffset: first })),
     );

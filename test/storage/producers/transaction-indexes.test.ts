@@ -50,7 +50,7 @@ async function start(hasTransactions = true): Promise<UnifiedLog> {
   return manager.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config });
 }
 
-const looked = () => logger.matching(/once for aborted transactions/).length > 0;
+const hasScanned = () => logger.matching(/once for aborted transactions/).length > 0;
 const aborted = (log: UnifiedLog) => log.abortedTransactions(0, log.logEndOffset);
 const indexes = () => fs.readdirSync(join(directory, 't-0')).filter((name) => name.endsWith('.txnindex'));
 
@@ -88,10 +88,10 @@ describe('a directory that an earlier version has used', () => {
     expect(whole.length).toBeGreaterThan(2);
     withoutIndexes(null);
     expect(aborted(await start())).toEqual(ABORTED);
-    expect([looked(), indexes()]).toEqual([true, whole]);
+    expect([hasScanned(), indexes()]).toEqual([true, whole]);
     await manager.shutdown(4);
     expect(aborted(await start())).toEqual(ABORTED);
-    expect(looked()).toBe(false);
+    expect(hasScanned()).toBe(false);
   });
 
   it('is scanned again if a log could not be opened', async () => {
@@ -119,21 +119,21 @@ describe('a directory that an earlier version has used', () => {
     await manager.shutdown(3);
     withoutIndexes(null);
     await start(false);
-    expect(looked()).toBe(false);
+    expect(hasScanned()).toBe(false);
   });
 
   it('is scanned again if the earlier version ran in between', async () => {
     await manager.shutdown(3);
     withoutIndexes('stopped 2');
     expect(aborted(await start())).toEqual(ABORTED);
-    expect(looked()).toBe(true);
+    expect(hasScanned()).toBe(true);
   });
 });
 
 it('a directory is not scanned beyond recovery after a kill', async () => {
   manager.abandon();
   expect(aborted(await start())).toEqual(ABORTED);
-  expect(looked()).toBe(false);
+  expect(hasScanned()).toBe(false);
 });
 
 it('a directory that Apache Kafka shut down cleanly is trusted', async () => {
@@ -141,7 +141,7 @@ it('a directory that Apache Kafka shut down cleanly is trusted', async () => {
   withoutIndexes('stopped 2');
   fs.unlinkSync(join(directory, '.lock'));
   expect(aborted(await start())).toEqual([]);
-  expect(looked()).toBe(false);
+  expect(hasScanned()).toBe(false);
 });
 
 it.each([true, false])(
@@ -156,6 +156,6 @@ it.each([true, false])(
       .at(-1) as string;
     if (isKafkas) fs.appendFileSync(join(directory, 't-0', active), Buffer.alloc(1024));
     expect(aborted(await start())).toEqual(ABORTED);
-    expect(looked()).toBe(!isKafkas);
+    expect(hasScanned()).toBe(!isKafkas);
   },
 );

@@ -23,7 +23,7 @@ const FIRST_SEED = Number(process.env['KTS_TEST_SEED'] ?? 1);
 const STEPS = 120;
 const config = logConfig({ segmentBytes: 700, indexIntervalBytes: 100, retentionMs: -1 });
 
-class Life {
+class Scenario {
   written: Written[] = [];
   log: UnifiedLog;
   readonly #random: SeededRandom;
@@ -120,12 +120,12 @@ describe('transactions in a log', () => {
 
   it.each(Array.from({ length: SEEDS }, (_, i) => FIRST_SEED + i))('agree with the model (seed %i)', async (seed) => {
     const context = testContext();
-    const life = new Life(context, directory, seed);
+    const scenario = new Scenario(context, directory, seed);
     for (let step = 0; step < STEPS; step++) {
-      await life.step();
-      life.check();
+      await scenario.step();
+      scenario.check();
     }
-    life.log.abandon();
+    scenario.log.abandon();
     expect([context.bugs, context.failures]).toEqual([[], []]);
   });
 });

@@ -11,7 +11,7 @@ import { LogManager } from '../../../src/storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import type { CrashKind, DiskOperation } from '../../support/sim/disk.ts';
 import { outside } from '../../support/sim/outside.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../lives.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run, SEED } from '../simulated-runs.ts';
 import { batch, LineLogger, logConfig, readAll, TOPIC_ID } from '../support.ts';
 
 /** Longer than a page, so that a power failure can lose a page from its middle. */
@@ -27,7 +27,7 @@ const request = { topic: 't', partition: 0, topicId: TOPIC_ID, config };
 type Content = readonly string[];
 
 /** The operations requested so far, which determine what the log may and must contain. */
-class Story {
+class History {
   now: Content = [];
   /** Every state of the log since it was last fully durable, including the one being written. */
   versions: Content[] = [[]];
@@ -37,8 +37,8 @@ class Story {
   refused = 0;
 
   /** Returns a copy of the current state. Work in the rest of the turn after a crash has no effect. */
-  copy(): Story {
-    return Object.assign(new Story(), this, { versions: [...this.versions] });
+  copy(): History {
+    return Object.assign(new History(), this, { versions: [...this.versions] });
   }
 
   /** Changes the log. A rejected change leaves it as it was, unless the log fails partway through. */
@@ -81,7 +81,7 @@ class Story {
   }
 }
 
-interface Life {
+interface OpenLog {
   readonly manager: LogManager;
   readonly log: UnifiedLog;
 }
@@ -99,13 +99,13 @@ function openManager(runtime: Runtime, failures: string[] = []): Promise<LogMana
   });
 }
 
-async function open(runtime: Runtime, failures: string[] = []): Promise<Life> {
+async function open(runtime: Runtime, failures: string[] = []): Promise<OpenLog> {
   const manager = await openManager(runtime, failures);
   return { manager, log: manager.getOrCreateLog(request) };
 }
 
 /** Appends across several segments, flushes, truncates, deletes records, and closes cleanly. */
-async function live({ manager, log }: Life, story: Story): Promise<void> {
+async function runWorkload({ manager, log }: OpenLog, history: History): Promise<void> {
   let written = 0;
   const sequences = [0, 0, 0];
   const append = (epoch: 1 | 2) => {
@@ -117,26 +117,28 @@ async function live({ manager, log }: Life, story: Story): Promise<void> {
       baseSequence: sequences[epoch] ?? 0,
     });
     if (
-      story.change(log, [...story.now, `v${String(number).padStart(2, '0')}`], () => log.appendAsLeader(bytes, epoch))
+      history.change(log, [...history.now, `v${String(number).padStart(2, '0')}`], () =>
+        log.appendAsLeader(bytes, epoch),
+      )
     )
       sequences[epoch] = (sequences[epoch] ?? 0) + 1;
   };
   for (let i = 0; i < 5; i++) append(1);
-  await story.flush(log);
+  await history.flush(log);
   await manager.checkpointOffsets();
   for (let i = 0; i < 4; i++) append(1);
-  story.change(log, story.now.slice(0, 2), () => log.truncateTo(2));
+  history.change(log, history.now.slice(0, 2), () => log.truncateTo(2));
   await manager.checkpointOffsets();
   for (let i = 0; i < 6; i++) append(2);
   log.updateHighWatermark(6);
   await manager.checkpointHighWatermarks();
-  story.attempt(() => {
+  history.attempt(() => {
     log.deleteRecordsBefore(4);
-    story.start = 4;
+    history.start = 4;
     log.deleteOldSegments();
   });
   append(2);
-  await story.flush(log);
+  await history.flush(log);
   append(2);
   await manager.shutdown(3);
 }
@@ -183,13 +185,13 @@ describe(`a log directory (KTS_TEST_SEED=${SEED})`, () => {
       for (let step = 1; ; step++) {
         const what = `${kind} at change ${step}`;
         const host = hostOf(what);
-        const story = new Story();
-        let before: Story | null = null;
+        const history = new History();
+        let before: History | null = null;
         host.disk.crashIn(step, () => {
-          before = story.copy();
+          before = history.copy();
           host.crash(kind);
         });
-        run(host, async (runtime) => live(await open(runtime), story));
+        run(host, async (runtime) => runWorkload(await open(runtime), history));
         host.disk.noCrash();
         if (before === null) {
           expect(step).toBeGreaterThan(100);
@@ -238,7 +240,7 @@ function isRefused(step: number, code: string): boolean {
         refusedAt = `${operation} ${path}`;
         return code;
       };
-      new Story().attempt(() => manager.getOrCreateLog(request));
+      new History().attempt(() => manager.getOrCreateLog(request));
       host.disk.fault = null;
       const log = manager.getOrCreateLog(request);
       log.appendAsLeader(batch({ value: recordOf(0) }), 1);
@@ -254,7 +256,7 @@ function isRefused(step: number, code: string): boolean {
 function eachFault(code: string, concerns: (operation: DiskOperation) => boolean): number {
   for (let step = 1; ; step++) {
     const host = hostOf(`${code} ${step}`);
-    const story = new Story();
+    const history = new History();
     let calls = 0;
     let what = '';
     host.disk.fault = (operation, path) => {
@@ -264,7 +266,7 @@ function eachFault(code: string, concerns: (operation: DiskOperation) => boolean
     };
     const failures: string[] = [];
     try {
-      run(host, async (runtime) => live(await open(runtime, failures), story));
+      run(host, async (runtime) => runWorkload(await open(runtime, failures), history));
     } catch (error) {
       // The directory could not be opened and reported that.
       if (!(error instanceof KtsError || error instanceof KafkaError)) throw new Error(what, { cause: error });
@@ -272,22 +274,22 @@ function eachFault(code: string, concerns: (operation: DiskOperation) => boolean
     host.disk.fault = null;
     if (what === '') return calls;
     if (code === 'ENOSPC') expect(failures, what).toEqual([]);
-    expectKept(run(host, restart) as Found, story, 'kill', what);
+    expectKept(run(host, restart) as Found, history, 'kill', what);
   }
 }
 
-function expectKept(found: Found, story: Story, kind: CrashKind, step: string): void {
-  const what = `${step}: ${JSON.stringify({ found, story })}`;
-  const { now, durable, versions } = story;
+function expectKept(found: Found, history: History, kind: CrashKind, step: string): void {
+  const what = `${step}: ${JSON.stringify({ found, history })}`;
+  const { now, durable, versions } = history;
   // A change in progress may be left in any state between before and after.
   if (kind === 'kill') expect(found.isWhole, what).toBe(true);
-  const sure = kind === 'power' ? durable : now.slice(0, versions.at(-1)?.length);
+  const guaranteed = kind === 'power' ? durable : now.slice(0, versions.at(-1)?.length);
   expect(
     versions.some((version) => holds(found, version)),
     what,
   ).toBe(true);
-  expect(found.whole.length, what).toBeGreaterThanOrEqual(sure.length);
-  if (sure.length > 0) expect(found.start, what).toBeLessThanOrEqual(story.start);
+  expect(found.whole.length, what).toBeGreaterThanOrEqual(guaranteed.length);
+  if (guaranteed.length > 0) expect(found.start, what).toBeLessThanOrEqual(history.start);
 }
 
 it('an offset repaired at start-up survives a power failure', async () => {

@@ -572,7 +572,7 @@ describe('losing power at random moments', () => {
       fs.mkdirSync(root);
       let written: string[] = [];
       let recoveryPoint = 0;
-      for (let life = 0; life < 4; life++) {
+      for (let restart = 0; restart < 4; restart++) {
         const context = testContext({ files });
         const log = openLog(context, root, { clean: false, config, recoveryPoint });
         const found = readAll(log).map((b) => textOf(b));
@@ -580,8 +580,8 @@ describe('losing power at random moments', () => {
         expect(found, `seed ${seed}`).toEqual(written.slice(0, found.length));
         written = found;
         for (let i = random.int(40); i > 0; i--) {
-          const value = `<${seed}-${life}-${random.int(1e9)}-`.padEnd(20 + random.int(200), 'y');
-          log.appendAsLeader(batch({ value }), life + 1);
+          const value = `<${seed}-${restart}-${random.int(1e9)}-`.padEnd(20 + random.int(200), 'y');
+          log.appendAsLeader(batch({ value }), restart + 1);
           written.push(value);
           if (random.int(8) === 0) await log.flush();
         }

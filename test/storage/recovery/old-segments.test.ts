@@ -18,7 +18,7 @@ import { OLD_MESSAGES } from '../../protocol/old-messages.ts';
 import type { CrashKind } from '../../support/sim/disk.ts';
 import { outside } from '../../support/sim/outside.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
-import { DIRECTORY, hostOf, NEEDS_SPACE, run } from '../lives.ts';
+import { DIRECTORY, hostOf, NEEDS_SPACE, run } from '../simulated-runs.ts';
 import { batch, LineLogger, logConfig, readAll, TOPIC_ID, testContext } from '../support.ts';
 
 const PATH = join(DIRECTORY, 't-0');
@@ -168,11 +168,11 @@ it('are not confused with bytes that only look like the start of one', async () 
   await outside(() => {
     run(hostOf('rubbish'), async (runtime) => {
       // Offset 9, an invalid size, format 0.
-      const rubbish = Buffer.alloc(40);
-      rubbish[7] = 9;
-      rubbish[11] = 8;
+      const garbage = Buffer.alloc(40);
+      garbage[7] = 9;
+      garbage[11] = 8;
       const [first] = OLD_MESSAGES;
-      const bytes = Buffer.concat([first?.bytes ?? Buffer.alloc(0), rubbish]);
+      const bytes = Buffer.concat([first?.bytes ?? Buffer.alloc(0), garbage]);
       write(runtime, { segments: new Map([[0, bytes]]), clean: false, recoveryPoint: 0, epochs: '' });
       const { manager, log } = await open(runtime);
       expect(offsetsOf(log)).toEqual(first?.records.map(([offset]) => offset));
@@ -284,7 +284,7 @@ it('are left unchanged, with an error, if the disk is too full', async () => {
         at = `${operation} ${path}`;
         return 'ENOSPC';
       };
-      const said = run(host, async (runtime) => {
+      const loggedCount = run(host, async (runtime) => {
         const { manager, logger, log } = await open(runtime, failures);
         manager.abandon();
         return log === undefined
@@ -293,7 +293,7 @@ it('are left unchanged, with an error, if the disk is too full', async () => {
       });
       if (at === '') break;
       refused++;
-      expect([failures, Math.abs(said ?? 0)], at).toEqual([[], 1]);
+      expect([failures, Math.abs(loggedCount ?? 0)], at).toEqual([[], 1]);
       expect(restarted(host), at).toEqual(EXPECTED);
     }
     expect(refused).toBeGreaterThan(5);

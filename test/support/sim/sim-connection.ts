@@ -7,7 +7,7 @@ import { crc32c } from '../../../src/protocol/batch/crc32c.ts';
 import type { Connection } from '../../../src/runtime/runtime.ts';
 import type { CrashKind } from './disk.ts';
 import type { SimProcess } from './sim-process.ts';
-import { THE_WORLD } from './world.ts';
+import { WORLD_OWNER } from './world.ts';
 
 const WINDOW_BYTES = 256 * 1024;
 const DRAIN_BYTES = 64 * 1024;
@@ -231,7 +231,7 @@ export class SimConnection implements Connection {
     const { world } = this.process;
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, world.nowMs + network.latencyMs(from, to));
     const kind = this.peer.process.packetKind;
-    world.at(this.#lastArrivalMs, THE_WORLD, kind, () => this.#reach(packet));
+    world.at(this.#lastArrivalMs, WORLD_OWNER, kind, () => this.#reach(packet));
   }
 
   /** Called when a packet arrives at the peer's host. */
@@ -267,7 +267,7 @@ export class SimConnection implements Connection {
     }
     if (packet === 'end') {
       // Both directions close together, once the written data has been sent.
-      if (this.#inbox.length > 0 && !this.#ended) this.#inbox.push(THE_END);
+      if (this.#inbox.length > 0 && !this.#ended) this.#inbox.push(FIN);
       else this.#ending();
       return;
     }
@@ -293,7 +293,7 @@ export class SimConnection implements Connection {
     while (!this.#paused && this.#target !== null && !this.#ended && !this.#closed) {
       const bytes = this.#inbox.shift();
       if (bytes === undefined) break;
-      if (bytes === THE_END) {
+      if (bytes === FIN) {
         this.#ending();
         break;
       }
@@ -327,4 +327,4 @@ export class SimConnection implements Connection {
 
 const SCRATCH = new Uint8Array(64 * 1024);
 /** The inbox entry that represents the peer's FIN. */
-const THE_END = Buffer.alloc(0);
+const FIN = Buffer.alloc(0);

@@ -9,9 +9,9 @@ import type { CrashKind } from './disk.ts';
 import { SimConnection } from './sim-connection.ts';
 import { SimHost } from './sim-host.ts';
 import type { SimProcess } from './sim-process.ts';
-import { THE_WORLD, type World } from './world.ts';
+import { WORLD_OWNER, type World } from './world.ts';
 
-const SYN_AGAIN_MS = 1_000;
+const SYN_RETRY_MS = 1_000;
 
 export interface LinkState {
   cut: boolean;
@@ -218,11 +218,11 @@ class Dial {
   }
 
   #later(): void {
-    this.#process.after(SYN_AGAIN_MS, 'syn again', () => this.syn());
+    this.#process.after(SYN_RETRY_MS, 'syn again', () => this.syn());
   }
 
   #after(from: SimHost, to: SimHost, kind: string, run: () => void): void {
-    this.#process.world.after(this.#network.latencyMs(from, to), THE_WORLD, kind, run);
+    this.#process.world.after(this.#network.latencyMs(from, to), WORLD_OWNER, kind, run);
   }
 
   /** Called when the request reaches the target's kernel. */

@@ -43,10 +43,10 @@ interface Count {
 }
 
 /** Cancelled events are purged once there are this many and they outnumber the others. Most timers are cancelled. */
-const MOST_CANCELLED = 500;
+const MAX_CANCELLED = 500;
 
 /** The owner of the simulation's own events, such as faults and checks. */
-export const THE_WORLD: Owner = { name: '*', alive: true, heldUntilMs: 0 };
+export const WORLD_OWNER: Owner = { name: '*', alive: true, heldUntilMs: 0 };
 
 export type Trace = (line: string) => void;
 
@@ -108,7 +108,7 @@ export class World {
   at(atMs: number, owner: Owner, kind: string, run: () => void): TimerHandle {
     const when = { atMs: Math.max(atMs, this.nowMs), sequence: this.#sequence++, owner, kind };
     const event = new Event(when, run, this.#cancelled);
-    if (this.#cancelled.value > Math.max(MOST_CANCELLED, this.#queue.length / 2)) this.#tidy();
+    if (this.#cancelled.value > Math.max(MAX_CANCELLED, this.#queue.length / 2)) this.#tidy();
     this.#push(event);
     return event;
   }
