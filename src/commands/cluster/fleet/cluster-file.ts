@@ -135,7 +135,7 @@ function checkNodes(nodes: readonly FleetNode[], name: string): void {
 /** `name` is the file name to use in error messages. */
 export function parseFleet(text: string, name: string): Fleet {
   const common = new Map<string, string>();
-  const lines: { readonly own: Map<string, string>; readonly lineError: ErrorFactory }[] = [];
+  const lines: { readonly nodeSettings: Map<string, string>; readonly lineError: ErrorFactory }[] = [];
   for (const [at, line] of text.split('\n').entries()) {
     const lineError: ErrorFactory = (what, hint) =>
       new KtsError(`${name}, line ${at + 1}: ${what}`, {
@@ -145,10 +145,10 @@ export function parseFleet(text: string, name: string): Fleet {
     const plain = line.trim();
     if (plain === '' || plain.startsWith('#')) continue;
     const [first, ...words] = shellWords(plain);
-    if (first === 'node') lines.push({ own: settingsOf(words, lineError), lineError });
+    if (first === 'node') lines.push({ nodeSettings: settingsOf(words, lineError), lineError });
     else for (const [key, value] of settingsOf([plain], lineError)) common.set(key, value.replace(/^"([^"]*)"$/, '$1'));
   }
-  const nodes = lines.map(({ own, lineError }) => nodeOf(new Map([...common, ...own]), lineError));
+  const nodes = lines.map(({ nodeSettings, lineError }) => nodeOf(new Map([...common, ...nodeSettings]), lineError));
   checkNodes(nodes, name);
   return { clusterId: common.get('cluster-id'), client: common.get('client'), nodes };
 }
