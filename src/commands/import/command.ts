@@ -152,7 +152,7 @@ function inputError(error: unknown, name: string, isPartial: boolean): CommandEr
   if (error instanceof UnreadableFormatError) {
     if (error.cause instanceof UnsupportedVersionError)
       return fail(error.message, EXIT.usage, 'upgrade kts to import this file');
-    const hint = 'write one record per line, as kts export does: {"topic": "orders", "key": "a", "value": "text"}';
+    const hint = 'write one record per line (jq -c does that): {"topic": "orders", "key": "a", "value": "text"}';
     return fail(`the input does not contain records: ${error.message}`, EXIT.usage, hint);
   }
   if (error instanceof CorruptInputError) return fail(`${name} is corrupt or truncated: ${error.message}`, EXIT.failed);
