@@ -104,7 +104,8 @@ function toEpochMillis(fields: DateFields, defaultZone: DefaultZone): number | u
   const monthNumber = /^\d/.test(month) ? month : MONTHS.findIndex((name) => name.startsWith(month.toLowerCase())) + 1;
   const date = `${year}-${twoDigits(monthNumber)}-${twoDigits(day)}`;
   // Date.parse accepts June 31 as July 1.
-  if (new Date(`${date}T00:00Z`).getUTCDate() !== Number(day)) return undefined;
+  const midnightMs = Date.parse(`${date}T00:00Z`);
+  if (new Date(midnightMs).getUTCDate() !== Number(day)) return undefined;
   const hour = hourOfDay(fields);
   if (hour === undefined) return undefined;
   const time = `${twoDigits(hour)}:${minute}:${second}.${fraction.padEnd(3, '0').slice(0, 3)}`;

@@ -19,7 +19,7 @@ const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' ')
 
 /** Returns the records without their offsets, because transactions leave gaps between offsets. */
 async function recordsOf(topic: string, at = broker): Promise<string[]> {
-  const { stdout } = await kts(`export ${topic} --bootstrap-server ${at.bootstrapServers}`);
+  const { stdout } = await kts(`export ${topic} --records-only --bootstrap-server ${at.bootstrapServers}`);
   const lines = stdout.split('\n').filter((line) => line !== '');
   return lines.map((line) => JSON.stringify({ ...JSON.parse(line), topic: '', offset: 0, timestampType: '' })).sort();
 }
@@ -239,7 +239,7 @@ describe('copy', () => {
         target: 'left',
         partitions: 2,
         keepsPartitions: true,
-        group: 'kts-copy.remaining',
+        group: 'kts-copy.left',
       },
       copied: new Map([0, 1].map((partition) => [partition, { first: 0, next: 0 }])),
       ends: new Map(ends.entries()),
@@ -271,7 +271,7 @@ describe('copy', () => {
     ['copy orders a b', 2, "unexpected argument 'b'"],
     ['copy order-s x', 3, 'did you mean orders?'],
     ['copy orders a:b', 4, "'a:b' contains one or more characters other than"],
-    ['copy orders --to-profile nowhere', 3, 'profile nowhere does not exist'],
+    ['copy orders --to-profile nowhere', 3, 'no profile'],
   ])('rejects "%s"', async (line, exitCode, text) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });
