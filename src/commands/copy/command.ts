@@ -7,7 +7,12 @@ import {
   planCopy,
 } from '../../admin/records/copy/plan.ts';
 import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
-import { type CopyTarget, describeTopicIfExists, prepareTarget } from '../../admin/records/copy/target.ts';
+import {
+  type CopyTarget,
+  describeTopicIfExists,
+  prepareTarget,
+  readRetentionMs,
+} from '../../admin/records/copy/target.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -85,6 +90,15 @@ export default class Copy extends Command<void> {
     const target = await prepareTarget({ cluster: consumer.cluster, topic: source }, { cluster, name: to });
     const { partitions } = target;
     this.#reportTarget(to, target, source.partitions.length);
+    const [sourceMs = 0, targetMs = sourceMs] = await Promise.all([
+      readRetentionMs(consumer.cluster, from),
+      readRetentionMs(cluster, to),
+    ]);
+    if (targetMs < sourceMs) {
+      this.#report(
+        `warning: ${to} has a shorter retention than ${from} (retention.ms=${targetMs}), so it will delete older copied records`,
+      );
+    }
     const group = copyGroup(source, to);
     const producer = await createCopyProducer(cluster, to, { ...settings, transactionalId: group });
     try {

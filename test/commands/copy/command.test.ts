@@ -10,6 +10,9 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
+/** Recent, so that the brokers' retention does not delete records during a slow run. */
+const START_MS = Date.now() - 60_000;
+
 let broker: Broker;
 let other: Broker;
 let client: Client;
@@ -32,7 +35,7 @@ async function fill(topic: string, first: number, count: number): Promise<void> 
       return {
         key,
         value: `v${i + j}`,
-        timestamp: 1_700_000_000_000 + i + j,
+        timestamp: START_MS + i + j,
         headers: [{ key: 'n', value: `${i + j}` }],
       };
     });
@@ -246,6 +249,14 @@ describe('copy', () => {
     });
     await copy.run();
     expect([copy.remaining, copy.records]).toEqual([0, ends[1]]);
+  });
+
+  it('warns if the target keeps records for less time than the source', async () => {
+    await kts('topics --create brief --partitions 3 --config retention.ms=86400000');
+    expect((await kts('copy orders brief')).stderr).toContain(
+      'brief has a shorter retention than orders (retention.ms=86400000)',
+    );
+    expect((await kts('copy brief lasting')).stderr).not.toContain('shorter retention');
   });
 
   it('names the required ACL if the target cluster denies its transactions', async () => {

@@ -22,6 +22,14 @@ export async function describeTopicIfExists(
   throw topic;
 }
 
+/** Returns how long a topic keeps records: Infinity without a time limit, and undefined if its configs cannot be read. */
+export async function readRetentionMs(cluster: ClusterClient, topic: string): Promise<number | undefined> {
+  const configs = new Map((await readTopicConfigs(cluster, topic)).map(({ name, value }) => [name, value]));
+  if (!configs.has('retention.ms')) return undefined;
+  const retentionMs = Number(configs.get('retention.ms'));
+  return retentionMs >= 0 && configs.get('cleanup.policy')?.includes('delete') ? retentionMs : Number.POSITIVE_INFINITY;
+}
+
 export async function prepareTarget(
   source: { readonly cluster: ClusterClient; readonly topic: TopicDescription },
   target: { readonly cluster: ClusterClient; readonly name: string },
