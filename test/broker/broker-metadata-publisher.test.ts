@@ -185,8 +185,8 @@ describe('replicas', () => {
     const at = { replicaId: 2, brokerEpoch: 5, logStartOffset: 0, nowMs: broker.time.monotonicMs() };
     partition.remoteFetched({ ...at, fetchOffset: 1 });
     const proposal = broker.proposals.at(-1) as IsrProposal;
-    const refused = { leaderId: -1, leaderEpoch: -1, isr: [], leaderRecoveryState: 0, partitionEpoch: -1 };
-    proposal.onResult({ ...refused, errorCode: ErrorCode.INELIGIBLE_REPLICA });
+    const rejected = { leaderId: -1, leaderEpoch: -1, isr: [], leaderRecoveryState: 0, partitionEpoch: -1 };
+    proposal.onResult({ ...rejected, errorCode: ErrorCode.INELIGIBLE_REPLICA });
     broker.append('t', 'b');
     expect(partition.log.highWatermark).toBe(1);
     broker.apply(metadataRecord('brokerRegistrationChange', 2, { brokerId: 2, brokerEpoch: 5, fenced: 1 }));
@@ -257,9 +257,9 @@ describe('configs', () => {
 
   it("are not restored by a stale reference to a deleted topic's partition", () => {
     broker.apply(...topicRecords('v', { id: topicId(5), configs: { 'min.insync.replicas': '2' } }));
-    const former = broker.partition('v');
+    const previous = broker.partition('v');
     broker.apply(removeTopic(topicId(5)));
-    former.settings();
+    previous.settings();
     broker.apply(...topicRecords('v', { id: topicId(6) }));
     expect(broker.partition('v').settings().minInsyncReplicas).toBe(1);
   });

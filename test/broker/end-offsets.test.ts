@@ -26,7 +26,7 @@ it('returns all end offsets, with one request per remote broker per turn', async
   const requests: ListOffsetsRequest[] = [];
   const known = image();
   const here = { checkLeader: () => ErrorCode.NONE, epochStartOffset: 5, log: { highWatermark: 7 } };
-  const answerOf = ({ topics }: ListOffsetsRequest) => ({
+  const responseOf = ({ topics }: ListOffsetsRequest) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,
@@ -44,7 +44,7 @@ it('returns all end offsets, with one request per remote broker per turn', async
       send: async (brokerId: number, _api: unknown, request: ListOffsetsRequest) => {
         expect(brokerId).toBe(2);
         requests.push(request);
-        return answerOf(request);
+        return responseOf(request);
       },
     } as never,
   });

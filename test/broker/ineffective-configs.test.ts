@@ -12,7 +12,7 @@ const GROUP = 32;
 
 type Altered = readonly (readonly [number, string, Readonly<Record<string, string | null>>])[];
 
-function said(configs: Altered, file: Readonly<Record<string, string>> = {}) {
+function logged(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const logger = new LineLogger();
   const delta = new Map(configs.map(([type, name, changes]) => [`${type}:${name}`, new Map(Object.entries(changes))]));
   const now = new Map(configs.map(([type, name, changes]) => [configKey(type, name), given(changes)] as const));
@@ -28,7 +28,7 @@ function given(changes: Readonly<Record<string, string | null>>): Map<string, st
 
 it('warns about ineffective dynamic configs by resource, with one line per set of keys', () => {
   expect(
-    said([
+    logged([
       [BROKER, '1', { 'num.io.threads': '9', 'background.threads': '11', 'max.connections': '5' }],
       [BROKER, '', { 'num.network.threads': '5' }],
       [TOPIC, 'a', { preallocate: 'true', 'retention.ms': '5' }],
@@ -47,7 +47,7 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
 
 it('does not warn about other brokers, removed configs or defaults', () => {
   expect(
-    said([
+    logged([
       [BROKER, '2', { 'num.io.threads': '9' }],
       [BROKER, '1', { 'num.io.threads': null, 'num.network.threads': '3' }],
       [TOPIC, 'a', { preallocate: 'false' }],
@@ -57,8 +57,8 @@ it('does not warn about other brokers, removed configs or defaults', () => {
 
 it("warns with the reason when a cluster-wide config conflicts with this node's configs", () => {
   const altered: Altered = [[BROKER, '', { 'log.cleaner.threads': '2', 'max.connections': '50' }]];
-  expect(said(altered)).toEqual([]);
-  expect(said(altered, { 'log.cleaner.dedupe.buffer.size': '2097152' })).toEqual([
+  expect(logged(altered)).toEqual([]);
+  expect(logged(altered, { 'log.cleaner.dedupe.buffer.size': '2097152' })).toEqual([
     'WARN log.cleaner.threads was altered but has no effect on this node, because it conflicts with other configs: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
   ]);
 });

@@ -282,15 +282,15 @@ export class ReplicaGroup {
 
   #alter(proposal: IsrProposal): IsrResult {
     const { state, fenced } = this.#now;
-    const refusal = { ...state, leaderId: state.leader, isr: [...state.isr] };
+    const rejection = { ...state, leaderId: state.leader, isr: [...state.isr] };
     if (proposal.leaderEpoch !== state.leaderEpoch) {
-      return { ...refusal, errorCode: ErrorCode.FENCED_LEADER_EPOCH };
+      return { ...rejection, errorCode: ErrorCode.FENCED_LEADER_EPOCH };
     }
     if (proposal.partitionEpoch !== state.partitionEpoch) {
-      return { ...refusal, errorCode: ErrorCode.INVALID_UPDATE_VERSION };
+      return { ...rejection, errorCode: ErrorCode.INVALID_UPDATE_VERSION };
     }
     const isr = proposal.isr.map(({ brokerId }) => brokerId);
-    if (isr.some((id) => fenced.has(id))) return { ...refusal, errorCode: ErrorCode.INELIGIBLE_REPLICA };
+    if (isr.some((id) => fenced.has(id))) return { ...rejection, errorCode: ErrorCode.INELIGIBLE_REPLICA };
     this.#change({ isr });
     const now = this.#now.state;
     return { ...now, leaderId: now.leader, errorCode: ErrorCode.NONE };

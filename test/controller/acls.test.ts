@@ -45,8 +45,8 @@ describe('ACLs', () => {
 
   it('cannot have resource type ANY, and duplicates write only one record', async () => {
     const { harness, send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
-    const refusal = { errorCode: 42, errorMessage: 'Invalid resourceType ANY' };
-    expect(await creating(send, { resourceType: 1 })).toMatchObject(refusal);
+    const rejection = { errorCode: 42, errorMessage: 'Invalid resourceType ANY' };
+    expect(await creating(send, { resourceType: 1 })).toMatchObject(rejection);
     for (let i = 0; i < 2; i++) expect(await creating(send, {})).toMatchObject({ errorCode: 0 });
     expect(harness.take()).toHaveLength(1);
   });
@@ -57,8 +57,8 @@ describe('ACLs', () => {
     ['permissionType', -1],
   ])('are rejected with a %s from a later version, which kts would not enforce', async (field, code) => {
     const { harness, send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
-    const refusal = { errorCode: 42, errorMessage: `Invalid ${field} UNKNOWN` };
-    expect(await creating(send, { [field]: code })).toMatchObject(refusal);
+    const rejection = { errorCode: 42, errorMessage: `Invalid ${field} UNKNOWN` };
+    expect(await creating(send, { [field]: code })).toMatchObject(rejection);
     expect(harness.take()).toEqual([]);
   });
 
@@ -71,8 +71,8 @@ describe('ACLs', () => {
 
   it('are rejected when there is no authorizer', async () => {
     const { harness, send } = await controllerWith(ALLOW_ALL);
-    const refusal = { errorCode: 54, errorMessage: 'No Authorizer is configured.' };
-    expect(await creating(send, {})).toMatchObject(refusal);
+    const rejection = { errorCode: 54, errorMessage: 'No Authorizer is configured.' };
+    expect(await creating(send, {})).toMatchObject(rejection);
     expect(harness.take()).toEqual([]);
   });
 });

@@ -217,7 +217,7 @@ function run(harness: Harness, step: Step): Promise<unknown> {
 }
 
 /** A step may be rejected, but a failed assertion is a bug. */
-function onlyRefused(error: unknown): void {
+function ignoreRejection(error: unknown): void {
   if (error instanceof AssertionFailure) throw error;
 }
 
@@ -308,7 +308,7 @@ it('keeps partitions valid and never loses a leader unnecessarily', async () => 
       const harness = await start(1);
       for (const step of steps) {
         const before = harness.controller.image;
-        await run(harness, step).catch(onlyRefused);
+        await run(harness, step).catch(ignoreRejection);
         await settle();
         checkSteps(before, harness.controller.image, step.kind);
         checkSound(harness.controller.image, step.kind, true);
@@ -329,7 +329,7 @@ it('keeps partitions valid with unclean elections, with and without ELR', async 
       const harness = await start(elr);
       for (const step of steps) {
         const before = harness.controller.image;
-        await run(harness, step).catch(onlyRefused);
+        await run(harness, step).catch(ignoreRejection);
         await settle();
         checkSteps(before, harness.controller.image, step.kind);
         checkSound(harness.controller.image, step.kind, false);

@@ -50,16 +50,16 @@ describe('an operation', () => {
   it('is immediately visible to the next one and completes when committed', async () => {
     const harness = await Harness.started();
     harness.raft.autoCommit = false;
-    const answers: string[] = [];
-    void write(harness, 'a').then((answer) => answers.push(answer));
-    void write(harness, 'b').then((answer) => answers.push(answer));
+    const responses: string[] = [];
+    void write(harness, 'a').then((reply) => responses.push(reply));
+    void write(harness, 'b').then((reply) => responses.push(reply));
     await settle();
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     expect(valueIn(harness.controller.image)).toBe('b');
     expect(valueIn(harness.controller.committedImage)).toBeUndefined();
     harness.raft.commit();
     await settle();
-    expect(answers).toEqual(['a', 'b']);
+    expect(responses).toEqual(['a', 'b']);
     expect(valueIn(harness.controller.committedImage)).toBe('b');
   });
 

@@ -98,7 +98,7 @@ describe('losing leadership', () => {
     quorum.lose();
     quorum.autoCommit = true;
     quorum.elect(2);
-    for (const answer of [...lost, read]) expect(await answer).toMatch(/^NOT_CONTROLLER/);
+    for (const reply of [...lost, read]) expect(await reply).toMatch(/^NOT_CONTROLLER/);
     expect(configsIn(first.controller.image)).toEqual(['kept']);
     await write(second, config('new'));
     expect(configsIn(first.controller.image)).toEqual(['kept', 'new']);
@@ -108,9 +108,9 @@ describe('losing leadership', () => {
   it('keeps records that the next leader commits, even though the operation failed', async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
-    const answer = codeOf(write(first, config('survives')));
+    const reply = codeOf(write(first, config('survives')));
     quorum.resign();
-    expect(await answer).toMatch(/^NOT_CONTROLLER: No controller/);
+    expect(await reply).toMatch(/^NOT_CONTROLLER: No controller/);
     expect(configsIn(first.controller.image)).toEqual([]);
     quorum.elect(2);
     expect(configsIn(first.controller.image)).toEqual(['survives']);
@@ -120,11 +120,11 @@ describe('losing leadership', () => {
   it('and regaining it in a later epoch restarts from the committed state', async () => {
     const [first] = quorum.members as [Harness];
     quorum.autoCommit = false;
-    const answer = codeOf(write(first, config('lost')));
+    const reply = codeOf(write(first, config('lost')));
     quorum.lose();
     quorum.autoCommit = true;
     quorum.elect(1);
-    expect(await answer).toMatch(/^NOT_CONTROLLER/);
+    expect(await reply).toMatch(/^NOT_CONTROLLER/);
     await write(first, config('new'));
     expect(configsIn(first.controller.committedImage)).toEqual(['new']);
     expectAllAlike();
@@ -134,14 +134,14 @@ describe('losing leadership', () => {
     const [first, second] = quorum.members as [Harness, Harness];
     quorum.autoCommit = false;
     quorum.maxBatchRecords = 2;
-    const answer = codeOf(write(first, config('a'), config('b'), config('c'), config('d'), config('e')));
+    const reply = codeOf(write(first, config('a'), config('b'), config('c'), config('d'), config('e')));
     quorum.commit(1);
     expect(configsIn(first.controller.committedImage)).toEqual([]);
     expect(configsIn(second.controller.committedImage)).toEqual(['a', 'b']);
     quorum.commit(1);
     quorum.lose();
     quorum.elect(2);
-    expect(await answer).toMatch(/^NOT_CONTROLLER/);
+    expect(await reply).toMatch(/^NOT_CONTROLLER/);
     expect(configsIn(first.controller.committedImage)).toEqual(['a', 'b', 'c', 'd']);
     expectAllAlike();
   });

@@ -95,9 +95,9 @@ describe('a coordinator', () => {
     const lost = [set('2'), set('3')];
     expect(runtime.read(PARTITION, (shard) => shard.values.get('a'))).toBe('3');
     expect(committed()).toBe('1');
-    const refused = Promise.allSettled(lost);
+    const rejected = Promise.allSettled(lost);
     await logs.lose(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    for (const { status } of await refused) expect(status).toBe('rejected');
+    for (const { status } of await rejected) expect(status).toBe('rejected');
     for (let i = 0; i < 10; i++) await settled();
     expect(runtime.read(PARTITION, (shard) => shard.values.get('a'))).toBe('1');
   });
@@ -109,14 +109,14 @@ describe('a coordinator', () => {
     const told = Promise.withResolvers<void>();
     late = told;
     lost.push(set('3'));
-    const refused = Promise.allSettled(lost);
+    const rejected = Promise.allSettled(lost);
     await logs.lose(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     late = null;
     for (let i = 0; i < 10; i++) await settled();
     logs.isHolding = false;
     await set('4');
     told.resolve();
-    await refused;
+    await rejected;
     await settled();
     expect(committed()).toBe('4');
   });

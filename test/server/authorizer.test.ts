@@ -43,8 +43,8 @@ describe('a node with an authorizer', () => {
     expect(await node.produce('mine', ['a'])).toBe(0);
     expect(await node.read('mine')).toMatchObject({ errorCode: TOPIC_FAILED });
     expect(await node.produce('other', ['a'])).toBe(TOPIC_FAILED);
-    const { results: refused } = await node.call(createAclsRequest, createAclsResponse, 3, { creations });
-    expect(refused.map(({ errorCode }) => errorCode)).toEqual([CLUSTER_FAILED, CLUSTER_FAILED]);
+    const { results: rejected } = await node.call(createAclsRequest, createAclsResponse, 3, { creations });
+    expect(rejected.map(({ errorCode }) => errorCode)).toEqual([CLUSTER_FAILED, CLUSTER_FAILED]);
     const denial =
       /INFO Principal = User:ANONYMOUS is Denied operation = WRITE from host = 127\.0\.0\.1 on resource = /;
     expect(node.lines.some((line) => denial.test(line) && line.includes('Topic:LITERAL:other'))).toBe(true);

@@ -99,7 +99,7 @@ it('a live broker keeps its registration when another machine has a copy of its 
   const [disk = ''] = cluster.member(1).logDirs;
   const { clusterId, nodeId, directoryId } = readMetaProperties(nodeFiles, disk) as MetaProperties;
   const connection = await RawConnection.open(cluster.member(100).controllerAddress);
-  const answer = await connection.send(brokerRegistrationRequest, brokerRegistrationResponse, 4, {
+  const response = await connection.send(brokerRegistrationRequest, brokerRegistrationResponse, 4, {
     brokerId: nodeId,
     clusterId,
     incarnationId: 'JEXY6aqzQY-32P5TStzaFg',
@@ -113,7 +113,7 @@ it('a live broker keeps its registration when another machine has a copy of its 
     logDirs: [directoryId as string],
   });
   connection.close();
-  expect(errorName(answer.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION');
+  expect(errorName(response.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION');
 });
 
 it('a broker logs its progress while there is no controller', async () => {
@@ -134,10 +134,10 @@ it('a startup aborted after registration counts as a clean shutdown', async () =
   const { lines, logDirs } = cluster.member(1);
   const asked = Promise.withResolvers<void>();
   let epoch = '';
-  lines.push = (...said) => {
-    epoch ||= /Successfully registered broker 1 with broker epoch (\d+)/.exec(said.join())?.[1] ?? '';
+  lines.push = (...logged) => {
+    epoch ||= /Successfully registered broker 1 with broker epoch (\d+)/.exec(logged.join())?.[1] ?? '';
     if (epoch !== '') asked.resolve();
-    return Array.prototype.push.apply(lines, said);
+    return Array.prototype.push.apply(lines, logged);
   };
   await expect(cluster.member(1).start({}, asked.promise)).rejects.toThrow();
   const left = fs.readFileSync(`${logDirs[0]}/.kafka_cleanshutdown`, 'utf8');

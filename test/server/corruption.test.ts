@@ -110,8 +110,8 @@ describe('after a clean shutdown', () => {
     expect(await numbers(node)).toEqual(upTo(RECORDS));
     expect(await node.produce('t', ['60 after'])).toBe(0);
     expect(await numbers(node, RECORDS)).toEqual([60]);
-    const said = alarms(node.lines);
-    if (line !== null) expect(said.filter((text) => line.test(text)).length, said.join('')).toBeGreaterThan(0);
+    const logged = alarms(node.lines);
+    if (line !== null) expect(logged.filter((text) => line.test(text)).length, logged.join('')).toBeGreaterThan(0);
   });
 
   it('truncates a corrupt segment if it is the last one, and reports it otherwise', async () => {
@@ -147,8 +147,8 @@ describe('after a kill', () => {
     const home = damaged(killed, name, kind);
     const node = await home.start();
     expect(await numbers(node)).toEqual(upTo(end));
-    const said = alarms(node.lines).join('');
-    expect(said).toContain(`${home.directories[0]}/${name}; discarding`);
+    const logged = alarms(node.lines).join('');
+    expect(logged).toContain(`${home.directories[0]}/${name}; discarding`);
     const kept = `${home.directories[0]}.recovered`;
     if (kind !== 'cut')
       expect(fs.readdirSync(kept, { recursive: true }).filter((file) => String(file).endsWith('.log'))).not.toEqual([]);
@@ -172,11 +172,11 @@ describe('the metadata log', () => {
   it("ends at its first bad batch like Kafka's, and logs of lost topics are kept as stray", async () => {
     const home = damaged(stopped, `${METADATA}/00000000000000000000.log`, 'flip');
     const node = await home.start();
-    const said = alarms(node.lines).join('');
-    expect(said).toMatch(
+    const logged = alarms(node.lines).join('');
+    expect(logged).toMatch(
       /Found a corrupt batch at position \d+ of .*__cluster_metadata-0\/00000000000000000000\.log; discarding/,
     );
-    expect(said).toMatch(
+    expect(logged).toMatch(
       /Recovery dropped \d+ valid batches .* of __cluster_metadata-0; they are kept in .*\.recovered/,
     );
     const names = fs.readdirSync(home.directories[0] as string);

@@ -27,8 +27,8 @@ describe('a node without a config file', () => {
 
   it('keeps explicit listener settings', () => {
     const listeners = 'PLAINTEXT://0.0.0.0:19092,CONTROLLER://127.0.0.1:19093';
-    const said = { 'advertised.listeners': 'PLAINTEXT://h:1', 'controller.quorum.voters': '1@c:2' };
-    const properties = embeddedProperties('/data', ADDRESS, new Map(Object.entries({ listeners, ...said })));
-    expect(Object.fromEntries(properties)).toMatchObject({ listeners, ...said });
+    const logged = { 'advertised.listeners': 'PLAINTEXT://h:1', 'controller.quorum.voters': '1@c:2' };
+    const properties = embeddedProperties('/data', ADDRESS, new Map(Object.entries({ listeners, ...logged })));
+    expect(Object.fromEntries(properties)).toMatchObject({ listeners, ...logged });
   });
 });

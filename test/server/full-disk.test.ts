@@ -40,7 +40,7 @@ async function start() {
   return { disk, home, node };
 }
 
-const said = (lines: readonly string[], pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
+const logged = (lines: readonly string[], pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
 
 describe('when only the reserve is left', () => {
   it('records are rejected, but a topic can still be deleted to free space', async () => {
@@ -56,7 +56,7 @@ describe('when only the reserve is left', () => {
     expect(await node.produce('u', ['a'])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     disk.usableBytes = 1 << 30;
     expect(await node.produce('u', ['a'])).toBe(0);
-    expect(said(node.lines, /ERROR The disk of log directory .* is full/)).toBe(1);
+    expect(logged(node.lines, /ERROR The disk of log directory .* is full/)).toBe(1);
     expect(node.fatal).toEqual([]);
   });
 });
@@ -66,7 +66,7 @@ describe('when the disk is completely full', () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u');
-    await vi.waitUntil(() => said(node.lines, /Metadata changes are paused until space is available/) === 1, 30_000);
+    await vi.waitUntil(() => logged(node.lines, /Metadata changes are paused until space is available/) === 1, 30_000);
     const reader = node.sibling();
     expect((await reader.read('t')).values).toEqual(['before']);
     expect(await reader.produce('t', ['during'])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -75,7 +75,7 @@ describe('when the disk is completely full', () => {
     await created;
     expect(await node.produce('u', ['after'])).toBe(0);
     expect(await node.produce('t', ['after'])).toBe(0);
-    expect(said(node.lines, /Disk space is available again for __cluster_metadata-0/)).toBe(1);
+    expect(logged(node.lines, /Disk space is available again for __cluster_metadata-0/)).toBe(1);
     expect(node.fatal).toEqual([]);
     await node.stop();
     const again = await home.start();
@@ -87,7 +87,7 @@ describe('when the disk is completely full', () => {
     const { disk, home, node } = await start();
     disk.fill();
     const created = node.createTopic('u').catch(() => 'not created');
-    await vi.waitUntil(() => said(node.lines, /Metadata changes are paused/) === 1, 30_000);
+    await vi.waitUntil(() => logged(node.lines, /Metadata changes are paused/) === 1, 30_000);
     await node.stop();
     expect(await created).toBe('not created');
     expect(node.fatal).toEqual([]);

@@ -18,15 +18,15 @@ const advertised = async (node: TestNode) =>
   (await node.call(apiVersionsRequest, apiVersionsResponse, 0, {})).apiKeys.map(({ apiKey }) => apiKey);
 
 /** Retries until the group's coordinator has loaded its partition. */
-async function whenCoordinated<T>(ask: () => Promise<T>, codeOf: (answer: T) => number | undefined): Promise<T> {
+async function whenCoordinated<T>(ask: () => Promise<T>, codeOf: (response: T) => number | undefined): Promise<T> {
   const again: readonly unknown[] = [
     ErrorCode.COORDINATOR_NOT_AVAILABLE,
     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     ErrorCode.NOT_COORDINATOR,
   ];
   for (;;) {
-    const answer = await ask();
-    if (!again.includes(codeOf(answer))) return answer;
+    const response = await ask();
+    if (!again.includes(codeOf(response))) return response;
   }
 }
 
@@ -61,7 +61,7 @@ describe('a node that has just started', () => {
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }] }];
     const committed = await whenCoordinated(
       () => node.call(offsetCommitRequest, offsetCommitResponse, 8, { groupId: 'g', memberId: '', topics }),
-      (answer) => answer.topics[0]?.partitions[0]?.errorCode,
+      (response) => response.topics[0]?.partitions[0]?.errorCode,
     );
     expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0);
     await node.stop();

@@ -16,8 +16,8 @@ afterEach(() => home.remove());
 async function alter(connection: RawConnection, name: string, value: string) {
   const resource = { resourceType: BROKER, resourceName: '1', configs: [{ name, configOperation: 0, value }] };
   const request = { resources: [resource], validateOnly: false };
-  const answer = await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);
-  return answer.responses[0];
+  const response = await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);
+  return response.responses[0];
 }
 
 const ask = (connection: RawConnection) =>
@@ -54,8 +54,8 @@ describe('a dynamic config', () => {
     const node = await home.start();
     const connection = await node.connect();
     expect(await alter(connection, 'num.io.threads', '9')).toMatchObject({ errorCode: 0 });
-    const said = /WARN Configs altered for broker 1 have no effect in kts yet: num\.io\.threads/;
-    await vi.waitFor(() => expect(node.lines.some((line) => said.test(line))).toBe(true), 30_000);
+    const logged = /WARN Configs altered for broker 1 have no effect in kts yet: num\.io\.threads/;
+    await vi.waitFor(() => expect(node.lines.some((line) => logged.test(line))).toBe(true), 30_000);
     expect(await alter(connection, 'listeners', 'PLAINTEXT://:1')).toMatchObject({
       errorCode: 42,
       errorMessage: expect.stringContaining('listeners cannot be altered while the node runs'),

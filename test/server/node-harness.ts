@@ -131,27 +131,27 @@ export class TestNode {
     const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }));
     const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: entries };
     const request = { topics: [topic], timeoutMs: 10_000 };
-    const answer = await this.call(createTopicsRequest, createTopicsResponse, 7, request);
-    expect(answer.topics[0]).toMatchObject({ errorCode: 0 });
+    const reply = await this.call(createTopicsRequest, createTopicsResponse, 7, request);
+    expect(reply.topics[0]).toMatchObject({ errorCode: 0 });
   }
 
   async partition(topic: string, index = 0) {
-    const answer = await this.call(metadataRequest, metadataResponse, 12, {
+    const reply = await this.call(metadataRequest, metadataResponse, 12, {
       topics: [{ name: topic }],
       allowAutoTopicCreation: false,
     });
-    return answer.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === index);
+    return reply.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === index);
   }
 
   /** Returns the error code. */
   async produce(topic: string, values: readonly string[], index = 0): Promise<number> {
     const records = buildBatch(values.map((value) => ({ value: Buffer.from(value), timestamp: Date.now() })));
-    const answer = await this.call(produceRequest, produceResponse, 9, {
+    const reply = await this.call(produceRequest, produceResponse, 9, {
       acks: -1,
       timeoutMs: 10_000,
       topicData: [{ name: topic, partitionData: [{ index, records }] }],
     });
-    return answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
+    return reply.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
   }
 
   async read(
@@ -160,14 +160,14 @@ export class TestNode {
     fetchOffset = 0,
   ): Promise<{ readonly errorCode: number; readonly values: string[] }> {
     const partitions = [{ partition: index, fetchOffset, partitionMaxBytes: 1 << 20 }];
-    const answer = await this.call(fetchRequest, fetchResponse, 12, {
+    const reply = await this.call(fetchRequest, fetchResponse, 12, {
       maxWaitMs: 0,
       minBytes: 0,
       maxBytes: 1 << 20,
       sessionEpoch: -1,
       topics: [{ topic, partitions }],
     });
-    const { errorCode = -1, records } = answer.responses[0]?.partitions[0] ?? {};
+    const { errorCode = -1, records } = reply.responses[0]?.partitions[0] ?? {};
     const batches = RecordBatch.all(Buffer.from((records as Uint8Array | null | undefined) ?? []));
     const values = batches.flatMap((batch) => readRecords(batch.bytes, batch.start)).map(({ value }) => String(value));
     return { errorCode, values };

@@ -44,7 +44,7 @@ describe('shutdown', () => {
   it('logs the lines that scripts wait for, in order', async () => {
     const node = await makeHome().start();
     await node.stop();
-    const said = [
+    const logged = [
       /The broker has caught up\. Transitioning from STARTING to RECOVERY/,
       /The broker has been unfenced\. Transitioning from RECOVERY to RUNNING/,
       /\[BrokerServer id=1\] Transition from STARTING to STARTED/,
@@ -52,14 +52,14 @@ describe('shutdown', () => {
       /\[KafkaRaftServer nodeId=1\] shutting down/,
       /\[KafkaRaftServer nodeId=1\] shut down completed/,
     ].map((line) => node.lines.findIndex((other) => line.test(other)));
-    expect(said).not.toContain(-1);
-    expect(said).toEqual([...said].sort((a, b) => a - b));
+    expect(logged).not.toContain(-1);
+    expect(logged).toEqual([...logged].sort((a, b) => a - b));
   });
 
   it('does not wait for a controller that no longer knows this broker', async () => {
     const node = await makeHome().start();
-    const answer = await node.call(unregisterBrokerRequest, unregisterBrokerResponse, 0, { brokerId: 1 });
-    expect(answer.errorCode).toBe(ErrorCode.NONE);
+    const response = await node.call(unregisterBrokerRequest, unregisterBrokerResponse, 0, { brokerId: 1 });
+    expect(response.errorCode).toBe(ErrorCode.NONE);
     await node.stop();
   });
 
@@ -158,7 +158,7 @@ describe('a restart', () => {
 });
 
 describe('a failed startup', () => {
-  const refusal = (home: Home, more: Readonly<Record<string, string>> = {}) =>
+  const rejection = (home: Home, more: Readonly<Record<string, string>> = {}) =>
     home.start(more).then(
       () => Promise.reject(new Error('it started')),
       (error: unknown) => {
@@ -173,7 +173,7 @@ describe('a failed startup', () => {
     const { port } = taken.address() as net.AddressInfo;
     const home = makeHome();
     const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:0`;
-    expect(await refusal(home, { listeners, 'advertised.listeners': `PLAINTEXT://127.0.0.1:${port}` })).toBe(
+    expect(await rejection(home, { listeners, 'advertised.listeners': `PLAINTEXT://127.0.0.1:${port}` })).toBe(
       `Socket server failed to bind to 127.0.0.1:${port}: Address already in use.`,
     );
     await new Promise((resolve) => taken.close(resolve));
@@ -185,14 +185,14 @@ describe('a failed startup', () => {
     const home = makeHome();
     const node = await home.start();
     await node.createTopic('t');
-    expect(await refusal(home)).toMatch(/Failed to acquire lock on file \.lock in .*d0/);
+    expect(await rejection(home)).toMatch(/Failed to acquire lock on file \.lock in .*d0/);
     expect(await node.produce('t', ['a'])).toBe(0);
     await node.stop();
     await home.start();
   });
 
   it('without a formatted directory explains how to format it', async () => {
-    expect(await refusal(makeHome({ formatted: false }))).toBe('No readable meta.properties files found.');
+    expect(await rejection(makeHome({ formatted: false }))).toBe('No readable meta.properties files found.');
     const dynamic = { 'controller.quorum.voters': '', 'controller.quorum.bootstrap.servers': '127.0.0.1:1' };
     const failure = await makeHome({ formatted: false })
       .start(dynamic)
@@ -209,20 +209,22 @@ describe('a failed startup', () => {
 
   it('with a different node id or directories of two clusters names the file', async () => {
     const home = makeHome({ directories: 2 });
-    expect(await refusal(home, { 'node.id': '7', 'controller.quorum.voters': '7@127.0.0.1:0' })).toMatch(
+    expect(await rejection(home, { 'node.id': '7', 'controller.quorum.voters': '7@127.0.0.1:0' })).toMatch(
       /Stored node id 1 doesn't match previous node id 7 in .*d0\/meta\.properties/,
     );
     const file = path.join(home.directories[1] as string, 'meta.properties');
     const text = fs.readFileSync(file, 'utf8');
     fs.writeFileSync(file, text.replace(/cluster\.id=.*/, 'cluster.id=other'));
-    expect(await refusal(home)).toMatch(/Invalid cluster\.id in: .*d1\/meta\.properties\. Expected .*, but read other/);
+    expect(await rejection(home)).toMatch(
+      /Invalid cluster\.id in: .*d1\/meta\.properties\. Expected .*, but read other/,
+    );
     fs.writeFileSync(file, text);
     await home.start();
   });
 
   it('with a TLS listener reports the missing certificate', async () => {
     const protocols = 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT';
-    expect(await refusal(makeHome(), { 'listener.security.protocol.map': protocols })).toMatch(
+    expect(await rejection(makeHome(), { 'listener.security.protocol.map': protocols })).toMatch(
       /^listener PLAINTEXT uses SSL but has no certificate/,
     );
   });

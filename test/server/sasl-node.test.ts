@@ -40,8 +40,8 @@ async function handshake(connection: RawConnection, mechanism: string): Promise<
   await connection.send(saslHandshakeRequest, saslHandshakeResponse, 1, { mechanism });
   return async (message) => {
     const request = { authBytes: Buffer.from(message) };
-    const answer = await connection.send(saslAuthenticateRequest, saslAuthenticateResponse, 2, request);
-    return answer.errorMessage || answer.authBytes.toString();
+    const response = await connection.send(saslAuthenticateRequest, saslAuthenticateResponse, 2, request);
+    return response.errorMessage || response.authBytes.toString();
   };
 }
 

@@ -253,9 +253,9 @@ describe('a certificate set as a dynamic config', () => {
 
   it("makes a controller's outgoing connections trust another CA", async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_HOST });
-    const former = { 'ssl.truststore.location': certificatePath('keytool.p12') };
+    const previous = { 'ssl.truststore.location': certificatePath('keytool.p12') };
     await Promise.all(
-      cluster.members.map((member) => member.start({ ...storeOf('node'), ...former, 'ssl.client.auth': 'none' })),
+      cluster.members.map((member) => member.start({ ...storeOf('node'), ...previous, 'ssl.client.auth': 'none' })),
     );
     const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
     const follower = cluster.member(3 - leader.id);

@@ -34,8 +34,8 @@ const fetchFrom = (fetchOffset: number, session: { readonly id: number; readonly
     forgottenTopicsData: [],
   }).answer;
 
-const sizeOf = (answer: { responses: { partitions: { records: Buffer }[] }[] }) =>
-  answer.responses[0]?.partitions[0]?.records.length ?? 0;
+const sizeOf = (response: { responses: { partitions: { records: Buffer }[] }[] }) =>
+  response.responses[0]?.partitions[0]?.records.length ?? 0;
 
 it('a consumer gets data up to its quota, then an empty throttled response, then the rest', async () => {
   limit(500);
@@ -72,6 +72,6 @@ it('a batch larger than the quota of all windows is still delivered', async () =
 it('followers are exempt from client quotas', async () => {
   limit(10);
   await fetchFrom(0, { id: 0, epoch: -1 });
-  const answer = await fetchFrom(0, { id: 0, epoch: -1 }, 2);
-  expect(answer.throttleTimeMs).toBe(0);
+  const response = await fetchFrom(0, { id: 0, epoch: -1 }, 2);
+  expect(response.throttleTimeMs).toBe(0);
 });

@@ -59,8 +59,8 @@ describe('DescribeLogDirs', () => {
 describe('ListConfigResources', () => {
   const list = (version: number, resourceTypes: readonly number[] = []) =>
     broker.ask(74, version, version === 0 ? {} : { resourceTypes }).answer;
-  const rows = (answer: { configResources: { resourceName: string; resourceType: number }[] }) =>
-    answer.configResources.map(({ resourceName, resourceType }) => `${resourceType} ${resourceName}`);
+  const rows = (reply: { configResources: { resourceName: string; resourceType: number }[] }) =>
+    reply.configResources.map(({ resourceName, resourceType }) => `${resourceType} ${resourceName}`);
 
   beforeEach(() => {
     broker.apply(
@@ -164,18 +164,18 @@ describe('a request that alters configs', () => {
       const { bodyStart, apiVersion } = decodeRequestHeader(context.frame);
       const request = decodeMessage(incrementalAlterConfigsRequest, apiVersion, context.frame, bodyStart);
       passedOn.push(request.resources.map(({ resourceName }) => resourceName));
-      const answer = ({ resourceType, resourceName }: { resourceType: number; resourceName: string }) => ({
+      const reply = ({ resourceType, resourceName }: { resourceType: number; resourceName: string }) => ({
         errorCode: 0,
         errorMessage: null,
         resourceType,
         resourceName,
       });
-      return { throttleTimeMs: 0, responses: request.resources.map(answer) };
+      return { throttleTimeMs: 0, responses: request.resources.map(reply) };
     };
   });
 
   async function alter(...resources: readonly Resource[]) {
-    const answer = await broker.ask(INCREMENTAL_ALTER_CONFIGS, 1, {
+    const reply = await broker.ask(INCREMENTAL_ALTER_CONFIGS, 1, {
       resources: resources.map(([resourceType, resourceName, name, value]) => ({
         resourceType,
         resourceName,
@@ -184,7 +184,7 @@ describe('a request that alters configs', () => {
       validateOnly: false,
     }).answer;
     return Object.fromEntries(
-      answer.responses.map(({ resourceName, errorCode }: { resourceName: string; errorCode: number }) => [
+      reply.responses.map(({ resourceName, errorCode }: { resourceName: string; errorCode: number }) => [
         resourceName,
         errorCode,
       ]),
@@ -209,12 +209,12 @@ describe('a request that alters configs', () => {
   });
 
   it('is forwarded without the resources that this broker rejects', async () => {
-    const refused = await alter(
+    const rejected = await alter(
       [TOPIC, 't', 'retention.ms', '5'],
       [BROKER, '2', 'log.cleaner.threads', '2'],
       [BROKER_LOGGER, '1', 'kafka', 'DEBUG'],
     );
-    expect(refused).toEqual({ t: 0, 2: ErrorCode.INVALID_REQUEST, 1: ErrorCode.INVALID_REQUEST });
+    expect(rejected).toEqual({ t: 0, 2: ErrorCode.INVALID_REQUEST, 1: ErrorCode.INVALID_REQUEST });
     expect(passedOn).toEqual([['t']]);
   });
 
@@ -225,8 +225,8 @@ describe('a request that alters configs', () => {
     [BROKER_LOGGER, '', 'Node id must be an integer, but it is: '],
   ])("rejects another broker's name with Kafka's message (%i, %j)", async (type, name, errorMessage) => {
     const resources = [{ resourceType: type, resourceName: name, configs: [] }];
-    const answer = await broker.ask(INCREMENTAL_ALTER_CONFIGS, 1, { resources, validateOnly: false }).answer;
-    expect(answer.responses).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }]);
+    const reply = await broker.ask(INCREMENTAL_ALTER_CONFIGS, 1, { resources, validateOnly: false }).answer;
+    expect(reply.responses).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }]);
   });
 
   it('is not forwarded when no resources remain', async () => {
@@ -244,7 +244,7 @@ describe('a request that alters configs', () => {
 });
 
 describe('a forwarded request', () => {
-  const cases: readonly (readonly [string, number, number, object, (answer: never) => number])[] = [
+  const cases: readonly (readonly [string, number, number, object, (reply: never) => number])[] = [
     [
       'CreateTopics',
       19,
@@ -333,6 +333,6 @@ describe('a forwarded request', () => {
 
 it('a fenced broker still serves configs', async () => {
   broker.apply(brokerRecord(2));
-  const answer = await broker.ask(74, 1, { resourceTypes: [BROKER] }).answer;
-  expect(answer.configResources).toHaveLength(2);
+  const reply = await broker.ask(74, 1, { resourceTypes: [BROKER] }).answer;
+  expect(reply.configResources).toHaveLength(2);
 });

@@ -44,15 +44,15 @@ describe('without credentials of its own', () => {
     ['nobody', undefined],
     ['a token', { ...ALICE, tokenAuthenticated: true }],
   ])('a client authenticated with %s cannot use the token APIs', async (_with, principal) => {
-    const refused = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED };
+    const rejected = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED };
     const hmac = Buffer.alloc(1);
-    expect(await ask(CREATE, { renewers: [], maxLifetimeMs: -1 }, principal)).toMatchObject(refused);
+    expect(await ask(CREATE, { renewers: [], maxLifetimeMs: -1 }, principal)).toMatchObject(rejected);
     expect(await ask(RENEW, { hmac, renewPeriodMs: 1 }, principal)).toMatchObject({
-      ...refused,
+      ...rejected,
       expiryTimestampMs: -1,
     });
-    expect(await ask(EXPIRE, { hmac, expiryTimePeriodMs: 1 }, principal)).toMatchObject(refused);
-    expect(await ask(DESCRIBE, { owners: null }, principal)).toMatchObject({ ...refused, tokens: [] });
+    expect(await ask(EXPIRE, { hmac, expiryTimePeriodMs: 1 }, principal)).toMatchObject(rejected);
+    expect(await ask(DESCRIBE, { owners: null }, principal)).toMatchObject({ ...rejected, tokens: [] });
   });
 });
 

@@ -38,7 +38,7 @@ function structOf(fields: StructSpec['fields'], version: number): Record<string,
   return value;
 }
 
-function refused(row: ApiRow, apiVersion: number): unknown {
+function rejected(row: ApiRow, apiVersion: number): unknown {
   const asked = structOf(row.request.fields, apiVersion) as never;
   const request = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, asked)) as never;
   const context = { apiKey: row.apiKey, apiVersion, principal: { type: 'User', name: 'a' } } as RequestContext;
@@ -58,7 +58,7 @@ it('can be encoded in every version', () => {
   for (const row of rows) {
     const { min = 0, max = 0 } = row.request.validVersions ?? {};
     for (let version = min; version <= max; version++) {
-      const write = () => encodeMessage(row.response, version, refused(row, version) as never);
+      const write = () => encodeMessage(row.response, version, rejected(row, version) as never);
       expect(write, `${row.name} v${version}`).not.toThrow();
     }
   }

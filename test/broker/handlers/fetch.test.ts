@@ -81,13 +81,13 @@ const ask = (wanted: readonly Wanted[], shape: Shape = {}, asking: Asking = {}) 
 const fetch = async (wanted: Wanted = {}, shape: Shape = {}) =>
   (await ask([wanted], shape).answer).responses[0].partitions[0];
 
-function values(answer: { readonly records: Uint8Array | null }): string[] {
-  return RecordBatch.all(Buffer.from(answer.records ?? []))
+function values(response: { readonly records: Uint8Array | null }): string[] {
+  return RecordBatch.all(Buffer.from(response.records ?? []))
     .flatMap((batch) => readRecords(batch.bytes, batch.start))
     .map(({ value }) => String(value));
 }
 
-const sizeOf = (answer: { readonly records: Uint8Array | null }) => answer.records?.length ?? 0;
+const sizeOf = (response: { readonly records: Uint8Array | null }) => response.records?.length ?? 0;
 
 beforeEach(async () => {
   broker = await BrokerHarness.start();
@@ -107,9 +107,9 @@ describe('a fetch', () => {
     'v%i returns the records from an offset',
     async (version) => {
       broker.append('t', 'a', 'b', 'c');
-      const answer = await ask([{ fetchOffset: 1 }], { version }).answer;
-      expect(answer.responses[0]).toMatchObject(version >= 13 ? { topicId: topicId(0) } : { topic: 't' });
-      const partition = answer.responses[0].partitions[0];
+      const response = await ask([{ fetchOffset: 1 }], { version }).answer;
+      expect(response.responses[0]).toMatchObject(version >= 13 ? { topicId: topicId(0) } : { topic: 't' });
+      const partition = response.responses[0].partitions[0];
       expect(partition).toMatchObject({ partitionIndex: 0, errorCode: 0, highWatermark: 3, lastStableOffset: 3 });
       expect(values(partition)).toEqual(['b', 'c']);
     },
@@ -117,8 +117,8 @@ describe('a fetch', () => {
 
   it('returns the whole batch that contains the offset, as stored', async () => {
     broker.partition('t').append(records({ compression: CODEC.gzip }, 'a', 'b', 'c'), false);
-    const answer = await fetch({ fetchOffset: 2 });
-    expect(Buffer.from(answer.records).equals(readAll(broker.partition('t').log)[0]?.bytes as Buffer)).toBe(true);
+    const response = await fetch({ fetchOffset: 2 });
+    expect(Buffer.from(response.records).equals(readAll(broker.partition('t').log)[0]?.bytes as Buffer)).toBe(true);
   });
 
   it('returns nothing above the high watermark', async () => {
@@ -195,8 +195,8 @@ describe('a delayed fetch', () => {
     await turn();
     expect(asked.settled()).toBeUndefined();
     broker.append('u', 'x'.repeat(100));
-    const answer = await asked.answer;
-    expect(values(answer.responses[0].partitions[0])).toEqual(['short']);
+    const response = await asked.answer;
+    expect(values(response.responses[0].partitions[0])).toEqual(['short']);
     expect(broker.time.timerCount).toBe(0);
     expect(broker.partition('t').waiters.size).toBe(0);
   });
@@ -276,8 +276,8 @@ describe('a delayed fetch', () => {
   });
 
   it('is not delayed if it has an error or no partitions', async () => {
-    const refused = await ask([{}, { topic: 'nobody' }], { maxWaitMs: 500 }).answer;
-    expect(refused.responses[1].partitions[0].errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const rejected = await ask([{}, { topic: 'nobody' }], { maxWaitMs: 500 }).answer;
+    expect(rejected.responses[1].partitions[0].errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect((await ask([], { maxWaitMs: 500 }).answer).responses).toEqual([]);
     expect(broker.time.timerCount).toBe(0);
   });
@@ -370,8 +370,8 @@ describe('fetch sessions', () => {
     const waiting = ask([], { sessionId: full.sessionId, sessionEpoch: 1, maxWaitMs: 500 });
     await turn();
     broker.append('u', 'a');
-    const answer = await waiting.answer;
-    expect(answer.responses.map(({ topic }: { topic: string }) => topic)).toEqual(['u']);
+    const response = await waiting.answer;
+    expect(response.responses.map(({ topic }: { topic: string }) => topic)).toEqual(['u']);
   });
 
   it('first serve the partitions that returned nothing last time', async () => {
@@ -394,8 +394,8 @@ describe('fetch sessions', () => {
     const full = await ask([{}, { topic: 'u' }], { version: 12, sessionEpoch: 0 }).answer;
     broker.apply(removeTopic(topicId(1)));
     for (const sessionEpoch of [1, 2]) {
-      const answer = await ask([], { version: 12, sessionId: full.sessionId, sessionEpoch, maxWaitMs: 500 }).answer;
-      expect(answer.responses[0]).toMatchObject({
+      const response = await ask([], { version: 12, sessionId: full.sessionId, sessionEpoch, maxWaitMs: 500 }).answer;
+      expect(response.responses[0]).toMatchObject({
         topic: 'u',
         partitions: [{ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }],
       });

@@ -73,8 +73,8 @@ const ask = (wanted: readonly Wanted[], shape: Shape = {}) =>
 const fetch = async (wanted: Wanted = {}, shape: Shape = {}) =>
   (await ask([wanted], shape).answer).responses[0].partitions[0];
 
-function values(answer: { readonly records: Uint8Array | null }): string[] {
-  return RecordBatch.all(Buffer.from(answer.records ?? []))
+function values(response: { readonly records: Uint8Array | null }): string[] {
+  return RecordBatch.all(Buffer.from(response.records ?? []))
     .flatMap((batch) => readRecords(batch.bytes, batch.start))
     .map(({ value }) => String(value));
 }
@@ -107,11 +107,10 @@ describe('a follower', () => {
     await turn();
     expect(asked.settled()).toBeUndefined();
     broker.append('u', 'a');
-    const answer = await asked.answer;
-    expect(answer.responses.map(({ partitions }: { partitions: never[] }) => values(partitions[0] as never))).toEqual([
-      [],
-      ['a'],
-    ]);
+    const response = await asked.answer;
+    expect(response.responses.map(({ partitions }: { partitions: never[] }) => values(partitions[0] as never))).toEqual(
+      [[], ['a']],
+    );
     expect(highWatermark('u')).toBe(0);
     expect(broker.partition('u').appended.waiters.size).toBe(0);
   });
@@ -312,9 +311,9 @@ describe('a consumer in a rack (KIP-392)', () => {
   });
 
   it('is redirected, without records, to the most caught-up replica in its rack', async () => {
-    const answer = await consume('r2');
-    expect(answer).toMatchObject({ errorCode: 0, preferredReadReplica: 3, highWatermark: 1 });
-    expect(values(answer)).toEqual([]);
+    const response = await consume('r2');
+    expect(response).toMatchObject({ errorCode: 0, preferredReadReplica: 3, highWatermark: 1 });
+    expect(values(response)).toEqual([]);
   });
 
   it.each([

@@ -58,16 +58,16 @@ function metadata(version: number, topics: Topics, more: object = {}, asking: As
   return broker.ask(METADATA, version, request, asking).answer;
 }
 
-const namesOf = (answer: { topics: readonly { name: string }[] }) => answer.topics.map(({ name }) => name);
+const namesOf = (response: { topics: readonly { name: string }[] }) => response.topics.map(({ name }) => name);
 
 describe('Metadata', () => {
   it.each(versions(0, 13))('v%i returns all topics', async (version) => {
-    const answer = await metadata(version, null);
-    expect(namesOf(answer)).toEqual(['__consumer_offsets', 'a', 'b', 'lost', 'two']);
-    expect(answer.brokers).toMatchObject([{ nodeId: 1, host: 'host1', port: 9092 }]);
-    if (version >= 1) expect(answer.controllerId).toBe(1);
-    if (version >= 2) expect(answer.clusterId).toBe('c');
-    const [offsets, , b, lost, two] = answer.topics;
+    const response = await metadata(version, null);
+    expect(namesOf(response)).toEqual(['__consumer_offsets', 'a', 'b', 'lost', 'two']);
+    expect(response.brokers).toMatchObject([{ nodeId: 1, host: 'host1', port: 9092 }]);
+    if (version >= 1) expect(response.controllerId).toBe(1);
+    if (version >= 2) expect(response.clusterId).toBe('c');
+    const [offsets, , b, lost, two] = response.topics;
     if (version >= 1) expect([offsets.isInternal, b.isInternal]).toEqual([true, false]);
     if (version >= 10) expect(b.topicId).toBe(topicId(0));
     expect(b.partitions).toHaveLength(2);
@@ -89,27 +89,31 @@ describe('Metadata', () => {
   });
 
   it.each(versions(0, 13))('v%i returns errors for unknown topics', async (version) => {
-    const answer = await metadata(version, ['b', 'nobody', 'no topic ']);
-    expect(answer.topics[1]).toMatchObject({
+    const response = await metadata(version, ['b', 'nobody', 'no topic ']);
+    expect(response.topics[1]).toMatchObject({
       name: 'nobody',
       errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
       partitions: [],
     });
-    expect(answer.topics[2]).toMatchObject({ name: 'no topic ', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION });
+    expect(response.topics[2]).toMatchObject({ name: 'no topic ', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION });
   });
 
   it.each([10, 11])('v%i has a topic id field but rejects topic ids', async (version) => {
-    const answer = await metadata(version, [{ id: topicId(1) }, 'b']);
-    const codes = answer.topics.map(({ errorCode }: { errorCode: number }) => errorCode);
+    const response = await metadata(version, [{ id: topicId(1) }, 'b']);
+    const codes = response.topics.map(({ errorCode }: { errorCode: number }) => errorCode);
     expect(codes).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST]);
     const named = await metadata(version, null, { topics: [{ topicId: topicId(1), name: 'a' }] });
     expect(named.topics[0].errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
   it.each([12, 13])('v%i finds topics by id', async (version) => {
-    const answer = await metadata(version, [{ id: topicId(1) }, { id: topicId(20) }]);
-    expect(answer.topics[0]).toMatchObject({ name: 'a', topicId: topicId(1), errorCode: 0 });
-    expect(answer.topics[1]).toMatchObject({ name: null, topicId: topicId(20), errorCode: ErrorCode.UNKNOWN_TOPIC_ID });
+    const response = await metadata(version, [{ id: topicId(1) }, { id: topicId(20) }]);
+    expect(response.topics[0]).toMatchObject({ name: 'a', topicId: topicId(1), errorCode: 0 });
+    expect(response.topics[1]).toMatchObject({
+      name: null,
+      topicId: topicId(20),
+      errorCode: ErrorCode.UNKNOWN_TOPIC_ID,
+    });
   });
 
   it('returns a topic once when it is requested twice', async () => {
@@ -119,9 +123,9 @@ describe('Metadata', () => {
 
   it('reflects metadata changes', async () => {
     broker.apply(unfence(2));
-    const answer = await metadata(12, ['lost', 'two']);
-    expect(answer.brokers).toMatchObject([{ nodeId: 1 }, { nodeId: 2, rack: 'r2' }]);
-    expect(answer.topics[0].partitions[0]).toMatchObject({ errorCode: 0, leaderId: 2 });
+    const response = await metadata(12, ['lost', 'two']);
+    expect(response.brokers).toMatchObject([{ nodeId: 1 }, { nodeId: 2, rack: 'r2' }]);
+    expect(response.topics[0].partitions[0]).toMatchObject({ errorCode: 0, leaderId: 2 });
     broker.apply(partitionChange(topicId(2), 0, { leader: -1 }));
     const leaderless = (await metadata(12, ['two'])).topics[0].partitions[0];
     expect(leaderless).toMatchObject({ errorCode: ErrorCode.LEADER_NOT_AVAILABLE, leaderId: -1, leaderEpoch: 1 });
@@ -129,11 +133,11 @@ describe('Metadata', () => {
 
   it("returns addresses for the request's listener and omits leaders without it", async () => {
     broker.apply(unfence(2));
-    const answer = await metadata(12, ['b', 'lost'], {}, { listenerName: 'INSIDE' });
-    expect(answer.brokers).toMatchObject([{ nodeId: 2, host: 'inside2', port: 9094 }]);
-    expect(answer.controllerId).toBe(2);
-    expect(answer.topics[0].partitions[0]).toMatchObject({ errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: -1 });
-    expect(answer.topics[1].partitions[0]).toMatchObject({ errorCode: 0, leaderId: 2 });
+    const response = await metadata(12, ['b', 'lost'], {}, { listenerName: 'INSIDE' });
+    expect(response.brokers).toMatchObject([{ nodeId: 2, host: 'inside2', port: 9094 }]);
+    expect(response.controllerId).toBe(2);
+    expect(response.topics[0].partitions[0]).toMatchObject({ errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: -1 });
+    expect(response.topics[1].partitions[0]).toMatchObject({ errorCode: 0, leaderId: 2 });
   });
 
   it.each([0, 5, 6])('v%i uses the error codes that it supports', async (version) => {
@@ -159,9 +163,9 @@ describe('Metadata', () => {
 
   it('returns authorized operations on request', async () => {
     const flags = { includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true };
-    const answer = await metadata(8, ['b'], flags);
-    expect(answer.topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
-    expect(answer.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
+    const response = await metadata(8, ['b'], flags);
+    expect(response.topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
+    expect(response.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
     expect((await metadata(8, ['nobody'], flags)).topics[0].topicAuthorizedOperations).toBe(TOPIC_OPERATIONS);
     expect((await metadata(8, ['b'])).topics[0].topicAuthorizedOperations).toBe(OPERATIONS_NOT_REQUESTED);
   });
@@ -183,15 +187,19 @@ describe('Metadata with automatic topic creation', () => {
   });
 
   it.each([0, 3, 4, 12])('v%i returns the leader of the created topic', async (version) => {
-    const answer = await metadata(version, ['b', 'new'], version >= 4 ? { allowAutoTopicCreation: true } : {});
+    const response = await metadata(version, ['b', 'new'], version >= 4 ? { allowAutoTopicCreation: true } : {});
     expect(asked).toEqual([['new']]);
-    expect(answer.topics[1]).toMatchObject({ name: 'new', errorCode: 0, partitions: [{ errorCode: 0, leaderId: 1 }] });
+    expect(response.topics[1]).toMatchObject({
+      name: 'new',
+      errorCode: 0,
+      partitions: [{ errorCode: 0, leaderId: 1 }],
+    });
     expect(broker.partition('new').isLeader).toBe(true);
   });
 
   it('reports why a topic could not be created', async () => {
-    const answer = await metadata(4, ['not!good'], { allowAutoTopicCreation: true });
-    expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, partitions: [] });
+    const response = await metadata(4, ['not!good'], { allowAutoTopicCreation: true });
+    expect(response.topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, partitions: [] });
   });
 
   it('creates topics only by name, and only if both client and config allow it', async () => {
@@ -223,12 +231,12 @@ describe('DescribeCluster', () => {
   });
 
   it('v2 includes fenced brokers on request', async () => {
-    const answer = await describeCluster(2, { includeFencedBrokers: true, includeClusterAuthorizedOperations: true });
-    expect(answer.brokers).toMatchObject([
+    const response = await describeCluster(2, { includeFencedBrokers: true, includeClusterAuthorizedOperations: true });
+    expect(response.brokers).toMatchObject([
       { brokerId: 1, isFenced: false },
       { brokerId: 2, isFenced: true, rack: 'r2' },
     ]);
-    expect(answer.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
+    expect(response.clusterAuthorizedOperations).toBe(CLUSTER_OPERATIONS);
   });
 
   it('supports only the broker endpoint type', async () => {
@@ -250,14 +258,14 @@ describe('DescribeTopicPartitions', () => {
     topics.map(({ name, partitions }) => `${name} ${partitions.map(({ partitionIndex }) => partitionIndex).join('')}`);
 
   it('returns topics sorted by name, without duplicates', async () => {
-    const answer = await page(['b', 'a', 'nobody', 'b']);
-    expect(rows(answer)).toEqual(['a 0123', 'b 0']);
-    expect(answer.nextCursor).toEqual({ topicName: 'b', partitionIndex: 1 });
+    const response = await page(['b', 'a', 'nobody', 'b']);
+    expect(rows(response)).toEqual(['a 0123', 'b 0']);
+    expect(response.nextCursor).toEqual({ topicName: 'b', partitionIndex: 1 });
   });
 
   it('reports unknown topics', async () => {
-    const answer = await page(['nobody']);
-    expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] });
+    const response = await page(['nobody']);
+    expect(response.topics[0]).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] });
     expect((await page(['no topic'])).topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION });
   });
 
@@ -274,10 +282,10 @@ describe('DescribeTopicPartitions', () => {
     let cursor: object | null = null;
     let pages = 0;
     do {
-      const answer: Page = await page([], { responsePartitionLimit, cursor });
-      for (const { name, partitions } of answer.topics)
+      const response: Page = await page([], { responsePartitionLimit, cursor });
+      for (const { name, partitions } of response.topics)
         for (const { partitionIndex } of partitions) seen.push(`${name}-${partitionIndex}`);
-      cursor = answer.nextCursor;
+      cursor = response.nextCursor;
       pages++;
     } while (cursor !== null);
     expect(seen).toEqual(['__consumer_offsets-0', 'a-0', 'a-1', 'a-2', 'a-3', 'b-0', 'b-1', 'lost-0', 'two-0']);
@@ -285,22 +293,22 @@ describe('DescribeTopicPartitions', () => {
   });
 
   it('respects the page size after a topic was recreated with fewer partitions', async () => {
-    const answer = await page([], { responsePartitionLimit: 2, cursor: { topicName: 'a', partitionIndex: 9 } });
-    expect(rows(answer)).toEqual(['a ', 'b 01']);
-    expect(answer.nextCursor).toEqual({ topicName: 'lost', partitionIndex: 0 });
+    const response = await page([], { responsePartitionLimit: 2, cursor: { topicName: 'a', partitionIndex: 9 } });
+    expect(rows(response)).toEqual(['a ', 'b 01']);
+    expect(response.nextCursor).toEqual({ topicName: 'lost', partitionIndex: 0 });
   });
 
   it('continues after a topic that was deleted between pages', async () => {
-    const answer = await page([], { cursor: { topicName: 'aa', partitionIndex: 3 } });
-    expect(rows(answer)).toEqual(['b 01', 'lost 0', 'two 0']);
+    const response = await page([], { cursor: { topicName: 'aa', partitionIndex: 3 } });
+    expect(rows(response)).toEqual(['b 01', 'lost 0', 'two 0']);
   });
 
   it('returns eligible leader replicas', async () => {
     const change = { isr: [1], eligibleLeaderReplicas: [2], lastKnownElr: [2] };
     broker.apply(partitionChange(topicId(2), 0, change));
-    const answer = await page(['two']);
-    expect(answer.topics[0]?.partitions[0]).toMatchObject({ eligibleLeaderReplicas: [2], lastKnownElr: [2] });
-    expect(answer.topics[0]).toMatchObject({ topicAuthorizedOperations: TOPIC_OPERATIONS });
+    const response = await page(['two']);
+    expect(response.topics[0]?.partitions[0]).toMatchObject({ eligibleLeaderReplicas: [2], lastKnownElr: [2] });
+    expect(response.topics[0]).toMatchObject({ topicAuthorizedOperations: TOPIC_OPERATIONS });
     expect((await page(['nobody'])).topics[0]).toMatchObject({ topicAuthorizedOperations: TOPIC_OPERATIONS });
   });
 });

@@ -143,8 +143,8 @@ describe('ListOffsets', () => {
   it('rejects a duplicate partition with a single error', async () => {
     const partition = { partitionIndex: 0, timestamp: BigInt(LATEST), currentLeaderEpoch: -1 };
     const topics = [{ name: 't', partitions: [partition, partition] }];
-    const answer = await broker.ask(LIST_OFFSETS, 7, { replicaId: -1, isolationLevel: 0, topics }).answer;
-    const codes = answer.topics[0].partitions.map((one: { errorCode: number }) => one.errorCode);
+    const response = await broker.ask(LIST_OFFSETS, 7, { replicaId: -1, isolationLevel: 0, topics }).answer;
+    const codes = response.topics[0].partitions.map((one: { errorCode: number }) => one.errorCode);
     expect(codes).toEqual([ErrorCode.INVALID_REQUEST]);
   });
 
@@ -200,8 +200,8 @@ describe('DeleteRecords', () => {
   async function deleteBefore(offset: number, more: { version?: number; topic?: string } = {}) {
     const { version = 2, topic = 't' } = more;
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }];
-    const answer = await broker.ask(DELETE_RECORDS, version, { topics, timeoutMs: 1000 }).answer;
-    return answer.topics[0].partitions[0];
+    const response = await broker.ask(DELETE_RECORDS, version, { topics, timeoutMs: 1000 }).answer;
+    return response.topics[0].partitions[0];
   }
 
   it.each([0, 1, 2])('v%i raises the log start offset and never lowers it', async (version) => {

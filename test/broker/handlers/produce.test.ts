@@ -376,14 +376,14 @@ describe('a failing disk', () => {
 describe('requests in one event loop turn', () => {
   const log = () => broker.partition('t').log;
   const batches = () => readAll(log()).map(({ baseOffset }) => baseOffset);
-  const answersOf = (asked: readonly ReturnType<typeof ask>[]) =>
+  const responsesOf = (asked: readonly ReturnType<typeof ask>[]) =>
     Promise.all(asked.map(async ({ answer }) => (await answer).responses[0].partitionResponses[0]));
 
   it('get their responses in order after one batched write', async () => {
     const asked = ['a', 'b', 'c'].map((text) => ask(records({}, text), { acks: text === 'b' ? 1 : -1 }));
     // A lone request is written immediately.
     expect(batches()).toEqual([0]);
-    expect(await answersOf(asked)).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]);
+    expect(await responsesOf(asked)).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]);
     expect(batches()).toEqual([0, 1, 2]);
     expect(log().highWatermark).toBe(3);
   });
@@ -394,10 +394,10 @@ describe('requests in one event loop turn', () => {
       ask(records({}, 'b'), { topic: 'waiting', timeoutMs: 500 }),
       ask(records({}, 'c'), { topic: 'waiting', acks: 1 }),
     ] as const;
-    expect((await answersOf([committed]))[0]).toMatchObject({ errorCode: 0, baseOffset: 1 });
+    expect((await responsesOf([committed]))[0]).toMatchObject({ errorCode: 0, baseOffset: 1 });
     expect(waiting.settled()).toBeUndefined();
     broker.time.advance(500);
-    expect((await answersOf([waiting]))[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, baseOffset: 0 });
+    expect((await responsesOf([waiting]))[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, baseOffset: 0 });
   });
 
   it('all fail on a full disk and can be retried', async () => {
@@ -406,13 +406,13 @@ describe('requests in one event loop turn', () => {
     const send = () => ['a', 'b', 'c'].map((text, i) => ask(records({ ...IDEMPOTENT, baseSequence: i }, text)));
     const [first, ...others] = send();
     files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1 });
-    expect(await answersOf([first as ReturnType<typeof ask>])).toMatchObject([{ errorCode: 0 }]);
-    expect(await answersOf(others)).toMatchObject([
+    expect(await responsesOf([first as ReturnType<typeof ask>])).toMatchObject([{ errorCode: 0 }]);
+    expect(await responsesOf(others)).toMatchObject([
       { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, baseOffset: -1 },
       { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, baseOffset: -1 },
     ]);
     expect(broker.partition('t').metrics.messagesIn).toBe(1);
-    expect(await answersOf(send())).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]);
+    expect(await responsesOf(send())).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]);
     expect(batches()).toEqual([0, 1, 2]);
   });
 
@@ -420,7 +420,7 @@ describe('requests in one event loop turn', () => {
     const asked = ['a', 'b'].map((text) => ask(records({}, text)));
     broker.apply(partitionChange(topicId(0), 0, { leader: 1, isr: [1] }));
     expect(log().leaderEpochCache.entries.at(-1)).toMatchObject({ startOffset: 2 });
-    expect(await answersOf(asked)).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }]);
+    expect(await responsesOf(asked)).toMatchObject([{ baseOffset: 0 }, { baseOffset: 1 }]);
   });
 
   it.each([
@@ -433,6 +433,6 @@ describe('requests in one event loop turn', () => {
   ])('are written before the %s, and commit waiters are notified', async (_, change, errorCode) => {
     const asked = [-1, 1, -1].map((acks) => ask(records({}, 'a'), { acks }));
     broker.apply(change());
-    expect(await answersOf(asked)).toMatchObject([{ errorCode: 0 }, { errorCode: 0, baseOffset: 1 }, { errorCode }]);
+    expect(await responsesOf(asked)).toMatchObject([{ errorCode: 0 }, { errorCode: 0, baseOffset: 1 }, { errorCode }]);
   });
 });

@@ -89,8 +89,8 @@ const fetch = async (fetchOffset: number, isolationLevel = READ_COMMITTED, topic
   (await ask(fetchOffset, { isolationLevel, topic }).answer).responses[0].partitions[0];
 
 /** The offsets of the records and markers in a response. */
-const offsetsIn = (answer: { readonly records: Uint8Array | null }) =>
-  RecordBatch.all(Buffer.from(answer.records ?? [])).flatMap((batch) =>
+const offsetsIn = (response: { readonly records: Uint8Array | null }) =>
+  RecordBatch.all(Buffer.from(response.records ?? [])).flatMap((batch) =>
     readRecords(batch.bytes, batch.start).map(({ offset }) => offset),
   );
 
@@ -99,9 +99,9 @@ describe('a read_committed fetch', () => {
     broker.append('t', 'plain');
     write(7, 'open');
     broker.append('t', 'behind');
-    const answer = await fetch(0);
-    expect(offsetsIn(answer)).toEqual([0]);
-    expect(answer).toMatchObject({ highWatermark: 3, lastStableOffset: 1, abortedTransactions: [] });
+    const response = await fetch(0);
+    expect(offsetsIn(response)).toEqual([0]);
+    expect(response).toMatchObject({ highWatermark: 3, lastStableOffset: 1, abortedTransactions: [] });
     expect(offsetsIn(await fetch(0, 0))).toEqual([0, 1, 2]);
     expect(await fetch(0, 0)).toMatchObject({ lastStableOffset: 1, abortedTransactions: null });
   });
@@ -111,9 +111,9 @@ describe('a read_committed fetch', () => {
     write(8, 'committed');
     write(9, 'open');
     expect(await codesOf(end({ producerId: 7, commit: false }, { producerId: 8 }))).toEqual([0, 0]);
-    const answer = await fetch(0);
-    expect(offsetsIn(answer)).toEqual([0, 1]);
-    expect(answer.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }]);
+    const response = await fetch(0);
+    expect(offsetsIn(response)).toEqual([0, 1]);
+    expect(response.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }]);
     await end({ producerId: 9 }).answer;
     expect(offsetsIn(await fetch(1))).toEqual([1, 2, 3, 4, 5]);
     expect((await fetch(4)).abortedTransactions).toEqual([]);
@@ -252,8 +252,8 @@ it('describes producers with their open transactions', async () => {
   await end({ producerId: 7, coordinatorEpoch: 6 }).answer;
   write(7, 'b');
   const request = { topics: [{ name: 't', partitionIndexes: [0] }] };
-  const answer = await broker.ask(DESCRIBE_PRODUCERS, 0, request).answer;
-  expect(answer.topics[0].partitions[0].activeProducers).toMatchObject([
+  const response = await broker.ask(DESCRIBE_PRODUCERS, 0, request).answer;
+  expect(response.topics[0].partitions[0].activeProducers).toMatchObject([
     { producerId: 7, producerEpoch: 0, lastSequence: 1, coordinatorEpoch: 6, currentTxnStartOffset: 2 },
   ]);
 });

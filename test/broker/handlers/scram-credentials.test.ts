@@ -23,10 +23,10 @@ beforeAll(async () => {
 afterAll(() => broker.remove());
 
 async function describe(names: readonly string[] | null) {
-  const answer = (await broker.ask(50, 0, { users: names?.map((name) => ({ name })) ?? null }).answer) as {
+  const response = (await broker.ask(50, 0, { users: names?.map((name) => ({ name })) ?? null }).answer) as {
     results: { user: string; errorCode: number; errorMessage: string | null; credentialInfos: object[] }[];
   };
-  return answer.results.map(({ user, errorMessage, credentialInfos }) => [user, errorMessage ?? credentialInfos]);
+  return response.results.map(({ user, errorMessage, credentialInfos }) => [user, errorMessage ?? credentialInfos]);
 }
 
 const ALICE = [

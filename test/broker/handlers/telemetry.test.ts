@@ -59,17 +59,17 @@ describe('client metrics', () => {
     subscribe('one', { metrics: 'b.,a.', 'interval.ms': '20000' });
     subscribe('two', { metrics: 'c.', 'interval.ms': '30000', match: 'client_id=ci.,client_software_name=test' });
     subscribe('other', { metrics: '*', 'interval.ms': '100', match: 'client_id=i' });
-    const answer = await get(ZERO_UUID);
-    expect(answer).toMatchObject({
+    const response = await get(ZERO_UUID);
+    expect(response).toMatchObject({
       errorCode: 0,
       acceptedCompressionTypes: [4, 3, 1, 2],
       pushIntervalMs: 20_000,
       telemetryMaxBytes: 5000,
       requestedMetrics: ['a.', 'b.', 'c.'],
     });
-    expect(answer.clientInstanceId).not.toBe(ZERO_UUID);
+    expect(response.clientInstanceId).not.toBe(ZERO_UUID);
     subscribe('all', { metrics: '*' });
-    expect(await get(answer.clientInstanceId)).toMatchObject({ requestedMetrics: ['*'], pushIntervalMs: 20_000 });
+    expect(await get(response.clientInstanceId)).toMatchObject({ requestedMetrics: ['*'], pushIntervalMs: 20_000 });
   });
 
   it('are not requested without a subscription', async () => {
@@ -103,8 +103,8 @@ describe('client metrics', () => {
     const authorize = (_context: unknown, action: unknown) => asked.push(action) < 0;
     const authorizer = { authorize, authorizeByResourceType: () => false };
     broker = await BrokerHarness.start({ properties: { 'kts.client.metrics': 'true' }, authorizer });
-    const answer = await broker.ask(ApiKey.DescribeClientMetrics, 0, { clients: [] }).answer;
-    expect(answer).toMatchObject({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, clients: [] });
+    const response = await broker.ask(ApiKey.DescribeClientMetrics, 0, { clients: [] }).answer;
+    expect(response).toMatchObject({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, clients: [] });
     expect(asked).toMatchObject([{ operation: Operation.DESCRIBE }]);
     expect(await get()).toMatchObject({ errorCode: ErrorCode.NONE });
   });

@@ -92,14 +92,14 @@ it('a follower waits for its turn, and each ISR change restarts the wait', () =>
 it('a replica that rejoins immediately stays longer each time, because the other disks are full too', () => {
   broker.withTopics({ t: { replicas: [1, 2] } });
   fill();
-  const refused = () => expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
-  refused();
+  const rejected = () => expect(() => broker.append('t', 'a')).toThrow('Error while appending records');
+  rejected();
   broker.time.advance(500);
   expect(told()).toEqual([LOST_DIR]);
   broker.apply(partitionChange(topicId(0), 0, { leader: 2, isr: [2] }));
   broker.apply(partitionChange(topicId(0), 0, { leader: 1, isr: [1, 2] }));
   for (const staysMs of [60_000, 120_000]) {
-    refused();
+    rejected();
     broker.time.advance(staysMs - 1_000);
     expect(told()).toEqual([]);
     broker.time.advance(1_500);

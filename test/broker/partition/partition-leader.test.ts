@@ -200,13 +200,13 @@ describe("the leader's high watermark", () => {
     refuse(ErrorCode.INELIGIBLE_REPLICA);
     append();
     fetched(2, 2);
-    const answers: number[] = [];
-    partition.onCommitted(1, (code) => answers.push(code));
+    const responses: number[] = [];
+    partition.onCommitted(1, (code) => responses.push(code));
     partition.recheck();
     expect(highWatermark()).toBe(1);
     peers.set(3, peer);
     partition.recheck();
-    expect([highWatermark(), answers]).toEqual([2, [0]]);
+    expect([highWatermark(), responses]).toEqual([2, [0]]);
   });
 
   it('starts at the value known at election, with follower offsets reset', () => {

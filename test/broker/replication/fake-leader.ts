@@ -71,7 +71,7 @@ export class FakeLeader {
   readonly connections: string[] = [];
   isReachable = true;
   /** A top-level error for the next fetch. */
-  wholeRefusal = 0;
+  topLevelError = 0;
   readonly #time: ManualTime;
   readonly #led = new Map<string, LedPartition>();
   readonly #sessions = new Map<number, FakeSession>();
@@ -141,9 +141,9 @@ export class FakeLeader {
 
   async #fetch(request: FetchRequest, link: FakeLink): Promise<object> {
     this.fetches.push(request);
-    if (this.wholeRefusal !== 0) {
-      const errorCode = this.wholeRefusal;
-      this.wholeRefusal = 0;
+    if (this.topLevelError !== 0) {
+      const errorCode = this.topLevelError;
+      this.topLevelError = 0;
       return { throttleTimeMs: 0, errorCode, sessionId: 0, responses: [] };
     }
     const session = this.#session(request);
@@ -192,10 +192,10 @@ export class FakeLeader {
   #look(wanted: Wanted): PartitionResponse {
     const led = this.#led.get(`${wanted.topicId}:${wanted.partition}`);
     const answer = { partitionIndex: wanted.partition, abortedTransactions: null, records: NO_RECORDS };
-    const refused = { highWatermark: -1, logStartOffset: -1 };
-    if (!led) return { ...answer, ...refused, errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
+    const rejected = { highWatermark: -1, logStartOffset: -1 };
+    if (!led) return { ...answer, ...rejected, errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
     const errorCode = check(led, wanted);
-    if (errorCode !== 0) return { ...answer, ...refused, errorCode };
+    if (errorCode !== 0) return { ...answer, ...rejected, errorCode };
     const { log } = led;
     const now = { ...answer, errorCode, highWatermark: log.highWatermark, logStartOffset: log.logStartOffset };
     const end = log.endOffsetForEpoch(wanted.lastFetchedEpoch);
@@ -206,7 +206,7 @@ export class FakeLeader {
       return { ...now, divergingEpoch: { epoch: end.leaderEpoch, endOffset: end.endOffset } };
     }
     if (wanted.fetchOffset < log.logStartOffset || wanted.fetchOffset > log.logEndOffset) {
-      return { ...answer, ...refused, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
+      return { ...answer, ...rejected, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
     }
     const slice = log.read(wanted.fetchOffset, wanted.partitionMaxBytes, {
       maxOffset: log.logEndOffset,

@@ -91,7 +91,7 @@ describe('fetching', () => {
       [0, 0],
       [101, 1],
     ]);
-    world.leader.wholeRefusal = ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
+    world.leader.topLevelError = ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
     world.leader.append(led, batch());
     await settled();
     await world.pass(600);

@@ -351,11 +351,11 @@ describe('an out-of-range offset', () => {
     const { led, own, follower } = world.pair('t');
     world.leader.append(led, batch());
     led.refusal = { code: ErrorCode.OFFSET_OUT_OF_RANGE, once: true };
-    const answers = world.leader.holdListOffsets();
+    const responses = world.leader.holdListOffsets();
     world.fetchers.follow(follower, 2, 1);
     await settled();
     world.fetchers.unfollow(follower);
-    answers();
+    responses();
     await settled();
     expect(own.logEndOffset).toBe(0);
     expect(world.context.logger.matching(/Reset/)).toEqual([]);

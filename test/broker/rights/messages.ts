@@ -43,7 +43,7 @@ const VARYING = new Set(
   ).split(' '),
 );
 
-export class AnswerText {
+export class ResponseText {
   readonly #version: number;
   readonly #nameOfId: (id: string) => string;
   readonly #hidden: ReadonlySet<string>;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { AnswerText, type Api, apiNamed, fitted } from './messages.ts';
+import { type Api, apiNamed, fitted, ResponseText } from './messages.ts';
 import { type Question, UNKNOWN_ID, type World } from './questions/question.ts';
 import { bindingOf, rightsText } from './rights.ts';
 import { askingsOf, ROOT, USERS, userWith } from './users.ts';
@@ -43,7 +43,7 @@ export async function prepareWorld(send: Send): Promise<World> {
     const commit = { groupId: id, memberId: '', topics: TOPICS.map((name) => ({ name, partitions })) };
     await until(
       () => root('OffsetCommit', 9, commit),
-      (answer) => answer.topics[0].partitions[0].errorCode === 0,
+      (reply) => reply.topics[0].partitions[0].errorCode === 0,
     );
     const producer = { transactionalId: id, transactionTimeoutMs: 60_000 };
     await until(
@@ -67,18 +67,18 @@ export async function prepareWorld(send: Send): Promise<World> {
   const last = [...USERS.keys()].findLast((name) => USERS.get(name)?.includes('Describe Topic')) as string;
   await until(
     async () => send(last, await apiNamed('Metadata'), 12, { topics: null }),
-    (answer) => answer.topics.length > 0,
+    (reply) => reply.topics.length > 0,
   );
   const described = await root('Metadata', 12, { topics: TOPICS.map((name) => ({ name })) });
   return { topicIds: new Map(described.topics.map(({ name, topicId }: Answer) => [name, topicId])) };
 }
 
-async function until(ask: () => Promise<Answer>, isGood: (answer: Answer) => boolean): Promise<void> {
+async function until(ask: () => Promise<Answer>, isGood: (reply: Answer) => boolean): Promise<void> {
   const giveUpAtMs = Date.now() + PATIENCE_MS;
   for (;;) {
-    const answer = await ask();
-    if (isGood(answer)) return;
-    if (Date.now() > giveUpAtMs) throw new Error(`no good answer: ${JSON.stringify(answer)}`);
+    const reply = await ask();
+    if (isGood(reply)) return;
+    if (Date.now() > giveUpAtMs) throw new Error(`no good answer: ${JSON.stringify(reply)}`);
     await sleep(20);
   }
 }
@@ -94,17 +94,17 @@ export async function askAll(send: Send, world: World, question: Question): Prom
   const byRights = new Map<string, Map<string, number[]>>();
   for (const { version, rights, base } of askingsOf(question)) {
     const body = fitted(api.request, version, question.ask(world, version));
-    const answer = await send(userWith(rights), api, version, body);
-    const shown = new AnswerText(version, (id) => names.get(id) ?? 'unknown id', question.hidden ?? []);
-    const text = shown.of(api.response, answer);
+    const reply = await send(userWith(rights), api, version, body);
+    const shown = new ResponseText(version, (id) => names.get(id) ?? 'unknown id', question.hidden ?? []);
+    const text = shown.of(api.response, reply);
     const letter = letters.get(text) ?? String.fromCharCode(65 + letters.size);
     letters.set(text, letter);
     if (base !== undefined && byRights.get(rightsText(base))?.get(letter)?.includes(version)) continue;
     const told = byRights.get(rightsText(rights)) ?? new Map<string, number[]>();
     byRights.set(rightsText(rights), told.set(letter, [...(told.get(letter) ?? []), version]));
   }
-  const answers = [...letters].map(([text, letter]) => `${letter} = ${text}`);
-  return [`== ${question.api}: ${question.title}`, ...answers, ...tableOf(byRights)].join('\n');
+  const replies = [...letters].map(([text, letter]) => `${letter} = ${text}`);
+  return [`== ${question.api}: ${question.title}`, ...replies, ...tableOf(byRights)].join('\n');
 }
 
 function tableOf(byRights: ReadonlyMap<string, ReadonlyMap<string, readonly number[]>>): string[] {

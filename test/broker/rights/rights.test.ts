@@ -42,8 +42,8 @@ async function isServed(question: Question): Promise<boolean> {
   const api = await apiNamed(question.api);
   if (!served.has(api.request.apiKey)) return false;
   const { max } = advertisedVersions(apiOf(api.request.apiKey) as Api);
-  const answer = await senders.send(userWith([]), api, max, fitted(api.request, max, question.ask(world, max)));
-  return answer.errorCode !== ErrorCode.UNSUPPORTED_VERSION;
+  const response = await senders.send(userWith([]), api, max, fitted(api.request, max, question.ask(world, max)));
+  return response.errorCode !== ErrorCode.UNSUPPORTED_VERSION;
 }
 
 function withoutMessages(text: string): string {

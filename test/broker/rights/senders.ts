@@ -22,8 +22,8 @@ export class Senders {
     const connection = await RawConnection.open(this.#address);
     await connection.send(saslHandshakeRequest, saslHandshakeResponse, 1, { mechanism: 'PLAIN' });
     const authBytes = Buffer.from(`\0${userName}\0${userName}`);
-    const answer = await connection.send(saslAuthenticateRequest, saslAuthenticateResponse, 2, { authBytes });
-    if (answer.errorCode !== 0) throw new Error(`${userName} is not let in: ${answer.errorMessage}`);
+    const reply = await connection.send(saslAuthenticateRequest, saslAuthenticateResponse, 2, { authBytes });
+    if (reply.errorCode !== 0) throw new Error(`${userName} is not let in: ${reply.errorMessage}`);
     return connection;
   }
 

@@ -125,9 +125,9 @@ class Game {
     const from = member.memberId === 'last' ? 0 : this.#random.int(held.length);
     let to = from + 1;
     while (to < held.length && held[to] === (held[to - 1] as number) + 1 && this.#random.int(10) > 0) to++;
-    const said = held.slice(from, to);
-    const errorCode = await member.acknowledge(said[0] as number, said.at(-1) as number, type);
-    if (errorCode === ErrorCode.NONE) for (const offset of said) this.#ledger.said(offset, type, this.#nowMs);
+    const logged = held.slice(from, to);
+    const errorCode = await member.acknowledge(logged[0] as number, logged.at(-1) as number, type);
+    if (errorCode === ErrorCode.NONE) for (const offset of logged) this.#ledger.said(offset, type, this.#nowMs);
   }
 
   async #leave(member: ShareMember): Promise<void> {

@@ -67,11 +67,11 @@ describe('a member of a share group', () => {
     const [a] = await start(5);
     await a.fetch();
     produce(1);
-    const answer = await a.ask({ acknowledgements: [{ firstOffset: 0, lastOffset: 4, acknowledgeTypes: [ACCEPT] }] })
+    const response = await a.ask({ acknowledgements: [{ firstOffset: 0, lastOffset: 4, acknowledgeTypes: [ACCEPT] }] })
       .answer;
-    const [partition] = answer.responses[0].partitions;
+    const [partition] = response.responses[0].partitions;
     expect(partition).toMatchObject({ acknowledgeErrorCode: 0, acquiredRecords: [{ firstOffset: 5, lastOffset: 5 }] });
-    expect(answer.acquisitionLockTimeoutMs).toBe(LOCK_MS);
+    expect(response.acquisitionLockTimeoutMs).toBe(LOCK_MS);
   });
 
   it('renews acquisition locks', async () => {
@@ -205,9 +205,9 @@ describe('the records of a share group', () => {
     });
     const a = new ShareMember(harness, 'a');
     await a.fetch({ maxWaitMs: 500 });
-    const said = a.say([{ firstOffset: 0, lastOffset: 4, acknowledgeTypes: [ACCEPT] }]);
+    const logged = a.say([{ firstOffset: 0, lastOffset: 4, acknowledgeTypes: [ACCEPT] }]);
     a.vanish();
-    await said.answer;
+    await logged.answer;
     await turn();
     expect(stored()).toMatchObject({ deliveryCompleteCount: 5 });
     await persister.initialize(KEY, { stateEpoch: 1, startOffset: 0 });
@@ -258,8 +258,8 @@ describe('the records of a share group', () => {
     closeSync(file);
     const a = new ShareMember(harness, 'a');
     expect(await a.fetch({ maxWaitMs: 500 })).toEqual(['0-0 x1']);
-    const answer = await a.ask().answer;
-    expect(answer.responses[0].partitions[0]).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
+    const response = await a.ask().answer;
+    expect(response.responses[0].partitions[0]).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
   });
 
   it('are not skipped after the log loses its tail', async () => {

@@ -54,8 +54,8 @@ export class ShareMember {
 
   /** Returns the acquired ranges as `first-last xdeliveries`. */
   async fetch(options: FetchOptions = {}): Promise<string[]> {
-    const answer = await this.ask(options).answer;
-    return answer.responses.flatMap(({ partitions }: { partitions: PartitionResponse[] }) =>
+    const response = await this.ask(options).answer;
+    return response.responses.flatMap(({ partitions }: { partitions: PartitionResponse[] }) =>
       partitions.flatMap(({ acquiredRecords }) =>
         acquiredRecords.map(
           ({ firstOffset, lastOffset, deliveryCount }) => `${firstOffset}-${lastOffset} x${deliveryCount}`,
@@ -66,8 +66,8 @@ export class ShareMember {
 
   /** Returns the partition's error code. */
   async acknowledge(firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]): Promise<number> {
-    const answer = await this.say([{ firstOffset, lastOffset, acknowledgeTypes }]).answer;
-    return answer.errorCode === 0 ? answer.responses[0].partitions[0].errorCode : answer.errorCode;
+    const response = await this.say([{ firstOffset, lastOffset, acknowledgeTypes }]).answer;
+    return response.errorCode === 0 ? response.responses[0].partitions[0].errorCode : response.errorCode;
   }
 
   say(acknowledgementBatches: readonly Acknowledged[], shareSessionEpoch = this.epoch++): Asked {

@@ -53,8 +53,8 @@ beforeEach(async () => {
         const row = rows.find(({ apiKey }) => apiKey === request.apiKey);
         const version = row?.maxVersion ?? 0;
         const decoded = decodeMessage(request, version, encodeMessage(request, version, value as never));
-        const answer = await row?.handle(decoded as never, { apiVersion: version } as RequestContext);
-        return decodeMessage(response, version, encodeMessage(response, version, answer as never));
+        const reply = await row?.handle(decoded as never, { apiVersion: version } as RequestContext);
+        return decodeMessage(response, version, encodeMessage(response, version, reply as never));
       },
     } as never,
   });
@@ -107,20 +107,22 @@ describe('the persister', () => {
 
   it('stops initializing state once another broker coordinates the group', async () => {
     failures = [ErrorCode.NETWORK_EXCEPTION];
-    const refused = expect(persister.initialize(KEY, initial)).rejects.toMatchObject({
+    const rejected = expect(persister.initialize(KEY, initial)).rejects.toMatchObject({
       code: ErrorCode.NOT_COORDINATOR,
     });
     coordinates = false;
     await here.time.advance(1000);
-    await refused;
+    await rejected;
     expect(records(there)).toHaveLength(0);
   });
 
   it('gives up after 30 seconds, or immediately on shutdown', async () => {
     leader = undefined;
-    const refused = expect(persister.read(KEY, 0)).rejects.toMatchObject({ code: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    const rejected = expect(persister.read(KEY, 0)).rejects.toMatchObject({
+      code: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+    });
     await here.time.advance(30_000);
-    await refused;
+    await rejected;
     persister.close();
     await expect(persister.read(KEY, 0)).rejects.toMatchObject({ code: ErrorCode.COORDINATOR_NOT_AVAILABLE });
   });

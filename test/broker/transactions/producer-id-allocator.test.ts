@@ -55,11 +55,11 @@ describe('producer ids', () => {
 
   it('return a retriable error while no block is available, and the next request retries', async () => {
     const blocks = new Blocks();
-    const refused = expect(blocks.allocator.next()).rejects.toMatchObject({
+    const rejected = expect(blocks.allocator.next()).rejects.toMatchObject({
       code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     });
     blocks.fail();
-    await refused;
+    await rejected;
     const id = blocks.allocator.next();
     blocks.grant();
     expect(await id).toBe(0);

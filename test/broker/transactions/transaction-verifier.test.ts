@@ -26,7 +26,7 @@ const transaction = (transactionalId: string, partition = 0): TransactionPartiti
 });
 
 /** Responds with the same code for every partition of every transaction. */
-const answer = (request: AddPartitionsToTxnRequest, code: number): AddPartitionsToTxnResponse => ({
+const response = (request: AddPartitionsToTxnRequest, code: number): AddPartitionsToTxnResponse => ({
   throttleTimeMs: 0,
   errorCode: 0,
   resultsByTopicV3AndBelow: [],
@@ -102,7 +102,7 @@ describe('a transaction with a remote coordinator', () => {
       },
     ]);
     for (const request of [0, 1, 2]) {
-      answers[request]?.resolve(answer(asked[request] as AddPartitionsToTxnRequest, request));
+      answers[request]?.resolve(response(asked[request] as AddPartitionsToTxnRequest, request));
       await settled();
     }
     const ids = asked.map(({ transactions }) => transactions.map(({ transactionalId }) => transactionalId));
@@ -126,8 +126,8 @@ describe('a transaction with a remote coordinator', () => {
   });
 
   it('that rejects this broker gives the client a non-retriable error', async () => {
-    const refused = { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
-    const { verifier: remote } = verifier({ requests: { send: async () => refused as never } });
+    const rejected = { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, resultsByTransaction: [] };
+    const { verifier: remote } = verifier({ requests: { send: async () => rejected as never } });
     expect((await remote.verifyOrAdd(transaction('a'), NEW))('t', 0)).toBe(ErrorCode.INVALID_TXN_STATE);
   });
 

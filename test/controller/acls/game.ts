@@ -103,11 +103,11 @@ export async function playAcls(send: Send): Promise<string[]> {
     }
   };
   const describe = async (filter: Encodable<typeof describeAclsRequest>): Promise<void> => {
-    const answer = await send(describeAclsRequest, describeAclsResponse, VERSION, filter);
-    const found = answer.resources.flatMap(({ acls, ...resource }) =>
+    const reply = await send(describeAclsRequest, describeAclsResponse, VERSION, filter);
+    const found = reply.resources.flatMap(({ acls, ...resource }) =>
       acls.map((acl) => aclText({ ...resource, ...acl })),
     );
-    lines.push(`describe ${Object.values(filter).join(' ')}: ${outcome(answer)}`, ...found.sort());
+    lines.push(`describe ${Object.values(filter).join(' ')}: ${outcome(reply)}`, ...found.sort());
   };
   const remove = async (filters: Encodable<typeof deleteAclsRequest>['filters']): Promise<void> => {
     const { filterResults } = await send(deleteAclsRequest, deleteAclsResponse, VERSION, { filters });

@@ -166,10 +166,10 @@ describe('a registration is rejected', () => {
     const harness = await Harness.started();
     await harness.join(1);
     const request = harness.registration(2, more);
-    const answer = harness.controller.submit('register', (context) => registerBroker(context, request));
+    const response = harness.controller.submit('register', (context) => registerBroker(context, request));
     const expected = error.startsWith('UNSUPPORTED') ? /^UNSUPPORTED_VERSION: Unable to register because/ : error;
-    if (typeof expected === 'string') expect(await codeOf(answer)).toBe(expected);
-    else expect(await codeOf(answer)).toMatch(expected);
+    if (typeof expected === 'string') expect(await codeOf(response)).toBe(expected);
+    else expect(await codeOf(response)).toMatch(expected);
   });
 });
 

@@ -111,7 +111,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(await alter(harness, GROUP, 'g', ['consumer.session.timeout.ms', SET, '50000'])).toBe('NONE: null');
   });
 
-  const refusals: [string, number, string, Change, string][] = [
+  const rejections: [string, number, string, Change, string][] = [
     [
       'an unknown topic',
       TOPIC,
@@ -168,7 +168,7 @@ describe('IncrementalAlterConfigs', () => {
     ['an unknown kind of resource', 3, 'x', ['x', SET, '1'], 'INVALID_REQUEST: Unknown resource type 3'],
   ];
 
-  it.each(refusals)('rejects %s', async (_what, type, name, change, error) => {
+  it.each(rejections)('rejects %s', async (_what, type, name, change, error) => {
     const harness = await started();
     expect(await alter(harness, type, name, change)).toBe(error);
     expect(harness.take()).toEqual([]);
@@ -206,10 +206,10 @@ describe('legacy AlterConfigs', () => {
     const harness = await started();
     const configs = ['1', '2'].map((value) => ({ name: 'retention.ms', value }));
     const resources = [{ resourceType: TOPIC, resourceName: 't', configs }];
-    const answer = await harness.controller.submit('alter', (context) =>
+    const response = await harness.controller.submit('alter', (context) =>
       alterConfigs(context, { resources, validateOnly: false }),
     );
-    expect(answer).toMatchObject([{ errorCode: 42, errorMessage: 'Error due to duplicate config keys' }]);
+    expect(response).toMatchObject([{ errorCode: 42, errorMessage: 'Error due to duplicate config keys' }]);
     expect(topicConfigs(harness)).toEqual({});
   });
 });
@@ -262,7 +262,7 @@ describe('updating features', () => {
     ]);
   });
 
-  const refusals: [string, FeatureUpdate, string][] = [
+  const rejections: [string, FeatureUpdate, string][] = [
     [
       'no.such',
       { feature: 'no.such', level: 1, upgradeType: UPGRADE },
@@ -295,7 +295,7 @@ describe('updating features', () => {
     ],
   ];
 
-  it.each(refusals)('rejects %s', async (_what, one, message) => {
+  it.each(rejections)('rejects %s', async (_what, one, message) => {
     const harness = await started();
     expect(await codeOf(update(harness, [one]))).toBe(`INVALID_UPDATE_VERSION: ${message}`);
   });

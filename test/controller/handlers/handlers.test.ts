@@ -302,10 +302,10 @@ describe('UpdateFeatures', () => {
 
   it('raises kraft.version once for two concurrent requests', async () => {
     const { harness, rows } = await started();
-    const answers = await Promise.all(
+    const replies = await Promise.all(
       ['a', 'b'].map(() => ask(rows, updateFeaturesRequest, 2, { featureUpdates: [kraftVersion] })),
     );
-    expect(answers).toMatchObject([{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }]);
+    expect(replies).toMatchObject([{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }]);
     expect(harness.take()).toEqual(['NoOp{}']);
   });
 });

@@ -174,10 +174,10 @@ async function fencing(world: World): Promise<void> {
 }
 
 async function restarts(world: World): Promise<void> {
-  const former = () => epochOf(world, 2);
+  const previous = () => epochOf(world, 2);
   world.step('a clean restart, after its session');
   await world.silence(2);
-  await world.register(2, { previousBrokerEpoch: former(), rack: 'b' });
+  await world.register(2, { previousBrokerEpoch: previous(), rack: 'b' });
   await world.heartbeat(2);
   await world.alterIsr('t', { isr: [1, 2, 3] });
   await world.alterIsr('min', { isr: [1, 2, 3] });

@@ -199,16 +199,16 @@ export class World {
 
   /** Sends a request and records the response and records under `what`. */
   async send<In, Out>(what: string, which: Api<In, Out>, version: number, value: In): Promise<Out> {
-    const answer = await this.#target.send(which, version, value);
-    await this.#note(what, answer);
-    return answer;
+    const response = await this.#target.send(which, version, value);
+    await this.#note(what, response);
+    return response;
   }
 
-  async #note(what: string, answer: unknown): Promise<void> {
+  async #note(what: string, response: unknown): Promise<void> {
     const before = this.#image;
     const records = (await this.#target.takeRecords()).filter((record) => !isMeaningless(record, before));
     this.lines.push(`> ${what}`);
-    if (answer !== undefined) this.lines.push(`< ${this.#text(answer)}`);
+    if (response !== undefined) this.lines.push(`< ${this.#text(response)}`);
     this.#image = stepAfter(before, records, { baseOffset: before.offset + 1, epoch: 1, timestampMs: 0 }).image;
     for (const line of inKnownOrder(records, (record) => this.#nameOf(record, before))) {
       this.lines.push(`+ ${this.#recordText(line, before)}`);
@@ -250,10 +250,10 @@ export class World {
   // Brokers.
 
   async register(id: number, more: RegistrationFields = {}): Promise<void> {
-    const { previousBrokerEpoch, ...said } = more;
+    const { previousBrokerEpoch, ...logged } = more;
     const former =
       previousBrokerEpoch === undefined ? '' : previousBrokerEpoch === this.epochs.get(id) ? ' clean' : ' unclean';
-    const answer = await this.send(`register ${id}${former} ${shown(said)}`, APIS.brokerRegistration, 4, {
+    const response = await this.send(`register ${id}${former} ${shown(logged)}`, APIS.brokerRegistration, 4, {
       brokerId: id,
       clusterId: CLUSTER_ID,
       incarnationId: `INCARNATION${++this.#incarnations}`.padEnd(21, 'x').concat('A'),
@@ -265,14 +265,14 @@ export class World {
       previousBrokerEpoch: -1,
       ...more,
     });
-    if (answer.errorCode === 0) this.epochs.set(id, answer.brokerEpoch);
+    if (response.errorCode === 0) this.epochs.set(id, response.brokerEpoch);
   }
 
   async heartbeat(id: number, more: HeartbeatFields = {}): Promise<void> {
     const beat = { wantFence: false, cordonedLogDirs: [], currentMetadataOffset: CAUGHT_UP, ...more };
-    const answer = await this.send(`heartbeat ${id} ${shown(more)}`, APIS.brokerHeartbeat, 2, this.#beat(id, beat));
-    if (answer.errorCode === 0) this.#beats.set(id, { ...beat, wantShutDown: false });
-    if (answer.shouldShutDown) this.#beats.delete(id);
+    const response = await this.send(`heartbeat ${id} ${shown(more)}`, APIS.brokerHeartbeat, 2, this.#beat(id, beat));
+    if (response.errorCode === 0) this.#beats.set(id, { ...beat, wantShutDown: false });
+    if (response.shouldShutDown) this.#beats.delete(id);
   }
 
   #beat(id: number, fields: HeartbeatFields) {

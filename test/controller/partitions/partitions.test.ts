@@ -240,7 +240,7 @@ describe('AlterPartition', () => {
       partitionEpoch: 0,
       ...more,
     };
-    const answers = await harness.controller.submit('alterPartition', (context) =>
+    const responses = await harness.controller.submit('alterPartition', (context) =>
       alterPartition(
         context,
         {
@@ -252,7 +252,7 @@ describe('AlterPartition', () => {
         3,
       ),
     );
-    return { harness, partition, answer: answers[0]?.partitions[0] };
+    return { harness, partition, answer: responses[0]?.partitions[0] };
   }
 
   it('shrinks the ISR and returns the new epoch', async () => {
@@ -427,7 +427,7 @@ describe('reassignments', () => {
 describe('AssignReplicasToDirs', () => {
   it("records each replica's directory and returns individual results", async () => {
     const { harness, topicId, partition } = await withTopic([[1]], [1]);
-    const answers = await harness.controller.submit('assign', (context) =>
+    const responses = await harness.controller.submit('assign', (context) =>
       assignReplicasToDirs(context, {
         brokerId: 1,
         brokerEpoch: harness.epochs.get(1) as number,
@@ -442,7 +442,7 @@ describe('AssignReplicasToDirs', () => {
         ],
       }),
     );
-    expect(answers[0]?.topics.flatMap(({ partitions }) => partitions.map((p) => errorName(p.errorCode)))).toEqual([
+    expect(responses[0]?.topics.flatMap(({ partitions }) => partitions.map((p) => errorName(p.errorCode)))).toEqual([
       'NONE',
       'UNKNOWN_TOPIC_OR_PARTITION',
       'UNKNOWN_TOPIC_ID',

@@ -59,12 +59,12 @@ describe('a quota', () => {
 
   it('fails independently per entity, and a duplicate entity fails', async () => {
     const twice = { 'client-id': 'twice' };
-    const answers = await alter([
+    const responses = await alter([
       [twice, [[PRODUCER, 7]]],
       [{ user: 'other' }, [[PRODUCER, 8]]],
       [twice, [[PRODUCER, 9]]],
     ]);
-    expect(answers.map(({ errorMessage }) => errorMessage)).toEqual([
+    expect(responses.map(({ errorMessage }) => errorMessage)).toEqual([
       'Ignoring duplicate entity ClientQuotaEntity(entries={client-id=twice})',
       null,
     ]);

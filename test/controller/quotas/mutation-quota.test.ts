@@ -37,9 +37,9 @@ interface Answer {
 /** Returns each topic's result and the throttle time. */
 async function ask(apiKey: number, apiVersion: number, request: object): Promise<[number, ...(string | null)[]]> {
   const context = { apiKey, apiVersion, clientId: 'c', principal: ANONYMOUS, onConnectionClosed: () => () => {} };
-  const answer = (await rows.get(apiKey)?.handle(request as never, context as never)) as Answer;
-  const results = answer.topics ?? answer.results ?? answer.responses ?? [];
-  return [answer.throttleTimeMs, ...results.map(({ errorMessage }) => errorMessage)];
+  const response = (await rows.get(apiKey)?.handle(request as never, context as never)) as Answer;
+  const results = response.topics ?? response.results ?? response.responses ?? [];
+  return [response.throttleTimeMs, ...results.map(({ errorMessage }) => errorMessage)];
 }
 
 const create = (version: number, name: string, numPartitions: number) =>

@@ -33,8 +33,8 @@ const change = (operation: typeof renewToken, hmac: Uint8Array, periodMs: number
   harness.controller.submit('change', (context) => operation(context, { hmac, periodMs, principal }));
 
 /** The name of the error that the promise rejects with. */
-async function refusal(answer: Promise<unknown>): Promise<string> {
-  const error = await answer.then(
+async function rejection(response: Promise<unknown>): Promise<string> {
+  const error = await response.then(
     () => undefined,
     (reason: unknown) => reason,
   );
@@ -83,17 +83,17 @@ describe('a new token', () => {
   });
 
   it('is rejected without resigning leadership when its name does not fit in a record', async () => {
-    expect(await refusal(create({ renewers: ['x'.repeat(32_767)] }))).toBe('INVALID_REQUEST');
+    expect(await rejection(create({ renewers: ['x'.repeat(32_767)] }))).toBe('INVALID_REQUEST');
     expect(harness.raft.resigned).toBe(0);
     await create();
   });
 
   it('is rejected for non-user renewers, without a secret key, and before 3.6-IV2', async () => {
-    expect(await refusal(create({ type: 'Group' }))).toBe('INVALID_PRINCIPAL_TYPE');
+    expect(await rejection(create({ type: 'Group' }))).toBe('INVALID_PRINCIPAL_TYPE');
     harness = await Harness.started({ config: { delegationTokens: CONFIG }, levels: { 'metadata.version': 13 } });
-    expect(await refusal(create())).toBe('UNSUPPORTED_VERSION');
+    expect(await rejection(create())).toBe('UNSUPPORTED_VERSION');
     harness = await Harness.started();
-    expect(await refusal(create())).toBe('DELEGATION_TOKEN_AUTH_DISABLED');
+    expect(await rejection(create())).toBe('DELEGATION_TOKEN_AUTH_DISABLED');
   });
 });
 
@@ -103,21 +103,21 @@ describe('a token', () => {
     const { hmac } = await create();
     expect(await change(renewToken, hmac, 60, BOB)).toBe(now + 60);
     expect(await change(renewToken, hmac, -1)).toBe(now + 100);
-    expect(await refusal(change(renewToken, hmac, 60, user('eve')))).toBe('DELEGATION_TOKEN_OWNER_MISMATCH');
-    expect(await refusal(change(renewToken, Buffer.alloc(64), 60))).toBe('DELEGATION_TOKEN_NOT_FOUND');
+    expect(await rejection(change(renewToken, hmac, 60, user('eve')))).toBe('DELEGATION_TOKEN_OWNER_MISMATCH');
+    expect(await rejection(change(renewToken, Buffer.alloc(64), 60))).toBe('DELEGATION_TOKEN_NOT_FOUND');
     harness.time.advance(101);
-    expect(await refusal(change(renewToken, hmac, 60))).toBe('DELEGATION_TOKEN_EXPIRED');
+    expect(await rejection(change(renewToken, hmac, 60))).toBe('DELEGATION_TOKEN_EXPIRED');
   });
 
   it('expires at the requested time, or immediately', async () => {
     const now = harness.time.nowMs();
     const { hmac, token } = await create();
     expect(await change(expireToken, hmac, 30)).toBe(now + 30);
-    expect(await refusal(change(expireToken, hmac, -1, user('eve')))).toBe('DELEGATION_TOKEN_OWNER_MISMATCH');
+    expect(await rejection(change(expireToken, hmac, -1, user('eve')))).toBe('DELEGATION_TOKEN_OWNER_MISMATCH');
     harness.take();
     expect(await change(expireToken, hmac, -1)).toBe(now);
     expect(harness.take()).toEqual([`RemoveDelegationToken{tokenId:"${token.tokenId}"}`]);
-    expect(await refusal(change(expireToken, hmac, -1))).toBe('DELEGATION_TOKEN_NOT_FOUND');
+    expect(await rejection(change(expireToken, hmac, -1))).toBe('DELEGATION_TOKEN_NOT_FOUND');
   });
 
   it('is removed after it expires', async () => {

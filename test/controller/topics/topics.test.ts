@@ -83,7 +83,7 @@ describe('creating a topic', () => {
     expect([...harness.controller.image.topics.names()].sort()).toEqual(['a', 'c']);
   });
 
-  const refusals: [string, Topic, string][] = [
+  const rejections: [string, Topic, string][] = [
     ['that exists', topic('there'), "TOPIC_ALREADY_EXISTS: Topic 'there' already exists."],
     ['whose name collides', topic('x.y'), "INVALID_TOPIC_EXCEPTION: Topic 'x.y' collides with existing topic: x_y"],
     [
@@ -153,7 +153,7 @@ describe('creating a topic', () => {
     ],
   ];
 
-  it.each(refusals)('is rejected %s', async (_what, one, error) => {
+  it.each(rejections)('is rejected %s', async (_what, one, error) => {
     const harness = await Harness.started();
     await harness.join(1);
     await harness.register(2);
@@ -288,8 +288,10 @@ describe('deleting topics', () => {
     await create(harness, [topic('t', { configs: [{ name: 'retention.ms', value: '1' }] })]);
     harness.take();
     const id = harness.controller.image.topics.byName('t')?.id as string;
-    const answers = await harness.controller.submit('delete', (context) => deleteTopics(context, [id, directoryOf(9)]));
-    expect([...answers.values()].map(errorName)).toEqual(['NONE', 'UNKNOWN_TOPIC_ID']);
+    const responses = await harness.controller.submit('delete', (context) =>
+      deleteTopics(context, [id, directoryOf(9)]),
+    );
+    expect([...responses.values()].map(errorName)).toEqual(['NONE', 'UNKNOWN_TOPIC_ID']);
     expect(harness.take()).toEqual(['RemoveTopic{}']);
     expect(harness.controller.image.configs.has('2:t')).toBe(false);
   });

@@ -56,7 +56,7 @@ it('rejects users individually', async () => {
     ],
   );
   const twice = 'A user credential cannot be altered twice in the same request';
-  const refused = await alter(
+  const rejected = await alter(
     [
       ['alice', SHA_256],
       ['nobody', SHA_256],
@@ -72,8 +72,8 @@ it('rejects users individually', async () => {
       ['well', SHA_256],
     ],
   );
-  expect(refused[0]).toEqual(['well', 0, null]);
-  expect(new Map(refused.map(([user, ...error]) => [user, error]))).toEqual(
+  expect(rejected[0]).toEqual(['well', 0, null]);
+  expect(new Map(rejected.map(([user, ...error]) => [user, error]))).toEqual(
     new Map<unknown, unknown>([
       ['well', [0, null]],
       ['alice', [92, twice]],

@@ -57,19 +57,19 @@ function targetOf({ coordinator, time }: Harness): Target {
       clientAddress: '127.0.0.1',
       onConnectionClosed: () => () => {},
     };
-    let answer: unknown;
+    let reply: unknown;
     try {
-      answer = await row.handle(request, context as unknown as RequestContext);
+      reply = await row.handle(request, context as unknown as RequestContext);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      answer = row.errorResponse(request, error.code, error.message, context as unknown as RequestContext);
+      reply = row.errorResponse(request, error.code, error.message, context as unknown as RequestContext);
     }
     await time.advance(1);
-    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, answer as never));
+    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
   };
-  const comes = async (answer: Promise<Answer>): Promise<boolean> => {
+  const comes = async (reply: Promise<Answer>): Promise<boolean> => {
     let isThere = false;
-    void answer.then(() => {
+    void reply.then(() => {
       isThere = true;
     });
     for (let turn = 0; turn < 5 && !isThere; turn++) await time.advance(1);
@@ -99,8 +99,8 @@ it('responds to members and administrators like Kafka and writes the same record
     if (DIFFERENT.includes(i)) continue;
     const game = new MemberGame(targetOf(harness), i, `game ${i}`);
     await game.play();
-    const [answers = '', records = ''] = expected.split('records\n');
-    expect([`game ${i}`, ...game.lines]).toEqual([`game ${i}`, ...answers.trimEnd().split('\n')]);
+    const [responses = '', records = ''] = expected.split('records\n');
+    expect([`game ${i}`, ...game.lines]).toEqual([`game ${i}`, ...responses.trimEnd().split('\n')]);
     const kept = recordLines(harness.logs.records(game.groupId), game);
     const wanted = records.trimEnd().split('\n');
     // Kafka writes the members of mixed groups in hash table order.

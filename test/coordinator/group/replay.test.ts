@@ -232,8 +232,8 @@ describe('open transactions in a log', () => {
     ]);
     const harness = await startCoordinator({}, { logs });
     const of = async (partition: number, requireStable = false) => {
-      const answer = await offsetOf(harness, 'g', 't', requireStable, partition);
-      return [answer?.committedOffset, answer?.errorCode];
+      const response = await offsetOf(harness, 'g', 't', requireStable, partition);
+      return [response?.committedOffset, response?.errorCode];
     };
     expect(await of(0)).toEqual([70, 0]);
     expect(await of(1)).toEqual([-1, 0]);
@@ -399,10 +399,10 @@ describe('slow or failed commits', () => {
     [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_COORDINATOR],
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
-  ])('rejected by the log with %i return %i and change nothing', async (refusal, told) => {
+  ])('rejected by the log with %i return %i and change nothing', async (rejection, told) => {
     const harness = await startCoordinator();
     await harness.coordinator.commitOffsets(9, commitOf(1));
-    harness.logs.refusal = refusal;
+    harness.logs.refusal = rejection;
     await expect(harness.coordinator.commitOffsets(9, commitOf(2))).rejects.toMatchObject({ code: told });
     expect(await harness.coordinator.deleteGroups(['g'])).toEqual(new Map([['g', told]]));
     expect((await offsetOf(harness, 'g', 't', true))?.committedOffset).toBe(1);

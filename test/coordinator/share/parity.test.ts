@@ -19,15 +19,15 @@ it('responds and writes records like Kafka', async () => {
   const harness = await startCoordinator({ config, partitions: 1 });
   const rows = shareStateRows({ coordinator: harness.coordinator, authorization: ALLOW_ALL });
   const topicIds = [T, U, 'AAAAAAAAAAAAAAAAAAAAdg'];
-  const answers = await play({
+  const responses = await play({
     topicIds,
     ask: async (request, response, apiVersion, body) => {
       const row = rows.find(({ apiKey }) => apiKey === request.apiKey);
       const decoded = decodeMessage(request, apiVersion, encodeMessage(request, apiVersion, body as never));
-      const answer = await row?.handle(decoded as never, { apiVersion } as RequestContext);
-      return decodeMessage(response, apiVersion, encodeMessage(response, apiVersion, answer as never)) as never;
+      const reply = await row?.handle(decoded as never, { apiVersion } as RequestContext);
+      return decodeMessage(response, apiVersion, encodeMessage(response, apiVersion, reply as never)) as never;
     },
   });
-  expect(answers).toEqual(recorded('answers'));
+  expect(responses).toEqual(recorded('answers'));
   expect(allRecords(harness, 0).map((record) => recordText(record, topicIds))).toEqual(recorded('records'));
 });

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { batch, change, changeTopics, KEY, records, restart, startCoordinator, T, U } from './harness.ts';
 
 const LOST = 'AAAAAAAAAAAAAAAAAAAAdg';
-const refused = (code: number) => ({ name: 'KafkaError', code });
+const rejected = (code: number) => ({ name: 'KafkaError', code });
 
 describe('a share partition', () => {
   it('keeps its state across a restart', async () => {
@@ -48,27 +48,27 @@ describe('a share partition', () => {
     const { coordinator } = await startCoordinator();
     await coordinator.initialize(KEY, { stateEpoch: 1, startOffset: 0 });
     await coordinator.read(KEY, 3);
-    await expect(coordinator.read(KEY, 2)).rejects.toMatchObject(refused(ErrorCode.FENCED_LEADER_EPOCH));
+    await expect(coordinator.read(KEY, 2)).rejects.toMatchObject(rejected(ErrorCode.FENCED_LEADER_EPOCH));
     const late = change({ stateEpoch: 1, leaderEpoch: 2 });
-    await expect(coordinator.write(KEY, late)).rejects.toMatchObject(refused(ErrorCode.FENCED_LEADER_EPOCH));
+    await expect(coordinator.write(KEY, late)).rejects.toMatchObject(rejected(ErrorCode.FENCED_LEADER_EPOCH));
     const former = change({ leaderEpoch: 3 });
-    await expect(coordinator.write(KEY, former)).rejects.toMatchObject(refused(ErrorCode.FENCED_STATE_EPOCH));
+    await expect(coordinator.write(KEY, former)).rejects.toMatchObject(rejected(ErrorCode.FENCED_STATE_EPOCH));
     await coordinator.write(KEY, { ...former, stateEpoch: 1 });
     const initial = { stateEpoch: 0, startOffset: 5 };
-    await expect(coordinator.initialize(KEY, initial)).rejects.toMatchObject(refused(ErrorCode.FENCED_STATE_EPOCH));
+    await expect(coordinator.initialize(KEY, initial)).rejects.toMatchObject(rejected(ErrorCode.FENCED_STATE_EPOCH));
   });
 
   it('is rejected while uninitialized or when its topic is unknown', async () => {
     const { coordinator } = await startCoordinator();
-    await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
-    await expect(coordinator.write(KEY, change())).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
+    await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(rejected(ErrorCode.INVALID_REQUEST));
+    await expect(coordinator.write(KEY, change())).rejects.toMatchObject(rejected(ErrorCode.INVALID_REQUEST));
     expect(await coordinator.summarize(KEY)).toMatchObject({ startOffset: -1, deliveryCompleteCount: -1 });
     for (const unknown of [
       { ...KEY, topicId: LOST },
       { ...KEY, partition: 3 },
     ]) {
       const initialized = coordinator.initialize(unknown, { stateEpoch: 0, startOffset: 0 });
-      await expect(initialized).rejects.toMatchObject(refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+      await expect(initialized).rejects.toMatchObject(rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
     }
   });
 
@@ -80,7 +80,7 @@ describe('a share partition', () => {
     await coordinator.delete(KEY);
     await coordinator.delete(KEY);
     expect(records(harness)).toHaveLength(2);
-    await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(refused(ErrorCode.INVALID_REQUEST));
+    await expect(coordinator.read(KEY, 0)).rejects.toMatchObject(rejected(ErrorCode.INVALID_REQUEST));
     changeTopics(harness, (delta) => delta.replay(metadataRecord('removeTopic', 0, { topicId: U }), 1));
     await harness.time.advance(0);
     expect(records(harness, other).at(-1)).toEqual({ key: other, snapshot: null });

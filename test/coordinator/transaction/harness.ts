@@ -50,16 +50,16 @@ export class FakePartitions implements MarkerSender {
 
   async send(marker: EndMarker, partitions: TopicPartitions): Promise<readonly PartitionMarkerResult[]> {
     if (this.isHolding) await new Promise<void>((resolve) => this.#held.push(resolve));
-    const answers: PartitionMarkerResult[] = [];
+    const responses: PartitionMarkerResult[] = [];
     for (const [topic, indexes] of partitions) {
       for (const partition of indexes) {
         const name = `${topic}-${partition}`;
         const errorCode = this.refusals.get(name) ?? 0;
         if (errorCode === 0) this.written.push({ ...marker, partition: name });
-        answers.push({ topic, partition, errorCode });
+        responses.push({ topic, partition, errorCode });
       }
     }
-    return answers;
+    return responses;
   }
 
   async release(): Promise<void> {

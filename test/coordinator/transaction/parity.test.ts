@@ -34,8 +34,8 @@ function targetOf(harness: Harness): Target {
       const row = rows.get(apiKey);
       if (row === undefined) throw new Error(`nothing answers API ${apiKey}`);
       const request = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, body as never));
-      const answer = await row.handle(request, { apiKey, apiVersion } as RequestContext);
-      return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, answer as never));
+      const reply = await row.handle(request, { apiKey, apiVersion } as RequestContext);
+      return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
     },
     pause: () => harness.time.advance(20),
   };

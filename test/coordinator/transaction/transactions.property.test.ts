@@ -49,7 +49,7 @@ class Storm {
   async transaction(): Promise<void> {
     const producer = await this.#patiently(
       () => init(this.harness),
-      (answer) => answer.errorCode,
+      (response) => response.errorCode,
     );
     if (producer.errorCode !== 0) return;
     const { producerId, producerEpoch } = producer;
@@ -62,15 +62,15 @@ class Storm {
     const isCommit = this.random.int(3) > 0;
     const ended = await this.#patiently(
       () => end(this.harness, producer, isCommit),
-      (answer) => answer.errorCode,
+      (response) => response.errorCode,
     );
     if (ended.errorCode === 0) this.told.push({ producerId, producerEpoch, partitions, isCommit });
   }
 
-  async #patiently<Answer>(request: () => Promise<Answer>, codeOf: (answer: Answer) => number): Promise<Answer> {
+  async #patiently<Answer>(request: () => Promise<Answer>, codeOf: (response: Answer) => number): Promise<Answer> {
     for (;;) {
-      const answer = await request();
-      if (!RETRIED.has(codeOf(answer))) return answer;
+      const response = await request();
+      if (!RETRIED.has(codeOf(response))) return response;
       await new Promise<void>((resolve) => this.harness.time.after(30, resolve));
     }
   }
@@ -81,8 +81,8 @@ class Storm {
     if (kind === 0) logs.isHolding = true;
     if (kind === 1) logs.refusal = ErrorCode.NOT_ENOUGH_REPLICAS;
     if (kind === 2) {
-      const refusal = MARKER_REFUSALS[this.random.int(MARKER_REFUSALS.length)] as number;
-      partitions.refusals.set(`t-${this.random.int(3)}`, refusal);
+      const rejection = MARKER_REFUSALS[this.random.int(MARKER_REFUSALS.length)] as number;
+      partitions.refusals.set(`t-${this.random.int(3)}`, rejection);
     }
     if (kind === 3) await logs.lose(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (kind === 4) {

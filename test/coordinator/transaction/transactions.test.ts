@@ -33,15 +33,15 @@ describe('a transactional id', () => {
 
   it('rejects the same requests as Kafka', async () => {
     const harness = await startCoordinator();
-    const refusals = [
+    const rejections = [
       [await init(harness, { id: '' }), ErrorCode.INVALID_REQUEST],
       [await init(harness, { timeoutMs: 0 }), ErrorCode.INVALID_TRANSACTION_TIMEOUT],
       [await init(harness, { timeoutMs: 900_001 }), ErrorCode.INVALID_TRANSACTION_TIMEOUT],
       [await init(harness, { twoPhase: true }), ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED],
       [await init(harness, { keep: true }), ErrorCode.UNSUPPORTED_VERSION],
     ] as const;
-    for (const [answer, errorCode] of refusals) {
-      expect(answer).toEqual({ errorCode, producerId: -1, producerEpoch: -1 });
+    for (const [response, errorCode] of rejections) {
+      expect(response).toEqual({ errorCode, producerId: -1, producerEpoch: -1 });
     }
     expect(records(harness)).toEqual([]);
   });

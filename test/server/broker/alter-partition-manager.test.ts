@@ -12,7 +12,7 @@ const TOPIC = 'TTTTTTTTTTTTTTTTTTTTAA';
 
 interface Asked {
   readonly request: AlterPartitionRequest;
-  readonly settle: (answer: object) => void;
+  readonly settle: (response: object) => void;
   readonly fail: (error: Error) => void;
 }
 
@@ -68,7 +68,7 @@ const settled = async () => {
 const partitionsOf = ({ request }: Asked) =>
   request.topics.flatMap(({ partitions }) => partitions.map((p) => p.partitionIndex));
 
-function answer(errorCodes: Readonly<Record<number, number>>): AlterPartitionResponse {
+function response(errorCodes: Readonly<Record<number, number>>): AlterPartitionResponse {
   const partitions = Object.entries(errorCodes).map(([index, errorCode]) => ({
     partitionIndex: Number(index),
     errorCode,
@@ -109,7 +109,7 @@ describe('ISR proposals', () => {
     alterations.propose(three);
     await settled();
     expect(asked).toHaveLength(1);
-    asked[0]?.settle(answer({ 0: 0, 1: ErrorCode.INELIGIBLE_REPLICA }));
+    asked[0]?.settle(response({ 0: 0, 1: ErrorCode.INELIGIBLE_REPLICA }));
     await settled();
     expect([one.answers, two.answers]).toEqual([[0], [ErrorCode.INELIGIBLE_REPLICA]]);
     // One was rejected. Its partition may propose again immediately, but the request backs off.
@@ -125,7 +125,7 @@ describe('ISR proposals', () => {
       left === 0 ? alterations.propose(two) : void Promise.resolve().then(() => later(left - 1));
     alterations.propose({ ...one, onResult: () => later(steps) === null });
     await settled();
-    asked[0]?.settle(answer({ 0: 0 }));
+    asked[0]?.settle(response({ 0: 0 }));
     await settled();
     expect(asked.slice(1).map(partitionsOf)).toEqual([[1]]);
   });
@@ -134,7 +134,7 @@ describe('ISR proposals', () => {
     const [one, two, three] = [proposal(0, [ErrorCode.UNKNOWN_SERVER_ERROR]), proposal(1), proposal(2)];
     for (const each of [one, two, three]) alterations.propose(each);
     await settled();
-    asked[0]?.settle(answer({ 0: ErrorCode.UNKNOWN_SERVER_ERROR, 1: 0 }));
+    asked[0]?.settle(response({ 0: ErrorCode.UNKNOWN_SERVER_ERROR, 1: 0 }));
     await settled();
     expect(asked).toHaveLength(1);
     time.advance(50);
@@ -161,7 +161,7 @@ describe('ISR proposals', () => {
     time.advance(50);
     await settled();
     expect(asked.slice(1).map(partitionsOf)).toEqual([[1]]);
-    asked[1]?.settle(answer({ 1: 0 }));
+    asked[1]?.settle(response({ 1: 0 }));
     await settled();
     expect([one.answers, two.answers, newer.answers]).toEqual([[], [], [0]]);
   });
@@ -179,7 +179,7 @@ describe('ISR proposals', () => {
     const two = proposal(1);
     for (const each of [one, two]) alterations.propose(each);
     await settled();
-    asked[0]?.settle(answer({ 0: 0, 1: 0 }));
+    asked[0]?.settle(response({ 0: 0, 1: 0 }));
     await settled();
     expect(two.answers).toEqual([0]);
     fails = false;
@@ -187,7 +187,7 @@ describe('ISR proposals', () => {
     time.advance(50);
     await settled();
     expect(asked.slice(1).map(partitionsOf)).toEqual([[0, 2]]);
-    asked[1]?.settle(answer({ 0: 0, 2: 0 }));
+    asked[1]?.settle(response({ 0: 0, 2: 0 }));
     await settled();
     expect(broken.answers).toEqual([0]);
   });

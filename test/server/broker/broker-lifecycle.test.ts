@@ -96,8 +96,8 @@ class World {
 describe('startup', () => {
   it('registers, heartbeats quickly until caught up, then asks to be unfenced', async () => {
     const world = new World();
-    const answers = [FENCED, FENCED, CAUGHT_UP, { ...CAUGHT_UP }, UNFENCED];
-    world.heartbeat = () => answers.shift() ?? UNFENCED;
+    const responses = [FENCED, FENCED, CAUGHT_UP, { ...CAUGHT_UP }, UNFENCED];
+    world.heartbeat = () => responses.shift() ?? UNFENCED;
     const started = world.lifecycle.start();
     await world.pass(30);
     await started;
@@ -121,8 +121,8 @@ describe('startup', () => {
     await world.pass(3000);
     await started;
     expect(world.lifecycle.brokerEpoch).toBe(44);
-    const refusals = world.lines.filter((line) => line.includes('Unable to register'));
-    expect(refusals.map((line) => line.replace(/.*because (.*) \(.*\n?/, '$1').trim())).toEqual([
+    const rejections = world.lines.filter((line) => line.includes('Unable to register'));
+    expect(rejections.map((line) => line.replace(/.*because (.*) \(.*\n?/, '$1').trim())).toEqual([
       'the controller returned error DUPLICATE_BROKER_REGISTRATION',
       'nobody leads',
     ]);
@@ -226,17 +226,17 @@ describe('a controlled shutdown', () => {
   it('sends no other heartbeats during or after it, which would unfence the broker', async () => {
     const world = new World();
     await world.running();
-    const answers = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
+    const responses = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
     let asked = 0;
-    world.heartbeat = () => answers[asked++]?.promise ?? { ...UNFENCED, shouldShutDown: asked > 3 };
+    world.heartbeat = () => responses[asked++]?.promise ?? { ...UNFENCED, shouldShutDown: asked > 3 };
     world.lifecycle.sendHeartbeatNow();
     const released = world.lifecycle.controlledShutdown();
     // The request in flight completes, and new metadata arrives that includes this broker's shutdown.
     world.lifecycle.sendHeartbeatNow();
-    answers[0]?.resolve(UNFENCED);
+    responses[0]?.resolve(UNFENCED);
     await world.pass(2500);
     world.lifecycle.sendHeartbeatNow();
-    answers[1]?.resolve(UNFENCED);
+    responses[1]?.resolve(UNFENCED);
     await world.pass(100);
     await released;
     world.lifecycle.sendHeartbeatNow();

@@ -34,8 +34,8 @@ async function connectionsOf(channelOf: (channels: ControllerChannels) => Remote
     logger: SILENT_LOGGER,
   });
   const value = { brokerId: 1, brokerEpoch: 5 };
-  const answer = channelOf(channels).send(allocateProducerIdsRequest, allocateProducerIdsResponse, 0, value);
-  answer.catch(() => {});
+  const response = channelOf(channels).send(allocateProducerIdsRequest, allocateProducerIdsResponse, 0, value);
+  response.catch(() => {});
   for (const step of ['sent', 'new epoch', 'again']) {
     if (step === 'new epoch') channels.controllerChanged();
     await new Promise<void>((resolve) => setImmediate(resolve));

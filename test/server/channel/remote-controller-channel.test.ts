@@ -87,8 +87,8 @@ class World {
         this.maxVersion < 0 ? undefined : Math.min(limit, which.request.validVersions?.max ?? 0),
       send: (which, version, value) => {
         this.asked.push(`${port} ${which.request.name}`);
-        const answer = this.nodes.get(port) as Answer;
-        const given = Promise.resolve(answer(value, which.request.apiKey, version)) as Promise<never>;
+        const reply = this.nodes.get(port) as Answer;
+        const given = Promise.resolve(reply(value, which.request.apiKey, version)) as Promise<never>;
         return Promise.race([given, lost.promise]).catch((error: unknown) => {
           if (error === GONE) close();
           throw error;
@@ -129,11 +129,11 @@ describe('a request', () => {
   it('waits for a leader and is sent as soon as one is known', async () => {
     const world = new World();
     world.nodes.set(1, () => OK);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(200);
     expect(world.opened).toEqual([]);
     world.leads(1);
-    expect(await answer).toEqual(OK);
+    expect(await reply).toEqual(OK);
   });
 
   it('can be cancelled at any stage', async () => {
@@ -142,14 +142,14 @@ describe('a request', () => {
       world.nodes.set(1, () => NOT_ME).set(2, () => OK);
       world.leads(1);
       let isWanted = true;
-      const answer = world.allocate(() => isWanted);
-      const refused = expect(answer).rejects.toMatchObject({ code: ErrorCode.REQUEST_TIMED_OUT });
+      const reply = world.allocate(() => isWanted);
+      const rejected = expect(reply).rejects.toMatchObject({ code: ErrorCode.REQUEST_TIMED_OUT });
       if (stage === 'between two tries') await world.pass(0);
       isWanted = false;
       const asked = world.asked.length;
       world.leads(2);
       await world.pass(50);
-      await refused;
+      await rejected;
       expect(world.asked).toHaveLength(asked);
     }
   });
@@ -158,10 +158,10 @@ describe('a request', () => {
     const world = new World();
     world.nodes.set(1, () => NOT_ME).set(2, () => OK);
     world.leads(1);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(0);
     world.leads(2);
-    expect(await answer).toEqual(OK);
+    expect(await reply).toEqual(OK);
     expect(world.opened).toEqual([1, 2]);
   });
 
@@ -170,14 +170,14 @@ describe('a request', () => {
     let left = 2;
     world.nodes.set(1, () => (left-- > 0 ? Promise.reject(GONE) : OK));
     world.leads(1);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(0);
     const node = world.nodes.get(1) as Answer;
     world.nodes.delete(1);
     await world.pass(100);
     world.nodes.set(1, node);
     await world.pass(200);
-    expect(await answer).toEqual(OK);
+    expect(await reply).toEqual(OK);
     expect(world.asked).toHaveLength(3);
   });
 
@@ -185,11 +185,11 @@ describe('a request', () => {
     const world = new World();
     world.nodes.set(1, () => new Promise(() => {})).set(2, () => OK);
     world.leads(1);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(0);
     world.leads(2);
     await world.pass(100);
-    expect(await answer).toEqual(OK);
+    expect(await reply).toEqual(OK);
     expect(world.closed).toEqual([1]);
   });
 
@@ -198,14 +198,14 @@ describe('a request', () => {
       const world = new World(null, repeatsInEachEpoch);
       world.nodes.set(1, () => new Promise(() => {}));
       world.leads(1);
-      const answer = world.allocate();
+      const reply = world.allocate();
       await world.pass(0);
       world.nodes.set(1, () => OK);
       world.leads(1);
       await world.pass(50);
       expect(world.asked).toHaveLength(repeatsInEachEpoch ? 2 : 1);
-      if (repeatsInEachEpoch) expect(await answer).toEqual(OK);
-      else answer.catch(() => {});
+      if (repeatsInEachEpoch) expect(await reply).toEqual(OK);
+      else reply.catch(() => {});
     }
   });
 
@@ -214,11 +214,11 @@ describe('a request', () => {
     world.nodes.set(1, () => OK).set(2, () => OK);
     world.hung.add(1);
     world.leads(1);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(0);
     world.leads(2);
     await world.pass(50);
-    expect(await answer).toEqual(OK);
+    expect(await reply).toEqual(OK);
     expect(world.opened).toEqual([1, 2]);
   });
 
@@ -251,7 +251,7 @@ describe('a request', () => {
   });
 
   it('stays in process while the local controller leads, and uses the network otherwise', async () => {
-    let answers = 0;
+    let responses = 0;
     const row = {
       apiKey: 67,
       name: 'AllocateProducerIds',
@@ -261,7 +261,7 @@ describe('a request', () => {
       maxVersion: 0,
       ordering: 'serial' as const,
       handle: () => {
-        if (answers++ > 0) throw new KafkaError(ErrorCode.NOT_CONTROLLER, 'not any more');
+        if (responses++ > 0) throw new KafkaError(ErrorCode.NOT_CONTROLLER, 'not any more');
         return OK;
       },
       errorResponse: (_request: unknown, errorCode: number) => ({ ...OK, errorCode }),
@@ -271,10 +271,10 @@ describe('a request', () => {
     world.nodes.set(2, () => ({ ...OK, producerIdStart: 5000 }));
     world.leads(7);
     expect(await world.allocate()).toEqual(OK);
-    const answer = world.allocate();
+    const reply = world.allocate();
     await world.pass(0);
     world.leads(2);
-    expect(await answer).toMatchObject({ producerIdStart: 5000 });
+    expect(await reply).toMatchObject({ producerIdStart: 5000 });
     expect(world.opened).toEqual([2]);
   });
 
@@ -293,9 +293,9 @@ describe('a request', () => {
   it('to the local controller is aborted when the node stops', async () => {
     const world = new World({ send: () => new Promise(() => {}) } as never);
     world.leads(7);
-    const answer = world.allocate();
+    const reply = world.allocate();
     world.channel.close();
-    await expect(answer).rejects.toThrow('the node is stopping');
+    await expect(reply).rejects.toThrow('the node is stopping');
   });
 });
 
@@ -333,8 +333,8 @@ describe('a forwarded request', () => {
       return { responseData: inner.subarray(4), errorCode: 0 };
     });
     world.leads(1);
-    const answer = await world.channel.forward(context, createTopicsResponse);
-    expect(answer.topics[0]).toMatchObject({ name: 't', errorCode: ErrorCode.TOPIC_ALREADY_EXISTS });
+    const reply = await world.channel.forward(context, createTopicsResponse);
+    expect(reply.topics[0]).toMatchObject({ name: 't', errorCode: ErrorCode.TOPIC_ALREADY_EXISTS });
     expect(seen[0]?.requestData).toEqual(frame);
     expect([...(seen[0]?.clientHostAddress ?? [])]).toEqual([10, 0, 0, 9]);
     expect(String(seen[0]?.requestPrincipal)).toContain('alice');
@@ -346,10 +346,10 @@ describe('a forwarded request', () => {
     world.nodes.set(1, () => ({ responseData: null, errorCode: ErrorCode.NOT_CONTROLLER }));
     world.nodes.set(2, () => ({ responseData: inner.subarray(4), errorCode: 0 }));
     world.leads(1);
-    const answer = world.channel.forward(context, createTopicsResponse);
+    const reply = world.channel.forward(context, createTopicsResponse);
     await world.pass(0);
     world.leads(2);
-    expect(await answer).toMatchObject({ topics: [] });
+    expect(await reply).toMatchObject({ topics: [] });
   });
 
   it('hides inter-node errors from the client', async () => {

@@ -72,7 +72,7 @@ const update: RaftRequest = {
   kraftVersion: { min: 0, max: 1 },
 };
 const slice = { id: ID, size: 20, position: 5, bytes: Buffer.from('parts') };
-const refusal = {
+const rejection = {
   errorCode: ErrorCode.DUPLICATE_VOTER,
   errorMessage: 'already there',
   leaderId: -1,
@@ -80,7 +80,7 @@ const refusal = {
   nodes: [],
 };
 
-const EXCHANGES: [name: string, message: RaftRequest, answer: RaftResponse][] = [
+const EXCHANGES: [name: string, message: RaftRequest, response: RaftResponse][] = [
   ['a vote', vote, { ...HEAD, granted: true }],
   ['a pre-vote', { ...vote, preVote: true }, { ...HEAD, granted: false }],
   ['a rejected vote', vote, { ...HEAD, errorCode: ErrorCode.FENCED_LEADER_EPOCH, granted: false }],
@@ -101,8 +101,8 @@ const EXCHANGES: [name: string, message: RaftRequest, answer: RaftResponse][] = 
     },
   ],
   ['a part of a snapshot', snapshot, { ...HEAD, slice }],
-  ['a new voter', add, refusal],
-  ['a voter less', remove, refusal],
+  ['a new voter', add, rejection],
+  ['a voter less', remove, rejection],
   ['a voter that has moved', update, HEAD],
 ];
 
@@ -167,9 +167,9 @@ beforeEach(() => {
 });
 
 describe('raft on the wire', () => {
-  it.each(EXCHANGES)('round-trips %s and its response', async (_name, message, answer) => {
+  it.each(EXCHANGES)('round-trips %s and its response', async (_name, message, response) => {
     await world.listen();
-    world.answer = answer;
+    world.answer = response;
     const came = await world.send(message);
     expect(world.asked).toEqual([message]);
     const { granted, fetched, slice: part, ...head } = came as RaftResponse;
@@ -178,20 +178,20 @@ describe('raft on the wire', () => {
       ...head,
       errorMessage: message.kind === 'addVoter' || message.kind === 'removeVoter' ? head.errorMessage : null,
     }).toEqual({
-      errorCode: answer.errorCode,
-      errorMessage: answer.errorMessage,
-      leaderId: answer.leaderId,
-      epoch: answer.epoch,
-      nodes: answer.nodes,
+      errorCode: response.errorCode,
+      errorMessage: response.errorMessage,
+      leaderId: response.leaderId,
+      epoch: response.epoch,
+      nodes: response.nodes,
     });
-    expect(granted).toBe(answer.granted);
-    if (answer.fetched !== undefined)
+    expect(granted).toBe(response.granted);
+    if (response.fetched !== undefined)
       expect({ ...fetched, records: text(fetched?.records) }).toEqual({
-        ...answer.fetched,
-        records: text(answer.fetched.records),
+        ...response.fetched,
+        records: text(response.fetched.records),
       });
-    if (answer.slice !== undefined)
-      expect({ ...part, bytes: text(part?.bytes) }).toEqual({ ...answer.slice, bytes: 'parts' });
+    if (response.slice !== undefined)
+      expect({ ...part, bytes: text(part?.bytes) }).toEqual({ ...response.slice, bytes: 'parts' });
   });
 
   it('reports a cluster id mismatch as a top-level error', async () => {

@@ -40,9 +40,12 @@ it.each([
   };
   const request = { key: '', keyType, coordinatorKeys: ['a', 'b'] };
   const context: Partial<RequestContext> = { apiVersion: 6, listenerName: 'PLAINTEXT' };
-  const answer = await findCoordinatorRow(deps as GroupHandlerDeps).handle(request as never, context as RequestContext);
+  const response = await findCoordinatorRow(deps as GroupHandlerDeps).handle(
+    request as never,
+    context as RequestContext,
+  );
   const found = { errorCode: 0, nodeId: 1, ...LEADER };
-  expect([created, answer]).toMatchObject([
+  expect([created, response]).toMatchObject([
     [topic],
     {
       coordinators: [

@@ -110,15 +110,15 @@ export class GroupBroker {
     const row = this.rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
     const decoded = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, request as never));
     const context = this.context(apiKey, apiVersion);
-    let answer: unknown;
+    let reply: unknown;
     try {
-      answer = await row.handle(decoded, context);
+      reply = await row.handle(decoded, context);
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : -1;
-      answer = row.errorResponse(decoded, code, (error as Error).message, context);
+      reply = row.errorResponse(decoded, code, (error as Error).message, context);
     }
-    if (answer === NO_RESPONSE) return answer;
-    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, answer as never));
+    if (reply === NO_RESPONSE) return reply;
+    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
   }
 }
 

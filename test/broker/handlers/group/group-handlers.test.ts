@@ -74,8 +74,8 @@ describe('FindCoordinator', () => {
   it.each(versions(0, 6))("v%i returns the leader of the group's partition", async (version) => {
     const broker = await start();
     const asked = version >= 4 ? { coordinatorKeys: ['g', 'h'] } : { key: 'g' };
-    const answer = await broker.ask(10, version, asked);
-    const found = version >= 4 ? answer.coordinators : [answer];
+    const reply = await broker.ask(10, version, asked);
+    const found = version >= 4 ? reply.coordinators : [reply];
     expect(found).toHaveLength(version >= 4 ? 2 : 1);
     for (const each of found) expect(each).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9092 });
   });
@@ -83,8 +83,8 @@ describe('FindCoordinator', () => {
   it('returns a retriable error when the topic could not be created', async () => {
     const broker = await start();
     broker.image = imageWith();
-    const answer = await broker.ask(10, 6, { coordinatorKeys: ['g'] });
-    expect(answer.coordinators).toMatchObject([{ key: 'g', errorCode: 15, nodeId: -1, port: -1 }]);
+    const reply = await broker.ask(10, 6, { coordinatorKeys: ['g'] });
+    expect(reply.coordinators).toMatchObject([{ key: 'g', errorCode: 15, nodeId: -1, port: -1 }]);
     expect(broker.topicCreations).toBe(1);
     broker.image = { ...imageWith(topic('__consumer_offsets', T_ID, 50)), brokers: new Map() };
     expect((await broker.ask(10, 2, { key: 'g' })).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
@@ -97,8 +97,8 @@ describe('FindCoordinator', () => {
     broker.image = imageWith(topic('__transaction_state', T_ID, 50));
     for (const version of [1, 4, 6]) {
       const asked = version >= 4 ? { coordinatorKeys: ['x'], keyType: 1 } : { key: 'x', keyType: 1 };
-      const answer = await broker.ask(10, version, asked);
-      const found = version >= 4 ? answer.coordinators[0] : answer;
+      const reply = await broker.ask(10, version, asked);
+      const found = version >= 4 ? reply.coordinators[0] : reply;
       expect(found).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9092 });
     }
     const share = await broker.ask(10, 6, { coordinatorKeys: ['g:t:0'], keyType: 2 });
@@ -109,19 +109,19 @@ describe('FindCoordinator', () => {
 describe('consumer groups', () => {
   it('are rejected when disabled on the cluster or the node', async () => {
     const broker = await start();
-    const expectRefused = async (keys: {
+    const expectRejected = async (keys: {
       readonly beats: readonly number[];
       readonly describes: readonly number[];
     }) => {
-      const refused = { errorCode: ErrorCode.UNSUPPORTED_VERSION };
-      for (const key of keys.beats) expect(await broker.ask(key, 1, emptyRequest(key, 1))).toMatchObject(refused);
+      const rejected = { errorCode: ErrorCode.UNSUPPORTED_VERSION };
+      for (const key of keys.beats) expect(await broker.ask(key, 1, emptyRequest(key, 1))).toMatchObject(rejected);
       for (const key of keys.describes)
-        expect((await broker.ask(key, 1, emptyRequest(key, 1))).groups).toMatchObject([refused]);
+        expect((await broker.ask(key, 1, emptyRequest(key, 1))).groups).toMatchObject([rejected]);
     };
-    await expectRefused({ beats: [68, 76], describes: [69, 77] });
+    await expectRejected({ beats: [68, 76], describes: [69, 77] });
     broker.image = { ...broker.image, features: new Map([['group.version', 1]]) };
     broker.rebalanceProtocols = ['classic', 'streams'];
-    await expectRefused({ beats: [68], describes: [69] });
+    await expectRejected({ beats: [68], describes: [69] });
   });
 
   it.each([0, 1])('heartbeat and describe v%i', async (version) => {
@@ -177,8 +177,8 @@ describe('member lifecycle', () => {
     expect(joined.protocolType).toBe(version >= 7 ? 'consumer' : null);
     expect(joined.members).toHaveLength(1);
     expect(joined.members[0].metadata).toEqual(subscription('t'));
-    const refused = await broker.ask(11, version, { ...joining(version), sessionTimeoutMs: 1 });
-    expect(refused).toMatchObject({
+    const rejected = await broker.ask(11, version, { ...joining(version), sessionTimeoutMs: 1 });
+    expect(rejected).toMatchObject({
       errorCode: ErrorCode.INVALID_SESSION_TIMEOUT,
       generationId: -1,
       protocolName: version >= 7 ? null : '',
@@ -291,8 +291,8 @@ describe('offsets', () => {
     expect(broker.joined).toEqual([[transaction, partitionFor('g', PARTITIONS), version]]);
     expect(broker.harness.logs.records('g')).toMatchObject([{ topic: 't', partition: 1, value: { offset: 7 } }]);
     broker.joinError = ErrorCode.NETWORK_EXCEPTION;
-    const refused = await broker.ask(28, version, { ...transaction, groupId: 'g', topics: asked });
-    expect(codeOfKnown(refused.topics)).toBe(
+    const rejected = await broker.ask(28, version, { ...transaction, groupId: 'g', topics: asked });
+    expect(codeOfKnown(rejected.topics)).toBe(
       version < 2 ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     );
   });
@@ -312,8 +312,8 @@ describe('offsets', () => {
     expect(broker.harness.logs.records('g')).toMatchObject([
       { topic: 't', partition: 1, value: { offset: 7, leaderEpoch: version >= 6 ? 2 : -1, topicId: T_ID } },
     ]);
-    const refused = await broker.ask(8, version, committing(version, { generationIdOrMemberEpoch: 3, memberId: 'm' }));
-    expect(codeOfKnown(refused.topics)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+    const rejected = await broker.ask(8, version, committing(version, { generationIdOrMemberEpoch: 3, memberId: 'm' }));
+    expect(codeOfKnown(rejected.topics)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
   it.each(versions(1, 10))('OffsetFetch v%i', async (version) => {
@@ -326,8 +326,8 @@ describe('offsets', () => {
     ];
     const ask = (of: object[] | null) =>
       broker.ask(9, version, version >= 8 ? { groups: [{ groupId: 'g', topics: of }] } : { groupId: 'g', topics: of });
-    const group = (answer: { groups: { topics: unknown[] }[]; topics: unknown[] }) =>
-      (version >= 8 ? answer.groups[0] : answer) as { topics: { partitions: object[] }[]; errorCode: number };
+    const group = (reply: { groups: { topics: unknown[] }[]; topics: unknown[] }) =>
+      (version >= 8 ? reply.groups[0] : reply) as { topics: { partitions: object[] }[]; errorCode: number };
     const fetched = group(await ask(topics));
     expect(fetched.errorCode).toBe(0);
     expect(fetched.topics[0]?.partitions).toMatchObject([
@@ -350,14 +350,14 @@ describe('offsets', () => {
     const broker = await start();
     broker.harness.coordinator.shutdown();
     const topics = [{ ...(version >= 10 ? { topicId: T_ID } : { name: 't' }), partitionIndexes: [0] }];
-    const answer = await broker.ask(
+    const reply = await broker.ask(
       9,
       version,
       version >= 8 ? { groups: [{ groupId: 'g', topics }] } : { groupId: 'g', topics },
     );
-    if (version >= 8) expect(answer.groups).toMatchObject([{ groupId: 'g', errorCode: 15, topics: [] }]);
-    else if (version >= 2) expect(answer).toMatchObject({ errorCode: 15, topics: [] });
-    else expect(answer.topics).toMatchObject([{ partitions: [{ partitionIndex: 0, errorCode: 15 }] }]);
+    if (version >= 8) expect(reply.groups).toMatchObject([{ groupId: 'g', errorCode: 15, topics: [] }]);
+    else if (version >= 2) expect(reply).toMatchObject({ errorCode: 15, topics: [] });
+    else expect(reply.topics).toMatchObject([{ partitions: [{ partitionIndex: 0, errorCode: 15 }] }]);
   });
 
   it('OffsetFetch returns a result for each of several groups', async () => {
@@ -390,8 +390,8 @@ describe('offsets', () => {
       { name: 't', partitions: [{ partitionIndex: 1 }, { partitionIndex: 9 }] },
       { name: 'gone', partitions: [{ partitionIndex: 0 }] },
     ];
-    const answer = await broker.ask(47, 0, { groupId: 'g', topics });
-    expect(answer).toMatchObject({
+    const reply = await broker.ask(47, 0, { groupId: 'g', topics });
+    expect(reply).toMatchObject({
       errorCode: 0,
       topics: [
         {
@@ -463,8 +463,8 @@ describe('groups', () => {
       for (let version = row.minVersion; version <= row.maxVersion; version++) {
         const request = emptyRequest(row.apiKey, version);
         const decoded = decodeMessage(row.request, version, encodeMessage(row.request, version, request as never));
-        const answer = row.errorResponse(decoded as never, 31, null, broker.context(row.apiKey, version));
-        expect(() => encodeMessage(row.response, version, answer as never)).not.toThrow();
+        const reply = row.errorResponse(decoded as never, 31, null, broker.context(row.apiKey, version));
+        expect(() => encodeMessage(row.response, version, reply as never)).not.toThrow();
       }
     }
   });

@@ -57,14 +57,14 @@ async function ask(apiKey: number, apiVersion: number, request: object): Promise
   const row = rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
   const decoded = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, request as never));
   const context = { apiKey, apiVersion } as RequestContext;
-  let answer: unknown;
+  let reply: unknown;
   try {
-    answer = await row.handle(decoded, context);
+    reply = await row.handle(decoded, context);
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
-    answer = row.errorResponse(decoded, error.code, error.message, context);
+    reply = row.errorResponse(decoded, error.code, error.message, context);
   }
-  return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, answer as never));
+  return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
 }
 
 const versions = (min: number, max: number) => Array.from({ length: max - min + 1 }, (_, i) => min + i);
@@ -89,8 +89,8 @@ const addOf = (producer: { producerId: number; producerEpoch: number }, partitio
 describe('InitProducerId', () => {
   it.each(versions(0, 6))('v%i returns a new id with epoch 0 when there is no transactional id', async (version) => {
     expect(await init(version, { transactionalId: null })).toMatchObject({ errorCode: 0, producerId: 1000 });
-    const answer = await init(version, { transactionalId: null });
-    expect(answer).toMatchObject({ errorCode: 0, producerId: 1001, producerEpoch: 0 });
+    const reply = await init(version, { transactionalId: null });
+    expect(reply).toMatchObject({ errorCode: 0, producerId: 1001, producerEpoch: 0 });
   });
 
   it.each(versions(0, 6))('v%i assigns a producer id to a transactional id', async (version) => {
@@ -221,12 +221,12 @@ describe('DescribeTransactions and ListTransactions', () => {
     await ask(ADD_PARTITIONS, 3, addOf(await init()));
     await init(5, { transactionalId: 'bill-1' });
     await harness.time.advance(6_000);
-    const answer = await ask(LIST, 2, { stateFilters: [], producerIdFilters: [], ...filters });
-    expect(answer.errorCode).toBe(0);
+    const reply = await ask(LIST, 2, { stateFilters: [], producerIdFilters: [], ...filters });
+    expect(reply.errorCode).toBe(0);
     // biome-ignore lint/suspicious/noExplicitAny: see ask
-    expect(answer.transactionStates.map(({ transactionalId }: any) => transactionalId).sort()).toEqual(ids);
+    expect(reply.transactionStates.map(({ transactionalId }: any) => transactionalId).sort()).toEqual(ids);
     const unknown = JSON.stringify(filters).includes('Running') ? ['Running'] : [];
-    expect(answer.unknownStateFilters).toEqual(unknown);
+    expect(reply.unknownStateFilters).toEqual(unknown);
   });
 
   it('reject an invalid pattern, and no pattern can block the broker', async () => {

@@ -74,13 +74,13 @@ class Game {
     const [maxRecords, batchSize] = [1 + this.#random.int(12), 1 + this.#random.int(12)];
     const shareAcquireMode = this.#random.int(2);
     const wish = { maxRecords, batchSize, shareAcquireMode, maxWaitMs: 0, minBytes: 1, maxBytes: 1_000_000 };
-    const answer = await this.#ask(member, SHARE_FETCH, { ...wish, forgottenTopicsData: [] }, []);
-    const acquired: (Range & { deliveryCount: number })[] = answer.responses[0]?.partitions[0]?.acquiredRecords ?? [];
+    const response = await this.#ask(member, SHARE_FETCH, { ...wish, forgottenTopicsData: [] }, []);
+    const acquired: (Range & { deliveryCount: number })[] = response.responses[0]?.partitions[0]?.acquiredRecords ?? [];
     for (const { firstOffset, lastOffset } of acquired) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) member.held.push(offset);
     }
     const mode = shareAcquireMode === RECORD_LIMIT ? 'at most' : 'about';
-    return `${member.id} fetches ${mode} ${maxRecords} by ${batchSize}: ${answer.errorCode} ${told(acquired)}`;
+    return `${member.id} fetches ${mode} ${maxRecords} by ${batchSize}: ${response.errorCode} ${told(acquired)}`;
   }
 
   async #acknowledge(member: Member): Promise<string> {
@@ -88,8 +88,10 @@ class Game {
     const count = range.lastOffset - range.firstOffset + 1;
     const types = Array.from({ length: this.#random.int(2) === 0 ? 1 : count }, () => this.#random.int(5));
     const isRenewAck = types.includes(RENEW);
-    const answer = await this.#ask(member, SHARE_ACKNOWLEDGE, { isRenewAck }, [{ ...range, acknowledgeTypes: types }]);
-    const { errorCode } = answer.responses[0]?.partitions[0] ?? answer;
+    const response = await this.#ask(member, SHARE_ACKNOWLEDGE, { isRenewAck }, [
+      { ...range, acknowledgeTypes: types },
+    ]);
+    const { errorCode } = response.responses[0]?.partitions[0] ?? response;
     return `${member.id} says ${types.join('')} of ${range.firstOffset}-${range.lastOffset}: ${errorCode}`;
   }
 

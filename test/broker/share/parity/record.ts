@@ -64,9 +64,9 @@ async function join(connection: RawConnection, name: string): Promise<string> {
   const memberId = randomUuid((size) => nodeRuntime.random.bytes(size));
   for (let memberEpoch = 0; ; ) {
     const request = { groupId: name, memberId, memberEpoch, subscribedTopicNames: [name] };
-    const answer = await connection.send(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, 1, request);
-    if (answer.errorCode === 0) memberEpoch = answer.memberEpoch;
-    const [topic] = answer.assignment?.topicPartitions ?? [];
+    const reply = await connection.send(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, 1, request);
+    if (reply.errorCode === 0) memberEpoch = reply.memberEpoch;
+    const [topic] = reply.assignment?.topicPartitions ?? [];
     if (topic !== undefined) return topic.topicId;
     await sleep(200);
   }

@@ -130,8 +130,8 @@ describe('joining', () => {
   ])('with %s is rejected', async (_what, request, errorCode) => {
     const harness = await startCoordinator();
     await stableGroup(harness, 1);
-    const refused = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
-    expect(refused.errorCode).toBe(errorCode);
+    const rejected = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
+    expect(rejected.errorCode).toBe(errorCode);
   });
 
   it.each([
@@ -139,15 +139,15 @@ describe('joining', () => {
     ['no protocols', { protocols: [] }],
   ])('an empty group with %s is rejected', async (_what, request) => {
     const harness = await startCoordinator();
-    const refused = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
-    expect(refused.errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    const rejected = await harness.coordinator.joinGroup(NEWEST, joinRequest(request));
+    expect(rejected.errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   });
 
   it('beyond group.max.size is rejected in every state', async () => {
     const harness = await startCoordinator({ maxSize: 2 });
     const members = await stableGroup(harness, 2);
-    const refused = await join(harness).done;
-    expect(refused).toMatchObject({ errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, memberId: '' });
+    const rejected = await join(harness).done;
+    expect(rejected).toMatchObject({ errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, memberId: '' });
     harness.config = { ...harness.config, maxSize: 1 };
     const [one, two] = members.map(({ memberId }) => join(harness, { memberId }));
     await settled();

@@ -53,14 +53,14 @@ describe('static members', () => {
     const synced = await sync(harness, back, { groupInstanceId: follower.instance }).done;
     expect(Buffer.from(synced.assignment).toString()).toBe(`of ${follower.instance}`);
     const { generationId } = back;
-    const former = {
+    const previous = {
       groupId: 'g',
       generationId,
       memberId: follower.joined.memberId,
       groupInstanceId: follower.instance,
     };
-    expect(await harness.coordinator.heartbeat(former)).toBe(ErrorCode.FENCED_INSTANCE_ID);
-    const fenced = await harness.coordinator.joinGroup(NEWEST, joinRequest({ ...former }));
+    expect(await harness.coordinator.heartbeat(previous)).toBe(ErrorCode.FENCED_INSTANCE_ID);
+    const fenced = await harness.coordinator.joinGroup(NEWEST, joinRequest({ ...previous }));
     expect(fenced.errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID);
     const record = harness.logs.records('g').at(-1);
     expect(record).toMatchObject({ kind: 'group-metadata', value: { generation: 1 } });
@@ -241,8 +241,8 @@ describe('static members', () => {
     const [leader] = await staticGroup(harness, 1);
     if (!leader) throw new Error('a leader');
     harness.logs.refusal = ErrorCode.NOT_ENOUGH_REPLICAS;
-    const refused = await join(harness, { groupInstanceId: leader.instance }).done;
-    expect(refused).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, memberId: '' });
+    const rejected = await join(harness, { groupInstanceId: leader.instance }).done;
+    expect(rejected).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, memberId: '' });
     harness.logs.refusal = null;
     const { memberId, generationId } = leader.joined;
     const alive = { groupId: 'g', generationId, memberId, groupInstanceId: leader.instance };

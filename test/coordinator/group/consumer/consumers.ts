@@ -100,14 +100,14 @@ export class TestConsumer {
 
   async beat(): Promise<void> {
     const first = { subscribedTopicNames: this.topics, rebalanceTimeoutMs: 60_000, topicPartitions: [] };
-    const answer = await send(this.#harness, {
+    const response = await send(this.#harness, {
       ...this.#identity,
       memberEpoch: this.epoch,
       ...(this.epoch === 0 ? first : { topicPartitions: this.#told() }),
     });
-    this.epoch = answer.memberEpoch;
-    if (answer.assignment !== null)
-      this.owned = new Map(answer.assignment.topicPartitions.map(({ topicId, partitions }) => [topicId, partitions]));
+    this.epoch = response.memberEpoch;
+    if (response.assignment !== null)
+      this.owned = new Map(response.assignment.topicPartitions.map(({ topicId, partitions }) => [topicId, partitions]));
   }
 
   async leave(memberEpoch = -1): Promise<void> {

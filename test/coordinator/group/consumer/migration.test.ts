@@ -91,8 +91,8 @@ it('accept final commits from members that are unaware of the downgrade', async 
     const partition = { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' };
     const topic = { name: 't', topicId: T, partitions: [partition] };
     const member = { groupId: 'g', memberId, groupInstanceId: null, generationId };
-    const [answer] = await harness.coordinator.commitOffsets(9, { ...member, retentionTimeMs: -1, topics: [topic] });
-    return answer?.partitions[0]?.errorCode;
+    const [response] = await harness.coordinator.commitOffsets(9, { ...member, retentionTimeMs: -1, topics: [topic] });
+    return response?.partitions[0]?.errorCode;
   };
   // The group gets a new assignment and is downgraded before this member rejoins.
   topics.grow('t', T, 4, 6);

@@ -15,13 +15,13 @@ it('responds to heartbeats like Kafka', async () => {
   const harness = await startCoordinator({ consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, assignmentIntervalMs: 0 } });
   const topics = new Topics(harness);
   for (const [id, name] of ids) topics.grow(name, id, 0, name === 't' ? 4 : 3);
-  const refused = (error: unknown) => {
+  const rejected = (error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
     return { errorCode: error.code, memberEpoch: 0, assignment: null };
   };
   const target: Target = {
     topics: new Map(ids),
-    heartbeat: (request) => send(harness, request).then((answer) => ({ errorCode: 0, ...answer }), refused),
+    heartbeat: (request) => send(harness, request).then((response) => ({ errorCode: 0, ...response }), rejected),
   };
   expect(games).toHaveLength(GAME_COUNT);
   for (const [game, expected] of games.entries())

@@ -82,7 +82,7 @@ export class ClassicPlayer implements Player {
       protocolType: 'consumer',
       protocols: this.#strategies.map((name) => ({ name, metadata: this.#subscription() })),
     };
-    await game.ask(this.clientId, API.joinGroup, version, body, (answer) => this.#joined(answer));
+    await game.ask(this.clientId, API.joinGroup, version, body, (response) => this.#joined(response));
   }
 
   #subscription(): Buffer {
@@ -130,7 +130,7 @@ export class ClassicPlayer implements Player {
           assignments,
         },
       },
-      (answer) => this.#synced(answer),
+      (response) => this.#synced(response),
     );
   }
 

@@ -50,7 +50,7 @@ export class ConsumerPlayer implements Player {
     const { instanceId } = this;
     const body = { groupId: GROUP_ID, memberId: this.#memberId, memberEpoch: this.#epoch, instanceId, ...news };
     const isLeaving = body.memberEpoch < 0;
-    await game.ask(this.clientId, API.consumerHeartbeat, 1, body, (answer) => this.#answered(answer, isLeaving));
+    await game.ask(this.clientId, API.consumerHeartbeat, 1, body, (response) => this.#answered(response, isLeaving));
   }
 
   #first(random: Seeded) {

@@ -64,10 +64,10 @@ const FORGOTTEN = /^answer to \d+: \{errorCode:25 generationId:-1 /;
 
 /** A consumer group has only classic members, and Kafka tells none of them that a new assignment is due. */
 function isUntold({ own, kafkas }: Difference, before: readonly string[]): boolean {
-  const answers = (lines: readonly string[], errorCode: number) =>
+  const responses = (lines: readonly string[], errorCode: number) =>
     lines.some((line) => line.startsWith('answer') && line.endsWith(` {errorCode:${errorCode}}`));
   const latest = before.findLast((line) => /^record \{kind:"(consumer-epoch|group-metadata)" .*value:\{/.test(line));
-  return latest?.includes('"consumer-epoch"') === true && answers(own, 27) && answers(kafkas, 0);
+  return latest?.includes('"consumer-epoch"') === true && responses(own, 27) && responses(kafkas, 0);
 }
 
 /** Kafka resends a share group member's assignment when a topic without partitions is deleted. */

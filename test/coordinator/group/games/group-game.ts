@@ -22,7 +22,7 @@ export const GROUP_ID = 'g';
 
 // biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
 export type Answer = any;
-export type Take = (answer: Answer) => void;
+export type Take = (reply: Answer) => void;
 
 export interface Player {
   readonly clientId: string;
@@ -105,11 +105,11 @@ export class GroupGame {
     }
   }
 
-  #newPlayer(clientId: string, formerInstance?: string | null): Player {
+  #newPlayer(clientId: string, previousInstance?: string | null): Player {
     if (this.#others !== null) return new this.#others(clientId, this.#newMemberId(), this.random);
     const isClassic = this.random.pick(this.#protocols);
     const drawn = this.random.int(3) === 0 ? `i${this.random.int(3)}` : null;
-    const instanceId = formerInstance !== undefined && this.random.int(4) > 0 ? formerInstance : drawn;
+    const instanceId = previousInstance !== undefined && this.random.int(4) > 0 ? previousInstance : drawn;
     return isClassic
       ? new ClassicPlayer(clientId, instanceId, this.random)
       : new ConsumerPlayer(clientId, instanceId, this.#newMemberId(), this.random);

@@ -70,14 +70,14 @@ export class OwnCoordinator {
       ...{ apiKey, apiVersion, clientId, clientAddress: '127.0.0.1' },
       onConnectionClosed: () => () => {},
     } as unknown as RequestContext;
-    let answer: unknown;
+    let reply: unknown;
     try {
-      answer = await row.handle(request, context);
+      reply = await row.handle(request, context);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      answer = row.errorResponse(request, error.code, error.message, context);
+      reply = row.errorResponse(request, error.code, error.message, context);
     }
-    this.#answers.set(id, encodeMessage(row.response, apiVersion, answer as never));
+    this.#answers.set(id, encodeMessage(row.response, apiVersion, reply as never));
   }
 
   #change(records: readonly Uint8Array[]): void {

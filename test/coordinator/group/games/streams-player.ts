@@ -40,13 +40,13 @@ export class StreamsPlayer implements Player {
     const identity = { groupId: GROUP_ID, memberId: this.#memberId, memberEpoch: this.#epoch };
     const body = { ...NOTHING_NEW, ...identity, ...this.#news(game.random) };
     const isLeaving = body.memberEpoch < 0;
-    await game.ask(this.clientId, API.streamsHeartbeat, 1, body, (answer: Answer) => {
-      if (answer.errorCode !== 0 || isLeaving) {
+    await game.ask(this.clientId, API.streamsHeartbeat, 1, body, (response: Answer) => {
+      if (response.errorCode !== 0 || isLeaving) {
         this.isOver = true;
         return;
       }
-      this.#epoch = answer.memberEpoch;
-      const { activeTasks, standbyTasks, warmupTasks } = answer;
+      this.#epoch = response.memberEpoch;
+      const { activeTasks, standbyTasks, warmupTasks } = response;
       if (activeTasks !== null) this.#owned = { activeTasks, standbyTasks, warmupTasks };
     });
   }

@@ -322,10 +322,10 @@ describe('expired offsets', () => {
     expect(Math.max(...written.map(({ length }) => length))).toBeLessThanOrEqual(3_000);
     expect(stateOf(harness)).toBe('Dead');
     // A commit must fit in one batch.
-    const refused = harness.coordinator.commitOffsets(9, {
+    const rejected = harness.coordinator.commitOffsets(9, {
       ...commitRequest(),
       topics: [{ name: 't', topicId: T1, partitions }],
     });
-    await expect(refused).rejects.toMatchObject({ code: ErrorCode.UNKNOWN_SERVER_ERROR });
+    await expect(rejected).rejects.toMatchObject({ code: ErrorCode.UNKNOWN_SERVER_ERROR });
   });
 });

@@ -47,12 +47,12 @@ async function commit(
     ...rest,
   };
   try {
-    const answers = await harness.coordinator.commitTransactionalOffsets(
+    const responses = await harness.coordinator.commitTransactionalOffsets(
       request,
       { producerId, producerEpoch: 3 },
       async (verified) => (verified === PARTITION ? GUARD : null),
     );
-    return answers[0]?.partitions[0]?.errorCode;
+    return responses[0]?.partitions[0]?.errorCode;
   } catch (error) {
     return (error as KafkaError).code;
   }
@@ -64,12 +64,12 @@ const end = (harness: Harness, isCommit: boolean, producerId = 7) =>
 /** Offset and error code, with and without requireStable. */
 async function offsets(harness: Harness, partition = 0) {
   const topics = [{ name: 't', topicId: ZERO_UUID, partitionIndexes: [partition] }];
-  const answers = [];
+  const responses = [];
   for (const requireStable of [false, true]) {
     const [topic] = await harness.coordinator.fetchOffsets('g', topics, requireStable);
-    answers.push([topic?.partitions[0]?.committedOffset, topic?.partitions[0]?.errorCode]);
+    responses.push([topic?.partitions[0]?.committedOffset, topic?.partitions[0]?.errorCode]);
   }
-  return { any: answers[0], stable: answers[1] };
+  return { any: responses[0], stable: responses[1] };
 }
 
 const UNSTABLE = [-1, ErrorCode.UNSTABLE_OFFSET_COMMIT];
@@ -201,12 +201,12 @@ describe('a transactional commit', () => {
 
   it('is not written when its verification fails', async () => {
     const harness = await startCoordinator();
-    const refused = harness.coordinator.commitTransactionalOffsets(
+    const rejected = harness.coordinator.commitTransactionalOffsets(
       { groupId: 'g', memberId: '', groupInstanceId: null, generationId: -1, retentionTimeMs: -1, topics: [] },
       { producerId: 7, producerEpoch: 3 },
       () => Promise.reject(new KafkaError(ErrorCode.INVALID_TXN_STATE, 'not a part of the transaction')),
     );
-    await expect(refused).rejects.toMatchObject({ code: ErrorCode.INVALID_TXN_STATE });
+    await expect(rejected).rejects.toMatchObject({ code: ErrorCode.INVALID_TXN_STATE });
     expect(harness.logs.of(PARTITION)).toEqual([]);
     expect(await commit(harness, 1, { groupId: '' })).toBe(ErrorCode.INVALID_GROUP_ID);
   });

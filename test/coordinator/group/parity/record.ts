@@ -91,12 +91,12 @@ for (let i = 0; i < GAME_COUNT; i++) {
     topicId: known.topics[0]?.topicId as string,
     ask: async (client, apiKey, version, body): Promise<Answer> => {
       const [request, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
-      const answer = await (clients[client] ?? admin).send(request, response, version, body as never);
+      const reply = await (clients[client] ?? admin).send(request, response, version, body as never);
       // Wait for the request's effects to become visible.
       await sleep(SETTLED_MS);
-      return answer;
+      return reply;
     },
-    comes: (answer) => Promise.race([answer.then(() => true), sleep(PATIENCE_MS, false)]),
+    comes: (reply) => Promise.race([reply.then(() => true), sleep(PATIENCE_MS, false)]),
   };
   const game = new MemberGame(target, i, `game ${i} ${process.pid}`);
   await game.play();

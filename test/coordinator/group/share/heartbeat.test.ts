@@ -64,13 +64,13 @@ describe('a share group', () => {
   });
 
   it('continues immediately on a new coordinator whose clock is an hour behind', async () => {
-    const { harness: former } = await withTopic(2);
-    const [a, b] = [new ShareMember(former, 'a'), new ShareMember(former, 'b')];
-    await settle(former, a, b);
+    const { harness: previous } = await withTopic(2);
+    const [a, b] = [new ShareMember(previous, 'a'), new ShareMember(previous, 'b')];
+    await settle(previous, a, b);
     const time = new SimulatedTime();
-    time.now = former.time.now - 3_600_000;
-    former.coordinator.shutdown();
-    const { harness } = await withTopic(2, { time, logs: former.logs, persister: former.persister });
+    time.now = previous.time.now - 3_600_000;
+    previous.coordinator.shutdown();
+    const { harness } = await withTopic(2, { time, logs: previous.logs, persister: previous.persister });
     const next = new ShareMember(harness, 'a');
     Object.assign(next, { epoch: a.epoch, assigned: a.assigned });
     await send(harness, { memberId: 'b', memberEpoch: -1 });

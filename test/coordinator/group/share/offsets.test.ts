@@ -128,9 +128,9 @@ describe('share group offsets', () => {
   it('exist for a member that joins while the group is being deleted', async () => {
     const { harness } = await withTopics();
     const { coordinator, persister } = harness;
-    const former = new ShareMember(harness, 'former');
-    await settle(harness, former);
-    await former.leave();
+    const previous = new ShareMember(harness, 'former');
+    await settle(harness, previous);
+    await previous.leave();
     const letGo = holdBack(harness, 'delete');
     const deleting = coordinator.deleteGroups(['g']);
     await settled();
@@ -200,8 +200,8 @@ describe('share group offsets', () => {
       retentionTimeMs: -1,
       topics: [],
     };
-    const refused = { code: ErrorCode.GROUP_ID_NOT_FOUND };
-    await expect(harness.coordinator.commitOffsets(9, commit)).rejects.toMatchObject(refused);
-    await expect(harness.coordinator.deleteOffsets('g', [])).rejects.toMatchObject(refused);
+    const rejected = { code: ErrorCode.GROUP_ID_NOT_FOUND };
+    await expect(harness.coordinator.commitOffsets(9, commit)).rejects.toMatchObject(rejected);
+    await expect(harness.coordinator.deleteOffsets('g', [])).rejects.toMatchObject(rejected);
   });
 });

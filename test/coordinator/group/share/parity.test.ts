@@ -16,24 +16,24 @@ it('responds to heartbeats and writes records like Kafka', async () => {
   const harness = await startCoordinator({ share: { ...DEFAULT_SHARE_GROUP_CONFIG, assignmentIntervalMs: 0 } });
   const topics = new Topics(harness);
   for (const [id, name] of ids) topics.grow(name, id, 0, name === 't' ? 4 : 3);
-  const refused = (error: unknown) => {
+  const rejected = (error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
     return { errorCode: error.code, memberEpoch: 0, assignment: null };
   };
   const target: Target = {
     topics: ids,
     heartbeat: async (request) => {
-      const answer = await send(harness, request).then((answer) => ({ errorCode: 0, ...answer }), refused);
+      const response = await send(harness, request).then((response) => ({ errorCode: 0, ...response }), rejected);
       await harness.time.advance(1);
-      return answer;
+      return response;
     },
   };
   expect(games).toHaveLength(GAME_COUNT);
   for (const [game, expected] of games.entries()) {
     const groupId = `game ${game}`;
-    const answers = await playShareGame(target, game, groupId);
+    const responses = await playShareGame(target, game, groupId);
     const records = harness.logs.records(groupId).filter((record) => 'groupId' in record && record.groupId === groupId);
-    const lines = [...answers, ...records.map((record) => textOfRecord(record, ids))];
+    const lines = [...responses, ...records.map((record) => textOfRecord(record, ids))];
     expect(withoutRepeats(lines)).toEqual(withoutRepeats(expected.split('\n')));
   }
 });

@@ -10,18 +10,18 @@ import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { Topics } from '../consumer/consumers.ts';
 import { digest } from '../consumer/parity/drawn-groups.ts';
 import { startCoordinator } from '../harness.ts';
-import { answerOf, drawTasks, GROUP_COUNT, textOf } from './parity/drawn-tasks.ts';
+import { drawTasks, GROUP_COUNT, responseOf, textOf } from './parity/drawn-tasks.ts';
 import { GAME_COUNT, type GameTarget, playHeartbeats, TOPICS } from './parity/heartbeat-game.ts';
 import { send } from './streams-members.ts';
 
 const recorded = (name: string) => readFileSync(path.join(import.meta.dirname, 'parity', name), 'utf8').trimEnd();
 
 it("matches Kafka's task assignments in a thousand groups", () => {
-  const answers = recorded('assignor.txt').replaceAll('\n', '');
-  expect(answers).toHaveLength(8 * GROUP_COUNT);
+  const responses = recorded('assignor.txt').replaceAll('\n', '');
+  expect(responses).toHaveLength(8 * GROUP_COUNT);
   for (let index = 0; index < GROUP_COUNT; index++) {
     const group = drawTasks(index);
-    if (digest(answerOf(group)) !== answers.slice(8 * index, 8 * index + 8))
+    if (digest(responseOf(group)) !== responses.slice(8 * index, 8 * index + 8))
       expect.fail(`Kafka assigns group ${index} in another way: ${textOf(group)}`);
   }
 });
@@ -35,7 +35,7 @@ it('responds to heartbeats and writes records like Kafka', async () => {
     const [id, name] = line.split(' ') as [string, keyof typeof TOPICS];
     topics.grow(name, id, 0, TOPICS[name]);
   }
-  const refused = (error: unknown) => {
+  const rejected = (error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
     return {
       ...{ errorCode: error.code, memberEpoch: 0, status: null, endpointInformationEpoch: 0 },
@@ -48,7 +48,7 @@ it('responds to heartbeats and writes records like Kafka', async () => {
     topics.configure(groupId, 'streams.num.standby.replicas', String(game % 3));
     let seen = harness.logs.records(groupId).length;
     const target: GameTarget = {
-      heartbeat: (request) => send(harness, request).then(({ response }) => ({ errorCode: 0, ...response }), refused),
+      heartbeat: (request) => send(harness, request).then(({ response }) => ({ errorCode: 0, ...response }), rejected),
       records: async () => {
         const records = harness.logs.records(groupId).slice(seen);
         seen += records.length;

@@ -55,12 +55,12 @@ describe('a topology description', () => {
 
   it('is accepted only from group members and for the current topology', async () => {
     const { store } = await start();
-    const refused = (more: Parameters<typeof store>[0], code: number) =>
+    const rejected = (more: Parameters<typeof store>[0], code: number) =>
       expect(() => store(more)).toThrow(expect.objectContaining({ code }));
-    refused({ memberId: 'b' }, ErrorCode.UNKNOWN_MEMBER_ID);
-    refused({ groupId: 'h' }, ErrorCode.GROUP_ID_NOT_FOUND);
-    refused({ memberId: '' }, ErrorCode.INVALID_REQUEST);
-    refused({ topologyEpoch: 1 }, ErrorCode.INVALID_REQUEST);
+    rejected({ memberId: 'b' }, ErrorCode.UNKNOWN_MEMBER_ID);
+    rejected({ groupId: 'h' }, ErrorCode.GROUP_ID_NOT_FOUND);
+    rejected({ memberId: '' }, ErrorCode.INVALID_REQUEST);
+    rejected({ topologyEpoch: 1 }, ErrorCode.INVALID_REQUEST);
   });
 
   it('is rejected when too large and not requested again', async () => {

@@ -112,14 +112,14 @@ export async function play({ topicIds, ask }: Target): Promise<string[]> {
     const indexes = random.chance(0.01) ? [-1] : random.chance(0.2) ? [0, 1, 2] : [0];
     const partitions = indexes.map((partition) => ({ partition, ...draw(random, i) }));
     const groupId = random.chance(0.01) ? '' : `g${random.int(2)}`;
-    const answer = await ask(request, response, version, { groupId, topics: [{ topicId, partitions }] });
-    lines.push(`${i} ${request.name.replace(/Share.*/, '')} ${answerText(answer, messages)}`);
+    const reply = await ask(request, response, version, { groupId, topics: [{ topicId, partitions }] });
+    lines.push(`${i} ${request.name.replace(/Share.*/, '')} ${responseText(reply, messages)}`);
   }
   return lines;
 }
 
 /** A message is printed once and referenced by number afterwards. */
-function answerText({ results }: Answer, messages: string[]): string {
+function responseText({ results }: Answer, messages: string[]): string {
   const partitions = results.flatMap((topic) => topic.partitions).sort((a, b) => a.partition - b.partition);
   const texts = partitions.map((one) => {
     if (one.errorCode === 0) return stateText(one);

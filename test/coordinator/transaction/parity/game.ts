@@ -72,63 +72,63 @@ class Player {
   async #init(): Promise<void> {
     const expected = this.#random.int(2) === 0 ? null : this.#identity();
     const version = 4 + this.#random.int(2);
-    const answer = await this.#ask(INIT_PRODUCER_ID, version, ({ errorCode }) => errorCode, {
+    const response = await this.#ask(INIT_PRODUCER_ID, version, ({ errorCode }) => errorCode, {
       transactionalId: this.#id,
       transactionTimeoutMs: 60_000,
       ...(expected ?? { producerId: -1, producerEpoch: -1 }),
     });
-    this.#learn(answer);
-    this.#say(`init ${expected === null ? 'anew' : this.#name(expected)}`, answer);
+    this.#learn(response);
+    this.#say(`init ${expected === null ? 'anew' : this.#name(expected)}`, response);
   }
 
   async #add(): Promise<void> {
     const identity = this.#identity();
     const partition = this.#random.int(3);
-    const codeOf = (answer: Answer) => answer.resultsByTopicV3AndBelow[0].resultsByPartition[0].partitionErrorCode;
-    const answer = await this.#ask(ADD_PARTITIONS, CLIENT_VERSIONS.add, codeOf, {
+    const codeOf = (response: Answer) => response.resultsByTopicV3AndBelow[0].resultsByPartition[0].partitionErrorCode;
+    const response = await this.#ask(ADD_PARTITIONS, CLIENT_VERSIONS.add, codeOf, {
       v3AndBelowTransactionalId: this.#id,
       v3AndBelowProducerId: identity.producerId,
       v3AndBelowProducerEpoch: identity.producerEpoch,
       v3AndBelowTopics: [{ name: 't', partitions: [partition] }],
     });
-    this.lines.push(`add t-${partition} by ${this.#name(identity)}: ${codeOf(answer)}`);
+    this.lines.push(`add t-${partition} by ${this.#name(identity)}: ${codeOf(response)}`);
   }
 
   async #verify(): Promise<void> {
     const identity = this.#identity();
     const partition = this.#random.int(3);
     const verifyOnly = this.#level < 2 || this.#random.int(2) === 0;
-    const codeOf = (answer: Answer) =>
-      answer.resultsByTransaction[0].topicResults[0].resultsByPartition[0].partitionErrorCode;
+    const codeOf = (response: Answer) =>
+      response.resultsByTransaction[0].topicResults[0].resultsByPartition[0].partitionErrorCode;
     const topics = [{ name: 't', partitions: [partition] }];
-    const answer = await this.#ask(ADD_PARTITIONS, BROKER_VERSION, codeOf, {
+    const response = await this.#ask(ADD_PARTITIONS, BROKER_VERSION, codeOf, {
       transactions: [{ transactionalId: this.#id, ...identity, verifyOnly, topics }],
     });
     const verb = verifyOnly ? 'verify' : 'add for a broker';
-    this.lines.push(`${verb} t-${partition} by ${this.#name(identity)}: ${codeOf(answer)}`);
+    this.lines.push(`${verb} t-${partition} by ${this.#name(identity)}: ${codeOf(response)}`);
   }
 
   async #offsets(): Promise<void> {
     const identity = this.#identity();
-    const answer = await this.#ask(ADD_OFFSETS, CLIENT_VERSIONS.offsets, ({ errorCode }) => errorCode, {
+    const response = await this.#ask(ADD_OFFSETS, CLIENT_VERSIONS.offsets, ({ errorCode }) => errorCode, {
       transactionalId: this.#id,
       ...identity,
       groupId: 'g',
     });
-    this.lines.push(`add offsets by ${this.#name(identity)}: ${answer.errorCode}`);
+    this.lines.push(`add offsets by ${this.#name(identity)}: ${response.errorCode}`);
   }
 
   async #end(): Promise<void> {
     const identity = this.#identity();
     const version = this.#level < 2 ? 4 : 4 + this.#random.int(2);
     const committed = this.#random.int(2) === 0;
-    const answer = await this.#ask(END_TXN, version, ({ errorCode }) => errorCode, {
+    const response = await this.#ask(END_TXN, version, ({ errorCode }) => errorCode, {
       transactionalId: this.#id,
       ...identity,
       committed,
     });
-    if (version >= 5) this.#learn(answer);
-    this.#say(`${committed ? 'commit' : 'abort'} v${version} by ${this.#name(identity)}`, answer);
+    if (version >= 5) this.#learn(response);
+    this.#say(`${committed ? 'commit' : 'abort'} v${version} by ${this.#name(identity)}`, response);
   }
 
   /** Describes the id once its markers are written. */
@@ -149,10 +149,10 @@ class Player {
     }
   }
 
-  async #ask(apiKey: number, version: number, codeOf: (answer: Answer) => number, body: object): Promise<Answer> {
+  async #ask(apiKey: number, version: number, codeOf: (response: Answer) => number, body: object): Promise<Answer> {
     for (;;) {
-      const answer = await this.#target.ask(apiKey, version, body);
-      if (codeOf(answer) !== CONCURRENT_TRANSACTIONS) return answer;
+      const response = await this.#target.ask(apiKey, version, body);
+      if (codeOf(response) !== CONCURRENT_TRANSACTIONS) return response;
       await this.#target.pause();
     }
   }
@@ -165,16 +165,16 @@ class Player {
   #identity(): Identity {
     const newest = this.#identities.at(-1) ?? { producerId: 4_000_000, producerEpoch: 0 };
     const kind = this.#random.int(8);
-    const former = this.#identities[this.#random.int(Math.max(1, this.#identities.length))] ?? newest;
-    if (kind === 0) return former;
+    const previous = this.#identities[this.#random.int(Math.max(1, this.#identities.length))] ?? newest;
+    if (kind === 0) return previous;
     if (kind === 1) return { ...newest, producerEpoch: newest.producerEpoch + 1 };
     if (kind === 2) return { ...newest, producerEpoch: Math.max(0, newest.producerEpoch - 1) };
     return newest;
   }
 
-  #say(what: string, answer: Answer): void {
-    const identity = answer.producerId >= 0 ? ` ${this.#name(answer)}` : '';
-    this.lines.push(`${what}: ${answer.errorCode}${identity}`);
+  #say(what: string, response: Answer): void {
+    const identity = response.producerId >= 0 ? ` ${this.#name(response)}` : '';
+    this.lines.push(`${what}: ${response.errorCode}${identity}`);
   }
 
   /** Names producer ids in order of appearance. */

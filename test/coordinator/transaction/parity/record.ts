@@ -55,8 +55,8 @@ async function prepare(transactionalId: string, epoch: number): Promise<void> {
   }
   const request = { transactionalId, transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 };
   for (let next = -1; next < epoch; ) {
-    const answer = await target.ask(22, 4, request);
-    if (answer.errorCode === 0) next = answer.producerEpoch;
+    const reply = await target.ask(22, 4, request);
+    if (reply.errorCode === 0) next = reply.producerEpoch;
     else await sleep(20);
   }
 }

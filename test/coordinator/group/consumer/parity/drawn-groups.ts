@@ -39,11 +39,11 @@ export function drawGroup(index: number): DrawnGroup {
   });
   const before = names.filter(() => random.int(4) > 0).map((name) => member(name, new Map()));
   const fewer = new Map([...partitions].map(([id, count]) => [id, 1 + random.int(count)]));
-  const former =
+  const previous =
     before.length === 0
       ? new Map<string, Assignment>()
       : assign({ assignor, isHomogeneous, partitions: fewer, members: before });
-  const members = names.map((name) => member(name, former.get(name) ?? new Map()));
+  const members = names.map((name) => member(name, previous.get(name) ?? new Map()));
   return { assignor, isHomogeneous, partitions, members };
 }
 
@@ -64,11 +64,11 @@ export function textOf({ assignor, isHomogeneous, partitions, members }: DrawnGr
 }
 
 /** The digest of a result that is stored. */
-export function digest(answer: string): string {
-  return createHash('sha1').update(answer).digest('hex').slice(0, 8);
+export function digest(response: string): string {
+  return createHash('sha1').update(response).digest('hex').slice(0, 8);
 }
 
-export function answerOf(group: DrawnGroup): string {
+export function responseOf(group: DrawnGroup): string {
   const targets = assign(group);
   const names = group.members.map(({ memberId }) => memberId).sort();
   return names

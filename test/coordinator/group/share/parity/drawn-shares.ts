@@ -39,11 +39,11 @@ export function drawGroup(index: number): DrawnGroup {
     assignment,
   });
   const before = names.filter(() => random.int(3) > 0).map((name) => member(name, new Map()));
-  const former = assign({ isHomogeneous, assignable: upTo(true), members: before });
+  const previous = assign({ isHomogeneous, assignable: upTo(true), members: before });
   // Sorted as Kafka's class receives them, because the order within a set can matter.
   const sorted = (assignment: Assignment) =>
     new Map(Array.from(assignment, ([id, numbers]) => [id, new Set([...numbers].sort((a, b) => a - b))]));
-  const members = names.map((name) => member(name, sorted(former.get(name) ?? new Map())));
+  const members = names.map((name) => member(name, sorted(previous.get(name) ?? new Map())));
   return { isHomogeneous, assignable: upTo(false), members };
 }
 
@@ -67,7 +67,7 @@ export function textOf({ isHomogeneous, assignable, members }: DrawnGroup): stri
   return [isHomogeneous, textsOf(assignable).join(';'), ...each].join(' ');
 }
 
-export function answerOf(group: DrawnGroup): string {
+export function responseOf(group: DrawnGroup): string {
   const targets = assign(group);
   const names = group.members.map(({ memberId }) => memberId).sort();
   const inOrder = (target: Assignment) =>

@@ -18,7 +18,7 @@ const { stdout, stderr } = spawnSync('java', ['-cp', `${process.argv[2]}/*`, pro
   encoding: 'utf8',
   maxBuffer: 2 ** 28,
 });
-const answers = stdout.trimEnd().split('\n');
-if (answers.length !== GROUP_COUNT) throw new Error(stderr);
-const digests = answers.map(digest).join('');
+const responses = stdout.trimEnd().split('\n');
+if (responses.length !== GROUP_COUNT) throw new Error(stderr);
+const digests = responses.map(digest).join('');
 writeFileSync(path.join(import.meta.dirname, 'assignor.txt'), digests.replaceAll(/.{120}/g, '$&\n'));

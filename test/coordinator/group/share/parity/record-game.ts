@@ -52,10 +52,15 @@ function recordsOf(groupId: string): string[] {
 const target: Target = {
   topics,
   heartbeat: async (request) => {
-    const answer = await connection.send(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, 1, request as never);
+    const response = await connection.send(
+      shareGroupHeartbeatRequest,
+      shareGroupHeartbeatResponse,
+      1,
+      request as never,
+    );
     // New partitions are initialized after the response.
     await sleep(150);
-    return answer;
+    return response;
   },
 };
 // The first share group creates `__share_group_state`, which takes longer.
@@ -63,9 +68,9 @@ await playShareGame(target, 0, `first ${process.pid}`);
 const lines = ids.map((id) => id.join(' '));
 for (let game = 0; game < GAME_COUNT; game++) {
   const groupId = `game ${game} ${process.pid}`;
-  const answers = await playShareGame(target, game, groupId);
+  const responses = await playShareGame(target, game, groupId);
   const records = recordsOf(groupId).map((record) => record.replaceAll(groupId, `game ${game}`));
-  lines.push(`== ${game}`, ...answers, ...records);
+  lines.push(`== ${game}`, ...responses, ...records);
 }
 connection.close();
 writeFileSync(path.join(import.meta.dirname, 'games.txt'), `${lines.join('\n')}\n`);

@@ -34,9 +34,9 @@ export function drawTasks(index: number): AssignorGroup {
   const before = all.filter(() => random.int(4) > 0);
   const fewer = subtopologies.map((one) => ({ ...one, taskCount: 1 + random.int(one.taskCount) }));
   if (before.length === 0) return { members: all, subtopologies, standbyReplicas };
-  const former = assignTasks({ members: before, subtopologies: fewer, standbyReplicas: random.int(3) }).tasks;
+  const previous = assignTasks({ members: before, subtopologies: fewer, standbyReplicas: random.int(3) }).tasks;
   const members = all.map((one): AssignorMember => {
-    const tasks = former.get(one.memberId);
+    const tasks = previous.get(one.memberId);
     const numbered = (assignment: ReadonlyMap<string, ReadonlySet<number>> | undefined): Numbers =>
       new Map(Array.from(assignment ?? [], ([id, numbers]) => [id, new Map([...numbers].map((n) => [n, 0]))]));
     const told = fewer.filter(() => random.int(4) === 0);
@@ -70,7 +70,7 @@ export function textOf({ members, subtopologies, standbyReplicas }: AssignorGrou
   return [standbyReplicas, topology.join(';'), ...each].join(' ');
 }
 
-export function answerOf(group: AssignorGroup): string {
+export function responseOf(group: AssignorGroup): string {
   const { tasks } = assignTasks(group);
   const names = group.members.map(({ memberId }) => memberId).sort();
   return names

@@ -19,7 +19,7 @@ interface TaskIds {
   readonly partitions: readonly number[];
 }
 
-export interface GameAnswer {
+export interface GameResponse {
   readonly errorCode: number;
   readonly memberEpoch: number;
   readonly status: readonly { readonly statusCode: number; readonly statusDetail: string }[] | null;
@@ -31,7 +31,7 @@ export interface GameAnswer {
 }
 
 export interface GameTarget {
-  heartbeat(request: object): Promise<GameAnswer>;
+  heartbeat(request: object): Promise<GameResponse>;
   /** The records written since the last call. */
   records(): Promise<readonly GroupRecord[]>;
 }
@@ -92,14 +92,14 @@ export async function playHeartbeats(
       ...{ groupId, memberId, memberEpoch: player.epoch, instanceId: player.instanceId },
       ...{ endpointInformationEpoch: player.endpoints, ...news },
     };
-    const answer = await heartbeat(request);
-    lines.push(`${memberId} ${player.epoch} ${nameOf(news)}: ${textOfAnswer(answer)}`);
+    const response = await heartbeat(request);
+    lines.push(`${memberId} ${player.epoch} ${nameOf(news)}: ${textOfResponse(response)}`);
     for (const record of await records()) lines.push(`  ${textOfRecord(record)}`);
-    const { errorCode, memberEpoch, activeTasks, standbyTasks, warmupTasks } = answer;
+    const { errorCode, memberEpoch, activeTasks, standbyTasks, warmupTasks } = response;
     if (activeTasks !== null && standbyTasks !== null && warmupTasks !== null)
       player.owned = { activeTasks, standbyTasks, warmupTasks };
     if (errorCode === 0)
-      Object.assign(player, { epoch: Math.max(memberEpoch, 0), endpoints: answer.endpointInformationEpoch });
+      Object.assign(player, { epoch: Math.max(memberEpoch, 0), endpoints: response.endpointInformationEpoch });
     if (errorCode === 0 && memberEpoch < 0) player.life++;
     // Kafka rejects a static member that rejoins with its own id, while kts accepts it.
     if (FATAL.includes(errorCode) && player.instanceId !== null) player.life++;
@@ -137,14 +137,14 @@ const textOfTasks = (tasks: readonly TaskIds[] | null): string =>
     .sort()
     .join(' ');
 
-function textOfAnswer(answer: GameAnswer): string {
-  const { errorCode, memberEpoch, activeTasks, standbyTasks, warmupTasks } = answer;
+function textOfResponse(response: GameResponse): string {
+  const { errorCode, memberEpoch, activeTasks, standbyTasks, warmupTasks } = response;
   const tasks = activeTasks && `[${[activeTasks, standbyTasks, warmupTasks].map(textOfTasks).join('|')}]`;
-  const status = (answer.status ?? [])
+  const status = (response.status ?? [])
     .map(({ statusCode, statusDetail }) => `${statusCode} ${statusDetail}`)
     .join('; ');
-  const ports = answer.partitionsByUserEndpoint?.map(({ userEndpoint }) => userEndpoint.port).sort();
-  return `${errorCode} ${memberEpoch} ${tasks ?? '-'} ${answer.endpointInformationEpoch} ${ports ?? '-'} ${status}`.trimEnd();
+  const ports = response.partitionsByUserEndpoint?.map(({ userEndpoint }) => userEndpoint.port).sort();
+  return `${errorCode} ${memberEpoch} ${tasks ?? '-'} ${response.endpointInformationEpoch} ${ports ?? '-'} ${status}`.trimEnd();
 }
 
 /** Omits timestamps and client addresses. */

@@ -49,12 +49,12 @@ class NewRecords {
     const found: GroupRecord[] = [];
     for (;;) {
       const partition = { partition: this.#partition, fetchOffset: this.#offset, partitionMaxBytes: 2 ** 24 };
-      const answer = await connection.send(fetchRequest, fetchResponse, 13, {
+      const response = await connection.send(fetchRequest, fetchResponse, 13, {
         ...{ maxWaitMs: 0, minBytes: 0, isolationLevel: 0, sessionId: 0, sessionEpoch: -1 },
         topics: [{ topicId: this.#topicId, partitions: [partition] }],
         forgottenTopicsData: [],
       } as never);
-      const records = Buffer.from((answer.responses[0]?.partitions[0]?.records as Uint8Array | null) ?? []);
+      const records = Buffer.from((response.responses[0]?.partitions[0]?.records as Uint8Array | null) ?? []);
       if (records.length === 0) return found;
       forEachBatch(records, (bytes, at) => {
         this.#offset = nextOffsetAt(bytes, at);
