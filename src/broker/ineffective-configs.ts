@@ -48,7 +48,7 @@ export class IneffectiveConfigs {
     for (const [same, [first, ...others]] of found) {
       const resources = others.length === 0 ? first : `${first} and ${others.length} more`;
       const keys = same.slice(same.indexOf(' ') + 1);
-      const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts yet';
+      const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts';
       this.#logger.warn(`Configs altered for ${resources} have no effect ${why}: ${keys}`);
     }
     if ([...configs.keys()].some((key) => this.#appliesToThisNode(configResourceOf(key))))

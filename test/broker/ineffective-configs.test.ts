@@ -19,7 +19,7 @@ function logged(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const image = { ...EMPTY_IMAGE, configs: EMPTY_IMAGE.configs.with(now) };
   const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(file)]));
   new IneffectiveConfigs(config, logger).onMetadataUpdate({ configs: delta }, image);
-  return logger.lines.map((line) => line.replace(' have no effect in kts yet', ''));
+  return logger.lines.map((line) => line.replace(' have no effect in kts', ''));
 }
 
 function given(changes: Readonly<Record<string, string | null>>): Map<string, string> {

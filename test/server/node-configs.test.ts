@@ -54,7 +54,7 @@ describe('a dynamic config', () => {
     const node = await home.start();
     const connection = await node.connect();
     expect(await alter(connection, 'num.io.threads', '9')).toMatchObject({ errorCode: 0 });
-    const logged = /WARN Configs altered for broker 1 have no effect in kts yet: num\.io\.threads/;
+    const logged = /WARN Configs altered for broker 1 have no effect in kts: num\.io\.threads/;
     await vi.waitFor(() => expect(node.lines.some((line) => logged.test(line))).toBe(true), 30_000);
     expect(await alter(connection, 'listeners', 'PLAINTEXT://:1')).toMatchObject({
       errorCode: 42,

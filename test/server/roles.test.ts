@@ -42,11 +42,10 @@ async function loadedBy(cluster: TestCluster, id: number, line: string): Promise
   return { modules: paths.filter((one) => one.startsWith(source)).map((one) => one.slice(source.length)), log };
 }
 
-const BROKER_CODE =
-  /^(?:broker|coordinator)\/|^server\/(?:broker-(?!liveness)|assignments-manager|alter-partition-manager)/;
-const CONTROLLER_CODE = /^controller\/|^server\/(?:controller-node|broker-liveness|raft-rows)/;
+const BROKER_CODE = /^(?:broker|coordinator)\/|^server\/broker\//;
+const CONTROLLER_CODE = /^controller\/|^server\/controller\/|\/raft-rows\.ts$/;
 /** A KRaft node loads only the entry point of the ZooKeeper compatibility code. */
-const ZOOKEEPER_CODE = /^zookeeper\/(?!era\.ts$)/;
+const ZOOKEEPER_CODE = /^zookeeper\/(?!detect\.ts$)/;
 
 it('a controller loads no broker code and opens no broker listener', async () => {
   const cluster = await TestCluster.of({ 1: ['broker'], 100: ['controller'] });
@@ -65,7 +64,7 @@ it('a broker loads no controller code', async () => {
   clusters.push(cluster);
   await cluster.member(100).start();
   const { modules } = await loadedBy(cluster, 1, 'Kafka Server started');
-  expect(modules).toContain('broker/replica-manager.ts');
+  expect(modules).toContain('broker/partition/replica-manager.ts');
   expect(modules.filter((name) => CONTROLLER_CODE.test(name))).toEqual([]);
   expect(modules.filter((name) => ZOOKEEPER_CODE.test(name))).toEqual([]);
 });

@@ -278,7 +278,7 @@ describe('a certificate set as a dynamic config', () => {
     await controller.start(storeOf('node'));
     await client.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 1 }]);
     expect(linesWith(controller, 'CERT_HAS_EXPIRED')).toEqual([]);
-    expect(linesWith(cluster.member(2), 'has no effect')).toEqual([expect.stringContaining(STORE_KEY)]);
+    expect(linesWith(cluster.member(2), 'have no effect')).toEqual([expect.stringContaining(STORE_KEY)]);
   });
 
   it('is rejected from a controller with another host name, with one log line', async () => {
