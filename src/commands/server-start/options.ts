@@ -24,6 +24,6 @@ export const serverStartTable = tool({
     { what: 'run a local broker', line: 'kts server-start' },
     { what: 'run it on another port', line: 'kts server-start --port 9192' },
     { what: 'run a node from a properties file', line: 'kts server-start config/server.properties' },
-    { what: 'in the background', line: 'kts server-start -daemon config/server.properties' },
+    { what: 'run it in the background', line: 'kts server-start -daemon config/server.properties' },
   ],
 });
