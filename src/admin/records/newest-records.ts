@@ -122,6 +122,13 @@ class NewestRecords {
   async visit(visit: RecordVisitor): Promise<void> {
     const order = await this.#select();
     const { progress } = this.#options;
+    const [first] = order;
+    if (first !== undefined && this.#indexedBytes > this.#limitBytes && order.every((tail) => tail === first)) {
+      // Records of a single partition arrive in order, so they need not be held.
+      const { offsets } = first.index;
+      const range = { tail: first, start: offsets[first.next] as number, end: (offsets.at(-1) as number) + 1 };
+      return this.#read([range], (record) => visit(record, first.partition, first.topic));
+    }
     for (let at = 0; at < order.length && !progress.stopped; ) {
       const end = this.#indexedBytes > this.#limitBytes ? await this.#loadWindow(order, at) : order.length;
       for (; at < end && !progress.stopped; at++) {

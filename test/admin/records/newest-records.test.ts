@@ -54,3 +54,17 @@ it.each([
     expect(largestWindow).toBeLessThanOrEqual(MIN_HELD_BYTES);
   },
 );
+
+it('streams a single partition that exceeds the memory limit', async () => {
+  const value = Buffer.alloc(MIN_HELD_BYTES / 2);
+  const read = async ({ starts }: PlannedRange, visit: RecordVisitor) => {
+    for (let offset = starts[0]?.offset ?? 0; offset < 9; offset++) {
+      visit({ offset, timestamp: 0, isLogAppendTime: false, headers: [], key: null, value }, 0, 'a');
+    }
+  };
+  const logs = { first: new Map(), end: new Map([[partitionKey('a', 0), 9]]) };
+  const options = { partitions: [{ topic: 'a', partition: 0 }], logs, count: 4, read, progress: { stopped: false } };
+  const visited: number[] = [];
+  await visitNewestRecords(options, (record) => record.value === value && visited.push(record.offset));
+  expect(visited).toEqual([5, 6, 7, 8]);
+});
