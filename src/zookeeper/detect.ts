@@ -31,8 +31,9 @@ export async function withController(
   container: ContainerConfig,
   env: Readonly<Record<string, string | undefined>>,
   files: Pick<Runtime['files'], 'readFileSync'>,
+  overrides: Properties = new Map(),
 ): Promise<ContainerConfig> {
   const { properties } = container;
   if (!properties.has('zookeeper.connect') || properties.has('process.roles')) return container;
-  return (await import('./config/container.ts')).withControllerInside(container, env, files);
+  return (await import('./config/container.ts')).withControllerInside(container, env, files, overrides);
 }

@@ -4,6 +4,7 @@
  */
 import type { Address } from '../network/address.ts';
 import { describeController, EndpointType } from '../network/client/describe-controller.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { Operation } from '../security/authorizer/acl.ts';
 
@@ -48,6 +49,15 @@ async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView 
     brokers: known.filter(({ isFenced }) => !isFenced).map(({ brokerId: id, host, port }) => ({ id, host, port })),
     registered: known.map(({ brokerId }) => brokerId),
   };
+}
+
+/** Whether a controller at one of the addresses has an authorizer that denies clients without credentials. */
+export async function deniesAnonymous(servers: readonly Address[], runtime: Runtime): Promise<boolean> {
+  for (const address of servers) {
+    const responses = await describeController(address, [EndpointType.controllers], runtime).catch(() => null);
+    if (responses?.[0]?.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return true;
+  }
+  return false;
 }
 
 /** Whether a client without TLS and without credentials may administer the cluster through one of these brokers. */

@@ -16,7 +16,7 @@ import {
 } from '../console/parser/legacy-options.ts';
 import { redactArguments } from '../console/redact-secrets.ts';
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
-import { allowsAnonymousAdmin, type EnsembleView, ensembleView } from './ensemble-view.ts';
+import { allowsAnonymousAdmin, deniesAnonymous, type EnsembleView, ensembleView } from './ensemble-view.ts';
 import type { TopicConfigs } from './topic-configs.ts';
 
 /** The kafka-acls options that were removed with ZooKeeper, and the property that held its address. */
@@ -65,13 +65,14 @@ export async function translateZookeeperOption(
     hints.push('--zookeeper is ignored because the brokers are given');
   } else {
     const { servers } = parseZookeeperConnect(zookeeper);
-    const view = await ensembleView([...servers, ...containerController(servers, context.env)], context.runtime);
+    const addresses = [...servers, ...containerController(servers, context.env)];
+    const view = await ensembleView(addresses, context.runtime);
     if (view === null && context.mode === 'strict') return undefined;
     if (view === null) {
-      throw usageError(
-        `kts does not use ZooKeeper, and no controller responds at ${zookeeper}; connect to a broker instead`,
-        withoutZookeeper(`kts ${table.name}`, argv),
-      );
+      const message = (await deniesAnonymous(addresses, context.runtime))
+        ? `the authorizer of the controller at ${zookeeper} denies anonymous access; connect to a broker with credentials (--command-config)`
+        : `kts does not use ZooKeeper, and no controller responds at ${zookeeper}; connect to a broker instead`;
+      throw usageError(message, withoutZookeeper(`kts ${table.name}`, argv));
     }
     if (DIRECT_TOOLS.has(table.name) && (await needsController(table, args, view, context))) {
       // With --bootstrap-server, a request about one broker's configs would be routed to that broker.

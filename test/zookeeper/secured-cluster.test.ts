@@ -144,6 +144,13 @@ it('rejects ACLs from the clients of a broker that would not enforce them', asyn
   expect(stdout + stderr).toMatch(/authorizer/i);
 });
 
+it("reports that a standalone node's authorizer denies --zookeeper", async () => {
+  const own = `127.0.0.1:${await freePort()}`;
+  const more = { 'zookeeper.connect': own, 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' };
+  await start(await prepareSecuredBroker(3, more));
+  expect((await run(`topics --zookeeper ${own} --list`)).stderr).toContain('denies anonymous access');
+});
+
 it.each(['sessionRequireClientSASLAuth=true', 'secureClientPort=2281', 'quorum.auth.serverRequireSasl=true'])(
   'does not start a controller with %s',
   (line) => {

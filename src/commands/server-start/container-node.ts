@@ -38,7 +38,9 @@ export class ContainerNode {
     const file = context.env['KTS_CONTAINER'] ? mountedConfig(files) : undefined;
     const env = hasCommands(context.env) ? await withCommandOutput(context.env) : context.env;
     const config = containerConfig(env, { file, files, port: commandLine.port });
-    return config && new ContainerNode(context, await withController(config, env, files), commandLine);
+    return (
+      config && new ContainerNode(context, await withController(config, env, files, commandLine.overrides), commandLine)
+    );
   }
 
   /** Returns undefined outside the image. */

@@ -18,6 +18,7 @@ export async function withControllerInside(
   container: ContainerConfig,
   env: Environment,
   files: Pick<Files, 'readFileSync'>,
+  overrides: Properties,
 ): Promise<ContainerConfig> {
   const properties = new Map(container.properties);
   const { servers } = parseZookeeperConnect(properties.get(CONNECT) ?? '');
@@ -26,7 +27,7 @@ export async function withControllerInside(
   const variable = BITNAMI_VARIABLE in env ? BITNAMI_VARIABLE : 'KAFKA_ZOOKEEPER_CONNECT';
   const note = `${variable}=${joinAddresses(servers)}: kts does not use ZooKeeper; the controller runs in this node`;
   // The extra listener has no authentication, so a secured node must not expose it to other hosts.
-  const host = isSecured(properties, env) ? { host: '127.0.0.1' } : {};
+  const host = isSecured(new Map([...properties, ...overrides]), env) ? { host: '127.0.0.1' } : {};
   return {
     ...container,
     properties,

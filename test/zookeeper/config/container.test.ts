@@ -8,10 +8,10 @@ import { withController } from '../../../src/zookeeper/detect.ts';
 
 const DEFAULTS = embeddedProperties('/data', { port: 9092, controllerPort: 9093, ipv6: true });
 
-async function node(env: Record<string, string>) {
+async function node(env: Record<string, string>, overrides: Record<string, string> = {}) {
   const given = containerConfig(env, nodeRuntime);
   if (given === undefined) return expect.unreachable();
-  const container = await withController(given, env, nodeRuntime.files);
+  const container = await withController(given, env, nodeRuntime.files, new Map(Object.entries(overrides)));
   return { container, config: BrokerConfig.from(overDefaults(container, DEFAULTS)) };
 }
 
@@ -52,6 +52,14 @@ describe('container environments that name a ZooKeeper', () => {
     });
     expect([config.nodeId, config.isController]).toEqual([3, true]);
     expect(container.notes[0]).toContain('KAFKA_CFG_ZOOKEEPER_CONNECT=zookeeper:2181');
+  });
+
+  it('keep the unauthenticated listener on loopback if --override secures the node', async () => {
+    const env = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181', KAFKA_LISTENERS: 'CLIENT://:9092' };
+    const map = (protocol: string) => ({ 'listener.security.protocol.map': `CLIENT:${protocol}` });
+    const given = { ...env, KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CLIENT:PLAINTEXT' };
+    expect((await node(given, map('PLAINTEXT'))).container.extraListener?.host).toBeUndefined();
+    expect((await node(given, map('SASL_SSL'))).container.extraListener?.host).toBe('127.0.0.1');
   });
 
   it('supports a secured inter-broker protocol, and keeps the unauthenticated listener on loopback', async () => {
