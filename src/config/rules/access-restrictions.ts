@@ -15,7 +15,7 @@ import type { Properties } from '../config-values.ts';
 import { isIneffectiveDynamicConfig } from '../keys/ineffective-keys.ts';
 import { IGNORE_DYNAMIC_ACCESS_CONFIGS } from '../keys/kts-keys.ts';
 import { ListenerValues } from '../listener-values.ts';
-import type { Endpoint } from '../listeners.ts';
+import { ENSEMBLE_LISTENER, type Endpoint } from '../listeners.ts';
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
@@ -94,6 +94,13 @@ interface JavaRestriction {
 
 const onTls = (config: BrokerConfig): boolean => isInScope('tls', '', config);
 
+/** These switches configure a ZooKeeper server, so they concern only a controller that replaces one. */
+const ZOOKEEPER_SWITCH: JavaRestriction = {
+  applies: (config, value) =>
+    value.toLowerCase() === 'true' && !config.isBroker && config.controllerListenerNames.includes(ENSEMBLE_LISTENER),
+  hint: 'remove it and protect the port with a firewall, or use a KRaft configuration with a secured controller listener',
+};
+
 /** Java system properties that restrict access in a JVM and have no counterpart in Node.js. */
 const JAVA_RESTRICTIONS: Readonly<Record<string, JavaRestriction>> = {
   'java.security.manager': {
@@ -116,6 +123,9 @@ const JAVA_RESTRICTIONS: Readonly<Record<string, JavaRestriction>> = {
     applies: (config, value) => value.toLowerCase() === 'true' && onClientCertificates(config),
     hint: 'kts does not check certificate revocation; remove it and deny revoked clients with ACLs, or run this node with Apache Kafka',
   },
+  'zookeeper.sessionRequireClientSASLAuth': ZOOKEEPER_SWITCH,
+  'zookeeper.enforce.auth.enabled': ZOOKEEPER_SWITCH,
+  'zookeeper.sslQuorum': ZOOKEEPER_SWITCH,
 };
 
 function onClientCertificates(config: BrokerConfig): boolean {

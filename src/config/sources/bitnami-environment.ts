@@ -4,8 +4,8 @@
  * the listeners are configured in Bitnami's way, so that a leftover variable never adds an account.
  */
 import { ConfigError } from '../config-error.ts';
-import type { SecurityProtocol } from '../listeners.ts';
-import { splitList } from '../listeners.ts';
+import type { Properties } from '../config-values.ts';
+import { type SecurityProtocol, splitList } from '../listeners.ts';
 import { type Environment, listenerProtocols } from './environment.ts';
 import { readSecretFile, type SecretFiles } from './image-secrets.ts';
 
@@ -48,10 +48,20 @@ export function isBitnamiVariable(name: string): boolean {
   return TLS_VARIABLE.test(name) || SASL_VARIABLE.test(name) || OTHER_VARIABLE.test(name);
 }
 
-/** Whether the environment configures its listeners with Bitnami's prefix. */
+const LISTENER_KEYS = ['listeners', 'advertised.listeners', 'listener.security.protocol.map'];
+
+const variableOf = (prefix: string, key: string): string => prefix + key.replaceAll('.', '_').toUpperCase();
+
+/** Whether any listener setting has Bitnami's prefix. */
 export function hasBitnamiListeners(env: Environment): boolean {
-  const keys = ['LISTENERS', 'ADVERTISED_LISTENERS', 'LISTENER_SECURITY_PROTOCOL_MAP'];
-  return keys.some((key) => env[BITNAMI_PREFIX + key]);
+  return LISTENER_KEYS.some((key) => env[variableOf(BITNAMI_PREFIX, key)]);
+}
+
+/** Whether most listener settings have Bitnami's prefix. One leftover must not add an account with a public password. */
+function usesDefaultAccounts(env: Environment, file: Properties | undefined): boolean {
+  const prefixed = LISTENER_KEYS.filter((key) => env[variableOf(BITNAMI_PREFIX, key)]);
+  const others = LISTENER_KEYS.filter((key) => env[variableOf('KAFKA_', key)] || file?.has(key));
+  return prefixed.length > others.length;
 }
 
 /** Replaces each `NAME_FILE` variable with `NAME`, set to the content of the file, and resolves aliases. */
@@ -77,6 +87,7 @@ interface Sources {
   /** The properties from all other sources. */
   readonly given: ReadonlyMap<string, string>;
   readonly protocols: ReadonlyMap<string, SecurityProtocol>;
+  /** Whether accounts that the variables omit get Bitnami's default name and password. */
   readonly usesDefaults: boolean;
 }
 
@@ -87,11 +98,11 @@ function hasAccountVariables(env: Environment): boolean {
 
 /** Derives the settings that Bitnami's start script adds to the `given` properties. `hasJaasOption` is true if a JVM option names a JAAS file. */
 export function bitnamiSettings(
-  sources: Pick<Sources, 'env' | 'files' | 'given'>,
+  sources: Pick<Sources, 'env' | 'files' | 'given'> & { readonly mountedFile: Properties | undefined },
   hasJaasOption: boolean,
 ): BitnamiSettings {
   const { env, given } = sources;
-  const usesDefaults = hasBitnamiListeners(env);
+  const usesDefaults = usesDefaultAccounts(env, sources.mountedFile);
   const protocols = listenerProtocols(given);
   const all = { ...sources, protocols, usesDefaults };
   const properties = new Map<string, string>();
@@ -107,7 +118,7 @@ export function bitnamiSettings(
     });
   }
   const namesInterBroker = given.has('inter.broker.listener.name') || given.has('security.inter.broker.protocol');
-  if (usesDefaults && !namesInterBroker && protocols.has('INTERNAL') && !protocols.has('PLAINTEXT')) {
+  if (hasBitnamiListeners(env) && !namesInterBroker && protocols.has('INTERNAL') && !protocols.has('PLAINTEXT')) {
     properties.set('inter.broker.listener.name', 'INTERNAL');
   }
   if (has('SSL')) addTls(all, properties);
@@ -117,10 +128,15 @@ export function bitnamiSettings(
     return { properties, scramUsers: [], jaasFile: undefined, notes };
   }
   const jaasFile = findFile(all, 'kafka_jaas.conf');
-  // Accounts in variables take precedence over the JAAS file of a JVM option, but the default account never does.
-  const usesJaasFile = jaasFile !== undefined || (hasJaasOption && !hasAccountVariables(env));
-  if (jaasFile !== undefined && hasAccountVariables(env)) {
-    notes.push(`PLAIN users come from ${jaasFile}; the user variables create only SCRAM credentials`);
+  const hasAccounts = hasAccountVariables(env);
+  // Only in Bitnami's image do the accounts in variables take precedence over the JAAS file of a JVM option.
+  const usesJaasFile = jaasFile !== undefined || (hasJaasOption && !(usesDefaults && hasAccounts));
+  if (usesJaasFile && hasAccounts) {
+    notes.push(
+      `PLAIN users come from ${jaasFile ?? 'the JAAS file'}; the user variables create only SCRAM credentials`,
+    );
+  } else if (hasJaasOption && hasAccounts) {
+    notes.push('PLAIN and SCRAM users come from the user variables, not from the JAAS file');
   }
   const scramUsers = addSasl(all, usesJaasFile, properties, notes);
   return { properties, scramUsers, jaasFile, notes };
@@ -138,7 +154,7 @@ function findFile({ env, files }: Sources, name: string): string | undefined {
 }
 
 function addTls(sources: Sources, properties: Map<string, string>): void {
-  const { env, files, given, protocols, usesDefaults } = sources;
+  const { env, files, given, protocols } = sources;
   const type = (env['KAFKA_TLS_TYPE'] || 'JKS').toUpperCase();
   const isPem = type === 'PEM';
   const password = env['KAFKA_CERTIFICATE_PASSWORD'] || undefined;
@@ -169,7 +185,7 @@ function addTls(sources: Sources, properties: Map<string, string>): void {
     if (!isPemStore && hasKey(`${store}.location`)) set(`${store}.password`, password);
   }
   const hasTrustStore = hasKey('ssl.truststore.location') || hasKey('ssl.truststore.certificates');
-  const isRequiredByDefault = usesDefaults && hasTrustStore && [...protocols.values()].includes('SSL');
+  const isRequiredByDefault = hasBitnamiListeners(env) && hasTrustStore && [...protocols.values()].includes('SSL');
   set('ssl.client.auth', env['KAFKA_TLS_CLIENT_AUTH'] || (isRequiredByDefault ? 'required' : undefined));
   for (const [variable, value] of Object.entries(env)) {
     const listener = /^KAFKA_TLS_(\w+)_CLIENT_AUTH$/.exec(variable)?.[1];

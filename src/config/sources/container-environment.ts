@@ -99,7 +99,7 @@ export function containerConfig(variables: Environment, sources: ContainerSource
 
   const systemProperties = new Map(nodeSystemProperties(env));
   const hasJaasOption = systemProperties.has(JAAS_FILE_PROPERTY);
-  const bitnami = bitnamiSettings({ env, files, given: properties }, hasJaasOption);
+  const bitnami = bitnamiSettings({ env, files, given: properties, mountedFile: file?.properties }, hasJaasOption);
   for (const [key, value] of bitnami.properties) {
     // An explicit client authentication variable overrides the mounted file, like any other variable.
     const isExplicit = key === 'ssl.client.auth' ? Boolean(env['KAFKA_TLS_CLIENT_AUTH']) : key.endsWith('.client.auth');
@@ -115,6 +115,9 @@ export function containerConfig(variables: Environment, sources: ContainerSource
   if (file !== undefined) notes.push(`using ${file.path}; environment variables override its properties`);
   const bitnamiClusterId = env['KAFKA_KRAFT_CLUSTER_ID'] || (dialect === 'bitnami' && env['KAFKA_CLUSTER_ID']);
   const clusterId = env['CLUSTER_ID'] || bitnamiClusterId || undefined;
+  if (env['KAFKA_CLUSTER_ID'] && env['KAFKA_CLUSTER_ID'] !== clusterId) {
+    notes.push('ignoring KAFKA_CLUSTER_ID: set CLUSTER_ID instead');
+  }
   return { dialect, properties, systemProperties, clusterId, scramUsers: bitnami.scramUsers, topics, notes };
 }
 

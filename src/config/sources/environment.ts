@@ -3,6 +3,7 @@
  * and `___` is `-`. The environment is used only when no properties file is given.
  */
 import type { Properties } from '../config-values.ts';
+import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { isSecurityProtocol, type SecurityProtocol, splitList } from '../listeners.ts';
 import { unescapeValue } from './properties.ts';
 
@@ -66,6 +67,13 @@ export function listenerProtocols(properties: Properties): Map<string, SecurityP
   );
 }
 
+const MECHANISM_PREFIX = /^(?:plain|gssapi|oauthbearer|scram[._-]sha[._-]\d+)\./;
+
+/** Whether the text can follow `listener.name.NAME.`. A listener reads its JAAS config only with a mechanism. */
+function isListenerKey(text: string): boolean {
+  return text !== 'sasl.jaas.config' && BROKER_KEYS.has(text.replace(MECHANISM_PREFIX, ''));
+}
+
 /**
  * Restores the `_` and `-` in listener and mechanism names that a variable spells with a single underscore:
  * `listener.name.sasl.ssl.scram.sha.512.x` becomes `listener.name.sasl_ssl.scram-sha-512.x`. Otherwise the key would
@@ -79,7 +87,9 @@ export function restoreListenerNames(properties: Map<string, string>): void {
     .map((name) => `${prefix}${name.toLowerCase()}.`)
     .sort((a, b) => b.length - a.length);
   for (const [key, value] of [...properties]) {
-    const start = names.find((name) => dotted(key).startsWith(dotted(name)));
+    const candidates = names.filter((name) => dotted(key).startsWith(dotted(name)));
+    // `external.ssl.client.auth` belongs to EXTERNAL, even if there is a listener EXTERNAL_SSL.
+    const start = candidates.find((name) => isListenerKey(key.slice(name.length))) ?? candidates[0];
     if (start === undefined) continue;
     const restored = start + key.slice(start.length).replace(/^scram[._]sha[._](\d+)\./, 'scram-sha-$1.');
     if (restored === key) continue;

@@ -6,21 +6,26 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The variables that end up on the command line of Kafka's JVM, in order. A later option overrides an earlier one. */
 const VARIABLES = [
   'JAVA_TOOL_OPTIONS',
+  'JDK_JAVA_OPTIONS',
   'KAFKA_HEAP_OPTS',
   'KAFKA_JVM_PERFORMANCE_OPTS',
   'KAFKA_JMX_OPTS',
   'KAFKA_LOG4J_OPTS',
   'KAFKA_OPTS',
   'EXTRA_ARGS',
+  '_JAVA_OPTIONS',
 ] as const;
+
+/** The variables of zkServer.sh. Only their `zookeeper.*` properties are read, because a broker does not use them. */
+const ZOOKEEPER_VARIABLES = ['SERVER_JVMFLAGS', 'JVMFLAGS'] as const;
 
 export const JAAS_FILE_PROPERTY = 'java.security.auth.login.config';
 
 const SUPPORTED =
-  /^-D(?:java\.security\.auth\.login\.config|org\.apache\.kafka\.sasl\.oauthbearer\.allowed\.(?:urls|files)|https?\.proxy(?:Host|Port)|http\.nonProxyHosts|javax\.net\.ssl\.trustStore(?:Password|Type)?)$/;
+  /^-D(?:java\.security\.auth\.login\.config|org\.apache\.kafka\.sasl\.oauthbearer\.allowed\.urls|https?\.proxy(?:Host|Port)|http\.nonProxyHosts|javax\.net\.ssl\.trustStore(?:Password|Type)?)$/;
 
-/** JAVA_TOOL_OPTIONS is often meant for other programs, and KAFKA_JMX_OPTS gets one warning as a whole. */
-const AGENTS_ONLY: readonly string[] = ['JAVA_TOOL_OPTIONS', 'KAFKA_JMX_OPTS'];
+/** The JVM's own variables are often meant for other programs, and KAFKA_JMX_OPTS gets one warning as a whole. */
+const AGENTS_ONLY: readonly string[] = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS', 'KAFKA_JMX_OPTS'];
 
 const METRICS = `set ${METRICS_PORT} (and ${METRICS_HOST}) to serve Prometheus metrics`;
 
@@ -37,6 +42,7 @@ const EQUIVALENTS: readonly (readonly [RegExp, string])[] = [
   [/^-Djava\.net\.preferIPv4/, 'name an IPv4 address in listeners'],
   [/^-Duser\.timezone$/, 'set the TZ environment variable'],
   [/^-D(?:java|sun)\.security\.krb5/, 'kts does not support Kerberos'],
+  [/\.oauthbearer\.allowed\.files$/, 'a node reads only the OAuth files that its static configuration names'],
   [/^-Dzookeeper\./, 'kts does not use ZooKeeper'],
 ];
 
@@ -62,7 +68,10 @@ export function systemProperties(options: string | undefined): ReadonlyMap<strin
 
 /** The system properties of a node, from all the variables that Kafka's scripts read. */
 export function nodeSystemProperties(env: Environment): ReadonlyMap<string, string> {
-  return systemProperties(javaOptions(env).join(' '));
+  const zookeeperOptions = ZOOKEEPER_VARIABLES.flatMap((name) => split(env[name])).filter((option) =>
+    option.startsWith('-Dzookeeper.'),
+  );
+  return systemProperties([...zookeeperOptions, ...javaOptions(env)].join(' '));
 }
 
 /**

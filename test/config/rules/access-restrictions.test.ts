@@ -203,6 +203,14 @@ describe.each(Object.entries(SOURCES))('JVM options next to %s', (_, run) => {
   });
 });
 
+it.each(['KAFKA_OPTS', 'SERVER_JVMFLAGS'])('does not replace a ZooKeeper whose %s requires SASL', async (name) => {
+  const dataDir = mkdtempSync(join(ROOT, 'zoo-'));
+  const path = file({ dataDir, clientPortAddress: '127.0.0.1', clientPort: String(await freePort()) });
+  const env = { [name]: '-Dzookeeper.sessionRequireClientSASLAuth=true' };
+  const { stdout, stderr } = await runTool(['zookeeper-server-start', path], { env });
+  expect(stdout + stderr).toContain('-Dzookeeper.sessionRequireClientSASLAuth restricts access');
+});
+
 describe('dynamic configs', () => {
   const configWith = async (extra: Settings = {}) =>
     BrokerConfig.from(new Map(Object.entries(await withController({ ...(await brokerSettings()), ...extra }))));

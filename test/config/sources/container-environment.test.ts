@@ -150,6 +150,40 @@ describe('mixed dialects', () => {
     expect(container.scramUsers).toEqual([]);
   });
 
+  it.each(['LISTENERS', 'LISTENER_SECURITY_PROTOCOL_MAP'] as const)(
+    "adds no default account when Bitnami's copy of %s is left over",
+    (name) => {
+      const { container } = node({ ...APACHE, [`KAFKA_CFG_${name}`]: APACHE[`KAFKA_${name}`] });
+      expect(container.properties).toEqual(node(APACHE).container.properties);
+      expect(container.scramUsers).toEqual([]);
+    },
+  );
+
+  it('keeps the users of a JAAS file when a user variable is left over', () => {
+    const env = { ...APACHE, KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas.conf' };
+    const { container } = node({ ...env, KAFKA_INTER_BROKER_USER: 'admin' });
+    expect(container.properties).toEqual(node(env).container.properties);
+    expect(container.notes).toEqual([expect.stringContaining('PLAIN users come from the JAAS file')]);
+  });
+
+  it('reports KAFKA_CLUSTER_ID where it has no effect', () => {
+    expect(node({ ...APACHE, KAFKA_CLUSTER_ID: 'x' }).container.notes).toEqual([expect.stringContaining('CLUSTER_ID')]);
+  });
+
+  it.each([
+    ['EXTERNAL_SSL_CLIENT_AUTH', 'external.ssl.client.auth'],
+    ['EXTERNAL_SSL_SSL_CLIENT_AUTH', 'external_ssl.ssl.client.auth'],
+    ['EXTERNAL_PLAIN_SASL_JAAS_CONFIG', 'external.plain.sasl.jaas.config'],
+    ['EXTERNAL_PLAIN_PLAIN_SASL_JAAS_CONFIG', 'external_plain.plain.sasl.jaas.config'],
+  ])('assigns %s to the right listener if one name is a prefix of another', (name, key) => {
+    const env = {
+      KAFKA_LISTENERS: 'EXTERNAL://:1,EXTERNAL_SSL://:2,EXTERNAL_PLAIN://:3',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'EXTERNAL:SASL_SSL,EXTERNAL_SSL:SSL,EXTERNAL_PLAIN:SASL_SSL',
+      [`KAFKA_LISTENER_NAME_${name}`]: 'required',
+    };
+    expect(propertiesOf(env)).toHaveProperty([`listener.name.${key}`]);
+  });
+
   it('prefers KAFKA_CFG_ and reports the conflict', () => {
     const { config, container } = node({ KAFKA_NUM_PARTITIONS: '2', KAFKA_CFG_NUM_PARTITIONS: '3' });
     expect(config.numPartitions).toBe(3);

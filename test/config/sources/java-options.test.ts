@@ -18,6 +18,8 @@ test('parses the system properties in JVM options', () => {
 
 test("takes a node's system properties from every variable that Kafka's scripts pass to the JVM", () => {
   const env = { KAFKA_HEAP_OPTS: '-Da=1 -Db=1', KAFKA_OPTS: '-Db=2', EXTRA_ARGS: '-Dc=3' };
+  const others = { JDK_JAVA_OPTIONS: '-Da=1', _JAVA_OPTIONS: '-Db=2', SERVER_JVMFLAGS: '-Dzookeeper.c=3 -Dd=4' };
+  expect(Object.fromEntries(nodeSystemProperties(others))).toEqual({ a: '1', b: '2', 'zookeeper.c': '3' });
   expect(Object.fromEntries(nodeSystemProperties(env))).toEqual({ a: '1', b: '2', c: '3' });
 });
 
