@@ -8,6 +8,7 @@ import type { Properties } from '../config-values.ts';
 import { type SecurityProtocol, splitList } from '../listeners.ts';
 import { type Environment, listenerProtocols } from './environment.ts';
 import { readSecretFile, type SecretFiles } from './image-secrets.ts';
+import { parseProperties } from './properties.ts';
 
 export const BITNAMI_PREFIX = 'KAFKA_CFG_';
 
@@ -79,6 +80,17 @@ export function resolveBitnamiVariables(env: Environment, files: SecretFiles, is
     delete resolved[alias];
   }
   return resolved;
+}
+
+/** The server.properties in KAFKA_MOUNTED_CONF_DIR, which takes precedence over one in the usual directories. */
+export function fileInMountedDirectory(
+  env: Environment,
+  files: SecretFiles,
+): { readonly path: string; readonly properties: Properties } | undefined {
+  const directory = env['KAFKA_MOUNTED_CONF_DIR'];
+  const path = `${directory}/server.properties`;
+  if (!directory || files.statSync(path) === null) return undefined;
+  return { path, properties: parseProperties(files.readFileSync(path)) };
 }
 
 interface Sources {

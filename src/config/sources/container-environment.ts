@@ -11,6 +11,7 @@ import { splitList } from '../listeners.ts';
 import {
   BITNAMI_PREFIX,
   bitnamiSettings,
+  fileInMountedDirectory,
   hasBitnamiListeners,
   isBitnamiVariable,
   resolveBitnamiVariables,
@@ -86,7 +87,8 @@ export function dialectOf(env: Environment): Dialect {
 
 /** Returns undefined if neither the environment nor the file configures a node. Throws a ConfigError. */
 export function containerConfig(variables: Environment, sources: ContainerSources): ContainerConfig | undefined {
-  const { file, files } = sources;
+  const { files } = sources;
+  const file = fileInMountedDirectory(variables, files) ?? sources.file;
   const dialect = dialectOf(variables);
   const env = resolveBitnamiVariables(variables, files, dialect === 'bitnami');
   const { topics, notes } = parseTopics(env['KAFKA_CREATE_TOPICS'] ?? '', env['KAFKA_CREATE_TOPICS_SEPARATOR']);

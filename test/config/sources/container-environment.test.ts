@@ -272,6 +272,14 @@ describe("Bitnami's variables", () => {
     });
   });
 
+  it('read server.properties from KAFKA_MOUNTED_CONF_DIR', () => {
+    const properties = propertiesOf(
+      { KAFKA_MOUNTED_CONF_DIR: '/conf' },
+      { '/conf/server.properties': 'super.users=U:a' },
+    );
+    expect(properties).toEqual({ 'super.users': 'U:a' });
+  });
+
   it('read PEM files from the mounted directory', () => {
     const at = (name: string) => `/bitnami/kafka/config/certs/kafka.${name}`;
     const files = { [at('keystore.pem')]: 'chain', [at('keystore.key')]: 'key', [at('truststore.pem')]: 'ca' };
