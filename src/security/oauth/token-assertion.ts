@@ -20,7 +20,7 @@ export function assertion(value: Values, { files, clock, random }: Runtime): str
   if (keyFile === null) throw new ConfigError(`neither ${PREFIX}file nor ${PREFIX}private.key.file is set`);
   const templateFile = of('template.file');
   const template = templateFile === null ? {} : JSON.parse(read(templateFile));
-  const algorithm = of('algorithm') ?? 'RS256';
+  const algorithm = of('algorithm')?.toUpperCase() ?? 'RS256';
   const now = Math.floor(clock.nowMs() / 1000);
   const claims = {
     ...template.payload,

@@ -175,7 +175,7 @@ it("trusts a provider's private CA from the login module or KAFKA_OPTS", async (
   }
 });
 
-it('signs an assertion with the client key', async () => {
+it.each(['ES256', 'es256'])('signs an assertion with the client key and %s', async (algorithm) => {
   answer = { status: 200, body: { access_token: jwt({}) } };
   await firstMessage({
     ...PROVIDER,
@@ -183,7 +183,7 @@ it('signs an assertion with the client key', async () => {
     'sasl.oauthbearer.jwt.retriever.class': `${PACKAGE}.JwtBearerJwtRetriever`,
     'sasl.oauthbearer.assertion.private.key.file': certificatePath('client.key'),
     'sasl.oauthbearer.assertion.claim.sub': 'alice',
-    'sasl.oauthbearer.assertion.algorithm': 'ES256',
+    'sasl.oauthbearer.assertion.algorithm': algorithm,
   });
   const [header = '', claims = '', signature = ''] = requests[0]?.fields.get('assertion')?.split('.') ?? [];
   const key = { key: createPublicKey(certificate('client').cert), dsaEncoding: 'ieee-p1363' } as const;
