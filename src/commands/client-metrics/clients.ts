@@ -155,7 +155,7 @@ function ageText({ ageMs, terminating }: PushingClient): string {
 
 const METRIC_COLUMNS: readonly Column[] = [
   { head: 'METRIC', key: 'metric' },
-  { head: 'ATTRIBUTES', key: 'of' },
+  { head: 'ATTRIBUTES', pipedHead: 'OF', key: 'of' },
   { head: 'VALUE', key: 'value', right: true },
 ];
 

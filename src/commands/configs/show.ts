@@ -41,8 +41,8 @@ function entitySheet(entity: EntityConfigs): Sheet {
     columns: [
       { head: 'CONFIG', key: 'config', mark: () => 'name' },
       { head: 'VALUE', key: 'value' },
-      { head: 'SOURCE', key: 'source', mark: fromMark },
-      { head: 'FALLBACK', key: 'otherwise', mark: () => 'dim' },
+      { head: 'SOURCE', pipedHead: 'FROM', key: 'source', mark: fromMark },
+      { head: 'FALLBACK', pipedHead: 'OTHERWISE', key: 'otherwise', mark: () => 'dim' },
     ],
     rows: entity.entries.map((entry) => [entry.name, value(entry), FROM[entry.source] ?? 'unknown', otherwise(entry)]),
   };
@@ -74,7 +74,7 @@ function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Sh
   }
   const sheet: Sheet = {
     columns: [
-      { head: 'ENTITY', key: 'entity', mark: () => 'name' },
+      { head: 'ENTITY', pipedHead: 'WHOSE', key: 'entity', mark: () => 'name' },
       { head: 'CONFIG', key: 'config' },
       { head: 'VALUE', key: 'value' },
     ],

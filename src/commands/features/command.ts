@@ -167,9 +167,9 @@ function levelOfRelease(text: string): number {
 function shownLevels({ epoch, features }: FeatureLevels): Shown {
   const columns = [
     { head: 'FEATURE', key: 'feature' },
-    { head: 'FINALIZED', key: 'finalized' },
-    { head: 'MIN', key: 'min' },
-    { head: 'MAX', key: 'max' },
+    { head: 'FINALIZED', pipedHead: 'IN USE', key: 'finalized' },
+    { head: 'MIN', pipedHead: 'FROM', key: 'min' },
+    { head: 'MAX', pipedHead: 'TO', key: 'max' },
   ];
   const rows = features.map((one) => [
     one.name,

@@ -19,7 +19,7 @@ const growthMark = (cell: Cell): Mark | undefined =>
 const AMOUNTS: readonly Column[] = [
   { head: 'LAG', key: 'lag', right: true },
   { head: 'BEHIND', key: 'behind', right: true },
-  { head: 'GROWTH', key: 'growth', right: true, mark: growthMark },
+  { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, mark: growthMark },
 ];
 
 function amountsOf({ lag, behindMs, growth }: Pick<PartitionDelay, 'lag' | 'behindMs' | 'growth'>): Cell[] {

@@ -100,7 +100,7 @@ export function showElections({ kind, dryRun, elected, notNeeded, failed }: Show
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       { head: 'PARTITION', key: 'partition', right: true },
       { head: 'ELECTION', key: 'election', mark: (cell) => (cell === 'failed' ? 'bad' : 'good') },
-      { head: 'REASON', key: 'why' },
+      { head: 'REASON', pipedHead: 'WHY', key: 'why' },
     ],
     rows: [
       ...elected.map((one) => [one.topic, one.partition, dryRun ? 'would be held' : 'done', null]),

@@ -32,8 +32,8 @@ const COLUMNS: readonly Column[] = [
   { head: 'TOPIC', key: 'topic' },
   { head: 'PARTITION', key: 'partition', right: true },
   { head: 'SIZE', key: 'size', right: true },
-  { head: 'OFFSET LAG', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
-  { head: 'FUTURE', key: 'is_future' },
+  { head: 'OFFSET LAG', pipedHead: 'BEHIND', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
+  { head: 'FUTURE', pipedHead: 'MOVES IN', key: 'is_future' },
 ];
 
 function bySize({ replicas }: LogDirectory) {

@@ -13,7 +13,8 @@ const RATES: readonly Column[] = [
   { head: 'BYTES/S', key: 'bytes_per_second', right: true, format: sizeText },
   { head: 'SIZE', key: 'size', right: true, format: sizeText },
 ];
-const NOT_RESPONDING = 'not responding';
+/** Scripts match this text in piped output. */
+const NOT_RESPONDING = 'does not answer';
 const unhealthyMark = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
 const growthMark = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
 
@@ -36,7 +37,7 @@ export function topicSheet(topics: readonly TopicActivity[], order: Order): Shee
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       ...RATES,
       { head: 'PARTITIONS', key: 'partitions', right: true },
-      { head: 'UNHEALTHY', key: 'in_trouble', right: true, mark: unhealthyMark },
+      { head: 'UNHEALTHY', pipedHead: 'TROUBLE', key: 'in_trouble', right: true, mark: unhealthyMark },
     ],
     rows: sorted.map((one) => [one.topic, ...rateCells(one), one.partitions, one.inTrouble]),
   };
@@ -48,7 +49,7 @@ export function groupSheet(groups: readonly GroupDelay[]): Sheet {
       { head: 'GROUP', key: 'group', mark: () => 'name' },
       { head: 'LAG', key: 'lag', right: true, format: countText },
       { head: 'BEHIND', key: 'behind', right: true, format: spanText },
-      { head: 'GROWTH', key: 'growth', right: true, format: growthText, mark: growthMark },
+      { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, format: growthText, mark: growthMark },
       { head: 'STATE', key: 'state' },
     ],
     rows: groups.map(({ group, lag, behindMs, growth, state }) => {

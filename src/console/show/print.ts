@@ -6,11 +6,15 @@ import { paints } from './paint.ts';
 import type { Format, Mark, Sheet, Shown } from './shown.ts';
 import { wrapWords } from './wrap-words.ts';
 
+function withPipedHeads(sheet: Sheet): Sheet {
+  return { ...sheet, columns: sheet.columns.map((column) => ({ ...column, head: column.pipedHead ?? column.head })) };
+}
+
 async function tablesText(context: CommandContext, sheets: readonly Sheet[], empty: string): Promise<string> {
   const { drawTable } = await import('./table.ts');
   const paint = await paints(context.output.colour);
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
-  const parts = sheets.map((sheet) => {
+  const parts = (context.output.outIsTerminal ? sheets : sheets.map(withPipedHeads)).map((sheet) => {
     const around = (mark: Mark, text = '') => {
       const lines = text === '' ? [] : wrapWords(printable(text), columns ?? Number.POSITIVE_INFINITY);
       return lines.map((line) => `${paint(mark, line)}\n`).join('');
