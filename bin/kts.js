@@ -160,7 +160,9 @@ function printError(error) {
   var message = error && error.message ? error.message : String(error);
   printLine(sanitize(message).replace(/\s*\n\s*/g, ' '));
   if (!error || !error.hint) return;
-  var hint = wrapToTerminal(sanitize(error.hint));
+  var hint = sanitize(error.hint);
+  // A hint may suggest a group id, which must not start a line of its own.
+  if (process.stderr.isTTY) hint = wrapToTerminal(hint.replace(/\n/g, '\\n'));
   process.stderr.write(INDENT + (hasColour() ? '\x1b[2m' + hint + '\x1b[22m' : hint) + '\n');
 }
 

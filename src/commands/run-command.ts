@@ -13,7 +13,7 @@ import { parseJoptsimple } from '../console/parser/joptsimple.ts';
 import type { TranslatedArguments } from '../console/parser/legacy-options.ts';
 import { OptionError } from '../console/parser/option-error.ts';
 import type { ParsedOptions } from '../console/parser/parsed-options.ts';
-import { withTerminalEscaping } from '../console/terminal-output.ts';
+import { markUntrusted, withTerminalEscaping } from '../console/terminal-output.ts';
 
 /** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
 const STRICT_PIPE_EXIT = 141;
@@ -208,6 +208,7 @@ export async function runCommand(
   try {
     if (context.mode === 'strict') return await runParsed(commandClass, argv, context);
     const output = withTerminalEscaping(context.output);
+    markUntrusted(argv.map((argument) => argument.replace(/^-[\w.-]+=/, '')));
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
     return await Promise.race([runParsed(commandClass, argv, { ...context, output, giveUp }), givenUp]);
   } catch (error) {

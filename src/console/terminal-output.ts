@@ -3,7 +3,7 @@
  * other people, and a terminal would execute the escape sequences in them. In default mode the runner wraps the output
  * of every command in this class, so commands do not escape what they print. Pipes and files receive the bytes unchanged.
  */
-import { escapeControl } from '../base/printable.ts';
+import { escapeControl, printable } from '../base/printable.ts';
 import { CLEAR_LINE, draw, type Output } from './output.ts';
 
 /** Every control character except a tab and a line ending. */
@@ -14,8 +14,27 @@ const CONTROL_BYTES =
 /** The start of a sequence that the next chunk may complete. */
 const INCOMPLETE = /(?:\u001b(?:\[\d{0,2})?|\u00c2|\r)$/;
 
+/** Untrusted strings with line breaks. Only an exact match can distinguish their line breaks from those of a message. */
+const multilineTexts = new Set<string>();
+
+/** Records the strings in arguments or in a response that contain a line break, so that it is escaped on a terminal. */
+export function markUntrusted(data: unknown): void {
+  if (typeof data === 'string') {
+    // A blank name would match every line ending, so it is matched only in quotes.
+    if (data.includes('\n')) multilineTexts.add(data.trim() === '' ? `'${data}'` : data);
+  } else if (typeof data === 'object' && data !== null && !ArrayBuffer.isView(data)) {
+    for (const value of Object.values(data)) markUntrusted(value);
+  }
+}
+
 export function escapeForTerminal(text: string): string {
-  return text.replace(CONTROL, escapeControl);
+  const ending = text.endsWith('\n') ? '\n' : '';
+  let body = text.slice(0, text.length - ending.length);
+  // Longest first, because one name may contain another.
+  for (const untrusted of [...multilineTexts].sort((a, b) => b.length - a.length)) {
+    body = body.replaceAll(untrusted, printable);
+  }
+  return (body + ending).replace(CONTROL, escapeControl);
 }
 
 class TerminalOutput implements Output {

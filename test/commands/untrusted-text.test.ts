@@ -38,6 +38,37 @@ describe('escape sequences', () => {
   });
 });
 
+describe('line breaks in group ids', () => {
+  const FORGING = 'h\nkts:forged';
+
+  beforeAll(async () => {
+    for (const group of [FORGING, '\n']) {
+      await kts(`consumer-groups --reset-offsets --group ${group} --topic t --to-earliest --execute`);
+    }
+  });
+
+  it.each([
+    'consumer-groups --describe --all-groups --output text',
+    'consumer-groups --delete --all-groups --dry-run',
+    'groups --list --output text',
+  ])('do not start a line on a terminal: %s', async (line) => {
+    const { stdout, stderr } = await kts(line, { terminal });
+    expect(stdout).toMatch(/^(?:Would delete group )?h\\nkts:forged/m);
+    expect(stdout + stderr).not.toContain(FORGING);
+  });
+
+  it('reach a pipe unchanged', async () => {
+    expect((await kts('consumer-groups --list')).stdout).toContain(`${FORGING}\n`);
+  });
+});
+
+describe('table headings', () => {
+  it('keep their released text in a pipe', async () => {
+    expect((await kts('top --interval 0.1')).stdout).toMatch(/ TROUBLE\n.* GROWS /s);
+    expect((await kts('lag', { terminal })).stdout).toContain('GROWTH');
+  });
+});
+
 describe('CSV', () => {
   it('guards formulas unless --raw-csv is given', async () => {
     expect((await kts('tail t --output csv')).stdout).toMatch(/,'=1\+1,\n.*,-5,\n/);

@@ -41,6 +41,8 @@ export interface ClusterClientOptions extends Omit<ReporterOptions, 'clientId' |
    * a hung broker waits for the request timeout.
    */
   readonly memberCheckMs?: number;
+  /** Receives every decoded response of `call`. */
+  readonly onResponse?: ((response: unknown) => void) | undefined;
 }
 
 export interface CallOptions {
@@ -73,6 +75,7 @@ export class ClusterClient {
   readonly memberCheckMs: number | undefined;
   readonly #connections: ClusterConnections;
   readonly #isShared: boolean;
+  readonly #onResponse: ClusterClientOptions['onResponse'];
   #wanted = new Map<string, boolean>();
   #updating: Promise<void> = Promise.resolve();
   #queuedUpdate: Promise<void> | undefined;
@@ -82,6 +85,7 @@ export class ClusterClient {
     const { runtime, openLink, isShared = false } = options;
     this.runtime = runtime;
     this.#isShared = isShared;
+    this.#onResponse = options.onResponse;
     this.memberCheckMs = options.memberCheckMs;
     const bootstrapTimeoutMs = options.settings?.bootstrapPatienceMs ?? DEFAULT_SETTINGS.bootstrapTimeoutMs;
     this.settings = { ...DEFAULT_SETTINGS, bootstrapTimeoutMs, ...options.settings };
@@ -149,6 +153,7 @@ export class ClusterClient {
     try {
       const response = await link.send(which, version, toOldRequest(apiKey, version, value), timeoutMs);
       this.reporter.measures.answered(apiKey, response);
+      this.#onResponse?.(response);
       return toNewResponse(apiKey, version, response, value);
     } catch (error) {
       if (!(error instanceof MissingFieldError)) throw error;

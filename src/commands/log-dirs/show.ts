@@ -32,7 +32,13 @@ const COLUMNS: readonly Column[] = [
   { head: 'TOPIC', key: 'topic' },
   { head: 'PARTITION', key: 'partition', right: true },
   { head: 'SIZE', key: 'size', right: true },
-  { head: 'OFFSET LAG', pipedHead: 'BEHIND', key: 'offset_lag', right: true, mark: (cell) => (cell === 0 ? 'dim' : 'warn') },
+  {
+    head: 'OFFSET LAG',
+    pipedHead: 'BEHIND',
+    key: 'offset_lag',
+    right: true,
+    mark: (cell) => (cell === 0 ? 'dim' : 'warn'),
+  },
   { head: 'FUTURE', pipedHead: 'MOVES IN', key: 'is_future' },
 ];
 

@@ -35,7 +35,12 @@ function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
     const cells: Cell[] = [one.topic, one.partition, one.replicas, other?.replicas ?? null];
     return named ? [...cells, one.log_dirs, other?.log_dirs ?? null] : cells;
   });
-  const columns = [TOPIC, PARTITION, { head: 'CURRENT', pipedHead: 'NOW', key: 'replicas' }, { head: 'TARGET', pipedHead: 'THEN', key: 'target' }];
+  const columns = [
+    TOPIC,
+    PARTITION,
+    { head: 'CURRENT', pipedHead: 'NOW', key: 'replicas' },
+    { head: 'TARGET', pipedHead: 'THEN', key: 'target' },
+  ];
   const more = [
     { head: 'CURRENT DIRECTORIES', pipedHead: 'DIRECTORIES NOW', key: 'log_dirs' },
     { head: 'TARGET DIRECTORIES', pipedHead: 'DIRECTORIES THEN', key: 'target_log_dirs' },

@@ -5,6 +5,7 @@ import type { ClientKind, ClientValues } from '../../client/config/client-config
 import type { ClientSettings } from '../../client/settings.ts';
 import type { CommandContext } from '../command.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { markUntrusted } from '../terminal-output.ts';
 import { AdvertisedListenerCheck } from './advertised-listener-check.ts';
 import { ConnectionWarnings } from './connection-warnings.ts';
 import { bootstrapOf, clientProperties, withProviders } from './target.ts';
@@ -15,6 +16,7 @@ const STRICT_MODE_CONNECT_MS = 10_000;
 /** An address that has not responded for this long is reported, while the client keeps waiting. */
 const SLOW_MS = 500;
 const MEMBER_CHECK_MS = 2_000;
+const ADMIN_CLIENT_ID = 'adminclient-1';
 
 /** Validated client properties and the connection settings derived from them. */
 export interface CheckedProperties {
@@ -63,12 +65,15 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
   const listenerCheck =
     context.giveUp === undefined ? undefined : new AdvertisedListenerCheck(context, options.bootstrap, context.giveUp);
   const warnings = options.isQuiet ? undefined : new ConnectionWarnings(context, () => cluster.isClosed);
+  const isTerminal = context.output.outIsTerminal || context.output.errIsTerminal;
   const cluster: ClusterClient = new ClusterClient({
     runtime: context.runtime,
     onAttempt: (attempt) => {
       warnings?.onAttempt(attempt);
       listenerCheck?.onAttempt(attempt);
     },
+    // Admin commands print the ids that other clients chose.
+    onResponse: isTerminal && options.clientId === ADMIN_CLIENT_ID ? markUntrusted : undefined,
     slowMs: SLOW_MS,
     memberCheckMs: MEMBER_CHECK_MS,
     settings: {
@@ -93,5 +98,5 @@ export async function connectAdmin(
   const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
-  return connect(context, { bootstrap, clientId: 'adminclient-1', checked, settings });
+  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings });
 }

@@ -216,7 +216,11 @@ export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error |
     ...failed.map(({ group, error }) => ({ group, deleted: false, error: error.message })),
   ];
   const sheet: Sheet = {
-    columns: [GROUP, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error', mark: () => 'bad' }],
+    columns: [
+      GROUP,
+      { head: 'DELETED', key: 'deleted' },
+      { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error', mark: () => 'bad' },
+    ],
     rows: rows.map((row) => [row.group, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
@@ -231,7 +235,13 @@ export function showDeletedOffsets(result: DeletedOffsets, failure: Error | unde
     error: row.error?.message ?? null,
   }));
   const sheet: Sheet = {
-    columns: [GROUP, TOPIC, PARTITION, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error' }],
+    columns: [
+      GROUP,
+      TOPIC,
+      PARTITION,
+      { head: 'DELETED', key: 'deleted' },
+      { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error' },
+    ],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
