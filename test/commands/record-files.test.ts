@@ -278,6 +278,16 @@ describe('restore', () => {
     expect(await placements(topic)).toBe(30);
   });
 
+  it('keeps the partitions that another partitioner chose, even if the highest ones are empty', async () => {
+    const path = join(folder, 'custom.json');
+    const list = Array.from({ length: 9 }, (_, i) => ({ partition: i % 3, offset: i, key: `k${i}`, value: 'v' }));
+    writeFileSync(path, lines(list));
+    const run = await kts(['import', '--topic', 'custom', '--partitions', '6', path]);
+    expect(run.stderr).toContain('records keep their partition numbers');
+    const places = (all: typeof list) => all.map(({ key, partition }) => `${key} ${partition}`).sort();
+    expect(places(parsed(await exported('custom')))).toEqual(places(list));
+  });
+
   it('warns if a pipe without settings may split keys, and follows --partition-by', async () => {
     const stdin = readFileSync(join(folder, 'six.json'), 'utf8');
     const piped = await kts(['import', '--topic', 'piped', '--partitions', '12'], { stdin });

@@ -12,7 +12,7 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
 import type { TopicSettings } from '../topic-settings.ts';
 import type { ImportNotice } from './notices.ts';
-import { isMisplaced, type PartitionBy, Placement } from './partitioning.ts';
+import { type InferredCount, isMisplaced, type PartitionBy, Placement } from './partitioning.ts';
 import { type ImportedRecord, InvalidLineError, parseRecordLine, UnsupportedVersionError } from './record-lines.ts';
 import { TargetTopic } from './target-topic.ts';
 import type { TextLine } from './text-lines.ts';
@@ -42,7 +42,7 @@ export interface ImportOptions {
   readonly partitionBy: PartitionBy | undefined;
   readonly resetTimestamps: boolean;
   /** Infers the partition counts of the source topics. Called at most once, for input that does not state them. */
-  readonly inferPartitions: () => Promise<ReadonlyMap<string | undefined, number>>;
+  readonly inferPartitions: () => Promise<ReadonlyMap<string | undefined, InferredCount>>;
   readonly notify: (notice: ImportNotice) => void;
 }
 
@@ -67,6 +67,11 @@ function batchSizeOf({ key, value, headers }: ImportedRecord): number {
   return size;
 }
 
+/** A lower bound below the target's partition count does not show that the counts differ, so no record is moved. */
+function knownCount(inferred: InferredCount | undefined, target: TargetTopic): number | undefined {
+  return inferred?.isLowerBound && inferred.count < target.partitions ? undefined : inferred?.count;
+}
+
 export class Importer {
   readonly #options: ImportOptions;
   readonly #producer: Producer;
@@ -75,7 +80,7 @@ export class Importer {
   readonly #targets = new Map<string, TargetTopic | KafkaError>();
   /** By the name of the source topic. */
   readonly #routes = new Map<string | undefined, Route | KafkaError>();
-  #inferredPartitions: ReadonlyMap<string | undefined, number> | undefined;
+  #inferredPartitions: ReadonlyMap<string | undefined, InferredCount> | undefined;
   #pendingRecords = 0;
   #pendingBytes = 0;
   #hasRecords = false;
@@ -109,7 +114,7 @@ export class Importer {
       }
       const { target } = route;
       if (route.placement === undefined && isMisplaced(record, target.partitions)) {
-        route.placement = this.#placement(target, await this.#inferPartitions(record));
+        route.placement = this.#placement(target, knownCount(await this.#inferPartitions(record), target));
       }
       const timestamp = this.#options.resetTimestamps ? undefined : record.timestamp;
       if (timestamp !== undefined && timestamp < target.protectBeforeMs) await target.protect();
@@ -165,7 +170,7 @@ export class Importer {
     // The record's own topic comes first, even if the user has edited the line's "topic".
     const [source, ...emptyTopics] = record.topics ?? [];
     const name = topic ?? (record.topic as string);
-    const target = await this.#target(name, source, () => this.#inferPartitions(record));
+    const target = await this.#target(name, source, async () => (await this.#inferPartitions(record))?.count);
     for (const empty of topic === undefined ? emptyTopics : []) {
       const result = await this.#target(empty.name, empty, async () => undefined);
       if (result instanceof KafkaError) {
@@ -176,7 +181,9 @@ export class Importer {
         });
       }
     }
-    const sourcePartitions = source?.partitions ?? this.#inferredPartitions?.get(record.topic);
+    const inferred = this.#inferredPartitions?.get(record.topic);
+    const sourcePartitions =
+      source?.partitions ?? (target instanceof KafkaError ? undefined : knownCount(inferred, target));
     const isDecided = sourcePartitions !== undefined || partitionBy !== undefined || !record.isExported;
     const route =
       target instanceof KafkaError
@@ -206,7 +213,7 @@ export class Importer {
     return target;
   }
 
-  async #inferPartitions({ topic, isExported }: ImportedRecord): Promise<number | undefined> {
+  async #inferPartitions({ topic, isExported }: ImportedRecord): Promise<InferredCount | undefined> {
     if (!isExported) return undefined;
     this.#inferredPartitions ??= await this.#options.inferPartitions();
     return this.#inferredPartitions.get(topic);

@@ -26,15 +26,22 @@ interface Survey {
   readonly sample: Map<string, number>;
 }
 
+export interface InferredCount {
+  readonly count: number;
+  /** The default partitioner did not place the keys, so the source may have had more partitions. */
+  readonly isLowerBound: boolean;
+}
+
 /** The highest partitions may be empty, so the count is the lowest one that explains where the keys are. */
-function inferCount({ highest, sample }: Survey): number {
+function inferCount({ highest, sample }: Survey): InferredCount {
   const keys = [...sample].map(([key, partition]) => ({ key: Buffer.from(key, 'latin1'), partition }));
   // With few keys, some large count would fit by chance.
-  const limit = keys.length < 3 ? 0 : 4 * (highest + 1);
+  const limit = keys.length < 3 ? highest + 1 : 4 * (highest + 1);
   for (let count = highest + 1; count <= limit; count++) {
-    if (keys.every(({ key, partition }) => hashPartition(key, count) === partition)) return count;
+    if (keys.every(({ key, partition }) => hashPartition(key, count) === partition))
+      return { count, isLowerBound: false };
   }
-  return highest + 1;
+  return { count: highest + 1, isLowerBound: true };
 }
 
 function addToSurvey(surveys: Map<string | undefined, Survey>, text: string): void {
@@ -55,7 +62,7 @@ function addToSurvey(surveys: Map<string | undefined, Survey>, text: string): vo
 export async function inferPartitionCounts(
   files: readonly (() => Chunks)[],
   isStopped: () => boolean,
-): Promise<Map<string | undefined, number>> {
+): Promise<Map<string | undefined, InferredCount>> {
   const surveys = new Map<string | undefined, Survey>();
   for (const open of files) {
     try {
