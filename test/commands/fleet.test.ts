@@ -123,7 +123,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(started).toMatchObject({ code: 0, stderr: '' });
     expect(started.stdout).toMatch(/^h1: node 1 has started \(pid \d+\)\nh2: node 2 has started \(pid \d+\)\nNODE/);
     expect(started.stdout).toMatch(/^2 +broker +\d+ +ready/m);
-    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 is already running/);
+    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 runs already/);
 
     const rolled = await cluster('rolling-restart', '--file', file);
     expect(rolled).toMatchObject({ code: 0, stderr: '' });

@@ -87,7 +87,7 @@ export class FleetCommand {
 
   #report(outcome: NodeOutcome): void {
     if (isFailure(outcome)) this.#context.output.err(`kts: ${outcomeLine(outcome)}\n`);
-    else this.#printProgress(outcomeLine(outcome));
+    else this.#printProgress(outcomeLine(outcome, !this.#context.output.outIsTerminal));
   }
 
   async #clientSettings(): Promise<Partial<ClientSettings>> {
@@ -251,7 +251,9 @@ export class FleetCommand {
     const findings = diagnose(facts, tried, this.#fleet.clusterId);
     const isAllReached = reached.length === facts.length && probes.every(({ failure }) => failure === undefined);
     const hosts = new Set(reached.map(({ node }) => node.host)).size;
-    const none = `no problems found in ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
+    // Scripts match the piped text.
+    const verdict = this.#context.output.outIsTerminal ? 'no problems found in' : 'nothing is wrong with';
+    const none = `${verdict} ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
     const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;
     const text = findingsText(findings) || (isAllReached ? none : '');
     return { exitCode, text, shown: { data: findings, sheets: [] } };
