@@ -1,4 +1,5 @@
 /** Starts the embedded default: inspects the machine, formats the directory on first use and runs the node. */
+
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
@@ -9,6 +10,7 @@ import type { Runtime } from '../runtime/runtime.ts';
 import { META_PROPERTIES } from '../storage/file-names.ts';
 import { clientListener } from './client-listener.ts';
 import { embeddedProperties } from './embedded-default.ts';
+import type { InitialCredential } from './format/format-options.ts';
 import { type RunningNode, startNode } from './node.ts';
 
 export interface EmbeddedNodeOptions {
@@ -23,8 +25,8 @@ export interface EmbeddedNodeOptions {
   readonly configured?: (defaults: ReadonlyMap<string, string>) => Map<string, string>;
   /** The cluster id to use if this start formats the directory. Defaults to a new random id. */
   readonly clusterId?: string;
-  /** SCRAM credentials for a directory that this start formats, in the syntax of `storage format --add-scram`. */
-  readonly addScram?: readonly string[];
+  /** SCRAM credentials for a directory that this start formats. */
+  readonly addScram?: readonly InitialCredential[];
   /** Java system properties, such as the path of the JAAS file. */
   readonly systemProperties?: ReadonlyMap<string, string>;
   readonly runtime: Runtime;

@@ -92,9 +92,7 @@ export class ContainerNode {
     return {
       configured: (defaults) => this.merge(defaults, hasExtraListener),
       ...(clusterId === undefined ? {} : { clusterId }),
-      addScram: this.config.scramUsers.map(
-        ({ mechanism, name, password }) => `${mechanism}=[name="${name}",password="${password}"]`,
-      ),
+      addScram: this.config.scramUsers,
     };
   }
 

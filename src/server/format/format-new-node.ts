@@ -1,7 +1,9 @@
 /** Formats the directories of a node that has never been formatted. */
+
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { formatDirectories, randomClusterId } from './format-directories.ts';
+import type { InitialCredential } from './format-options.ts';
 import { NO_FORMAT_OPTIONS } from './format-options.ts';
 
 /** Generates a cluster id if none is given. */
@@ -9,7 +11,7 @@ export function formatNewNode(
   runtime: Runtime,
   config: BrokerConfig,
   clusterId: string = randomClusterId(runtime),
-  addScram: readonly string[] = [],
+  addScram: readonly InitialCredential[] = [],
 ): void {
   formatDirectories(
     { ...runtime },

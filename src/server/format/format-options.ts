@@ -10,8 +10,7 @@ export interface FormatOptions {
   readonly releaseVersion: string | null;
   /** --feature values, each `name=level`. */
   readonly features: readonly string[];
-  /** --add-scram values, each like `SCRAM-SHA-256=[name=alice,password=x]`. */
-  readonly addScram: readonly string[];
+  readonly addScram: readonly InitialCredential[];
   readonly standalone: boolean;
   /** --initial-controllers: `id@host:port:directoryId,…`. */
   readonly initialControllers: string | null;
@@ -43,3 +42,11 @@ export interface FormatRuntime {
   readonly random: Random;
   readonly clock: { nowMs(): number };
 }
+
+/**
+ * A SCRAM credential, either as an `--add-scram` value such as `SCRAM-SHA-256=[name=alice,password=x]` or as fields.
+ * Only the fields can hold a password that contains a comma.
+ */
+export type InitialCredential =
+  | string
+  | { readonly mechanism: string; readonly name: string; readonly password: string };

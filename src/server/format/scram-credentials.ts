@@ -1,4 +1,5 @@
 /** `--add-scram SCRAM-SHA-256=[name=alice,password=secret]`: the initial credentials of a cluster (KIP-900). */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
 import { cryptoModule } from '../../runtime/builtin-modules.ts';
@@ -11,6 +12,7 @@ import {
   scramMechanism,
   scramNonce,
 } from '../../security/sasl/scram.ts';
+import type { InitialCredential } from './format-options.ts';
 
 /** Returns the name as Kafka's enum prints it. */
 const javaName = ({ name }: ScramMechanism): string => name.replaceAll('-', '_');
@@ -81,14 +83,22 @@ function withoutPassword(argument: string): string {
   return name.length === argument.length ? argument : `${name}…`;
 }
 
+function supportedMechanism(name: string): ScramMechanism {
+  return scramMechanism(name) ?? reject(`The add-scram mechanism ${name} is not supported.`);
+}
+
+function parseCredential(credential: InitialCredential): [ScramMechanism, ReadonlyMap<string, string>] {
+  if (typeof credential !== 'string') {
+    return [supportedMechanism(credential.mechanism), new Map(Object.entries(credential))];
+  }
+  const equals = credential.indexOf('=');
+  if (equals < 0) reject(`Failed to find equals sign in SCRAM argument '${withoutPassword(credential)}'`);
+  return [supportedMechanism(credential.slice(0, equals)), parsePairs(credential.slice(equals + 1))];
+}
+
 /** Builds the record for one credential, with the keys defined in RFC 5802. */
-export function scramRecord(argument: string, random: Random): MetadataRecord {
-  const equals = argument.indexOf('=');
-  if (equals < 0) reject(`Failed to find equals sign in SCRAM argument '${withoutPassword(argument)}'`);
-  const mechanismName = argument.slice(0, equals);
-  const mechanism = scramMechanism(mechanismName);
-  if (mechanism === undefined) return reject(`The add-scram mechanism ${mechanismName} is not supported.`);
-  const pairs = parsePairs(argument.slice(equals + 1));
+export function scramRecord(credential: InitialCredential, random: Random): MetadataRecord {
+  const [mechanism, pairs] = parseCredential(credential);
   const name = pairs.get('name');
   if (name === undefined) return reject("You must supply 'name' to add-scram");
   const iterations = iterationsOf(pairs.get('iterations'), mechanism);
