@@ -64,7 +64,7 @@ function decode(message: Message, version: number, bytes: Buffer): void {
 }
 
 // The broker's responses, encoded with closures outside the measured time.
-const answers = USES.map(([, response, version, , value]) => {
+const responses = USES.map(([, response, version, , value]) => {
   const writer = new Writer();
   writer.start();
   closureEncoder(planMessage(response, version), version)(writer, value);
@@ -74,7 +74,7 @@ const answers = USES.map(([, response, version, , value]) => {
 const before = process.cpuUsage();
 USES.forEach(([request, response, version, value], i) => {
   encode(request, version, value);
-  decode(response, version, answers[i] as Buffer);
+  decode(response, version, responses[i] as Buffer);
 });
 const { user, system } = process.cpuUsage(before);
 console.log(user + system);

@@ -244,7 +244,7 @@ async function measure(broker: Broker, library: string, load: Load, topic: strin
   await new Promise((resolve) => run.once('close', resolve));
   clearTimeout(timer);
   const line = output.split('\n').find((one) => one.startsWith(MARK));
-  if (line === undefined) throw new Error(`${library} did not get through ${load.name}`);
+  if (line === undefined) throw new Error(`${library} did not complete ${load.name}`);
   return JSON.parse(line.slice(MARK.length)) as Outcome;
 }
 
@@ -306,7 +306,7 @@ async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof opti
   for (const [name, outcomes] of results) {
     const rate = median(outcomes.map((one) => one.recordsPerSecond));
     const cpu = median(outcomes.map((one) => one.cpuMicrosPerRecord));
-    const ratio = name === 'kts' ? '' : `kts is ${(own / rate).toFixed(1)} times as quick`;
+    const ratio = name === 'kts' ? '' : `kts is ${(own / rate).toFixed(1)} times as fast`;
     const columns = [load.name.padEnd(13), name.padEnd(17), `${Math.round(rate / 1_000)} k records/s`.padStart(18)];
     process.stdout.write(`${columns.join('')}${`${cpu.toFixed(2)} µs CPU`.padStart(16)}   ${ratio}\n`);
   }

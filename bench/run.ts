@@ -81,13 +81,13 @@ const LOADS: Readonly<Record<string, Load>> = {
 const USAGE = `npm run bench -- [--only NAME,...] [--quick] [--runs N] [--engine kts|kafka] [--against DIR]
               [--json FILE] [--cpu-prof DIR]
 
-  --only NAME,...   only these: ${Object.keys(LOADS).join(', ')}
-  --quick           a fifth of each load, one run of each, at most 1,000 partitions
-  --runs N          measured runs of each load on each broker (3); the median counts
+  --only NAME,...   run only these loads: ${Object.keys(LOADS).join(', ')}
+  --quick           a fifth of each load, one run each, at most 1,000 partitions
+  --runs N          runs per load and broker (default: 3); the median is reported
   --engine NAME     only this broker
-  --against DIR     the broker of another checkout of kts, which is built, in place of Kafka's
-  --json FILE       every run of every row, and the machine
-  --cpu-prof DIR    the kts brokers write CPU profiles there (kts becomes slower)
+  --against DIR     compare with another built kts checkout instead of Kafka
+  --json FILE       write all measurements and the machine's details to this file
+  --cpu-prof DIR    write CPU profiles of the kts brokers to this directory (slows kts down)
 `;
 
 function options() {
@@ -155,7 +155,7 @@ async function main(): Promise<void> {
     return;
   }
   if (given.engine !== 'kafka' && !fs.existsSync(path.join(path.dirname(KTS_BIN), '..', 'dist', 'start.js'))) {
-    throw new Error('there is no build; npm run bench makes it');
+    throw new Error('kts is not built; use npm run bench, which builds it');
   }
   const jars = fetchKafka();
   const kcat = installKcat();

@@ -175,7 +175,7 @@ async function library() {
         const name = path.relative(root, file);
         const own = withLoaded(file, fs.readFileSync(file, 'utf8'), sets.both);
         if (!onDemandOf(metafile.inputs).has(name) || sets.both.has(name)) return { contents: own, loader: 'ts' };
-        const earlier = BEHIND[name] === undefined ? '' : importOf(BEHIND[name]);
+        const earlier = LOADED_AFTER[name] === undefined ? '' : importOf(LOADED_AFTER[name]);
         return { contents: `import 'library:${before(name)}';${earlier}\n${own}`, loader: 'ts' };
       });
     },
@@ -208,7 +208,9 @@ async function workers() {
 function tableOf(command) {
   const text = fs.readFileSync(TABLE, 'utf8');
   const loads = text.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, (_, name) =>
-    name === command ? 'Promise.resolve({ default: Quick })' : `Promise.reject(new Error('${name} is not in here'))`,
+    name === command
+      ? 'Promise.resolve({ default: Quick })'
+      : `Promise.reject(new Error('${name} is not in this bundle'))`,
   );
   return `import Quick from './${command}/command.ts';\n${loads}`;
 }
@@ -247,7 +249,7 @@ function withLoaded(file, text, before) {
 }
 
 /** Maps a module that a node loads late to a module that is always loaded before it. */
-const BEHIND = {
+const LOADED_AFTER = {
   'src/controller/handlers/controller-handlers.ts': 'src/server/controller/controller-node.ts',
   'src/broker/handlers/admin-apis.ts': 'src/server/broker/broker-node.ts',
   'src/server/broker/coordinating-broker.ts': 'src/broker/handlers/admin-apis.ts',
@@ -259,7 +261,7 @@ const BEHIND = {
  */
 function singleBundlePlugin(command, { before, onDemand, pages }) {
   return {
-    name: 'in-one-piece',
+    name: 'single-bundle',
     setup(hooks) {
       fillPages(hooks, Object.fromEntries(Object.entries(pages).filter(([name]) => name.split(' ')[0] === command)));
       const virtual = { namespace: 'quick', sideEffects: true };
@@ -274,7 +276,7 @@ function singleBundlePlugin(command, { before, onDemand, pages }) {
         const own = withLoaded(file, withBuiltins(fs.readFileSync(file, 'utf8')), before);
         const name = path.relative(root, file);
         if (!onDemand.has(name)) return { contents: own, loader: 'ts' };
-        const earlier = BEHIND[name] === undefined ? '' : importOf(BEHIND[name]);
+        const earlier = LOADED_AFTER[name] === undefined ? '' : importOf(LOADED_AFTER[name]);
         return { contents: `import 'quick:before';${earlier}\n${own}`, loader: 'ts' };
       });
     },
@@ -291,12 +293,12 @@ async function quickProgram(command, pages) {
   const { metafile } = await build({ ...options, write: false, plugins: [singleBundlePlugin(command, nothing)] });
   const before = loadedWith('src/entry/start.ts', metafile.inputs);
   const onDemand = new Set([...onDemandOf(metafile.inputs)].filter((file) => !before.has(file)));
-  const pieces = () => ({ ...options, plugins: [singleBundlePlugin(command, { before, onDemand, pages })] });
+  const bundleOptions = () => ({ ...options, plugins: [singleBundlePlugin(command, { before, onDemand, pages })] });
   if (MOSTLY_LOADED[command] !== undefined) {
-    const { metafile: torn } = await build({ ...pieces(), write: false });
+    const { metafile: torn } = await build({ ...bundleOptions(), write: false });
     for (const file of scattered(torn, MOSTLY_LOADED[command], before)) before.add(file);
   }
-  return outputsOf(await build(pieces()));
+  return outputsOf(await build(bundleOptions()));
 }
 
 /** Modules that are imported lazily but needed by almost every run of the command. */

@@ -57,7 +57,7 @@ const install = ['--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '-
 check('the tarball holds the build with its types, the pages, the examples, and nothing else', () => {
   const [packed] = [
     JSON.parse(run('npm', ['pack', '--json', '--loglevel=error', '--pack-destination', work], root)),
-  ].flatMap((answer) => (Array.isArray(answer) ? answer : Object.values(answer)));
+  ].flatMap((result) => (Array.isArray(result) ? result : Object.values(result)));
   const names = packed.files.map((file) => file.path);
   const stray = names.filter(
     (name) =>

@@ -36,7 +36,7 @@ function ask(jars: string, what: string): string {
     maxBuffer: 1 << 28,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0) throw new Error(`KafkaFacts ${what} ended with ${status}`);
+  if (status !== 0) throw new Error(`KafkaFacts ${what} exited with ${status}`);
   return stdout;
 }
 
@@ -70,9 +70,10 @@ function messageFiles(jars: string): Map<string, string> {
 }
 
 const version = process.argv[2];
-if (version === undefined) throw new Error('which version of Kafka? For example: node scripts/kafka-facts.ts 4.4.0');
+if (version === undefined) throw new Error('missing Kafka version; for example: node scripts/kafka-facts.ts 4.4.0');
 const jars = fetchKafka(version);
-if (jars === null) throw new Error(`the jars of Kafka ${version} cannot be had: that needs java, and mvn once`);
+if (jars === null)
+  throw new Error(`cannot get the Kafka ${version} jars: this needs java, and mvn for the first download`);
 const files = messageFiles(jars);
 files.set('fixtures/protocol/error-codes.json', ask(jars, 'errors'));
 files.set('config/facts/config-keys.json', ask(jars, 'configs'));

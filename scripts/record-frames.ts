@@ -19,7 +19,7 @@ const LARGEST_BYTES = 1500;
 const OUTPUT = new URL('../test/fixtures/frames/', import.meta.url);
 
 const [kafkaCommand, only] = process.argv.slice(2);
-if (kafkaCommand === undefined) throw new Error('which command runs the tools of Kafka?');
+if (kafkaCommand === undefined) throw new Error('missing the command that runs the Kafka tools');
 const directory = mkdtempSync(join(tmpdir(), 'record-frames-'));
 
 // ------------------------------------------------------------------------------------------------------------ frames
@@ -140,7 +140,7 @@ async function waitForPort(port: number): Promise<void> {
     if (open) return;
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
-  throw new Error('the node does not listen');
+  throw new Error('the node is not listening');
 }
 
 // -------------------------------------------------------------------------------------------------------- the clients

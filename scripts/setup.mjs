@@ -142,7 +142,7 @@ function buildPackage() {
     return;
   if (!fs.existsSync(path.join(modules, 'esbuild'))) {
     if (process.env._PACOTE_NO_PREPARE_) installPackages();
-    else return say('kts: not built, since the development packages are left out');
+    else return say('kts: not built, because the development packages are not installed');
   }
   if (majorOf(process.execPath) < NEEDED) installPinnedNode();
   runBuild(chooseNode(), ['--clean', '--types']);

@@ -26,7 +26,7 @@ export async function endToEnd(cluster: TestCluster, topic: string, records: num
   const consumed = (async () => {
     for (let next = 0; next < total; ) {
       const { errorCode, numbers } = await fetchOnce(consumer, topic, 0, next, FETCH_WAIT_MS);
-      if (errorCode !== 0) throw new Error(`a Fetch was answered with error ${errorCode}`);
+      if (errorCode !== 0) throw new Error(`a Fetch failed with error ${errorCode}`);
       const now = performance.now();
       for (const { offset } of numbers) if (offset >= WARM_UP) times.push(now - dueAt(offset));
       next = (numbers.at(-1)?.offset ?? next - 1) + 1;

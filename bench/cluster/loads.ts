@@ -173,7 +173,7 @@ async function createMany({ cluster, topicName }: ClusterBench, count: number, p
     await cluster.probe.createTopics(some.map((name) => ({ name, partitions, replicas: 3 })));
   }
   await cluster.probe.until(
-    'all partitions are whole',
+    'all partitions are fully replicated',
     (all) => all.length >= count * partitions && all.every(({ isr, replicas }) => isr.length === replicas.length),
     null,
     300_000,
@@ -186,7 +186,7 @@ const topics: ClusterLoad = {
   rows: [
     {
       key: 'topics',
-      title: '1,000 topics of 3 partitions, 3 replicas, until led, s',
+      title: '1,000 topics of 3 partitions, 3 replicas, until all have leaders, s',
       better: 'less',
       ratio: 'times',
       digits: 1,

@@ -191,7 +191,7 @@ export class Broker {
   }
 
   async createTopics(topics: readonly { readonly name: string; readonly partitions: number }[]): Promise<void> {
-    const answer = await this.#call(CREATE, {
+    const response = await this.#call(CREATE, {
       topics: topics.map(({ name, partitions }) => ({
         name,
         numPartitions: partitions,
@@ -201,7 +201,7 @@ export class Broker {
       })),
       timeoutMs: 60_000,
     });
-    const failed = answer.topics.find((topic) => topic.errorCode !== 0);
+    const failed = response.topics.find((topic) => topic.errorCode !== 0);
     if (failed !== undefined) throw new Error(`${failed.name} was not created: error ${failed.errorCode}`);
     await this.#untilLed(topics.map((topic) => topic.name));
   }
@@ -218,16 +218,16 @@ export class Broker {
   ): Promise<void> {
     const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }));
     const resources = [{ resourceType: RESOURCE_TYPES[resource], resourceName: name, configs: changes }];
-    const answer = await this.#call(CONFIGURE, { resources, validateOnly: false });
-    const failed = answer.responses.find(({ errorCode }) => errorCode !== 0);
+    const response = await this.#call(CONFIGURE, { resources, validateOnly: false });
+    const failed = response.responses.find(({ errorCode }) => errorCode !== 0);
     if (failed !== undefined) throw new Error(`${name} was not configured: ${failed.errorMessage}`);
   }
 
   /** Creates ACLs, a thousand per request. */
   async createAcls(acls: CreateAclsRequest['creations']): Promise<void> {
     for (let at = 0; at < acls.length; at += 1_000) {
-      const answer = await this.#call(CREATE_ACLS, { creations: acls.slice(at, at + 1_000) });
-      const failed = answer.results.find(({ errorCode }) => errorCode !== 0);
+      const response = await this.#call(CREATE_ACLS, { creations: acls.slice(at, at + 1_000) });
+      const failed = response.results.find(({ errorCode }) => errorCode !== 0);
       if (failed !== undefined) throw new Error(`a rule was not created: ${failed.errorMessage}`);
     }
   }
@@ -275,8 +275,8 @@ export class Broker {
   async #untilReady(): Promise<void> {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
-      const answer = await this.#call(METADATA, ALL_TOPICS).catch(() => null);
-      if (answer?.clusterId === this.#clusterId && answer.brokers.length > 0) return;
+      const response = await this.#call(METADATA, ALL_TOPICS).catch(() => null);
+      if (response?.clusterId === this.#clusterId && response.brokers.length > 0) return;
       const gone = this.#child?.exitCode !== null || this.#child.pid === undefined;
       if (gone || performance.now() > deadline) throw new Error(`${this.name} did not start: ${this.lastLines()}`);
       await sleep(POLL_MS);
@@ -287,8 +287,8 @@ export class Broker {
     const wanted = new Set(names);
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
-      const answer = await this.#call(METADATA, ALL_TOPICS);
-      const led = answer.topics.filter(
+      const response = await this.#call(METADATA, ALL_TOPICS);
+      const led = response.topics.filter(
         (topic) =>
           wanted.has(topic.name ?? '') &&
           topic.errorCode === 0 &&

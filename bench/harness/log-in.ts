@@ -37,9 +37,9 @@ function saltedPassword({ salt, iterations }: ServerFirst): Promise<Buffer> {
 }
 
 async function authenticate(connection: WireConnection, message: string): Promise<string> {
-  const answer = await connection.call(AUTHENTICATE, { authBytes: Buffer.from(message) });
-  if (answer.errorCode !== 0) throw new Error(`the log-in was refused: ${answer.errorMessage}`);
-  return Buffer.from(answer.authBytes).toString();
+  const response = await connection.call(AUTHENTICATE, { authBytes: Buffer.from(message) });
+  if (response.errorCode !== 0) throw new Error(`authentication failed: ${response.errorMessage}`);
+  return Buffer.from(response.authBytes).toString();
 }
 
 async function logIn(connection: WireConnection): Promise<void> {
@@ -47,11 +47,11 @@ async function logIn(connection: WireConnection): Promise<void> {
   const handshake = await connection.call(HANDSHAKE, { mechanism: MECHANISM.name });
   if (versions.errorCode !== 0 || handshake.errorCode !== 0) throw new Error('the broker knows no SCRAM-SHA-256');
   const { message, bare } = clientFirst({ username: USER.name, nonce: randomBytes(16).toString('hex') });
-  const answer = await authenticate(connection, message);
-  const server = readServerFirst(answer);
-  if (server === undefined) throw new Error(`no message of SCRAM: ${answer}`);
+  const response = await authenticate(connection, message);
+  const server = readServerFirst(response);
+  if (server === undefined) throw new Error(`invalid SCRAM message: ${response}`);
   const withoutProof = clientFinalWithoutProof(server.nonce);
-  const signed = authMessage(bare, answer, withoutProof);
+  const signed = authMessage(bare, response, withoutProof);
   await authenticate(
     connection,
     clientFinal(withoutProof, clientProof(MECHANISM, await saltedPassword(server), signed)),

@@ -46,25 +46,25 @@ export function produceFrame({ topic, partition = 0, records, recordBytes, keyOf
   );
 }
 
-function errorOf(answer: Buffer): number | undefined {
-  const { body } = decodeResponseFrame(produceResponse, VERSION, answer);
+function errorOf(response: Buffer): number | undefined {
+  const { body } = decodeResponseFrame(produceResponse, VERSION, response);
   return body.responses[0]?.partitionResponses[0]?.errorCode;
 }
 
-export function checkProduced(answer: Buffer): void {
-  const code = errorOf(answer);
-  if (code !== 0) throw new Error(`a Produce was answered with error ${code}`);
+export function checkProduced(response: Buffer): void {
+  const code = errorOf(response);
+  if (code !== 0) throw new Error(`a Produce failed with error ${code}`);
 }
 
 /** Sends `frame`, and retries while the broker lists the partition in its metadata but does not serve it yet. */
 export async function produceFirst(connection: WireConnection, frame: Buffer): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     const code = await Promise.race([
-      new Promise<number | undefined>((resolve) => connection.send(frame, (answer) => resolve(errorOf(answer)))),
+      new Promise<number | undefined>((resolve) => connection.send(frame, (response) => resolve(errorOf(response)))),
       connection.closed,
     ]);
     if (code === 0) return;
-    if (code !== NOT_LEADER || attempt === 200) throw new Error(`a Produce was answered with error ${code}`);
+    if (code !== NOT_LEADER || attempt === 200) throw new Error(`a Produce failed with error ${code}`);
     await sleep(20);
   }
 }
@@ -85,15 +85,15 @@ export function produceInTurn(
   { count, inFlight }: { readonly count: number; readonly inFlight: number },
 ): Promise<void> {
   let sent = 0;
-  let answered = 0;
+  let completed = 0;
   const done = new Promise<void>((resolve, reject) => {
-    const onResponse = (answer: Buffer) => {
+    const onResponse = (response: Buffer) => {
       try {
-        checkProduced(answer);
+        checkProduced(response);
       } catch (error) {
         return reject(error);
       }
-      if (++answered === count) resolve();
+      if (++completed === count) resolve();
       else if (sent < count) send();
     };
     const send = () => {

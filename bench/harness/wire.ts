@@ -93,7 +93,7 @@ export class WireConnection {
   }
 
   /** Sends a frame. The callback gets the response without its size prefix, valid only until it returns. */
-  send(frame: Buffer, onResponse: (answer: Buffer) => void): void {
+  send(frame: Buffer, onResponse: (response: Buffer) => void): void {
     this.#waiting.push(onResponse);
     this.#socket.write(frame);
   }
@@ -123,7 +123,7 @@ export class WireConnection {
       if (this.#size === 0) {
         const end = bytes.length - at < 4 ? Infinity : at + 4 + bytes.readInt32BE(at);
         if (end <= bytes.length) {
-          this.#answer(bytes.subarray(at + 4, end));
+          this.#onResponse(bytes.subarray(at + 4, end));
           at = end;
           continue;
         }
@@ -147,14 +147,14 @@ export class WireConnection {
     if (this.#size < 4 || this.#size < 4 + this.#begun.readInt32BE(0)) return taken;
     const size = this.#size;
     this.#size = 0;
-    this.#answer(this.#begun.subarray(4, size));
+    this.#onResponse(this.#begun.subarray(4, size));
     return taken;
   }
 
-  #answer(frame: Buffer): void {
+  #onResponse(frame: Buffer): void {
     const onResponse = this.#waiting[this.#waitingAt++];
     if (onResponse === undefined) {
-      this.#fail(new Error('an answer without a request'));
+      this.#fail(new Error('a response without a request'));
       return;
     }
     // Compact the queue occasionally instead of shifting it for every response.

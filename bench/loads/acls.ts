@@ -33,7 +33,7 @@ const WITH_ACLS: SecuritySetup = {
 const shared = { better: 'less', ratio: 'share', digits: 2, must: { value: 1.05 } } as const;
 const ROWS = {
   time: { key: 'acls', title: '4 KB batches, 10,000 ACLs: time, 1 = no authorizer', ...shared },
-  cpu: { key: 'acls-cpu', title: '  its CPU of the broker, 1 = no authorizer', ...shared },
+  cpu: { key: 'acls-cpu', title: '  broker CPU, 1 = no authorizer', ...shared },
 } satisfies Record<string, Row>;
 
 /** Returns four ACLs per team. The benchmark's user belongs to the seventh team. */

@@ -34,9 +34,9 @@ function rowsOf({ key, what }: Shape): Row[] {
     { key: `${key}-before`, title: '  the log before, MB', ...less },
     { key: `${key}-after`, title: '  the log after, MB', ...less },
     { key: `${key}-seconds`, title: '  seconds', digits: 1, ...less },
-    { key: `${key}-cpu`, title: '  CPU seconds of the broker', digits: 2, ...less },
-    { key: `${key}-memory`, title: '  memory of the broker meanwhile, MB', ...less },
-    { key: `${key}-p99`, title: '  one-record requests meanwhile, p99, ms', digits: 2, ...less },
+    { key: `${key}-cpu`, title: '  broker CPU seconds', digits: 2, ...less },
+    { key: `${key}-memory`, title: '  broker memory during cleaning, MB', ...less },
+    { key: `${key}-p99`, title: '  one-record requests during cleaning, p99, ms', digits: 2, ...less },
   ];
 }
 
@@ -80,8 +80,8 @@ async function ping(broker: Broker, topic: string, isOver: () => boolean): Promi
     while (!isOver()) {
       const started = performance.now();
       await new Promise<void>((resolve) =>
-        connection.send(frame, (answer) => {
-          checkProduced(answer);
+        connection.send(frame, (response) => {
+          checkProduced(response);
           resolve();
         }),
       );

@@ -12,7 +12,7 @@ const CASES = [
 ] as const;
 
 export async function codec(session: Session): Promise<void> {
-  session.say('codec: generated beside closures');
+  session.say('codec: generated versus closures');
   const { stdout } = await run(process.execPath, [BENCH]);
   const rows = CASES.map(([word, title]): Row => {
     const line = stdout.split('\n').find((candidate) => candidate.startsWith(title)) ?? '';

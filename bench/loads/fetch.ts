@@ -69,7 +69,7 @@ function consume({ key, title, data, cold = false, client = overPlaintext, must,
       },
       {
         key: `${key}-cpu`,
-        title: `  its CPU seconds of the broker (${title})`,
+        title: `  broker CPU seconds (${title})`,
         better: 'less',
         ratio: 'share',
         digits: 2,

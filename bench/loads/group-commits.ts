@@ -37,7 +37,7 @@ const FETCH = { request: offsetFetchRequest, response: offsetFetchResponse, vers
 
 const row = (key: string, title: string): Row => ({ key, title, better: 'less', ratio: 'times' });
 const ROWS = [
-  row('commits-start', '20 million group commits: start until all groups are answered, ms'),
+  row('commits-start', '20 million group commits: start until all groups are served, ms'),
   row('commits-size', '  __consumer_offsets, MB'),
   row('commits-clean-start', '  the same start after cleaning, ms'),
   row('commits-clean-size', '  __consumer_offsets after cleaning, MB'),
@@ -105,8 +105,8 @@ async function untilServed(broker: Broker): Promise<void> {
       await connection.call(FIND, { coordinatorKeys: [group], keyType: 0 });
       const topics = [{ name: 'orders', partitionIndexes: [0] }];
       for (;;) {
-        const { groups: answers } = await connection.call(FETCH, { groups: [{ groupId: group, topics }] });
-        if (answers[0]?.errorCode === 0) break;
+        const { groups: responses } = await connection.call(FETCH, { groups: [{ groupId: group, topics }] });
+        if (responses[0]?.errorCode === 0) break;
         await sleep(POLL_MS);
       }
     }

@@ -18,13 +18,13 @@ async function openLoop(broker: Broker, topic: string, requests: number): Promis
     const started = performance.now();
     const dueAt = (index: number) => started + (index * 1000) / PER_SECOND;
     let sent = 0;
-    let answered = 0;
+    let completed = 0;
     const done = new Promise<void>((resolve, reject) => {
-      const onResponse = (answer: Buffer) => {
-        times[answered] = performance.now() - dueAt(answered);
-        answered++;
+      const onResponse = (response: Buffer) => {
+        times[completed] = performance.now() - dueAt(completed);
+        completed++;
         try {
-          checkProduced(answer);
+          checkProduced(response);
         } catch (error) {
           reject(error);
         }
@@ -34,7 +34,7 @@ async function openLoop(broker: Broker, topic: string, requests: number): Promis
           sent++;
           connection.send(frame, onResponse);
         }
-        if (answered === requests) resolve();
+        if (completed === requests) resolve();
         else setImmediate(turn);
       };
       turn();

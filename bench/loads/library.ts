@@ -16,7 +16,7 @@ const CLAIMS: Readonly<Record<string, Readonly<Record<string, readonly [number, 
 type Rates = Readonly<Record<string, Readonly<Record<string, readonly number[]>>>>;
 
 export async function library(session: Session): Promise<void> {
-  session.say('library: beside kafkajs and @platformatic/kafka');
+  session.say('library: versus kafkajs and @platformatic/kafka');
   const { runs, quick, directory } = session.settings;
   const file = path.join(directory, 'library.json');
   const words = ['--runs', String(runs), '--json', file, ...(quick ? ['--quick'] : [])];

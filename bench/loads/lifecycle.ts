@@ -16,7 +16,7 @@ const IDLE_MS = 3000;
 
 const START: Row = {
   key: 'start',
-  title: 'start of process to first Metadata answer, ms',
+  title: 'start of process to first Metadata response, ms',
   better: 'less',
   ratio: 'times',
   must: { ratio: 15 },
@@ -24,7 +24,7 @@ const START: Row = {
 };
 const RESTART: Row = {
   key: 'restart',
-  title: 'kill -9 to next Metadata answer, 100 partitions, ms',
+  title: 'kill -9 to next Metadata response, 100 partitions, ms',
   better: 'less',
   ratio: 'times',
   must: { value: 1000 },
@@ -115,7 +115,7 @@ function growthRows(partitions: number): Row[] {
   });
   return [
     row('grown-start', 'start after a clean stop, ms'),
-    row('grown-restart', 'kill -9 to next Metadata answer, ms'),
+    row('grown-restart', 'kill -9 to next Metadata response, ms'),
     row('grown-memory', 'resident memory, started, idle, MB'),
     row('grown-describe', 'topics --describe, own node, ms'),
   ];

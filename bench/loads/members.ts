@@ -70,7 +70,7 @@ interface Member {
 }
 
 function check(code: number): void {
-  if (code !== ErrorCode.NONE) throw new Error(`the group answers ${errorName(code)}`);
+  if (code !== ErrorCode.NONE) throw new Error(`the group coordinator returned ${errorName(code)}`);
 }
 
 /** Version 0 of a subscription: one topic, and no data of the assignor. */
@@ -118,14 +118,14 @@ async function joinConsumer(member: Member): Promise<void> {
   const own = { groupId, memberId: randomUuid(randomBytes), instanceId: null, rackId: null, serverAssignor: null };
   const joining = { rebalanceTimeoutMs: 300_000, subscribedTopicNames: [topic], topicPartitions: [] };
   const nothingNew = { rebalanceTimeoutMs: -1, subscribedTopicNames: null, topicPartitions: null };
-  let answer = await connection.call(CONSUMER_BEAT, { ...own, ...joining, memberEpoch: 0 });
+  let response = await connection.call(CONSUMER_BEAT, { ...own, ...joining, memberEpoch: 0 });
   while (!owned.isOver) {
-    check(answer.errorCode);
-    const { memberEpoch, assignment } = answer;
-    if (assignment === null) await sleep(answer.heartbeatIntervalMs);
+    check(response.errorCode);
+    const { memberEpoch, assignment } = response;
+    if (assignment === null) await sleep(response.heartbeatIntervalMs);
     else owned.set(member, assignment.topicPartitions.flatMap(({ partitions }) => partitions).length);
     const news = assignment === null ? {} : { topicPartitions: assignment.topicPartitions };
-    answer = await connection.call(CONSUMER_BEAT, { ...own, ...nothingNew, ...news, memberEpoch });
+    response = await connection.call(CONSUMER_BEAT, { ...own, ...nothingNew, ...news, memberEpoch });
   }
 }
 
@@ -194,7 +194,7 @@ const MANY: Row = {
 };
 const MEMORY: Row = {
   key: 'groups-memory',
-  title: '  memory of the broker then, MB',
+  title: '  broker memory afterwards, MB',
   better: 'less',
   ratio: 'share',
   must: { ratio: 0.5 },

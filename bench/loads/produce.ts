@@ -13,7 +13,7 @@ const IN_FLIGHT = 5;
 export function cpuRow(key: string, what: string, must = 0.6): Row {
   return {
     key,
-    title: `  its CPU seconds of the broker (${what})`,
+    title: `  broker CPU seconds (${what})`,
     better: 'less',
     ratio: 'share',
     digits: 2,
@@ -178,7 +178,7 @@ export const small: SharedLoad = {
     },
     {
       key: 'small-cpu',
-      title: '  its CPU seconds of the broker (4 KB batches)',
+      title: '  broker CPU seconds (4 KB batches)',
       better: 'less',
       ratio: 'share',
       digits: 2,
@@ -200,7 +200,7 @@ export function growingConnections(connections: number): SharedLoad {
       { key, title: `produce, 4 KB batches, connections: ${connections}, requests/s`, better: 'more', ratio: 'times' },
       {
         key: `${key}-cpu-each`,
-        title: '  its CPU of the broker per request, µs',
+        title: '  broker CPU per request, µs',
         better: 'less',
         ratio: 'share',
         digits: 1,

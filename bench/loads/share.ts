@@ -18,7 +18,7 @@ export const shareConsume: SharedLoad = {
       must: { ratio: 1 },
       aim: { ratio: 1.5 },
     },
-    { key: 'share-consume-cpu', title: '  its CPU seconds of the broker', better: 'less', ratio: 'share', digits: 2 },
+    { key: 'share-consume-cpu', title: '  broker CPU seconds', better: 'less', ratio: 'share', digits: 2 },
   ],
   run: async (broker, session) => {
     const records = await filled(broker, session, OF_1_KB);

@@ -109,16 +109,16 @@ function fetchFrame(topic: string, fetchOffset: number): Buffer {
 async function fetchAll(connection: WireConnection, topic: string, records: number): Promise<number> {
   let bytes = 0;
   for (let offset = 0; offset < records; ) {
-    const answer = new Promise<number>((resolve, reject) => {
+    const response = new Promise<number>((resolve, reject) => {
       connection.send(fetchFrame(topic, offset), (frame) => {
         const partition = decodeResponseFrame(fetchResponse, FETCH_VERSION, frame).body.responses[0]?.partitions[0];
         const fetched = partition?.records;
-        if (partition?.errorCode !== 0 || !fetched?.length) return reject(new Error('a Fetch brought no records'));
+        if (partition?.errorCode !== 0 || !fetched?.length) return reject(new Error('a Fetch returned no records'));
         bytes += fetched.length;
         resolve(nextOffset(fetched as Buffer));
       });
     });
-    offset = await Promise.race([answer, connection.closed]);
+    offset = await Promise.race([response, connection.closed]);
   }
   return bytes;
 }
@@ -159,14 +159,14 @@ const AT_ONCE = 32;
 
 const LOG_INS: Row = {
   key: 'log-ins',
-  title: 'connections with TLS and SCRAM-SHA-256, a second',
+  title: 'connections with TLS and SCRAM-SHA-256, per second',
   better: 'more',
   ratio: 'times',
   must: { atLeast: 500 },
 };
 const LOG_INS_CPU: Row = {
   key: 'log-ins-cpu',
-  title: '  its CPU of the broker per connection, ms',
+  title: '  broker CPU per connection, ms',
   better: 'less',
   ratio: 'share',
   digits: 2,

@@ -32,7 +32,7 @@ async function inTransactions(bootstrapServers: string, topic: string, { transac
 
 const OF_100: Row = {
   key: 'transactions-100',
-  title: 'transactions of 100 records, a second',
+  title: 'transactions of 100 records, per second',
   better: 'more',
   ratio: 'times',
   must: { ratio: 1.3 },

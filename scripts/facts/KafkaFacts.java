@@ -21,7 +21,7 @@ import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Prints as JSON what Kafka's jars know: `configs`, `errors`, `messages`. Run by scripts/kafka-facts.ts. */
+/** Prints definitions from Kafka's jars as JSON: `configs`, `errors`, `messages`. Run by scripts/kafka-facts.ts. */
 public class KafkaFacts {
     public static void main(String[] args) throws Exception {
         switch (args[0]) {
@@ -31,7 +31,7 @@ public class KafkaFacts {
         }
     }
 
-    /** The definitions of messages and records, as they lie in the jars. */
+    /** The message and record definitions in the jars. */
     static List<String> messages() throws Exception {
         List<String> rows = new ArrayList<>();
         for (String path : System.getProperty("java.class.path").split(File.pathSeparator)) {
@@ -76,7 +76,7 @@ public class KafkaFacts {
         return out;
     }
 
-    /** The first of these static fields that there is; releases name them differently. */
+    /** The first of these static fields that exists; releases name them differently. */
     static Object hidden(Class<?> owner, String... names) throws Exception {
         for (String name : names) {
             try {
@@ -110,7 +110,7 @@ public class KafkaFacts {
         for (var entry : ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.entrySet()) {
             List<Object> synonyms = new ArrayList<>();
             for (var synonym : entry.getValue()) {
-                // The converter is a function of the text: what it makes of 1 is the factor.
+                // The converter maps a string to a string, so its result for 1 is the factor.
                 String factor = synonym.converter().apply("1");
                 synonyms.add(List.of(synonym.name(), factor));
             }
@@ -135,7 +135,7 @@ public class KafkaFacts {
                 continue;
             }
         }
-        throw new IllegalStateException("No class tells which keys can change at run time");
+        throw new IllegalStateException("No class lists which keys can change at run time");
     }
 
     // JSON, without a library.

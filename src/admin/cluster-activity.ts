@@ -69,7 +69,7 @@ export class ActivityWatch {
   readonly #delays = new GroupDelays();
   #last: Sample | undefined;
   #controllerId = -1;
-  #isAsking = false;
+  #isFindingController = false;
   /** Rotates through the brokers that are asked for the controller. */
   #turn = 0;
 
@@ -86,7 +86,7 @@ export class ActivityWatch {
     const [sample, groups] = await Promise.all([
       takeSample(cluster, leaveOut),
       this.#delays.sample(cluster, { filter, leaveOut }),
-      this.#isAsking ? undefined : waitAtMost(cluster.runtime.timers, CONTROLLER_MS, this.#findController()),
+      this.#isFindingController ? undefined : waitAtMost(cluster.runtime.timers, CONTROLLER_MS, this.#findController()),
     ]);
     const before = this.#last;
     this.#last = sample;
@@ -113,7 +113,7 @@ export class ActivityWatch {
 
   /** Uses DescribeQuorum, because with KRaft the Metadata response names an arbitrary broker as the controller. */
   async #findController(): Promise<void> {
-    this.#isAsking = true;
+    this.#isFindingController = true;
     const { metadata } = this.#cluster;
     try {
       if (metadata.brokers.length === 0) await this.#cluster.refresh([]);
@@ -123,7 +123,7 @@ export class ActivityWatch {
       const isOld = error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION;
       this.#controllerId = isOld ? metadata.controllerId : -1;
     }
-    this.#isAsking = false;
+    this.#isFindingController = false;
   }
 }
 

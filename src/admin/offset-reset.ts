@@ -139,7 +139,7 @@ async function offsetsAt(
   const missing = [...results.values()].filter(({ errorCode }) => errorCode !== 0);
   const silent = missing.find(({ errorCode }) => errorCode === ErrorCode.REQUEST_TIMED_OUT);
   if (silent !== undefined) {
-    throw toKafkaError(silent.errorCode, `${partitionKey(silent.topic, silent.partition)} has no leader that answers`);
+    throw toKafkaError(silent.errorCode, `${partitionKey(silent.topic, silent.partition)} has no responding leader`);
   }
   if (missing.length > 0) throw new PlanRejected({ outcome: 'unknown partitions', partitions: missing });
   return new Map([...results].map(([key, { offset }]) => [key, offset]));

@@ -51,9 +51,9 @@ export function compareReplicas(replicas: ReadonlyMap<number, ReplicaRecords>, o
   let nextOffset = offset;
   for (let i = 0; lists.length > 0 && lists.every((list) => i < list.length); i++) {
     const [first, ...others] = lists.map((list) => list[i] as ReplicaBatch) as [ReplicaBatch, ...ReplicaBatch[]];
-    const strayed = others.find(({ lastOffset }) => lastOffset !== first.lastOffset);
-    if (strayed !== undefined)
-      return { nextOffset, mismatches: [...mismatches, { kind: 'offset', first, other: strayed }] };
+    const diverged = others.find(({ lastOffset }) => lastOffset !== first.lastOffset);
+    if (diverged !== undefined)
+      return { nextOffset, mismatches: [...mismatches, { kind: 'offset', first, other: diverged }] };
     for (const other of others)
       if (other.checksum !== first.checksum) mismatches.push({ kind: 'checksum', first, other });
     nextOffset = first.lastOffset + 1;

@@ -98,7 +98,7 @@ export async function deleteStreamsGroups(
   const kept: (KeptTopic & { group: string })[] = [];
   const failed: { group: string; error: KafkaError }[] = [];
   for (const group of new Set(ids ?? listed.keys())) {
-    const obstacle = obstacleOf(group, listed.get(group));
+    const obstacle = stateError(group, listed.get(group));
     // Read the topics first, because the group's topology is deleted with the group.
     const topics = withTopics && obstacle === null ? await internalTopics(client, group) : [];
     const error = obstacle ?? (await deleteGroup(client.coordinators, group));
@@ -113,7 +113,7 @@ export async function deleteStreamsGroups(
   return { deleted, failed, cleaned, kept };
 }
 
-function obstacleOf(group: string, state: string | undefined): KafkaError | null {
+function stateError(group: string, state: string | undefined): KafkaError | null {
   if (state === undefined) {
     return new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group '${group}' does not exist or is not a streams group.`);
   }

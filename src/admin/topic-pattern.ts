@@ -27,7 +27,7 @@ export function topicPattern(raw: string): RegExp {
  * Escapes the comma-separated parts that name an existing topic, because as a regex `orders.v1` would also match
  * `orders-v1`. The dot is the only regex character that topic names can contain.
  */
-export function withNamesAsTheyAre(pattern: string, topics: readonly ListedTopic[]): string {
+export function escapeExistingNames(pattern: string, topics: readonly ListedTopic[]): string {
   const names = new Set(topics.map(({ name }) => name));
   return pattern
     .split(',')

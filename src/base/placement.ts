@@ -124,7 +124,7 @@ class RackList {
 }
 
 /** Returns Kafka's error message if the replicas cannot be placed on these brokers. */
-export function placementRefusal(brokers: readonly UsableBroker[], replicationFactor: number): string | undefined {
+export function placementError(brokers: readonly UsableBroker[], replicationFactor: number): string | undefined {
   if (replicationFactor <= 0) {
     return `Invalid replication factor ${replicationFactor}: the replication factor must be positive.`;
   }
@@ -140,7 +140,7 @@ export function placementRefusal(brokers: readonly UsableBroker[], replicationFa
   return undefined;
 }
 
-/** Returns the replicas of each partition, preferred leader first. The caller must check `placementRefusal` first. */
+/** Returns the replicas of each partition, preferred leader first. The caller must check `placementError` first. */
 export function placeOnBrokers(
   brokers: readonly UsableBroker[],
   random: RandomSource,

@@ -146,7 +146,7 @@ export async function requireOffsets(
     if (errorCode === 0) continue;
     const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
     if (errorCode === ErrorCode.REQUEST_TIMED_OUT && silent.has(leader)) {
-      const text = `no offset of ${key}: ${cluster.metadata.brokerText(leader)} does not answer`;
+      const text = `no offset of ${key}: ${cluster.metadata.brokerText(leader)} does not respond`;
       const cause = new UnreachableError(text, 'is it running?', 'listOffsets', undefined);
       throw new KafkaError(errorCode, text, { topic, partition, cause });
     }

@@ -84,11 +84,11 @@ function reportStrictFailure(
   context: CommandContext,
   argv: readonly string[],
 ): number {
-  const answer = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
-  if (answer.out !== undefined) context.output.out(answer.out);
+  const failure = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
+  if (failure.out !== undefined) context.output.out(failure.out);
   context.output.flush();
-  if (answer.err !== undefined) context.output.err(answer.err);
-  return answer.exitCode;
+  if (failure.err !== undefined) context.output.err(failure.err);
+  return failure.exitCode;
 }
 
 /** Prints the oclif help page in default mode. Strict mode prints a plain page on the same stream as Kafka's tool. */

@@ -84,9 +84,9 @@ export class LeaderState {
   }
 
   updateVoters(voters: readonly Voter[], nowMs: number): boolean {
-    const neededNobody = this.checkQuorumAtMs === Number.POSITIVE_INFINITY;
+    const wasOnlyVoter = this.checkQuorumAtMs === Number.POSITIVE_INFINITY;
     this.#voters = voters;
-    if (neededNobody) this.#checkQuorumAtMs = nowMs + this.#checkQuorumMs;
+    if (wasOnlyVoter) this.#checkQuorumAtMs = nowMs + this.#checkQuorumMs;
     for (const id of this.#announcements.keys())
       if (!voters.some((voter) => voter.id === id)) this.#announcements.delete(id);
     return this.#advanceHighWatermark();

@@ -220,7 +220,7 @@ export class Quorum {
     const state = this.#state;
     if (state.role === 'prospective' || (state.role === 'candidate' && !state.isBackingOff)) {
       const isPreVote = state.role === 'prospective';
-      for (const voter of state.tally.takeUnasked(nowMs))
+      for (const voter of state.tally.takeVotersToAsk(nowMs))
         this.#send(voter.id, voteRequest(this.#options, this.epoch, voter, isPreVote));
     } else if (state.role === 'leader') {
       for (const voter of state.leader.takeDueAnnouncements(nowMs))
@@ -466,8 +466,8 @@ export class Quorum {
     const isCurrent = request.epoch === this.epoch;
     const retryAtMs = nowMs + this.#options.timeouts.retryBackoffMs;
     if (request.kind === 'vote') {
-      const isMine = isCurrent && state.role === (request.preVote ? 'prospective' : 'candidate');
-      if (isMine && (state.role === 'prospective' || state.role === 'candidate')) {
+      const isOwnElection = isCurrent && state.role === (request.preVote ? 'prospective' : 'candidate');
+      if (isOwnElection && (state.role === 'prospective' || state.role === 'candidate')) {
         // A voter that does not support pre-votes is assumed to grant the real vote.
         const isTooOld = request.preVote && this.isVoter && response.errorCode === ErrorCode.UNSUPPORTED_VERSION;
         const isFailure = !isTooOld && response.errorCode !== ErrorCode.NONE && response.epoch < this.epoch;

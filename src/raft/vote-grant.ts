@@ -20,8 +20,8 @@ export function grantsVote(request: VoteRequest, { log, state, election }: Voter
     request.lastEpoch > lastEpoch || (request.lastEpoch === lastEpoch && request.endOffset >= log.endOffset());
   if (request.preVote) {
     // An election must not disrupt a live leader.
-    const hearsLeader = state.role === 'leader' || (state.role === 'follower' && state.hasFetched);
-    return isUpToDate && !hearsLeader;
+    const hasLiveLeader = state.role === 'leader' || (state.role === 'follower' && state.hasFetched);
+    return isUpToDate && !hasLiveLeader;
   }
   const { leaderId, votedId, votedDirectoryId } = election;
   if (votedId < 0) return leaderId < 0 && isUpToDate;

@@ -56,7 +56,7 @@ export class VoteTally {
   }
 
   /** Returns the voters to ask now, and marks them as asked. */
-  takeUnasked(nowMs: number): Voter[] {
+  takeVotersToAsk(nowMs: number): Voter[] {
     const voters: Voter[] = [];
     for (const entry of this.#entries.values()) {
       if (!isOpen(entry) || entry.notBeforeMs > nowMs) continue;

@@ -10,7 +10,7 @@ export interface LineProgram {
   /** Keeps stdin open after `input`, so that the program can detect this process's exit by the end of its input. */
   readonly keepsInput?: boolean;
   /** Runs the program in its own process group, so that it does not receive Ctrl-C from the terminal. */
-  readonly isApart?: boolean;
+  readonly isDetached?: boolean;
   /** The program is terminated after this time. */
   readonly timeoutMs?: number;
   readonly onOut: (line: string) => void;
@@ -38,8 +38,8 @@ export async function runLineProgram(
   args: readonly string[],
   options: LineProgram,
 ): Promise<LineProgramEnd> {
-  const { env, isApart = false } = options;
-  const child = spawn(file, args, { env, detached: isApart, stdio: ['pipe', 'pipe', 'pipe'] });
+  const { env, isDetached = false } = options;
+  const child = spawn(file, args, { env, detached: isDetached, stdio: ['pipe', 'pipe', 'pipe'] });
   // Ignore write errors: if the program exits without reading its input, its exit code decides the result.
   child.stdin.on('error', () => undefined);
   child.stdin.write(options.input);

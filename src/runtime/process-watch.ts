@@ -25,7 +25,7 @@ export interface LoopDelay {
 }
 
 /** Statistics that only Linux provides are null on other platforms. */
-export interface ProcessFigures {
+export interface ProcessStats {
   readonly startedSeconds: number;
   readonly cpuUserSeconds: number;
   readonly cpuSystemSeconds: number;
@@ -81,7 +81,7 @@ export class ProcessWatch {
     return { min: late(min), max: late(max), mean: late(mean), deviation: stddev / NANOS, quantile };
   }
 
-  figures(): ProcessFigures {
+  figures(): ProcessStats {
     const { user, system } = process.cpuUsage();
     const { rss, external } = process.memoryUsage();
     const heap = getHeapStatistics();

@@ -5,17 +5,17 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 
-export interface RefusedFolder {
+export interface UnwritableFolder {
   readonly path: string;
   readonly ownerId: number;
   readonly userId: number;
 }
 
 /** Returns the directory, or its nearest existing ancestor, if this process cannot write to it; otherwise null. */
-export function refusedFolder(path: string): RefusedFolder | null {
+export function unwritableFolder(path: string): UnwritableFolder | null {
   const stat = fs.statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) return dirname(path) === path ? null : refusedFolder(dirname(path));
-  if (!stat.isDirectory()) return refusedFolder(dirname(path));
+  if (stat === undefined) return dirname(path) === path ? null : unwritableFolder(dirname(path));
+  if (!stat.isDirectory()) return unwritableFolder(dirname(path));
   try {
     fs.accessSync(path, fs.constants.W_OK | fs.constants.X_OK);
     return null;

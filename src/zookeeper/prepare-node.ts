@@ -23,12 +23,12 @@ import { type MetaProperties, readMetaProperties } from '../storage/directories/
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
 import { checkAccessSettings } from './config/access-settings.ts';
 import {
-  aloneFromZookeeper,
   brokenId,
   brokerFromZookeeper,
   type ConvertedConfig,
   FIRST_GENERATED_ID,
   givenId,
+  standaloneFromZookeeper,
 } from './config/broker-properties.ts';
 import { tidyOldProperties } from './config/copied-properties.ts';
 import { type EnsembleFile, FIRST_ENSEMBLE_ID, readZooConfig } from './config/zoo-config.ts';
@@ -71,7 +71,7 @@ export async function prepareBroker(given: Properties, runtime: Runtime, logger:
   const broken = brokenId(properties);
   if (broken !== undefined) logger.warn(`${broken} is not a valid id; using node.id=${id}`);
   const converted =
-    own === null ? brokerFromZookeeper(properties, id, servers) : aloneFromZookeeper(properties, id, own);
+    own === null ? brokerFromZookeeper(properties, id, servers) : standaloneFromZookeeper(properties, id, own);
   if (own === null && properties.get('authorizer.class.name')) {
     logger.warn(
       `ACLs apply to the brokers' clients only. Like ZooKeeper, ${joinAddresses(servers)} accepts every connection; restrict access to it`,
@@ -203,7 +203,7 @@ async function waitForEnsemble(
   const asked = Number(properties.get('zookeeper.connection.timeout.ms') ?? CONNECTION_TIMEOUT_MS);
   const timeoutMs = Number.isFinite(asked) && asked > 0 ? asked : CONNECTION_TIMEOUT_MS;
   const giveUpAt = runtime.clock.monotonicMs() + timeoutMs;
-  for (let said = false; ; said = true) {
+  for (let hasLogged = false; ; hasLogged = true) {
     const view = await ensembleView(servers, runtime);
     if (view !== null) return view;
     if (runtime.clock.monotonicMs() >= giveUpAt) {
@@ -215,7 +215,7 @@ async function waitForEnsemble(
             : `The process on ${joinAddresses(others)} is not a controller; replace ZooKeeper with the zkServer.sh from kts.`,
       });
     }
-    if (!said) logger.info(`Waiting for the controllers at ${joinAddresses(servers)}`);
+    if (!hasLogged) logger.info(`Waiting for the controllers at ${joinAddresses(servers)}`);
     await pause(WAIT_STEP_MS, runtime);
   }
 }

@@ -94,9 +94,7 @@ describe('a reset is rejected', () => {
 
   it('for a leaderless partition, which is not reported as unknown', async () => {
     cluster.place('led', [{ replicas: [1], leader: -1 }]);
-    await expect(plan({ to: 'latest', topics: [{ topic: 'led' }] })).rejects.toThrow(
-      'led-0 has no leader that answers',
-    );
+    await expect(plan({ to: 'latest', topics: [{ topic: 'led' }] })).rejects.toThrow('led-0 has no responding leader');
   });
 
   it('for a shift without a committed offset', async () => {

@@ -1,6 +1,6 @@
 /** Topic patterns, and the detection of unhealthy partitions. */
 import { expect, it } from 'vitest';
-import { matchingTopics, topicPattern, withNamesAsTheyAre } from '../../src/admin/topic-pattern.ts';
+import { escapeExistingNames, matchingTopics, topicPattern } from '../../src/admin/topic-pattern.ts';
 import { findUnhealthyTopics, type PartitionProblem } from '../../src/admin/topics.ts';
 import { AdminCluster } from './support/admin-cluster.ts';
 
@@ -34,7 +34,7 @@ it.each([
   ['a.b,c.*', 'a\\.b,c.*'],
   ['a.c', 'a.c'],
 ])('%s selects only the topic of that name if it exists', (pattern, expected) => {
-  expect(withNamesAsTheyAre(pattern, [{ name: 'a.b', id: '', isInternal: false }])).toBe(expected);
+  expect(escapeExistingNames(pattern, [{ name: 'a.b', id: '', isInternal: false }])).toBe(expected);
 });
 
 it('throws a SyntaxError for an invalid regex', () => {

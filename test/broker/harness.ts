@@ -77,7 +77,7 @@ export interface FakeController {
   autoCreate: (names: readonly string[]) => Promise<ReadonlyMap<string, number>>;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 type Answer = any;
 
 export interface Asking {

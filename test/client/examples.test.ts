@@ -23,7 +23,7 @@ afterAll(() => broker?.stop());
 
 /** The client's warning about a slow response on a busy machine. The response still arrives. */
 const LATE =
-  /^\(node:\d+\) KtsWarning: .*: no answer for \d+ s \(the client keeps retrying\)\n(\(Use `node --trace-warnings.*\n)?/gm;
+  /^\(node:\d+\) KtsWarning: .*: no response for \d+ s \(the client keeps retrying\)\n(\(Use `node --trace-warnings.*\n)?/gm;
 
 /** A program that does not exit on its own is stopped once `isEnough` has resolved. */
 function run(

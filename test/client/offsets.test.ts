@@ -49,7 +49,7 @@ it("names the broker when a partition's leader is unresponsive", async () => {
   cluster.fate = ({ name, broker }) => (name === 'ListOffsets' && broker === 2 ? 'hang' : 'answer');
   const consumer = new Consumer(cluster.view({ apiTimeoutMs: 60_000 }), {});
   const asked = consumer.endOffsets([0, 1].map((partition) => ({ topic: 'a', partition })));
-  const message = 'no offset of a-1: broker 2 at b2:9092 does not answer';
+  const message = 'no offset of a-1: broker 2 at b2:9092 does not respond';
   // Programs see a retriable KafkaError, while commands use the exit code of its cause.
   const told = { name: 'KafkaError', errorName: 'REQUEST_TIMED_OUT', retriable: true, message };
   await expect(cluster.until(asked)).rejects.toMatchObject({ ...told, cause: { exitCode: EXIT.unreachable } });

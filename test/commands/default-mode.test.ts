@@ -98,7 +98,7 @@ describe('a failure', () => {
   it('names the unreachable address', async () => {
     const run = await kts('topics --list --bootstrap-server 127.0.0.1:1');
     expect(run).toMatchObject({ stdout: '', exitCode: 5 });
-    expect(run.stderr).toMatch(/no broker answers at 127\.0\.0\.1:1: connection refused/);
+    expect(run.stderr).toMatch(/no broker responds at 127\.0\.0\.1:1: connection refused/);
   });
 
   it('suggests the correct formatter property for a misspelled one', async () => {

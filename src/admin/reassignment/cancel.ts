@@ -71,8 +71,8 @@ export async function cancelReassignment(
   const ongoing = await ongoingReassignments(client, eachOnce(plan.partitions));
   const active = ongoing.filter(({ adding, removing }) => adding.length > 0 || removing.length > 0);
   const partitions = inOrder(active).map(({ topic, partition }) => ({ topic, partition }));
-  const refused = partitions.length === 0 || validateOnly ? [] : await rejectedPartitions(client, partitions);
-  if (refused.length > 0) return { outcome: 'refused', partitions: refused, count: partitions.length };
+  const rejected = partitions.length === 0 || validateOnly ? [] : await rejectedPartitions(client, partitions);
+  if (rejected.length > 0) return { outcome: 'refused', partitions: rejected, count: partitions.length };
   onStep?.({ step: 'partitions cancelled', partitions });
   const moves = await activeMoves(client, plan.moves, options);
   onStep?.({ step: 'moves found', moves });

@@ -12,7 +12,7 @@ export interface PlanFile {
 }
 
 /** The partitions in the order of the plan. */
-export function filedPartitions({ partitions, moves }: ReassignmentPlan): PlanFile['partitions'] {
+export function toPlanFilePartitions({ partitions, moves }: ReassignmentPlan): PlanFile['partitions'] {
   const directories = new Map(moves.map((move) => [replicaText(move), move.directory]));
   return partitions.map(({ topic, partition, replicas }) => ({
     topic,
@@ -23,5 +23,5 @@ export function filedPartitions({ partitions, moves }: ReassignmentPlan): PlanFi
 }
 
 export function planFile({ partitions, moves }: ReassignmentPlan): PlanFile {
-  return { version: PLAN_VERSION, partitions: filedPartitions({ partitions: inOrder(partitions), moves }) };
+  return { version: PLAN_VERSION, partitions: toPlanFilePartitions({ partitions: inOrder(partitions), moves }) };
 }

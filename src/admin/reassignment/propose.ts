@@ -1,6 +1,6 @@
 /** Proposes a new placement for the partitions of topics. Nothing is moved. */
 
-import { placementRefusal, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
+import { placementError, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
 import { checkFields } from '../../client/options/check-options.ts';
 import { flag, listOf, type OptionTable } from '../../client/options/option.ts';
 import type { AdminClient } from '../admin-client.ts';
@@ -78,7 +78,7 @@ export async function proposeReassignment(client: AdminClient, options: Proposal
   const placed: PlacedPartition[] = [];
   for (const { name: topic, partitions } of topics.values()) {
     const replicationFactor = partitions[0]?.replicas.length ?? 0;
-    if (placementRefusal(brokers, replicationFactor) !== undefined) {
+    if (placementError(brokers, replicationFactor) !== undefined) {
       return { outcome: 'too few brokers', topic, replicationFactor, brokers, live, unknownBrokers };
     }
     const spec = { partitions: partitions.length, replicationFactor };

@@ -142,8 +142,8 @@ export async function reassignPartitions(
   options.onStep?.({ step: 'checked', rollback });
   if (options.validateOnly) return { outcome: 'possible' };
   await throttle(client, plan, state, options);
-  const refused = await rejectedPartitions(client, plan.partitions, options);
-  if (refused.length > 0) return { outcome: 'refused', partitions: refused };
+  const rejected = await rejectedPartitions(client, plan.partitions, options);
+  if (rejected.length > 0) return { outcome: 'refused', partitions: rejected };
   options.onStep?.({ step: 'partitions started' });
   return startMoves(client, plan.moves, options);
 }

@@ -165,7 +165,7 @@ export async function clearThrottles(
   const names = inSetOrder([...new Set(partitions.map(({ topic }) => topic))], (topic) => topic);
   onStep?.({ step: 'clearing topics', topics: names });
   const replicas: Values = [LEADERS, FOLLOWERS].map((name) => [name, null]);
-  const refused = await changeTopics(client, names, () => replicas);
-  throwFirst([...failures, ...(isStrict ? refused : refused.filter((error) => !isDeletedTopic(error)))]);
+  const rejected = await changeTopics(client, names, () => replicas);
+  throwFirst([...failures, ...(isStrict ? rejected : rejected.filter((error) => !isDeletedTopic(error)))]);
   return away;
 }

@@ -48,8 +48,8 @@ export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: num
 /** Adopts the leader's high watermark and log start offset. */
 export function followOffsets(partition: Partition, leader: { highWatermark: number; logStartOffset: number }): void {
   const { log } = partition;
-  const rose = log.maybeIncrementHighWatermark(leader.highWatermark);
-  if (rose && partition.waiters.size > 0) wakeAll(partition);
+  const advanced = log.maybeIncrementHighWatermark(leader.highWatermark);
+  if (advanced && partition.waiters.size > 0) wakeAll(partition);
   if (leader.logStartOffset <= log.logStartOffset || leader.logStartOffset > log.highWatermark) return;
   log.deleteRecordsBefore(leader.logStartOffset, 'leader offset increment');
 }

@@ -22,12 +22,12 @@ export interface PartitionReplicasOptions {
   readonly maxLagMs: () => number;
 }
 
-const NOBODY: readonly number[] = [];
+const NO_REPLICAS: readonly number[] = [];
 
 export class PartitionReplicas {
   readonly #options: PartitionReplicasOptions;
-  #assigned: readonly number[] = NOBODY;
-  #isr: readonly number[] = NOBODY;
+  #assigned: readonly number[] = NO_REPLICAS;
+  #isr: readonly number[] = NO_REPLICAS;
   #proposedIsr: readonly number[] | null = null;
   #remotes: RemoteReplica[] = [];
 

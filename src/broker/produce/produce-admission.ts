@@ -65,9 +65,9 @@ export function admitTransactional(
     batches,
     support,
   });
-  const told = (all: readonly Admission[]) =>
+  const report = (all: readonly Admission[]) =>
     new Map(all.map((admission, i) => [data[i] as PartitionData, forClient(admission, support)]));
-  return admissions instanceof Promise ? admissions.then(told) : told(admissions);
+  return admissions instanceof Promise ? admissions.then(report) : report(admissions);
 }
 
 /** Kafka rejects the whole request if any batch is transactional and the transactional id is not authorized. */

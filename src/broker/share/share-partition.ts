@@ -204,8 +204,8 @@ export class SharePartition implements Wakeable {
   }
 
   #chooseGivenUpState(inFlight: InFlight): void {
-    const hasLetters = this.#options.deadLetters?.isWanted(this.key.groupId) ?? false;
-    inFlight.givenUpAs = hasLetters ? RecordState.ARCHIVING : RecordState.ARCHIVED;
+    const hasDeadLetterQueue = this.#options.deadLetters?.isWanted(this.key.groupId) ?? false;
+    inFlight.givenUpAs = hasDeadLetterQueue ? RecordState.ARCHIVING : RecordState.ARCHIVED;
   }
 
   /**

@@ -36,8 +36,8 @@ export function writeTxnMarkers(
     markers.map((marker) =>
       Promise.all(
         marker.partitions.map(async ({ topic, partition }) => {
-          const isOffsets = topic === CONSUMER_OFFSETS.name;
-          const errorCode = await (isOffsets
+          const isOffsetsTopic = topic === CONSUMER_OFFSETS.name;
+          const errorCode = await (isOffsetsTopic
             ? endInGroups(services, partition, marker)
             : endInPartition(services, { topic, partition }, marker));
           return { topic, partition, errorCode };

@@ -184,7 +184,7 @@ export class ClusterClient {
     return new Promise((resolve, reject) => {
       const timer = this.runtime.timers.after(ms, () => {
         if (address !== undefined) this.#connections.deprioritize(address);
-        reject(new LinkError(`no answer within ${Math.round(ms)} ms`, address === undefined ? {} : { address }));
+        reject(new LinkError(`no response within ${Math.round(ms)} ms`, address === undefined ? {} : { address }));
       });
       pending.finally(() => timer.cancel()).then(resolve, reject);
     });

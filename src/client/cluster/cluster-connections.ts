@@ -50,7 +50,7 @@ interface Attempt {
 
 /** If an address does not respond within this time, the next one is tried in parallel. */
 const SLOW_MS = 500;
-const SILENT = new LinkError('no answer');
+const SILENT = new LinkError('no response');
 const HINT = 'start a broker with kts server-start, or select another with --bootstrap-server or KTS_BOOTSTRAP_SERVER';
 
 export class ClusterConnections {
@@ -246,14 +246,14 @@ export class ClusterConnections {
       const hint = isElsewhere
         ? 'is it running? clients must be able to reach the address: see advertised.listeners of the broker'
         : 'is it running?';
-      const message = isComplete ? reason : `${metadata.brokerText(id)} does not answer: ${reason}`;
+      const message = isComplete ? reason : `${metadata.brokerText(id)} does not respond: ${reason}`;
       const known = cause instanceof LinkError ? cause.hint : undefined;
       return new UnreachableError(message, known ?? hint, operation, cause);
     }
     const addresses = this.#bootstrap.map(addressText).join(', ');
     const wanted = cause instanceof LinkError ? (cause.hint ?? WANTED[cause.speaks ?? '']) : undefined;
     return new UnreachableError(
-      `no broker answers at ${addresses}: ${reasonOf(cause)}`,
+      `no broker responds at ${addresses}: ${reasonOf(cause)}`,
       wanted ?? HINT,
       operation,
       cause,

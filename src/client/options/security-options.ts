@@ -80,7 +80,7 @@ const SASL_FIELDS: ReadonlySet<string> = new Set(['mechanism', 'username', 'pass
 const MECHANISMS = ['plain', 'scram-sha-256', 'scram-sha-512', 'oauthbearer'];
 
 /** The names that other libraries use for these fields. */
-const OTHER_NAMES: Readonly<Record<string, string>> = {
+const SUGGESTED_NAMES: Readonly<Record<string, string>> = {
   oauthBearerProvider: 'token',
   host: 'servername',
   user: 'username',
@@ -90,9 +90,10 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 function rejectUnknown(option: string, given: object, known: ReadonlySet<string>): void {
   const unknown = Object.keys(given).find((name) => !known.has(name));
   if (unknown === undefined) return;
-  const other = OTHER_NAMES[unknown];
-  const right = other !== undefined && known.has(other) ? `use ${other}` : `valid options are ${[...known].join(', ')}`;
-  throw new ConfigError(`${unknown} is not an option of ${option}; ${right}`);
+  const other = SUGGESTED_NAMES[unknown];
+  const advice =
+    other !== undefined && known.has(other) ? `use ${other}` : `valid options are ${[...known].join(', ')}`;
+  throw new ConfigError(`${unknown} is not an option of ${option}; ${advice}`);
 }
 
 /** Error messages never include credentials. */

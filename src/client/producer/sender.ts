@@ -380,7 +380,7 @@ export class Sender {
     const frame = frameOf(this.#head, version, loads);
     connection.inFlight++;
     if (this.#settings.acks === 0) {
-      link.sendPreparedUnanswered(frame, this.#settings.requestTimeoutMs).then(
+      link.sendPreparedWithoutResponse(frame, this.#settings.requestTimeoutMs).then(
         () => this.#onRequestDone(connection, loads, NO_RESULTS),
         (error: Error) => this.#onRequestDone(connection, loads, error),
       );

@@ -92,7 +92,7 @@ export class MetricsPusher {
     const request = this.#request(this.#subscription, true);
     const frame = encodeRequestFrame(pushTelemetryRequest, link.version(PUSH) ?? 0, header, request);
     this.#subscription = null;
-    link.sendPreparedUnanswered(frame, this.#cluster.settings.requestTimeoutMs).catch(() => undefined);
+    link.sendPreparedWithoutResponse(frame, this.#cluster.settings.requestTimeoutMs).catch(() => undefined);
   }
 
   get #leftMs(): number {

@@ -17,7 +17,7 @@ export const aclsTable = tool({
   name: 'acls',
   parser: 'joptsimple',
   summary: 'list, add and remove access control rules (ACLs)',
-  word: { name: 'TOPIC', help: 'the same as --topic' },
+  word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
     flag('--list', 'list the rules of the given resources, or all rules'),
     flag('--add', 'add rules'),
@@ -56,7 +56,7 @@ export const aclsTable = tool({
     DRY_RUN,
     BROKERS,
     CONTROLLERS,
-    maybe('--command-config', 'FILE', 'properties for the client', { type: 'file' }),
+    maybe('--command-config', 'FILE', 'a client properties file', { type: 'file' }),
     HELP,
     VERSION,
   ],

@@ -40,8 +40,8 @@ function timeProblems({ validFromDate, validToDate }: X509Certificate, nowMs: nu
 
 function hostProblems(certificate: X509Certificate, host: string | undefined): string[] {
   if (host === undefined) {
-    const isNameless = isForServers(certificate) && hostsOf(certificate).length === 0;
-    return isNameless ? ['it has no host names (subjectAltName), so clients will reject a node that uses it'] : [];
+    const lacksHostNames = isForServers(certificate) && hostsOf(certificate).length === 0;
+    return lacksHostNames ? ['it has no host names (subjectAltName), so clients will reject a node that uses it'] : [];
   }
   const isValid = isAddress(host) ? certificate.checkIP(host) : certificate.checkHost(host);
   return isValid === undefined ? [`it is not valid for ${host}`] : [];

@@ -1,7 +1,7 @@
 /** The options of `certificates`, a kts command that replaces keytool and openssl. */
 import { flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'print this page', { short: '-h' });
+const HELP = flag('--help', 'show this help', { short: '-h' });
 const KTS_ONLY = { ktsOnly: true } as const;
 
 export const certificatesTable = tool({

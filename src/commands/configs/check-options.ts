@@ -44,11 +44,13 @@ function checkBootstrap(context: CommandContext, options: ParsedOptions): void {
 function badType(type: string): CommandError {
   const near = nearestWord(type, ENTITY_TYPES);
   const all = ENTITY_TYPES.join(', ');
-  const inKafkasOrder = ['broker-loggers', ...ENTITY_TYPES.filter((other) => other !== 'broker-loggers')].join(', ');
+  const typesInKafkaOrder = ['broker-loggers', ...ENTITY_TYPES.filter((other) => other !== 'broker-loggers')].join(
+    ', ',
+  );
   return usageError(
     `unknown entity type '${type}'`,
     near === undefined ? `use one of ${all}` : `did you mean ${near}?`,
-    `Invalid entity type ${type}, the entity type must be one of ${inKafkasOrder} with a --bootstrap-server or --bootstrap-controller argument`,
+    `Invalid entity type ${type}, the entity type must be one of ${typesInKafkaOrder} with a --bootstrap-server or --bootstrap-controller argument`,
   );
 }
 

@@ -151,7 +151,7 @@ async function startOffset(
 ): Promise<StartOffset> {
   if (typeof offset === 'number') return { topic, partition, offset };
   const timestamp = offset === 'earliest' ? OffsetSpec.earliest : OffsetSpec.latest;
-  const answers = await listOffsets(consumer.cluster, [{ topic, partition, timestamp }], { failFast: true });
-  const answer = answers.get(partitionKey(topic, partition));
-  return { topic, partition, offset: answer === undefined || answer.errorCode !== 0 ? undefined : answer.offset };
+  const results = await listOffsets(consumer.cluster, [{ topic, partition, timestamp }], { failFast: true });
+  const result = results.get(partitionKey(topic, partition));
+  return { topic, partition, offset: result === undefined || result.errorCode !== 0 ? undefined : result.offset };
 }

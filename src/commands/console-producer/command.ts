@@ -59,7 +59,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     });
     const isPlain = parser === undefined && !options.has('sync') && !options.has('dry-run');
     const inBackground = isPlain ? linesInBackground(context.input(), plan.settings, this.strict) : () => undefined;
-    const pieces = inBackground(0, false);
+    const chunks = inBackground(0, false);
     try {
       const topic = named ?? (await this.#promptForTopic(cluster));
       if (options.has('dry-run')) {
@@ -68,7 +68,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
         return undefined;
       }
       if (!this.strict) {
-        await awaitTopic(cluster, topic).catch((error: unknown) => this.#reportUnread(error, pieces !== undefined));
+        await awaitTopic(cluster, topic).catch((error: unknown) => this.#reportUnread(error, chunks !== undefined));
       }
       const producer = new Producer(cluster, plan.settings);
       this.#topic = topic;
@@ -77,7 +77,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
         producer,
         topic,
         parser,
-        pieces,
+        chunks,
         inBackground,
         syncError: options.has('sync') ? notDelivered : undefined,
         onFirstFailure: (error) => this.#logFailure(topic, error),
@@ -85,7 +85,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
       await this.#deliver(delivery, topic, producer.settings.maxBlockMs);
       return delivery;
     } finally {
-      pieces?.abandon();
+      chunks?.abandon();
       cluster.close();
     }
   }

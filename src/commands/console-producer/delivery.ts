@@ -27,7 +27,7 @@ const REPORT_DELAY_MS = 300;
  */
 const FAILURE_REPORT_DELAY_MS = 1_000;
 
-export interface DeliveryOptions extends Pick<FeedOptions, 'parser' | 'pieces' | 'inBackground'> {
+export interface DeliveryOptions extends Pick<FeedOptions, 'parser' | 'chunks' | 'inBackground'> {
   readonly context: CommandContext;
   readonly producer: Producer;
   readonly topic: string;
@@ -101,7 +101,7 @@ export class Delivery {
   }
 
   #feedOptions(bulk: BulkWriter): FeedOptions {
-    const { context, syncError, parser, pieces, inBackground } = this.#options;
+    const { context, syncError, parser, chunks, inBackground } = this.#options;
     const input = context.input();
     const { maxRequestBytes } = this.#options.producer.settings;
     const onRejected = (error: unknown) => {
@@ -115,7 +115,7 @@ export class Delivery {
       bulk,
       runtime: context.runtime,
       parser,
-      pieces,
+      chunks,
       inBackground,
       asJava: context.mode === 'strict',
       onBeginning: (bytes) => bytesBeforeText(context, bytes),
@@ -192,9 +192,9 @@ export class Delivery {
 
   /** If no broker was reachable, counts the lines that remain in the input as undelivered. */
   async countUnread(): Promise<void> {
-    const { context, pieces } = this.#options;
+    const { context, chunks } = this.#options;
     const input = context.input();
-    if (this.#feed !== undefined || input.isTerminal || pieces !== undefined) return;
+    if (this.#feed !== undefined || input.isTerminal || chunks !== undefined) return;
     const { lines, isCut } = await unreadLines(input, context.runtime);
     this.#unread = lines;
     this.isCut = isCut;

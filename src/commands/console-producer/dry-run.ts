@@ -44,7 +44,7 @@ export async function dryRun({ context, cluster, topic, settings, parser }: DryR
   await feedLines({
     input: context.input(),
     bulk,
-    pieces: undefined,
+    chunks: undefined,
     inBackground: () => undefined,
     runtime: context.runtime,
     parser,

@@ -15,7 +15,7 @@ import type { LineParser } from './line-parser.ts';
 
 const SLICE_BYTES = 1 << 20;
 const SLICES_PER_TURN = 4;
-const PIECES_PER_TURN = 16;
+const CHUNKS_PER_TURN = 16;
 /** A line may exceed `max.request.size` by this much and still be parsed, because separators are not part of the record. */
 export const LINE_SLACK_BYTES = 4 << 20;
 const NEWLINE = 10;
@@ -25,7 +25,7 @@ export interface FeedOptions {
   readonly input: Input;
   readonly bulk: BulkWriter;
   /** The chunks from the worker thread, if a worker reads the input from the start. */
-  readonly pieces: Chunks | undefined;
+  readonly chunks: Chunks | undefined;
   /** Called periodically while this thread reads, to decide whether a worker should take over. */
   readonly inBackground: StartLines;
   readonly runtime: Runtime;
@@ -68,9 +68,9 @@ export class Feed {
   }
 
   async run(): Promise<void> {
-    const pieces = this.#options.pieces ?? (await this.#read());
-    if (pieces !== undefined) await this.#takePieces(pieces).finally(() => pieces.abandon());
-    const isCut = pieces === undefined ? this.#options.input.isStopped === true : pieces.isCut;
+    const chunks = this.#options.chunks ?? (await this.#read());
+    if (chunks !== undefined) await this.#takeChunks(chunks).finally(() => chunks.abandon());
+    const isCut = chunks === undefined ? this.#options.input.isStopped === true : chunks.isCut;
     if (this.#discarded > 0 && !isCut) this.#options.onTooLong(this.#discarded);
     const start = this.#held > 0 && !isCut ? this.#begin(this.#held) : this.#held;
     if (start === this.#held) return;
@@ -106,8 +106,8 @@ export class Feed {
       await this.#processRead(bytes);
       if (slices % SLICES_PER_TURN !== 0) continue;
       await this.#yieldToEventLoop();
-      const pieces = inBackground(total, this.#held > 0 || this.#discarded > 0);
-      if (pieces !== undefined) return pieces;
+      const chunks = inBackground(total, this.#held > 0 || this.#discarded > 0);
+      if (chunks !== undefined) return chunks;
     }
   }
 
@@ -117,23 +117,23 @@ export class Feed {
     return parser === undefined && afterRecord === undefined && !input.isTerminal;
   }
 
-  async #takePieces(pieces: Chunks): Promise<void> {
+  async #takeChunks(chunks: Chunks): Promise<void> {
     for (let taken = 1; ; taken++) {
-      const piece = await pieces.next();
-      if (piece === undefined) return;
+      const chunk = await chunks.next();
+      if (chunk === undefined) return;
       try {
-        await this.#takePiece(piece);
+        await this.#takeChunk(chunk);
       } catch (error) {
-        if (piece.mark !== PASS_THROUGH) this.#unsentLines += piece.mark;
-        await this.#countRest(pieces);
+        if (chunk.mark !== PASS_THROUGH) this.#unsentLines += chunk.mark;
+        await this.#countRest(chunks);
         throw error;
       }
       // While the worker has chunks ready, only its messages are processed, so yield to the event loop periodically.
-      if (taken % PIECES_PER_TURN === 0) await this.#yieldToEventLoop();
+      if (taken % CHUNKS_PER_TURN === 0) await this.#yieldToEventLoop();
     }
   }
 
-  async #takePiece({ bytes, mark }: Chunk): Promise<void> {
+  async #takeChunk({ bytes, mark }: Chunk): Promise<void> {
     const { bulk } = this.#options;
     bulk.tick();
     if (mark === PASS_THROUGH) {
@@ -146,10 +146,10 @@ export class Feed {
   }
 
   /** Counts the lines that the worker has read but that will not be sent. */
-  async #countRest(pieces: Chunks): Promise<void> {
-    pieces.stop();
-    for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
-      this.#unsentLines += piece.mark === PASS_THROUGH ? countLines(piece.bytes) : piece.mark;
+  async #countRest(chunks: Chunks): Promise<void> {
+    chunks.stop();
+    for (let chunk = await chunks.next(); chunk !== undefined; chunk = await chunks.next()) {
+      this.#unsentLines += chunk.mark === PASS_THROUGH ? countLines(chunk.bytes) : chunk.mark;
     }
   }
 

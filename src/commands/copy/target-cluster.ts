@@ -35,7 +35,7 @@ export async function connectTarget(
   const bootstrap =
     servers ?? (profile && (await profileServers(context, profile))) ?? properties.get('bootstrap.servers');
   if (bootstrap === undefined)
-    throw usageError('missing brokers of the target cluster', 'add --to-bootstrap-server HOST:PORT');
+    throw usageError('missing bootstrap servers for the target cluster', 'add --to-bootstrap-server HOST:PORT');
   const { checked, settings } = await producerPlan(context, properties);
   const { batchBytes: _, ...others } = settings;
   return { cluster: connect(context, { bootstrap, clientId: 'kts-copy', checked }), settings: others };

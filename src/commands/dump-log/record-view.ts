@@ -33,7 +33,7 @@ function parsed(text: string | undefined): unknown {
   try {
     return JSON.parse(text, exact);
   } catch {
-    // The record's text may only look like JSON.
+    // The text looked like JSON but is not valid JSON.
     return text;
   }
 }

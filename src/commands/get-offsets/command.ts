@@ -3,7 +3,7 @@
 import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
-import { withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
+import { escapeExistingNames } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -75,7 +75,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
    */
   async #literalIfExisting(cluster: ClusterClient, topic: string | undefined): Promise<string | undefined> {
     if (this.strict || !topic?.includes('.')) return topic;
-    return withNamesAsTheyAre(topic, await listTopics(cluster));
+    return escapeExistingNames(topic, await listTopics(cluster));
   }
 
   #timestamp(): number {

@@ -2,7 +2,7 @@
 import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
 import { type Proposal, proposeReassignment } from '../../admin/reassignment/propose.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { placementRefusal } from '../../base/placement.ts';
+import { placementError } from '../../base/placement.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { checkTopics, parseBrokers, readTopics } from './plan.ts';
 import { brokersHint, plural, type Session, unknownTopic } from './session.ts';
@@ -44,7 +44,7 @@ async function proposalError(
         {
           stage: 'run',
           exitCode: EXIT.refused,
-          strictText: placementRefusal(brokers, replicationFactor) ?? '',
+          strictText: placementError(brokers, replicationFactor) ?? '',
           hint: 'add brokers to --broker-list',
         },
       );

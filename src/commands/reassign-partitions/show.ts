@@ -1,7 +1,7 @@
 /** Formats reassignments as data, tables and CSV. */
 
 import { partitionText } from '../../admin/partition-list.ts';
-import { filedPartitions, type PlanFile } from '../../admin/reassignment/plan-file.ts';
+import { type PlanFile, toPlanFilePartitions } from '../../admin/reassignment/plan-file.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { Cancellation } from './cancel.ts';
@@ -55,7 +55,7 @@ export function showProposal({ current, proposed }: ProposalFiles, isCsv: boolea
 
 export function showExecution(execution: Execution, isCsv: boolean): Shown {
   const { dryRun, rollback } = execution;
-  const partitions = filedPartitions(execution);
+  const partitions = toPlanFilePartitions(execution);
   return {
     data: { ...(dryRun ? { dryRun } : {}), rollback, partitions },
     sheets: isCsv ? [planSheet(rollback, partitions)] : [],

@@ -252,7 +252,7 @@ export default class ServerStart extends Command<void> {
     if (note !== undefined) context.output.err(`kts: ${note}\n`);
     if (this.strict) return;
     const log = file === undefined ? outputFile : join(directory, this.logName);
-    context.output.err(`kts: node ${pid} is starting in the background; its log is ${log}\n`);
+    context.output.err(`kts: the node is starting in the background (pid ${pid}); its log is ${log}\n`);
   }
 
   /** Returns a notice if the background node will interpret the file in an unexpected way. */

@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
-import { refusedFolder } from '../../runtime/write-access.ts';
+import { unwritableFolder } from '../../runtime/write-access.ts';
 
 const PERMISSION_ERRORS: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 'EROFS']);
 const MKDIR_ERRORS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'EEXIST', 'ENOTDIR']);
@@ -18,7 +18,7 @@ export function explainDirectoryError(error: unknown): unknown {
     return new KtsError(`${path} cannot be created: ${why}`, { hint, cause: error });
   }
   if (!PERMISSION_ERRORS.has(code) || path === undefined) return error;
-  const folder = refusedFolder(dirname(path));
+  const folder = unwritableFolder(dirname(path));
   if (folder === null) return error;
   const { path: name, ownerId, userId } = folder;
   if (ownerId === userId || code === 'EROFS') {

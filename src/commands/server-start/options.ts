@@ -17,7 +17,7 @@ export const serverStartTable = tool({
     flag('--show-config', 'print the effective properties with secrets hidden, and exit', {
       ktsOnly: true,
     }),
-    flag('--help', 'print this page', { ktsOnly: 'wrapper' }),
+    flag('--help', 'show this help', { ktsOnly: 'wrapper' }),
     VERSION,
   ],
   examples: [

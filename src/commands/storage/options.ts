@@ -1,7 +1,7 @@
 /** The options of `kts storage`, which follow the subcommands of kafka-storage.sh (argparse4j). */
 import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'print this page', { short: '-h' });
+const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONFIG = value('--config', 'FILE', "the node's server.properties", { short: '-c', required: true, type: 'file' });
 const RELEASE = value('--release-version', 'VERSION', 'use the feature levels of this release', { short: '-r' });
 

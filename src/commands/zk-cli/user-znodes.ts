@@ -80,6 +80,6 @@ async function createTopic(admin: Admin): Promise<void> {
   const { nodes } = await admin.describeCluster();
   const replicationFactor = Math.max(1, Math.min(3, nodes.length));
   const topic = { name: USER_ZNODES_TOPIC, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } };
-  const refused = (await admin.createTopics([topic])).get(USER_ZNODES_TOPIC);
-  if (refused instanceof KafkaError && refused.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw refused;
+  const rejected = (await admin.createTopics([topic])).get(USER_ZNODES_TOPIC);
+  if (rejected instanceof KafkaError && rejected.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw rejected;
 }

@@ -181,8 +181,8 @@ export class ZkShell {
     const { tree } = await this.#node(path, true);
     const admin = await this.#admin();
     if (topic !== undefined) {
-      const refused = (await admin.deleteTopics([topic])).get(topic);
-      if (refused instanceof KafkaError) throw new ShellError(refused.message);
+      const rejected = (await admin.deleteTopics([topic])).get(topic);
+      if (rejected instanceof KafkaError) throw new ShellError(rejected.message);
       return [];
     }
     await writeUserZnodes(

@@ -124,8 +124,8 @@ export class EnsembleMember {
     const { runtime } = this.#options;
     const deadline = new Deadline(runtime, timeoutMs);
     while (!deadline.passed) {
-      const answer = await check();
-      if (answer !== null) return answer;
+      const result = await check();
+      if (result !== null) return result;
       await pause(runtime, STEP_MS);
     }
     return false;

@@ -141,9 +141,9 @@ function onClientCertificates(config: BrokerConfig): boolean {
 function isInScope(scope: Scope, name: string, config: BrokerConfig): boolean {
   if (scope === 'node') return true;
   if (scope === 'acls') return config['authorizer.class.name'] !== '';
-  const isConcerned = ({ listener }: Endpoint): boolean =>
+  const isAffected = ({ listener }: Endpoint): boolean =>
     !name.startsWith('listener.name.') || name.startsWith(`listener.name.${listener.toLowerCase()}.`);
-  return config.listeners.filter(isConcerned).some(({ listener, securityProtocol }) => {
+  return config.listeners.filter(isAffected).some(({ listener, securityProtocol }) => {
     if (scope === 'tls') return securityProtocol.endsWith('SSL');
     if (!securityProtocol.startsWith('SASL_')) return false;
     const mechanisms = new ListenerValues(config.values.given, listener).text('sasl.enabled.mechanisms') ?? '';

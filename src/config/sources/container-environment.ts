@@ -142,8 +142,9 @@ function directProperties(env: Environment, notes: string[]): Map<string, string
 }
 
 /**
- * Applications often keep the address of their broker in KAFKA_PORT. Treating it as the old `port` key would open a
- * trial node on all interfaces, so it counts only in the image or next to another old key, and never against `--port`.
+ * Applications often keep the address of their broker in KAFKA_PORT. Treating it as the old `port` key would expose a
+ * development node on all interfaces, so it applies only in the image or together with another old key, and never
+ * overrides `--port`.
  */
 function dropApplicationAddress(
   properties: Map<string, string>,

@@ -11,6 +11,6 @@ export function adminToolFailure(what: string, { stage, cause, strictText }: Com
   if (stage !== 'run' && !isOfClient) return { err: `${strictText}\n`, exitCode: 1 };
   // Kafka's tool waits 30 seconds and then fails with an exception that has no message.
   const text = cause instanceof UnreachableError ? 'null' : strictText;
-  const said = isOfClient ? 'Failed to create new KafkaAdminClient' : text;
-  return { out: `Error while executing ${what} command : ${said}\n`, exitCode: 1 };
+  const message = isOfClient ? 'Failed to create new KafkaAdminClient' : text;
+  return { out: `Error while executing ${what} command : ${message}\n`, exitCode: 1 };
 }

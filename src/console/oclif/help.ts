@@ -12,7 +12,7 @@ function sentenceCase(header: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-const OTHERS_COLUMNS = 84;
+const OTHERS_COLUMNS = 80;
 const INDENT = 2;
 const EXAMPLE_INDENT = '    ';
 /** The maximum share of the width for option names, and for commands on the overview page. */
@@ -106,7 +106,7 @@ export class KtsHelp extends Help {
   }
 
   protected override async showRootHelp(): Promise<void> {
-    this.log(`kts ${KTS_VERSION}: Apache Kafka ${KAFKA_VERSION} in TypeScript. Usage: kts COMMAND [OPTIONS]\n`);
+    this.log(`kts ${KTS_VERSION}: Apache Kafka ${KAFKA_VERSION} in TypeScript. Usage: kts COMMAND [OPTIONS]`);
     const width = Math.max(...OVERVIEW.flatMap((group) => group.lines.map(([line]) => line.length)));
     for (const group of OVERVIEW) {
       const isWide = (this.#columns - INDENT) * COMMANDS_SHARE >= width + 'kts '.length;
@@ -128,7 +128,7 @@ export class KtsHelp extends Help {
     const lines: string[] = [];
     for (const name of names) {
       const last = lines.at(-1);
-      if (last === undefined || last.length + name.length > Math.min(OTHERS_COLUMNS, this.#columns - 3))
+      if (last === undefined || last.length + name.length > Math.min(OTHERS_COLUMNS, this.#columns) - 3)
         lines.push(name);
       else lines[lines.length - 1] = `${last}, ${name}`;
     }

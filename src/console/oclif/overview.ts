@@ -1,4 +1,4 @@
-/** The overview page of help: common tasks and their commands. It fits a terminal with 24 lines. */
+/** The overview page of help: common tasks and their commands. It fits an 80x24 terminal. */
 
 export interface OverviewGroup {
   readonly title: string;
@@ -11,23 +11,23 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     title: 'Run a broker',
     lines: [
       ['server-start [FILE]', 'start a broker; kts server-stop stops it'],
-      ['cluster start|status|stop', 'run several nodes; kts storage formats their data'],
+      ['cluster start|status|stop', 'run several nodes; see also kts storage'],
     ],
   },
   {
     title: 'Topics and records',
     lines: [
-      ['topics --create orders', 'create a topic; also --list, --describe, --delete'],
-      ['console-producer orders', 'send lines from stdin; kts console-consumer reads them'],
+      ['topics --create orders', 'create a topic; also --list, --describe'],
+      ['console-producer orders', 'send stdin; kts console-consumer reads records'],
       ['tail -f orders', 'follow new records; kts grep searches them'],
-      ['copy orders backup', 'copy a topic; kts export and kts import use files'],
+      ['copy orders backup', 'copy a topic; see also kts export, kts import'],
     ],
   },
   {
     title: 'Operate a cluster',
     lines: [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
-      ['configs --describe orders', 'show or change configs; kts acls manages permissions'],
+      ['configs --describe orders', 'manage configs; kts acls manages permissions'],
       ['top', 'watch topics, groups and brokers live'],
       ['profile set NAME …', "save a cluster's address and credentials"],
     ],
@@ -35,6 +35,6 @@ export const OVERVIEW: readonly OverviewGroup[] = [
 ];
 
 /** Introduces the list of the remaining commands. */
-export const MORE = "Commands take the same options as Kafka's scripts; see kts COMMAND --help. Others:";
+export const MORE = "Commands take the options of Kafka's scripts; see kts COMMAND --help. Others:";
 
-export const CLOSING = 'Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 partial.';
+export const CLOSING = 'Exit: 0 ok, 1 failed, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 partial';

@@ -1,5 +1,5 @@
 /** Selects the topics that match a pattern. */
-import { matchingTopics, topicPattern, withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
+import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
@@ -61,7 +61,7 @@ export async function selectTopics(
   options: SelectOptions,
 ): Promise<string[]> {
   const all = await listTopics(cluster);
-  const meant = options.prefersExactNames && pattern !== undefined ? withNamesAsTheyAre(pattern, all) : pattern;
+  const meant = options.prefersExactNames && pattern !== undefined ? escapeExistingNames(pattern, all) : pattern;
   const found = matching(all, meant, options.excludeInternal);
   if (found.length === 0 && pattern !== undefined && pattern !== '' && !options.ifExists) {
     throw noSuchTopic(

@@ -2,7 +2,7 @@
  * Places new replicas on brokers (see base/placement.ts). Brokers that are shutting down, or whose directories are all
  * cordoned, get none.
  */
-import { type PlacementSpec, placementRefusal, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
+import { type PlacementSpec, placementError, placeOnBrokers, type UsableBroker } from '../../base/placement.ts';
 import { type MetadataImage, takesReplicas } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -21,7 +21,7 @@ function usableBrokers(image: MetadataImage): UsableBroker[] {
 /** Returns the replicas of each new partition, preferred leader first. */
 export function placeReplicas(image: MetadataImage, random: Random, spec: PlacementSpec): number[][] {
   const brokers = usableBrokers(image);
-  const rejection = placementRefusal(brokers, spec.replicationFactor);
+  const rejection = placementError(brokers, spec.replicationFactor);
   if (rejection !== undefined) throw new KafkaError(ErrorCode.INVALID_REPLICATION_FACTOR, rejection);
   return placeOnBrokers(brokers, random, spec);
 }

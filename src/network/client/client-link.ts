@@ -65,7 +65,7 @@ export class ClientLink implements Link {
   #closed: Error | undefined;
   #hasReceived = false;
   #hasNegotiated = false;
-  hasAnswered = false;
+  hasResponded = false;
 
   private constructor(options: LinkOptions, connection: Connection) {
     this.address = options.address;
@@ -228,7 +228,7 @@ export class ClientLink implements Link {
         return;
       }
       const late = () => {
-        if (this.#waiting.includes(waiting)) this.#fail(this.#error(`no answer within ${Math.round(timeoutMs)} ms`));
+        if (this.#waiting.includes(waiting)) this.#fail(this.#error(`no response within ${Math.round(timeoutMs)} ms`));
       };
       // After the process was suspended, timers fire before pending input is read. Let that input be read first.
       const timer = this.#runtime.timers.after(timeoutMs, () => this.#runtime.timers.soon(late));
@@ -249,9 +249,9 @@ export class ClientLink implements Link {
     return this.#decode(which, version, await this.#exchangeFrame(frame, correlationId, timeoutMs));
   }
 
-  sendPreparedUnanswered(frame: Buffer, timeoutMs: number): Promise<void> {
+  sendPreparedWithoutResponse(frame: Buffer, timeoutMs: number): Promise<void> {
     const renewing = this.#renewing(frame);
-    if (renewing !== null) return renewing.then(() => this.sendPreparedUnanswered(frame, timeoutMs));
+    if (renewing !== null) return renewing.then(() => this.sendPreparedWithoutResponse(frame, timeoutMs));
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     frame.writeInt32BE(this.#newCorrelationId(), 8);
     this.#usedAtMs = this.#runtime.clock.monotonicMs();
@@ -297,7 +297,7 @@ export class ClientLink implements Link {
       return;
     }
     next.timer.cancel();
-    this.hasAnswered = this.#hasNegotiated;
+    this.hasResponded = this.#hasNegotiated;
     this.#ended(next, null);
     next.take(frame);
   }

@@ -69,7 +69,7 @@ export class ConnectionStates {
   /**
    * Records that the node accepted the connection and closed it without a response. The address may be retried at once.
    */
-  lostUnanswered(address: string): void {
+  lostBeforeResponse(address: string): void {
     this.#failingAt(address).hungUp = true;
   }
 

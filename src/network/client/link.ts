@@ -47,7 +47,7 @@ export interface Link {
   readonly address: Address;
   readonly isOpen: boolean;
   /** False until the node has responded to a request other than the initial ApiVersions. */
-  readonly hasAnswered?: boolean;
+  readonly hasResponded?: boolean;
   /** The newest version that both sides support, at most `limit`. Undefined if the broker lacks the API. */
   version(api: Api<unknown, unknown>, limit?: number): number | undefined;
   /** The versions of an API that the peer supports. Undefined if it lacks the API. */
@@ -59,7 +59,7 @@ export interface Link {
    * For requests that get no response (acks=0). Resolves when the bytes have been written, and rejects after the
    * timeout.
    */
-  sendPreparedUnanswered(frame: Buffer, timeoutMs: number): Promise<void>;
+  sendPreparedWithoutResponse(frame: Buffer, timeoutMs: number): Promise<void>;
   close(): void;
 }
 

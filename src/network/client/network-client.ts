@@ -167,7 +167,7 @@ export class NetworkClient<Node extends Address = Address> {
     const { slowMs } = this.#events;
     if (slowMs === undefined) return undefined;
     const say = () => {
-      const error = new LinkError(`no answer for ${slowMs / 1000} s`);
+      const error = new LinkError(`no response for ${slowMs / 1000} s`);
       if (this.#isKept(connection)) this.#events.unreachable?.(connection.node, error, false);
     };
     return this.#options.runtime.timers.after(slowMs, say, { unref: true });
@@ -228,7 +228,7 @@ export class NetworkClient<Node extends Address = Address> {
     this.#events.disconnected?.(node, error);
     if (!this.#isKept(connection)) return;
     this.#connections.delete(key);
-    if (link.hasAnswered === false) this.#states.lostUnanswered(addressText(node));
+    if (link.hasResponded === false) this.#states.lostBeforeResponse(addressText(node));
     if (this.#options.reconnectsAtOnce) this.connect(node, { purpose }).catch(() => {});
   }
 }

@@ -7,7 +7,7 @@ import type { Principal } from '../../security/principal.ts';
 import type { ApiRow, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
 
-/** The properties of its connection that a request passes to its handler. */
+/** The connection properties that a request handler can read. */
 export interface RequestOrigin {
   readonly connectionId: string;
   readonly listenerName: string;

@@ -141,7 +141,7 @@ export class QuorumNode {
   }
 
   /**
-   * Resolves with whether so many voters refuse connections that no leader can be elected. False if that is uncertain.
+   * Resolves to true if too many voters refuse connections to elect a leader, and to false if that is uncertain.
    */
   async isGone(): Promise<boolean> {
     const { config, runtime } = this.#options;

@@ -90,7 +90,7 @@ function origin(properties: Properties): string {
 }
 
 /** Converts to a combined node whose controller listens on ZooKeeper's address. */
-export function aloneFromZookeeper(properties: Properties, id: string, own: HostAndPort): ConvertedConfig {
+export function standaloneFromZookeeper(properties: Properties, id: string, own: HostAndPort): ConvertedConfig {
   const converted = brokerPart(properties, id);
   const name = controllerName(converted);
   const where = joinAddresses([own]);

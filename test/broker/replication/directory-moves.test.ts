@@ -90,7 +90,7 @@ it('reports both logs during the move', async () => {
   broker.moveQuota.isExceeded = true;
   await move(other());
   const { results } = await broker.ask(35, 4, { topics: null }).answer;
-  // biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+  // biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
   const found = results.flatMap(({ logDir, topics }: any) =>
     // biome-ignore lint/suspicious/noExplicitAny: as above
     topics.flatMap(({ partitions }: any) => partitions.map((one: any) => [logDir, one.offsetLag, one.isFutureKey])),

@@ -292,7 +292,7 @@ class FakeLink implements Link {
     throw new Error('not of a follower');
   }
 
-  sendPreparedUnanswered(): never {
+  sendPreparedWithoutResponse(): never {
     throw new Error('not of a follower');
   }
 }

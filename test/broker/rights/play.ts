@@ -7,7 +7,7 @@ import { type Question, UNKNOWN_ID, type World } from './questions/question.ts';
 import { bindingOf, rightsText } from './rights.ts';
 import { askingsOf, ROOT, USERS, userWith } from './users.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 type Answer = any;
 
 /** Sends a request as this user. */

@@ -35,7 +35,7 @@ it('names the unresponsive broker on timeout', async () => {
   const view = cluster.view({ ...BOOTSTRAP, apiTimeoutMs: 3_000 });
   const failure = await cluster.until(listGroups(view).catch((error: unknown) => error));
   expect(failure).toBeInstanceOf(UnreachableError);
-  expect((failure as Error).message).toBe('broker 2 at b2:9092 does not answer: connection reset');
+  expect((failure as Error).message).toBe('broker 2 at b2:9092 does not respond: connection reset');
 });
 
 it('names that broker even if the last attempt leaves no time for the others', async () => {
@@ -46,5 +46,5 @@ it('names that broker even if the last attempt leaves no time for the others', a
   };
   const view = cluster.view({ ...BOOTSTRAP, apiTimeoutMs: 3_000, requestTimeoutMs: 2_800 });
   const failure = await cluster.until(listGroups(view).catch((error: unknown) => error));
-  expect((failure as Error).message).toMatch(/^broker 2 at b2:9092 does not answer: no answer within 2\d+ ms/);
+  expect((failure as Error).message).toMatch(/^broker 2 at b2:9092 does not respond: no response within 2\d+ ms/);
 });

@@ -88,7 +88,7 @@ describe('finding brokers', () => {
     const begun = cluster.time.nowMs();
     const error = (await cluster.until(outcome(view.refresh([])))) as UnreachableError;
     expect(error).toBeInstanceOf(UnreachableError);
-    expect(error.message).toBe('no broker answers at b1:9092: connection refused');
+    expect(error.message).toBe('no broker responds at b1:9092: connection refused');
     expect(cluster.time.nowMs() - begun).toBeLessThan(2_200);
   });
 
@@ -111,7 +111,7 @@ describe('finding brokers', () => {
     cluster.kill(2);
     const call = view.call(METADATA, NO_TOPICS, { node: 2, deadline: view.deadline(3_000) });
     const error = (await cluster.until(outcome(call))) as UnreachableError;
-    expect(error.message).toMatch(/^broker 2 (at b2:9092 does not answer|is not in the cluster)/);
+    expect(error.message).toMatch(/^broker 2 (at b2:9092 does not respond|is not in the cluster)/);
     await expect(cluster.until(view.call(METADATA, NO_TOPICS, { node: 2, once: true }))).rejects.toBeInstanceOf(
       LinkError,
     );
@@ -143,7 +143,7 @@ describe('finding brokers', () => {
     await cluster.until(view.refresh([]));
     cluster.fate = ({ broker }) => (broker === 1 ? 'lose' : 'answer');
     const answer = await cluster.until(outcome(view.call(METADATA, NO_TOPICS, { node: 'controller' })));
-    expect((answer as Error).message).toBe('broker 1 at b1:9092 does not answer: connection reset');
+    expect((answer as Error).message).toBe('broker 1 at b1:9092 does not respond: connection reset');
   });
 
   it('keeps the known brokers when a fenced broker lists none', async () => {
@@ -230,7 +230,7 @@ describe('finding brokers', () => {
     const settings = { bootstrapServers: 'b1:9092', bootstrapTimeoutMs: 10_000 };
     const view = new ClusterClient({ runtime, openLink, memberCheckMs: 2_000, settings });
     const error = await cluster.until(outcome(view.call(METADATA, NO_TOPICS, { node: 1 })), 10_100);
-    expect(error).toMatchObject({ message: 'no broker answers at b1:9092: connection refused' });
+    expect(error).toMatchObject({ message: 'no broker responds at b1:9092: connection refused' });
   });
 
   it('honours the deadline when a process accepts connections but never responds', async () => {
@@ -238,7 +238,7 @@ describe('finding brokers', () => {
     const view = cluster.view({ apiTimeoutMs: 3_000 });
     cluster.openLink = () => new Promise(() => {});
     const error = await cluster.until(outcome(view.refresh([])), 3_100);
-    expect(error).toMatchObject({ message: 'no broker answers at b1:9092: no answer within 3050 ms' });
+    expect(error).toMatchObject({ message: 'no broker responds at b1:9092: no response within 3050 ms' });
   });
 
   it('honours the retry limit', async () => {
@@ -278,7 +278,7 @@ describe('finding brokers', () => {
     const hurried = await cluster.until(
       outcome(view.call(METADATA, NO_TOPICS, { deadline: view.deadline(50), once: true })),
     );
-    expect(hurried).toMatchObject({ reason: 'no answer within 50 ms' });
+    expect(hurried).toMatchObject({ reason: 'no response within 50 ms' });
     await cluster.run(1_000);
     expect(link?.isOpen).toBe(true);
     await cluster.until(view.refresh([]));

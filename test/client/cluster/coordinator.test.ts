@@ -64,5 +64,5 @@ it('blames the unresponsive coordinator, not the brokers that were last asked fo
   await cluster.until(view.refresh([]));
   cluster.kill(2);
   const offsets = fetchOffsets(view, new Coordinators(view), 'g');
-  await expect(cluster.until(offsets)).rejects.toThrow(/^broker 2 at b2:9092 does not answer: .*refused/);
+  await expect(cluster.until(offsets)).rejects.toThrow(/^broker 2 at b2:9092 does not respond: .*refused/);
 });

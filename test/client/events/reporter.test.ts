@@ -105,7 +105,7 @@ describe('a broker that cannot be reached', () => {
     await cluster.run(2_900);
     expect(lines).toEqual([]);
     await cluster.run(200);
-    expect(lines).toEqual(['kts client kts: broker b1:9092: no answer for 3 s; retrying']);
+    expect(lines).toEqual(['kts client kts: broker b1:9092: no response for 3 s; retrying']);
     view.close();
   });
 });

@@ -228,7 +228,7 @@ export class FakeLink implements Link {
     return this.#exchange(api, version, this.#decode(api, version, frame), timeoutMs) as Promise<Out>;
   }
 
-  async sendPreparedUnanswered(frame: Buffer): Promise<void> {
+  async sendPreparedWithoutResponse(frame: Buffer): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
     this.#cluster.unanswered.push(frame);
   }
@@ -242,7 +242,7 @@ export class FakeLink implements Link {
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     const request = { broker: this.broker, name: api.request.name.replace(/Request$/, ''), version, body };
     return new Promise((resolve, reject) => {
-      const timer = this.#cluster.time.after(timeoutMs, () => this.fail(`no answer within ${timeoutMs} ms`));
+      const timer = this.#cluster.time.after(timeoutMs, () => this.fail(`no response within ${timeoutMs} ms`));
       const waiting: Waiting = {
         reject: (error) => {
           this.#onRequest?.(api.request.apiKey, 0, error);

@@ -63,7 +63,7 @@ function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 's
     producer,
     topic: 't',
     parser: undefined,
-    pieces: undefined,
+    chunks: undefined,
     inBackground: () => undefined,
     syncError: undefined,
     onFirstFailure: () => {},

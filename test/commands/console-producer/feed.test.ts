@@ -104,7 +104,7 @@ const SETTINGS: Partial<ProducerSettings> = {
 };
 
 const PLAIN: Omit<FeedOptions, 'input' | 'bulk'> = {
-  pieces: undefined,
+  chunks: undefined,
   inBackground: () => undefined,
   runtime: nodeRuntime,
   parser: undefined,
@@ -143,7 +143,7 @@ async function feed(
     ...more,
     input,
     bulk: taker.bulk,
-    pieces: inBackground(0, false),
+    chunks: inBackground(0, false),
     inBackground,
     asJava,
   });
@@ -245,8 +245,8 @@ describe('the start of the input', () => {
 });
 
 /** Returns chunks that are available immediately. */
-function ready(pieces: readonly Chunk[], isCut = false): Chunks {
-  const left = pieces.values();
+function ready(chunks: readonly Chunk[], isCut = false): Chunks {
+  const left = chunks.values();
   return { next: async () => left.next().value, isCut, stop: () => {}, abandon: () => {} };
 }
 
@@ -257,14 +257,14 @@ describe('stopped input', () => {
     ['stopped', true, ['one']],
     ['at its end', false, ['one', 'tw']],
   ])('sends an unterminated line only if the input really ended: %s', async (_, isStopped, values) => {
-    const chunks = ['on', 'e\ntw'].values();
-    const read = (target: Buffer, at: number) => target.write(chunks.next().value ?? '', at);
+    const reads = ['on', 'e\ntw'].values();
+    const read = (target: Buffer, at: number) => target.write(reads.next().value ?? '', at);
     const here = new Taker();
     await feedLines({ ...PLAIN, input: { ...NO_INPUT, read, isStopped }, bulk: here.bulk });
     expect(here.values).toEqual(values);
-    const pieces = ready([{ bytes: Buffer.from('one\ntw'), mark: PASS_THROUGH }], isStopped);
+    const chunks = ready([{ bytes: Buffer.from('one\ntw'), mark: PASS_THROUGH }], isStopped);
     const inThread = new Taker();
-    await feedLines({ ...PLAIN, input: NO_INPUT, bulk: inThread.bulk, pieces });
+    await feedLines({ ...PLAIN, input: NO_INPUT, bulk: inThread.bulk, chunks });
     expect(inThread.values).toEqual(values);
   });
 });
@@ -290,12 +290,12 @@ describe('a failing feed', () => {
   });
 
   it('counts the lines that the worker has read', async () => {
-    const pieces = ready([
+    const chunks = ready([
       { bytes: Buffer.from('encoded'), mark: 7 },
       { bytes: Buffer.from('one\ntwo\n'), mark: PASS_THROUGH },
       { bytes: Buffer.from('encoded'), mark: 5 },
     ]);
-    const failing = new Feed({ ...PLAIN, input: NO_INPUT, bulk: full, pieces });
+    const failing = new Feed({ ...PLAIN, input: NO_INPUT, bulk: full, chunks });
     await expect(failing.run()).rejects.toThrow('closed');
     expect(failing.left).toBe(14);
   });
@@ -303,7 +303,7 @@ describe('a failing feed', () => {
 
 describe('chunks from a worker', () => {
   it('do not starve the event loop', async () => {
-    const pieces = ready(Array.from({ length: 64 }, () => ({ bytes: Buffer.from('one\n'), mark: PASS_THROUGH })));
+    const chunks = ready(Array.from({ length: 64 }, () => ({ bytes: Buffer.from('one\n'), mark: PASS_THROUGH })));
     const taker = new Taker();
     let turns = 0;
     let isOver = false;
@@ -312,7 +312,7 @@ describe('chunks from a worker', () => {
       if (!isOver) setImmediate(count);
     };
     setImmediate(count);
-    await feedLines({ ...PLAIN, input: NO_INPUT, bulk: taker.bulk, pieces });
+    await feedLines({ ...PLAIN, input: NO_INPUT, bulk: taker.bulk, chunks });
     isOver = true;
     expect(taker.values).toHaveLength(64);
     expect(turns).toBeGreaterThan(2);
@@ -372,8 +372,8 @@ describe('a reading worker', () => {
     fs.writeFileSync(file, 'a line\n'.repeat(10_000));
     const descriptor = fs.openSync(file, 'r');
     const reader = new BackgroundReader({ ...options, descriptor });
-    const piece = await reader.next();
-    expect(piece?.mark).not.toBe(PASS_THROUGH);
+    const chunk = await reader.next();
+    expect(chunk?.mark).not.toBe(PASS_THROUGH);
     const next = reader.next().then(() => reader.next());
     reader.abandon();
     expect(await next).toBeUndefined();
@@ -388,9 +388,9 @@ describe('a reading worker', () => {
     // The first slice does not fit into the chunks, so no second slice is read until more chunks are taken.
     let lines = (await reader.next())?.mark ?? 0;
     reader.stop();
-    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
-      expect(piece.mark).not.toBe(PASS_THROUGH);
-      lines += piece.mark;
+    for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
+      expect(chunk.mark).not.toBe(PASS_THROUGH);
+      lines += chunk.mark;
     }
     expect(lines).toBe(Math.floor(4_096 / 'a line\n'.length));
     expect(reader.isCut).toBe(true);
@@ -402,17 +402,17 @@ describe('a reading worker', () => {
     const reader = new BackgroundReader({ ...options, chunkBytes: 1 << 22, descriptor });
     fs.writeSync(writer, 'the thread runs\n');
     await reader.next();
-    let piece: Chunk | undefined;
+    let chunk: Chunk | undefined;
     void reader.next().then((next) => {
-      piece = next;
+      chunk = next;
     });
     let lines = 0;
-    for (; lines < 50_000 && piece === undefined; lines++) {
+    for (; lines < 50_000 && chunk === undefined; lines++) {
       fs.writeSync(writer, 'x\n');
       for (let turns = 0; turns < 10; turns++) await turn();
     }
-    expect(piece?.mark).toBeGreaterThan(1);
-    expect(piece?.mark).toBeLessThan(lines + 1);
+    expect(chunk?.mark).toBeGreaterThan(1);
+    expect(chunk?.mark).toBeLessThan(lines + 1);
     reader.abandon();
     fs.closeSync(writer);
     fs.closeSync(descriptor);

@@ -46,8 +46,8 @@ describe('renderFrame', () => {
   });
 
   it('shows the error of a failed sample', () => {
-    const lines = renderFrame(ACTIVITY, { ...VIEW, error: 'no broker answers' }, { columns: 60, rows: 20 }, plain);
-    expect(lines[1]).toBe('no broker answers');
+    const lines = renderFrame(ACTIVITY, { ...VIEW, error: 'no broker responds' }, { columns: 60, rows: 20 }, plain);
+    expect(lines[1]).toBe('no broker responds');
   });
 });
 

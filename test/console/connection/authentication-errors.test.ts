@@ -48,7 +48,7 @@ async function list(listener: string, properties: Record<string, string>, mode: 
   const text = `${run.stdout}${run.stderr}`;
   expect(text).not.toMatch(new RegExp(`alice-secret|bob-secret|${PASSWORD}`));
   // A busy machine may respond late, which causes a warning.
-  const late = /^kts: ADDRESS (?:cannot be reached: no answer for .*|is reachable again)\n/gm;
+  const late = /^kts: ADDRESS (?:cannot be reached: no response for .*|is reachable again)\n/gm;
   return { exitCode: run.exitCode, text: text.replaceAll(address, 'ADDRESS').replace(late, '') };
 }
 

@@ -7,7 +7,7 @@ import type { ToolTable } from '../../../src/console/options/table.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 
-const cause = new UnreachableError('broker 2 does not answer', 'is it running?', 'listOffsets', undefined);
+const cause = new UnreachableError('broker 2 does not respond', 'is it running?', 'listOffsets', undefined);
 
 it.each([
   ['refused', undefined, { exitCode: EXIT.refused, hint: undefined }],

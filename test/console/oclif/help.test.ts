@@ -54,7 +54,7 @@ describe('the overview page', () => {
     const page = await pageOf();
     const lines = page.trimEnd().split('\n');
     expect(lines.length).toBeLessThan(24);
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(88);
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
     const words = new Set(page.split(/[\s,;:]+/));
     const missing = ALL_TABLES.filter(({ name, hidden }) => !hidden && !words.has(name)).map(({ name }) => name);
     expect(missing, 'each is named in src/console/oclif/overview.ts').toEqual([]);

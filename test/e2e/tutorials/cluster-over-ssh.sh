@@ -1,5 +1,5 @@
 #!/bin/bash
-# A cluster over ssh, as people drive it from one of its hosts.
+# A cluster over ssh, managed from one of its hosts.
 JPS=@ROOT@/hadoop102/kafka/bin/jps
 . @ROOT@/prelude.sh
 bin=@ROOT@/hadoop102/kafka/bin

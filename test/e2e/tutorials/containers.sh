@@ -1,5 +1,5 @@
 #!/bin/bash
-# Containers, by the entry point of the image.
+# Containers, started through the image's entry point.
 JPS=/opt/kafka/bin/jps
 . @ROOT@/prelude.sh
 # docker run -e NAME=VALUE …: nothing else is in the environment.
@@ -15,7 +15,7 @@ head -6 container.out; cat container.err
 until_shows made /opt/kafka/bin/kafka-topics.sh --list --bootstrap-server 172.17.0.1:9092
 step use
 /opt/kafka/bin/kafka-topics.sh --create --zookeeper 172.17.0.1:2181 --replication-factor 1 --partitions 2 --topic my_log 2>/dev/null | grep -v WARNING
-# Inside the container, where the other one of the compose file is not.
+# Runs inside the container, where the compose file's other container is not present.
 KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181 /opt/kafka/bin/kafka-topics.sh --describe --zookeeper zookeeper:2181 --topic my_log 2>/dev/null | grep -c Leader:
 echo hello | /opt/kafka/bin/kafka-console-producer.sh --topic first --broker-list 172.17.0.1:9092 2>/dev/null
 until_lines 1 /opt/kafka/bin/kafka-console-consumer.sh --topic first --from-beginning --bootstrap-server 172.17.0.1:9092

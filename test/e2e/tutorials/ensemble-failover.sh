@@ -4,9 +4,9 @@ JPS=/usr/local/kafka/bin/jps
 . @ROOT@/prelude.sh
 PATH=/usr/local/kafka/bin:$PATH
 brokers=localhost:9092,localhost:9093,localhost:9094
-# The pid of the program with that among its words.
+# Prints the pid of the process that has this argument.
 pid_of() { own_jps -m | grep -- "$1" | sed 's/ .*//'; }
-# Which replicas of the topic are in sync, in any order, and in how many partitions; in_sync waits for that of all three.
+# Prints the topic's sorted ISRs with their partition counts; in_sync waits until all three partitions have the given ISR.
 isr() {
   kafka-topics.sh --describe --bootstrap-server localhost:$1 --topic topic | sed -n 's/.*Isr: \([0-9,]*\).*/\1/p' |
     while read -r ids; do echo "$ids" | tr , '\n' | sort | paste -sd , -; done | sort | uniq -c | sed 's/^ *\([0-9]*\) \(.*\)/in sync: \2 (\1 partitions)/'
@@ -25,7 +25,7 @@ step brokers
 /usr/local/kafka2/bin/kafka-server-start.sh -daemon /usr/local/kafka2/config/server.properties
 /usr/local/kafka3/bin/kafka-server-start.sh -daemon /usr/local/kafka3/config/server.properties
 ready 9092 9093 9094
-# Those of a busy machine are not meant.
+# Timeout warnings are filtered out, because a busy machine causes them.
 step warnings
 sed 's/^[^]]*] //; s/ (kafka.*//' /usr/local/kafka/logs/server.log | grep WARN | grep -Ev 'did not (answer|respond) in time' | cut -c1-100
 step create
@@ -39,7 +39,7 @@ kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic topic >consu
 until_shows ConsoleConsumer own_jps -m | sed 's/^[0-9]* //' | sort
 kill -INT $!; wait $!
 [ -n "$KAFKA_LOOKS" ] && pause whole
-# From here on a producer and a consumer work without a pause; what they say is counted at the end.
+# From here on a producer and a consumer run continuously; their output is counted at the end.
 (for n in $(seq 1500); do echo "record $n"; sleep 0.01; done) |
   kafka-console-producer.sh --broker-list $brokers --topic topic >producer.out 2>&1 &
 producer=$!
@@ -71,7 +71,7 @@ step all-return
 /usr/local/$leader/bin/zkServer.sh start 2>/dev/null
 ready 9093 9094
 step groups
-# A consumer without a group of its own may have ended before it had joined the one that it makes up.
+# A consumer without a group of its own may exit before it has joined its generated group.
 kafka-consumer-groups.sh --list --bootstrap-server $brokers | grep -v console-consumer
 kafka-consumer-groups.sh --describe --bootstrap-server $brokers --group watchers | awk '/^watchers/ { print $1, $2, $3 }' | sort
 step counts

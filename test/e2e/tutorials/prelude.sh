@@ -1,9 +1,9 @@
-# What the tutorials' scripts need beside the lines that people type.
+# Helpers for the tutorial scripts.
 step() { echo "## $1"; }
 kts() { "$NODE" "$KTS" "$@"; }
-# A person waits until the broker is up.
+# Waits until the broker is up.
 ready() { for port; do kts ready --timeout 30s --bootstrap-server "localhost:$port"; done; }
-# A person reads until there is nothing new, then types Ctrl-C: until_lines COUNT COMMAND…
+# Reads until the expected lines have arrived, then stops the command: until_lines COUNT COMMAND…
 until_lines() {
   count=$1; shift
   out=$(mktemp)
@@ -16,7 +16,7 @@ until_lines() {
   kill -INT "$reader" 2>/dev/null; wait "$reader" 2>/dev/null
   cat "$out"
 }
-# until_shows TEXT COMMAND…: asks again until the answer holds it, as a person would.
+# until_shows TEXT COMMAND…: repeats the command until its output contains TEXT.
 until_shows() {
   text=$1; shift
   for _ in $(seq 150); do
@@ -26,7 +26,7 @@ until_shows() {
   done
   echo "$answer"
 }
-# The test looks at what runs, where it has something to look with.
+# Pauses until the test has inspected the running processes.
 pause() { touch "$ROOT/$1.reached"; until [ -e "$ROOT/$1.over" ]; do sleep 0.1; done; }
 # Without a PATH, no real jps adds the JVMs of the machine.
 own_jps() { env -i "$JPS" "$@"; }

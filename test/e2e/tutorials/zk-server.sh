@@ -1,5 +1,5 @@
 #!/bin/bash
-# What zkServer.sh says of one member, and of files that are damaged.
+# The output of zkServer.sh for one member, and for invalid files.
 cd /opt/zookeeper
 JPS=$PWD/bin/jps
 . "$ROOT/prelude.sh"
@@ -27,7 +27,7 @@ bin/zkServer.sh status; echo "exit $?"
 bin/zkServer.sh stop
 bin/zkServer.sh stop | sed 's/ .could.*//'
 step foreground
-# A shell starts what is behind & deaf to Ctrl-C.
+# A shell starts background jobs with SIGINT ignored.
 env --default-signal=INT bin/zkServer.sh start-foreground >foreground.out 2>&1 &
 for _ in $(seq 100); do bin/zkServer.sh status >/dev/null && break; sleep 0.1; done
 bin/zkServer.sh status
@@ -53,7 +53,7 @@ done
 rm ensemble/myid
 ./bin/zkServer.sh status "$PWD/ensemble/zoo.cfg" 2>&1; echo "exit $?"
 step ensemble
-# With the marks of an editor; alone of three there is no leader.
+# A file with editor artifacts. One member out of three cannot elect a leader.
 printf '\357\273\2772\r\n' >ensemble/myid
 bin/zkServer.sh start ensemble/zoo.cfg
 bin/zkServer.sh status ensemble/zoo.cfg; echo "exit $?"

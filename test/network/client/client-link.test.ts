@@ -67,9 +67,9 @@ it('sends the expected node identity, and rejects a different node', async () =>
 
 it('times out a request without a response if the broker reads no bytes', async () => {
   const { time, link, socket } = await open();
-  await link.sendPreparedUnanswered(Buffer.alloc(16), 5_000);
+  await link.sendPreparedWithoutResponse(Buffer.alloc(16), 5_000);
   socket.stalled = true;
-  const sent = link.sendPreparedUnanswered(Buffer.alloc(16), 5_000);
+  const sent = link.sendPreparedWithoutResponse(Buffer.alloc(16), 5_000);
   time.advance(4_999);
   expect(link.isOpen).toBe(true);
   time.advance(1);
@@ -86,5 +86,5 @@ it('reads input that arrived while the process was suspended before it times out
   expect((await answer).topics).toEqual([]);
   const silence = link.send(METADATA, 1, { topics: [] }, 5_000);
   time.advance(60_000);
-  await expect(silence).rejects.toThrow('no answer within 5000 ms');
+  await expect(silence).rejects.toThrow('no response within 5000 ms');
 });

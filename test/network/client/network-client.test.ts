@@ -18,7 +18,7 @@ class TestLink {
   readonly address: Address;
   readonly options: LinkOptions;
   isOpen = true;
-  hasAnswered = true;
+  hasResponded = true;
 
   constructor(options: LinkOptions) {
     this.address = options.address;
@@ -128,7 +128,7 @@ describe('a connection', () => {
   it('tells the next connection if the node closed it before any response', async () => {
     const client = world.client();
     await client.connect(NODE);
-    Object.assign(world.links[0] as TestLink, { hasAnswered: false }).lose();
+    Object.assign(world.links[0] as TestLink, { hasResponded: false }).lose();
     await client.connect(NODE);
     world.links[1]?.lose();
     await client.connect(NODE);
@@ -191,7 +191,7 @@ describe('an address that fails', () => {
     };
     const opening = world.client().connect(NODE);
     world.time.advance(500);
-    expect(world.said).toEqual(['slow n1: no answer for 0.5 s']);
+    expect(world.said).toEqual(['slow n1: no response for 0.5 s']);
     resolve();
     expect((await opening).isOpen).toBe(true);
   });

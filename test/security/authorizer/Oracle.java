@@ -22,9 +22,9 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Puts Kafka's StandardAuthorizer to the questions on its input: a world is a line of its settings, lines of its ACLs, then
- * lines of questions, with tabs between the fields. Answers go to the log of the authorizer; questions about a type of
- * resource, whose answer is not logged, to the output.
+ * Runs Kafka's StandardAuthorizer on the queries from stdin: a world is a line of its settings, lines of its ACLs, then
+ * lines of queries, with tab-separated fields. Results go to the authorizer's log, except those for a whole
+ * resource type, which it does not log and which go to stdout.
  */
 public class Oracle {
   record Context(KafkaPrincipal principal, InetAddress clientAddress) implements AuthorizableRequestContext {

@@ -96,7 +96,7 @@ class World {
       },
       range: (apiKey) => (apiKey === 19 ? { min: 2, max: 7 } : undefined),
       sendPrepared: () => Promise.reject(GONE),
-      sendPreparedUnanswered: () => Promise.reject(GONE),
+      sendPreparedWithoutResponse: () => Promise.reject(GONE),
       close,
     };
   }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the certificates and stores of this folder, with OpenSSL 3 and Java's keytool. They are good for a hundred years;
+# Generates the certificates and stores of this folder, with OpenSSL 3 and Java's keytool. They are valid for a hundred years;
 # the password of every store and of the encrypted key is "changeit", that of the key in other-password.jks "keypass".
 set -eu
 cd "$(dirname "$0")"
@@ -44,7 +44,7 @@ openssl req -x509 -newkey rsa:1024 -nodes -subj '/CN=old' -addext 'subjectAltNam
 issue serving '/CN=serving' 'extendedKeyUsage=serverAuth' short
 issue calling '/CN=calling' 'extendedKeyUsage=clientAuth' short
 
-# An authority of version 1 that was renewed with its key: the one behind it names the serial number of the former.
+# A version 1 CA that was renewed with the same key. The certificate that it issued refers to the old serial number.
 issue former '/CN=Old Authority' '' self
 openssl req -new -key former.key -subj '/CN=Old Authority' -out "$work/request"
 openssl ca -batch -notext -config "$work/ca.cnf" -selfsign -keyfile former.key -startdate 20200101000000Z -enddate 21200101000000Z \

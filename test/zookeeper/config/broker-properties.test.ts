@@ -3,11 +3,11 @@ import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { parseZookeeperConnect } from '../../../src/zookeeper/addresses.ts';
 import {
-  aloneFromZookeeper,
   brokenId,
   brokerFromZookeeper,
   givenId,
   isZookeeperConfig,
+  standaloneFromZookeeper,
 } from '../../../src/zookeeper/config/broker-properties.ts';
 import { tidyOldProperties } from '../../../src/zookeeper/config/copied-properties.ts';
 
@@ -15,7 +15,7 @@ const given = (text: string) => parseProperties(`zookeeper.connect=zk:2181\n${te
 
 function convert(text: string) {
   const id = givenId(given(text)) ?? '1001';
-  const { properties, note } = aloneFromZookeeper(given(text), id, { host: '127.0.0.1', port: 2181 });
+  const { properties, note } = standaloneFromZookeeper(given(text), id, { host: '127.0.0.1', port: 2181 });
   return { properties, note, config: BrokerConfig.from(properties) };
 }
 

@@ -162,7 +162,7 @@ export async function runOnHost(
       env: context.env,
       input: wrapScript(node, script, marker, keepsInput),
       keepsInput,
-      isApart: isDetached,
+      isDetached,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
       onOut: (line) => output.stdout(line),
       onErr: (line) => output.stderr(line),

@@ -47,7 +47,7 @@ async function resolveNode(context: CommandContext, node: FleetNode): Promise<Fl
   const run = values.get('run');
   if (run === undefined) {
     throw new KtsError(`${node.host}: found neither ${node.run} nor Apache Kafka`, {
-      hint: 'run npm install -g kts on the host, or give the path, for example --run /opt/kafka',
+      hint: 'install kts or Apache Kafka on the host, or give its path, for example --run /opt/kafka',
       exitCode: EXIT.notFound,
     });
   }

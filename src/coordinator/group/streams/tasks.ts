@@ -105,9 +105,9 @@ export class TaskTable {
   /** Returns whether the task was present. */
   remove(role: Role, { subtopologyId, partition }: TaskId): boolean {
     const partitions = this.#tasks[role].get(subtopologyId);
-    const wasThere = partitions?.delete(partition) === true;
+    const wasPresent = partitions?.delete(partition) === true;
     if (partitions?.size === 0) this.#tasks[role].delete(subtopologyId);
-    return wasThere;
+    return wasPresent;
   }
 
   addAll(other: TaskTable): void {

@@ -105,7 +105,7 @@ export class GroupBroker {
   }
 
   /** Decodes, handles and encodes like the dispatcher, then decodes the response like a client. */
-  // biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+  // biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
   async ask(apiKey: number, apiVersion: number, request: object): Promise<any> {
     const row = this.rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
     const decoded = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, request as never));

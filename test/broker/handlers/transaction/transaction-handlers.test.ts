@@ -52,7 +52,7 @@ beforeEach(async () => {
   );
 });
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 async function ask(apiKey: number, apiVersion: number, request: object): Promise<any> {
   const row = rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
   const decoded = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, request as never));

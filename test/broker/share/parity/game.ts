@@ -12,7 +12,7 @@ const STEPS = 40;
 const RECORD_LIMIT = 1;
 const RENEW = 4;
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of two APIs, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of two APIs, checked field by field
 type Answer = any;
 
 export interface Target {

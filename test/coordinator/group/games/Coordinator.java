@@ -28,7 +28,7 @@ import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 import org.apache.kafka.storage.internals.log.*;
 
-/** Kafka's group coordinator over a log in memory, under a clock that the game moves. kafka-coordinator.ts speaks with it. */
+/** Kafka's group coordinator with an in-memory log and a manual clock, driven by kafka-coordinator.ts. */
 public class Coordinator implements PartitionWriter, CoordinatorLoader<CoordinatorRecord>, CoordinatorEventProcessor, Time, org.apache.kafka.server.util.timer.Timer {
     static final TopicPartition PARTITION = new TopicPartition("__consumer_offsets", 0);
     static final HexFormat HEX = HexFormat.of();
@@ -38,7 +38,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
         Security.insertProviderAt(new Draws(), 1);
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
         PrintStream out = new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16));
-        // What Kafka logs may end without a line feed, and would swallow the next answer.
+        // Kafka's log output may lack a final newline, which would corrupt the next response line.
         System.setOut(System.err);
         Coordinator game = null;
         for (String line; (line = lines.readLine()) != null; ) {
@@ -144,7 +144,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
             }
         }
         image = delta.apply(new MetadataProvenance(image.provenance().lastContainedOffset() + 1, 1, 1, true));
-        // The coordinator waits for its own events where topics are deleted.
+        // The coordinator waits for its own events when topics are deleted.
         isWaitedFor = true;
         service.onMetadataUpdate(delta, image);
         isWaitedFor = false;
@@ -162,7 +162,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
         });
     }
 
-    /** What KafkaApis does with the request, but for rights. */
+    /** Handles the request like KafkaApis, without authorization. */
     CompletableFuture<? extends ApiMessage> answer(RequestContext context, AbstractRequest request, short version) {
         ApiMessage data = request.data();
         BufferSupplier buffers = BufferSupplier.NO_CACHING;
@@ -191,7 +191,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
         throw new IllegalArgumentException(data.toString());
     }
 
-    /** Topics have both their name and their id when they get to the coordinator; what does not exist does not. */
+    /** Topics reach the coordinator with both name and id. Unknown topics do not reach it. */
     CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData commit, short version) {
         var topic = commit.topics().get(0);
         TopicImage known = version >= 10 ? image.topics().getTopic(topic.topicId()) : image.topics().getTopic(topic.name());
@@ -206,7 +206,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
         return service.commitOffsets(context, commit, BufferSupplier.NO_CACHING);
     }
 
-    // Events, timers and the log: one thing after the other, and what is appended is committed.
+    // Events, timers and the log: everything runs sequentially, and appends are committed immediately.
 
     void work() {
         for (;;) {
@@ -321,7 +321,7 @@ public class Coordinator implements PartitionWriter, CoordinatorLoader<Coordinat
         protected void engineNextBytes(byte[] bytes) {
             try {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(asked.getBytes());
-                // Never five ones in a row, which may be a dash in the text of an id: Kafka would draw again, for ever.
+                // Avoid five consecutive 1 bits, which may encode a dash in the id: Kafka would generate new ids forever.
                 for (int i = 0; i < bytes.length; i++) bytes[i] = (byte) (digest[i] & 0xdb);
             } catch (GeneralSecurityException error) {
                 throw new IllegalStateException(error);

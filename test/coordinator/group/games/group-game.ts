@@ -20,7 +20,7 @@ const STEPS = 60;
 const WAITS = [1, 100, 600, 1_000, 3_000, 5_001, 10_001, 30_000, 45_001, 60_001, 300_001];
 export const GROUP_ID = 'g';
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 export type Answer = any;
 export type Take = (reply: Answer) => void;
 

@@ -28,7 +28,7 @@ export const API = {
   consumerHeartbeat: 68,
 } as const;
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 export type Answer = any;
 
 export interface Target {

@@ -13,7 +13,7 @@ const CONCURRENT_TRANSACTIONS = 51;
 const CLIENT_VERSIONS = { add: 3, offsets: 4, describe: 0 };
 const BROKER_VERSION = 5;
 
-// biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+// biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
 export type Answer = any;
 
 export interface Target {

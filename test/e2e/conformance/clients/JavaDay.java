@@ -1,4 +1,4 @@
-/** A day of Kafka's own Java client. */
+/** Typical operations with Kafka's Java client. */
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
@@ -38,7 +38,7 @@ public class JavaDay {
         if (!Objects.equals(actual, expected)) throw new AssertionError(actual + " instead of " + expected);
     }
 
-    /** Waits for what comes about by and by; Kafka's brokers learn of topics after whoever has made them. */
+    /** Polls for a condition, because Kafka's brokers learn of new topics with a delay. */
     static void until(String what, Callable<Boolean> isDone) throws Exception {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!isDone.call()) {
@@ -127,7 +127,7 @@ public class JavaDay {
                 consumer.subscribe(List.of(topics.get(0)));
                 while (!isStopping) {
                     ConsumerRecords<String, String> polled = consumer.poll(Duration.ofMillis(100));
-                    // What counts as read is committed: the next rebalance may begin at once.
+                    // Commit before counting records as read, because a rebalance may start at any time.
                     if (!polled.isEmpty()) consumer.commitSync();
                     polled.forEach(records::add);
                     assigned = consumer.assignment().size();

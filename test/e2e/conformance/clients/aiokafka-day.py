@@ -1,4 +1,4 @@
-"""A day of aiokafka."""
+"""Typical operations with aiokafka."""
 import asyncio
 
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
@@ -11,7 +11,7 @@ GROUP = f"{PREFIX}-group"
 
 
 async def until(is_done):
-    """Waits for what comes about by and by; Kafka's brokers learn of topics after whoever has made them."""
+    """Polls for a condition, because Kafka's brokers learn of new topics with a delay."""
     async with asyncio.timeout(PATIENCE_S):
         while not await is_done():
             await asyncio.sleep(0.05)

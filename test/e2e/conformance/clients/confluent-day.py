@@ -1,4 +1,4 @@
-"""A day of confluent-kafka, the Python face of librdkafka: the same core as in its clients for Go, .NET and Node."""
+"""Typical operations with confluent-kafka, the Python binding of librdkafka, which also underlies clients for Go, .NET and Node."""
 from confluent_kafka import OFFSET_BEGINNING, Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import (
     AclBindingFilter,
@@ -56,7 +56,7 @@ def reading(group, **settings):
 
 
 def read(consumers, count):
-    """Reads in turns until there are so many records; returns them by consumer."""
+    """Polls the consumers in turn until enough records have arrived, and returns them by consumer."""
     found = [[] for _ in consumers]
 
     def poll():

@@ -1,4 +1,4 @@
-"""Ways to log in with confluent-kafka: librdkafka over OpenSSL."""
+"""Authentication methods with confluent-kafka: librdkafka over OpenSSL."""
 import os
 import sys
 import time
@@ -53,5 +53,5 @@ def use(way, tell):
 
 try_all(use)
 sys.stdout.flush()
-# Its threads would go on trying.
+# Its threads would keep retrying.
 os._exit(0)

@@ -1,4 +1,4 @@
-// A day of franz-go, the Go client that speaks every API in its newest version.
+// Typical operations with franz-go, the Go client that uses the newest version of every API.
 package main
 
 import (
@@ -33,7 +33,7 @@ func makeTopics(ctx context.Context) error {
 	if err := created.Error(); err != nil {
 		return err
 	}
-	// How many partitions there are is asked first, and a broker may not know it yet.
+	// The partition count is requested first, and a broker may not know it yet.
 	err = until(ctx, func() (bool, error) {
 		listed, err := admin.ListTopics(ctx, topics[0])
 		return len(listed[topics[0]].Partitions) == 2, err

@@ -1,4 +1,4 @@
-// Ways to log in with franz-go, over Go's own TLS. What is tried and printed is told in ways.py.
+// Authentication methods with franz-go, over Go's TLS. ways.py describes the cases and the output.
 package main
 
 import (

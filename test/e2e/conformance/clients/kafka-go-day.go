@@ -1,4 +1,4 @@
-// A day of segmentio's kafka-go, which speaks some APIs in versions of its own choice.
+// Typical operations with segmentio's kafka-go, which uses fixed versions of some APIs.
 package main
 
 import (
@@ -60,7 +60,7 @@ func listEverything(ctx context.Context) error {
 	})
 }
 
-// The older half of the library, with a connection that its user holds.
+// The library's older API, in which the caller holds the connection.
 func byConnection(ctx context.Context) error {
 	connection, err := kafka.DialLeader(ctx, "tcp", bootstrap, topics[2], 0)
 	if err != nil {
@@ -142,7 +142,7 @@ func member() *kafka.Reader {
 	})
 }
 
-// hasShares tells whether the group is stable with members that have so many partitions each.
+// hasShares reports whether the group is stable and its members have the given partition counts.
 func hasShares(ctx context.Context, members, partitions int) (bool, error) {
 	described, err := client.DescribeGroups(ctx, &kafka.DescribeGroupsRequest{GroupIDs: []string{group}})
 	if err != nil {

@@ -1,4 +1,4 @@
-"""A day of kafka-python. Its admin client got other names and answers with version 3."""
+"""Typical operations with kafka-python. Version 3 changed the names and results of its admin methods."""
 from threading import Thread
 
 import kafka
@@ -20,7 +20,7 @@ from steps import BOOTSTRAP, PREFIX, expect, step, until
 
 IS_OLD = int(kafka.__version__.split(".")[0]) < 3
 # Version 3 forgets an assignment that arrives after its poll has timed out, and a subscriber's second join begins 100 ms after
-# the first: a poll of 100 ms stops there now and then, and the member stays without partitions for good.
+# the first: a poll of 100 ms sometimes hits this, and the member then never gets partitions.
 POLL_MS = 1000
 TOPICS = [f"{PREFIX}-{name}" for name in ("a", "b", "c")]
 GROUP = f"{PREFIX}-group"
@@ -68,7 +68,7 @@ class Member(Thread):
         while not self.stopping:
             polled = self.consumer.poll(POLL_MS)
             self.assigned = len(self.consumer.assignment())
-            # What counts as read is committed: the next rebalance may begin at once.
+            # Commit before counting records as read, because a rebalance may start at any time.
             if polled and self.consumer.config["group_id"]:
                 self.consumer.commit()
             for records in polled.values():

@@ -1,4 +1,4 @@
-"""Ways to log in with kafka-python: pure Python over Python's own TLS."""
+"""Authentication methods with kafka-python: pure Python over Python's own TLS."""
 import logging
 import os
 import sys
@@ -19,7 +19,7 @@ class Token(AbstractTokenProvider):
 
 
 class FailedConnections(logging.Handler):
-    """It goes on trying for as long as the user lets it, and logs why each try failed."""
+    """kafka-python retries indefinitely, and logs why each attempt failed."""
 
     def __init__(self, name, tell):
         super().__init__(logging.WARNING)
@@ -62,5 +62,5 @@ def use(way, tell):
 
 try_all(use)
 sys.stdout.flush()
-# Its threads would go on trying.
+# Its threads would keep retrying.
 os._exit(0)

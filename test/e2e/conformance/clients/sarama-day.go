@@ -1,4 +1,4 @@
-// A day of sarama, the Go client under kafka_exporter, kafkactl, Telegraf and many others.
+// Typical operations with sarama, the Go client used by kafka_exporter, kafkactl, Telegraf and many others.
 package main
 
 import (
@@ -12,7 +12,7 @@ import (
 
 var admin sarama.ClusterAdmin
 
-// settings speaks as most programs do, with the versions that sarama takes by itself.
+// settings uses sarama's default protocol versions, as most programs do.
 func settings() *sarama.Config {
 	config := sarama.NewConfig()
 	config.Producer.Return.Successes = true
@@ -165,7 +165,7 @@ func transactions(ctx context.Context) error {
 	return expect(string(messages[0].Value), "committed")
 }
 
-// member gives what it reads to a channel, and marks it.
+// member sends the records that it reads to a channel, and marks them as consumed.
 type member struct {
 	group    sarama.ConsumerGroup
 	messages chan *sarama.ConsumerMessage

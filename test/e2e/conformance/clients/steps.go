@@ -1,4 +1,4 @@
-// What the programs of the Go clients have in common: one line for each thing that is tried, `ok NAME`, or `failed NAME: why`.
+// Helpers shared by the Go client programs. They print one line per step: `ok NAME`, or `failed NAME: why`.
 package main
 
 import (
@@ -35,7 +35,7 @@ func try(steps []step) {
 	}
 }
 
-// until waits for what comes about by and by; Kafka's brokers learn of topics after the controller has made them.
+// until polls for a condition, because Kafka's brokers learn of new topics with a delay.
 func until(ctx context.Context, isDone func() (bool, error)) error {
 	for {
 		done, err := isDone()

@@ -1,4 +1,4 @@
-"""One line for each thing that is tried: `ok NAME`, or `failed NAME: why`. The test beside it counts them."""
+"""Prints one line per step: `ok NAME`, or `failed NAME: why`. The test counts the lines."""
 import sys
 import time
 import traceback
@@ -24,7 +24,7 @@ def step(name, work):
 
 
 def until(is_done, pause=lambda: time.sleep(0.05)):
-    """Waits for what comes about by and by; Kafka's brokers learn of topics after whoever has made them."""
+    """Polls for a condition, because Kafka's brokers learn of new topics with a delay."""
     end = time.monotonic() + PATIENCE_S
     while not is_done():
         if time.monotonic() > end:

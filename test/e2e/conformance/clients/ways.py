@@ -11,7 +11,7 @@ PATIENCE_S = 90
 
 
 def told_first(way, use):
-    """`use` writes and reads as the way says; `tell` is for errors that a library only calls back or logs."""
+    """`use` writes and reads with the given method; `tell` reports errors that a library only passes to a callback or logs."""
     told = queue.Queue()
 
     def work():

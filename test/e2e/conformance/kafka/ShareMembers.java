@@ -6,9 +6,9 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Members of a share group, one a thread, until the process is killed: BOOTSTRAP TOPIC COUNT. The group is named as the
+ * Members of a share group, one per thread, until the process is killed: BOOTSTRAP TOPIC COUNT. The group is named after the
  * topic. They print `offset deliveryCount value` of each record and accept it; records that begin with "poison" cannot be
- * processed, so that they are given back.
+ * processed, so they are released.
  */
 public final class ShareMembers {
   public static void main(String[] args) throws InterruptedException {

@@ -18,17 +18,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
- * Runs Kafka's command-line tools one after another, or beside each other, in one virtual machine: starting one takes a
+ * Runs Kafka's command-line tools one after another, or concurrently, in one JVM: starting one takes a
  * second, and the parity checks run hundreds. Each run gets its own threads, streams, shutdown hooks and classes (the
- * tools keep counts in statics), so that it prints what it would print alone. What the tool says after it has called
- * for its exit is lost, as it would be.
+ * tools keep counts in statics), so that it prints what it would print alone. Output after the tool has called
+ * exit is discarded, as in a real process.
  *
- * Arguments: the jars whose classes each run loads afresh. Commands, one a line, words by blanks, values in base64
- * behind an equals sign: "run NAME CLASS STDIN ARG...", "peek NAME", "stop NAME". Answers: "done NAME EXIT OUT ERR" once
+ * Arguments: the jars whose classes each run loads afresh. Commands are one per line, with space-separated fields and base64 values
+ * after an equals sign: "run NAME CLASS STDIN ARG...", "peek NAME", "stop NAME". Responses: "done NAME EXIT OUT ERR" once
  * a run has ended, "peek NAME OUT ERR".
  */
 public final class ToolLoop {
-  /** Thrown through a tool that asks for its exit. */
+  /** Thrown when a tool calls exit. */
   private static final class Exited extends Error {
     Exited() {
       super("exit", null, false, false);
@@ -143,7 +143,7 @@ public final class ToolLoop {
         run.exit(1);
       }
     } catch (Exited ended) {
-      // Its exit code is noted.
+      // The exit code has been recorded.
     } catch (Throwable failure) {
       failure.printStackTrace();
       run.exit(1);

@@ -6,7 +6,7 @@ import org.apache.kafka.coordinator.group.api.assignor.*;
 import org.apache.kafka.coordinator.group.assignor.*;
 import org.apache.kafka.coordinator.group.modern.*;
 
-/** Asks Kafka's assignors about the groups of drawn-groups.ts, one a line, and prints their answers. */
+/** Runs Kafka's assignors on the groups of drawn-groups.ts, one per line, and prints the assignments. */
 public class Assignors {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));

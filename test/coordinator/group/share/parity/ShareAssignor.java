@@ -6,7 +6,7 @@ import org.apache.kafka.coordinator.group.api.assignor.*;
 import org.apache.kafka.coordinator.group.assignor.*;
 import org.apache.kafka.coordinator.group.modern.*;
 
-/** Asks Kafka's assignor of share groups about the groups of drawn-shares.ts, one a line, and prints its answers. */
+/** Runs Kafka's share group assignor on the groups of drawn-shares.ts, one per line, and prints the assignments. */
 public class ShareAssignor {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
@@ -44,11 +44,11 @@ public class ShareAssignor {
         Map<String, MemberAssignment> targets = new SimpleAssignor().assign(spec, describer).members();
         return new TreeSet<>(members.keySet()).stream().map(name -> {
             MemberAssignment target = targets.get(name);
-            // In the order that the coordinator has once it has read its own record.
+            // Use the order that the coordinator has after replaying its own record.
             Map<Uuid, Set<Integer>> read = new HashMap<>();
             if (target != null) target.partitions().forEach(read::put);
             return name + "/" + (read.entrySet().stream()
-                // Kafka leaves topics that no member is subscribed to any more, and takes them out when it tells members.
+                // Kafka keeps topics that no member subscribes to any more, and filters them out of its responses.
                 .filter(entry -> !entry.getValue().isEmpty() && subscribed.contains(entry.getKey()))
                 .map(entry -> entry.getKey() + "=" + entry.getValue().stream().sorted().map(String::valueOf).collect(Collectors.joining(",")))
                 .collect(Collectors.joining(";")));

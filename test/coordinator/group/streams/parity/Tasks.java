@@ -5,7 +5,7 @@ import java.util.stream.*;
 import org.apache.kafka.coordinator.group.api.streams.assignor.*;
 import org.apache.kafka.coordinator.group.streams.assignor.*;
 
-/** Asks Kafka's task assignor about the groups of drawn-tasks.ts, one a line, and prints its answers. */
+/** Runs Kafka's task assignor on the groups of drawn-tasks.ts, one per line, and prints the assignments. */
 public class Tasks {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));

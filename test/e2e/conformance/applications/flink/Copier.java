@@ -15,7 +15,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
  * Copies the topic "numbers" to "copies" through Flink's sink, exactly once: transactions are committed with the checkpoints. A
- * start goes on from the latest checkpoint that is whole.
+ * restart resumes from the latest complete checkpoint.
  *
  * Arguments: HOST:PORT, a directory for checkpoints.
  */

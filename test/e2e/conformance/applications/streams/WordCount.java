@@ -13,9 +13,9 @@ import org.apache.kafka.streams.state.Stores;
 
 /**
  * Counts the words of the topic "lines" into the topic "counts", exactly once. Nothing is cached, so that every word gives
- * one more count. Its state is in memory: each start begins with the changelog.
+ * one more count. Its state is in memory: each start restores it from the changelog.
  *
- * Arguments: HOST:PORT, a directory for its state, and the protocol of its group (classic, unless it is given).
+ * Arguments: HOST:PORT, a directory for its state, and the protocol of its group (default: classic).
  */
 public final class WordCount {
   public static void main(String[] args) {
