@@ -91,19 +91,20 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
 const JVM_OPTIONS = `## JVM options
 
 kts has no JVM, but a node reads system properties from the variables that Kafka's scripts pass to it: \`JAVA_TOOL_OPTIONS\`,
-\`KAFKA_HEAP_OPTS\`, \`KAFKA_JVM_PERFORMANCE_OPTS\`, \`KAFKA_JMX_OPTS\`, \`KAFKA_LOG4J_OPTS\`, \`KAFKA_OPTS\` and \`EXTRA_ARGS\`, in
-increasing order of precedence. Commands read only \`KAFKA_OPTS\`.
+\`JDK_JAVA_OPTIONS\`, \`KAFKA_HEAP_OPTS\`, \`KAFKA_JVM_PERFORMANCE_OPTS\`, \`KAFKA_JMX_OPTS\`, \`KAFKA_LOG4J_OPTS\`, \`KAFKA_OPTS\`, \`EXTRA_ARGS\`
+and \`_JAVA_OPTIONS\`, in increasing order of precedence. Commands read only \`KAFKA_OPTS\`.
 
 | Option | Effect |
 |---|---|
 | \`-Djava.security.auth.login.config\` | The JAAS file. It can refer to any other system property as \`\${name}\`. |
-| \`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls\`, \`….allowed.files\` | The OAuth URLs and files that may be used. |
+| \`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls\` | The JWKS URLs that a listener may use. |
 | \`-Dhttp.proxyHost\`, \`-Dhttps.proxyHost\`, \`….proxyPort\`, \`-Dhttp.nonProxyHosts\` | The proxy for the identity provider. |
 | \`-Djavax.net.ssl.trustStore\`, \`….trustStorePassword\`, \`….trustStoreType\` | The trust store, where no \`ssl.truststore.*\` key names one. |
 | \`-Djava.security.manager\` | Stops the start. |
 | \`-Djava.security.properties\`, \`-Djdk.tls.server.protocols\`, \`-Djdk.tls.server.cipherSuites\` | Stops the start of a node with a TLS listener. The last two are only reported if \`ssl.enabled.protocols\` or \`ssl.cipher.suites\` replaces them. |
 | \`-Dcom.sun.net.ssl.checkRevocation=true\` | Stops the start of a node that checks client certificates, because kts does not check revocation. |
-| Any other option, and \`JMX_PORT\` | Ignored with a warning that names the kts equivalent, such as \`kts.metrics.port\`. In \`JAVA_TOOL_OPTIONS\`, only Java agents are reported. |`;
+| \`-Dzookeeper.sessionRequireClientSASLAuth\`, \`-Dzookeeper.enforce.auth.enabled\`, \`-Dzookeeper.sslQuorum\` | If true, stops the start of a controller that replaces ZooKeeper. Also read from \`SERVER_JVMFLAGS\` and \`JVMFLAGS\`. |
+| Any other option, and \`JMX_PORT\` | Ignored with a warning that names the kts equivalent, such as \`kts.metrics.port\`. In \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\` and \`_JAVA_OPTIONS\`, only Java agents are reported. |`;
 
 const AUTHORIZER_KEYS = [
   key('super.users', 'STRING', null, 'HIGH', { effect: true }),
