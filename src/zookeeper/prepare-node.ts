@@ -54,7 +54,8 @@ export async function prepareBroker(given: Properties, runtime: Runtime, logger:
       hint: 'Write zookeeper.connect=HOST:2181.',
     });
   }
-  if (chroot !== '') logger.warn(`The path ${chroot} of zookeeper.connect is ignored: a quorum holds one cluster`);
+  if (chroot !== '')
+    logger.warn(`The path ${chroot} of zookeeper.connect is ignored: a controller quorum serves only one cluster`);
   // The directories depend neither on the id nor on the controllers.
   const guess = lenientConfig(
     brokerFromZookeeper(properties, givenId(properties) ?? '1', servers).properties,

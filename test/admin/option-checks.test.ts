@@ -73,8 +73,8 @@ const REFUSED: readonly (readonly [call: () => Promise<unknown>, text: string])[
 ];
 
 it.each(REFUSED.map(([call, text]) => [text, call] as const))('%s', async (text, call) => {
-  const refusal = await call().catch((error: unknown) => error);
-  expect(refusal).toBeInstanceOf(ConfigError);
-  expect((refusal as ConfigError).message).toContain(text);
+  const rejection = await call().catch((error: unknown) => error);
+  expect(rejection).toBeInstanceOf(ConfigError);
+  expect((rejection as ConfigError).message).toContain(text);
   expect(requests).toEqual([]);
 });

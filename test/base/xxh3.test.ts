@@ -17,7 +17,7 @@ const VECTORS = `
 it.each(
   VECTORS.trim()
     .split(/[\n,]+/)
-    .map((answer) => answer.split(' ') as [string, string]),
+    .map((response) => response.split(' ') as [string, string]),
 )('hashes %s bytes', (length, hash) => {
   const bytes = Buffer.alloc(Number(length));
   for (let i = 0; i < bytes.length; i++) bytes[i] = i * 7 + bytes.length;

@@ -34,8 +34,8 @@ function stoppedAt(text: string): ToolOptions {
     onStart: (given) => {
       stop = given;
     },
-    onOutput: (piece) => {
-      seen += piece;
+    onOutput: (chunk) => {
+      seen += chunk;
       if (seen.includes(text)) setImmediate(() => stop('SIGTERM'));
     },
   };

@@ -20,11 +20,11 @@ function check(form: Form, fact: MessageFact, version: number, value: Record<str
 }
 
 /** Returns the decoded value, or a marker if the bytes were rejected. Any other error is rethrown. */
-function outcome(decode: () => unknown, refusal: new (message?: string) => Error): unknown {
+function outcome(decode: () => unknown, rejection: new (message?: string) => Error): unknown {
   try {
     return { value: decode() };
   } catch (error) {
-    if (error instanceof refusal) return 'refused';
+    if (error instanceof rejection) return 'refused';
     throw error;
   }
 }

@@ -371,10 +371,10 @@ describe('a voter among others', () => {
       records: Buffer.alloc(0),
     };
     const response = { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 2, nodes: [], fetched };
-    let answers = 0;
+    let responses = 0;
     const transport = {
       start: () => {},
-      send: () => (answers++ < 3 ? Promise.resolve(response) : new Promise<RaftResponse>(() => {})),
+      send: () => (responses++ < 3 ? Promise.resolve(response) : new Promise<RaftResponse>(() => {})),
       kraftVersionsOf: () => Promise.resolve(null),
       close: () => {},
     };
@@ -405,11 +405,11 @@ describe('a voter among others', () => {
     };
     // The leader has epoch 2, which this node lacks, and fewer records of epoch 1.
     const diverging = [null, { offset: 2, epoch: 2 }, { offset: 1, epoch: 1 }];
-    const answers = [...diverging.map((place) => responseWith(place)), responseWith(null, make(1, 2))];
+    const responses = [...diverging.map((place) => responseWith(place)), responseWith(null, make(1, 2))];
     const transport = {
       start: () => {},
       send: (_to: NodeAddress, request: RaftRequest) => {
-        const next = request.kind === 'fetch' ? answers.shift() : undefined;
+        const next = request.kind === 'fetch' ? responses.shift() : undefined;
         return next === undefined ? new Promise<RaftResponse>(() => {}) : Promise.resolve(next);
       },
       kraftVersionsOf: () => Promise.resolve(null),
@@ -437,11 +437,11 @@ describe('a voter among others', () => {
       const fetched = { ...place, records: Buffer.concat(batches) };
       return { errorCode: 0, errorMessage: null, leaderId: 2, epoch: 2, nodes: [], fetched };
     };
-    const answers = [responseWith(), responseWith(make(0, 2), odd), responseWith(make(1, 2))];
+    const responses = [responseWith(), responseWith(make(0, 2), odd), responseWith(make(1, 2))];
     const transport = {
       start: () => {},
       send: (_to: NodeAddress, request: RaftRequest) => {
-        const next = request.kind === 'fetch' ? answers.shift() : undefined;
+        const next = request.kind === 'fetch' ? responses.shift() : undefined;
         return next === undefined ? new Promise<RaftResponse>(() => {}) : Promise.resolve(next);
       },
       kraftVersionsOf: () => Promise.resolve(null),

@@ -19,8 +19,8 @@ describe('the HTTP listener', () => {
       yield 'one ';
       yield 'two';
     }
-    const answer = await fetch(await serve(text()));
-    expect([answer.headers.get('content-type'), await answer.text()]).toEqual(['text/plain', 'one two']);
+    const response = await fetch(await serve(text()));
+    expect([response.headers.get('content-type'), await response.text()]).toEqual(['text/plain', 'one two']);
   });
 
   it('compresses the body on request', async () => {
@@ -29,9 +29,9 @@ describe('the HTTP listener', () => {
     }
     const used: (string | null)[] = [];
     for (const encoding of ['gzip', 'identity']) {
-      const answer = await fetch(await serve(text()), { headers: { 'accept-encoding': encoding } });
-      used.push(answer.headers.get('content-encoding'));
-      expect((await answer.text()).length).toBe(100_000);
+      const response = await fetch(await serve(text()), { headers: { 'accept-encoding': encoding } });
+      used.push(response.headers.get('content-encoding'));
+      expect((await response.text()).length).toBe(100_000);
       await listener?.close();
     }
     expect(used).toEqual(['gzip', null]);
@@ -43,7 +43,7 @@ describe('the HTTP listener', () => {
       throw new Error('there is no more');
     }
     const address = await serve(text());
-    await expect(fetch(address).then((answer) => answer.text())).rejects.toThrow();
+    await expect(fetch(address).then((response) => response.text())).rejects.toThrow();
   });
 
   it('serves HEAD without a body, and rejects methods other than GET and HEAD', async () => {
@@ -60,9 +60,9 @@ describe('the HTTP listener', () => {
       yield 'one ';
       await released;
     }
-    const answer = await fetch(await serve(text()), { headers: { 'accept-encoding': 'identity' } });
+    const response = await fetch(await serve(text()), { headers: { 'accept-encoding': 'identity' } });
     await listener?.close();
-    await expect(answer.text()).rejects.toThrow();
+    await expect(response.text()).rejects.toThrow();
     release();
   });
 });

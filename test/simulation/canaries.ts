@@ -178,11 +178,11 @@ export const CANARIES: readonly Canary[] = [
                 return [topic, new Set([...indexes].filter((index) => isTurned(topic, index) === wanted))] as const;
               }),
             );
-          const answers = [
+          const responses = [
             send.call(this, { ...marker, isCommit: false }, some(true)),
             send.call(this, marker, some(false)),
           ];
-          return (await Promise.all(answers)).flat();
+          return (await Promise.all(responses)).flat();
         },
       });
     },

@@ -192,9 +192,9 @@ export class Load {
       await this.#pause(random.between(50, 500));
       const wanted = this.#all().map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
       const known = wanted.map(({ partition }) => ledger.endBefore(topic, partition));
-      const answers = await admin.listOffsets(wanted).catch(() => null);
-      if (answers === null) continue;
-      for (const { partition, errorCode, offset } of answers.values()) {
+      const responses = await admin.listOffsets(wanted).catch(() => null);
+      if (responses === null) continue;
+      for (const { partition, errorCode, offset } of responses.values()) {
         if (errorCode === 0) ledger.checkEndOffset(topic, partition, offset, known[partition] ?? 0);
       }
     }
@@ -229,12 +229,12 @@ export class Load {
       >;
       for (;;) {
         const wanted = this.#all().map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
-        const answers = await admin.listOffsets(wanted).catch(() => null);
+        const responses = await admin.listOffsets(wanted).catch(() => null);
         // A broker that was isolated until now may still believe that it is the leader.
         const isKnown = (one: { readonly partition: number; readonly errorCode: number; readonly offset: number }) =>
           one.errorCode === 0 && one.offset >= ledger.knownEnd(topic, one.partition);
-        if (answers !== null && [...answers.values()].every(isKnown)) {
-          ends = answers;
+        if (responses !== null && [...responses.values()].every(isKnown)) {
+          ends = responses;
           break;
         }
         await this.#pause(100);

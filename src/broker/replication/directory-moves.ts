@@ -116,8 +116,8 @@ export class DirectoryMoves {
       // move.
       const wasSuperseded =
         this.#correct(partition, directoryId) || (!move?.hasCaughtUp && directoryId === partition.log.directoryId);
-      // While the metadata still names the new directory, reporting it changes nothing, so it is reported after the
-      // current one.
+      // Reporting the future directory has no effect while the metadata still names it, so report the current
+      // directory first and the future one again afterwards.
       if (move && wasSuperseded) move.isAnnounced = directoryId === move.future.directoryId;
       return;
     }

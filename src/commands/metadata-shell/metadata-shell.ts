@@ -113,14 +113,14 @@ export class MetadataShell {
 
   #execute({ command, words }: TypedCommand): void {
     const paths = words.filter((word) => word !== '');
-    const pathsOrHere = paths.length === 0 ? ['.'] : paths;
+    const pathsOrCurrentDirectory = paths.length === 0 ? ['.'] : paths;
     const handlers: Readonly<Record<string, () => void>> = {
       cat: () => this.#forEach(words, this.#cat),
       cd: () => this.#changeDirectory(words[0] ?? '/'),
-      find: () => this.#forEach(pathsOrHere, this.#find),
+      find: () => this.#forEach(pathsOrCurrentDirectory, this.#find),
       help: () => this.#print(helpLines()),
       history: () => this.#printHistory(Number(words[0] ?? this.#history.length)),
-      ls: () => this.#list(pathsOrHere),
+      ls: () => this.#list(pathsOrCurrentDirectory),
       man: () => this.#explain(words[0] as string),
       pwd: () => this.#settings.print(this.#workingDirectory),
       tree: () => this.#forEach(words, this.#tree),

@@ -32,7 +32,7 @@ export function missingNode(path: string): ShellError {
   const bare = path.slice(path.indexOf('/', 1));
   const isBelowChroot = !isClusterPath(path) && path.includes('/', 1) && isClusterPath(bare);
   return new ShellError(
-    `Node does not exist: ${path}${isBelowChroot ? ` (a quorum holds one cluster, without a chroot: ${bare})` : ''}`,
+    `Node does not exist: ${path}${isBelowChroot ? ` (a controller quorum serves only one cluster, without a chroot: ${bare})` : ''}`,
   );
 }
 

@@ -31,9 +31,9 @@ class NodeFileHandle implements FileHandle {
   readSync(target: Uint8Array, offset: number, length: number, position: number): number {
     let done = 0;
     while (done < length) {
-      const got = fs.readSync(this.#fd, target, offset + done, length - done, position + done);
-      if (got === 0) break;
-      done += got;
+      const bytesRead = fs.readSync(this.#fd, target, offset + done, length - done, position + done);
+      if (bytesRead === 0) break;
+      done += bytesRead;
     }
     return done;
   }
@@ -64,11 +64,11 @@ class NodeFileHandle implements FileHandle {
   async read(target: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     let done = 0;
     while (done < length) {
-      const got = await this.#pooled<number>((end) =>
+      const bytesRead = await this.#pooled<number>((end) =>
         fs.read(this.#fd, target, offset + done, length - done, position + done, end),
       );
-      if (got === 0) break;
-      done += got;
+      if (bytesRead === 0) break;
+      done += bytesRead;
     }
     return done;
   }

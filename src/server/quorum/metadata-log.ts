@@ -175,7 +175,7 @@ export class MetadataLog implements RaftLog {
   /** Returns true if no batch is left waiting. */
   #writeHeld(): boolean {
     if (this.#held.length === 0) return true;
-    // A failed attempt is logged as an error, so try only when there is some free space.
+    // Every failed write logs an error, so retry only when the disk has free space.
     const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
     if (totalBytes > 0 && usableBytes < MIN_FREE_BYTES + this.#heldBytes) return false;
     while (this.#held.length > 0 && this.#tryToWrite(this.#held[0] as Uint8Array)) {

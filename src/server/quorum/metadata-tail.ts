@@ -12,8 +12,8 @@ import type { LogSegment } from '../../storage/segment/log-segment.ts';
 const KEPT_MS = 60_000;
 const KEPT_BYTES = 256 * 1024;
 /**
- * Small batches are merged into chunks: the log is compared before each read, and thousands of entries would take a
- * millisecond.
+ * Small batches are merged into chunks of this size. Every read first compares the chunks with the log, which would
+ * take a millisecond with thousands of entries.
  */
 const CHUNK_BYTES = 4096;
 const CHUNK_MS = 5_000;

@@ -60,8 +60,8 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
   // since.
   const synced = isSyncedWhileActive(options.config) ? options.recoveryPoint - 1 : options.recoveryPoint;
   while (first > 0 && (segments[first] as LogSegment).baseOffset > synced) first--;
-  // The epoch checkpoint may be ahead of the records. A power failure can bring back records that a new leader's had
-  // replaced, and a follower would then mistake them for the new leader's.
+  // The epoch checkpoint may be ahead of the records. A power failure can bring back truncated records at offsets
+  // that a new leader had overwritten, and a follower would then mistake them for the new leader's records.
   scope.epochs.truncateFromEnd(segments[first]?.baseOffset ?? 0);
   const gaps: number[] = [];
   const begin = Math.max(options.recoveryPoint, options.logStartOffset);
@@ -170,8 +170,8 @@ export function rejectOldFormat(log: PooledFile, position: number, end: number):
 }
 
 /**
- * After v2 batches, a legacy message counts only if its checksum is valid. A power failure may leave the first bytes of
- * a batch followed by zeros, which looks the same.
+ * Reports whether a legacy message starts at `position`. After v2 batches its checksum must be valid, because a batch
+ * that a power failure left partly zeroed also looks like a legacy message.
  */
 export function isOldFormat(file: FileHandle, position: number, end: number): boolean {
   const head = Buffer.alloc(MAGIC_AT + 1, MAGIC_V2);

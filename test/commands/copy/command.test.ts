@@ -264,8 +264,8 @@ describe('copy', () => {
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
       'Transactional Id authorization failed.',
     );
-    const refusal = new TransactionError('over', cause, { transactionalId: 'kts-copy', timeoutMs: 60_000 });
-    const start = vi.spyOn(Producer.prototype, 'initTransactions').mockRejectedValueOnce(refusal);
+    const rejection = new TransactionError('over', cause, { transactionalId: 'kts-copy', timeoutMs: 60_000 });
+    const start = vi.spyOn(Producer.prototype, 'initTransactions').mockRejectedValueOnce(rejection);
     const run = await kts('copy orders refused');
     start.mockRestore();
     expect(run).toMatchObject({ exitCode: 4, stdout: '' });

@@ -10,11 +10,11 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 const ISSUED = Date.UTC(2026, 0, 31, 12);
 const ALICE = { principalType: 'User', principalName: 'alice' };
 
-function clusterThatAnswers(answer: object): { readonly cluster: ClusterClient; readonly asked: unknown[] } {
+function clusterThatAnswers(response: object): { readonly cluster: ClusterClient; readonly asked: unknown[] } {
   const asked: unknown[] = [];
   const call = async (_: unknown, request: unknown) => {
     asked.push(request);
-    return { errorCode: 0, throttleTimeMs: 0, ...answer };
+    return { errorCode: 0, throttleTimeMs: 0, ...response };
   };
   return { cluster: { call } as unknown as ClusterClient, asked };
 }

@@ -92,14 +92,14 @@ it.each(['default', 'strict'] as const)(
     removed.mockResolvedValueOnce({ deleted: ['a', 'b'], failed: [], cleaned: ['b'], kept });
     const options = parseJoptsimple(streamsGroupsTable.options, ['--delete', '--delete-all-internal-topics']);
     const context = commandContext({ mode });
-    const answer = await removeStreamsGroups({ client: {} as never, context, options, groups: ['a', 'b'] });
+    const response = await removeStreamsGroups({ client: {} as never, context, options, groups: ['a', 'b'] });
     const why = "* Internal topics of the streams group 'a' could not be deleted due to: ";
     const exception = 'org.apache.kafka.common.errors.TopicAuthorizationException: denied';
     const told = `Deletion of some associated internal topics failed:\n${why}${exception}\n`;
     const done = "Deletion of requested streams groups ('a', 'b') was successful.\n";
-    expect(answer.texts).toEqual([{ out: mode === 'default' ? done : `${done}${told}` }]);
+    expect(response.texts).toEqual([{ out: mode === 'default' ? done : `${done}${told}` }]);
     const message = "internal topic 'a-x-changelog' of group 'a' was not deleted: denied";
-    if (mode === 'default') expect(answer.failure).toMatchObject({ message, exitCode: 6 });
-    else expect(answer.failure).toBeUndefined();
+    if (mode === 'default') expect(response.failure).toMatchObject({ message, exitCode: 6 });
+    else expect(response.failure).toBeUndefined();
   },
 );

@@ -102,7 +102,7 @@ describe('the ZooKeeper shell', () => {
     [['ls', 'brokers'], 'Invalid path string "brokers" caused by Path must start with / character'],
     [
       ['ls', '/kafka/brokers'],
-      'Node does not exist: /kafka/brokers (a quorum holds one cluster, without a chroot: /brokers)',
+      'Node does not exist: /kafka/brokers (a controller quorum serves only one cluster, without a chroot: /brokers)',
     ],
   ])('rejects %j and suggests an alternative', async (words, message) => {
     const { said, exitCode } = await zk(...words);

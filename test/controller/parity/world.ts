@@ -251,9 +251,9 @@ export class World {
 
   async register(id: number, more: RegistrationFields = {}): Promise<void> {
     const { previousBrokerEpoch, ...logged } = more;
-    const former =
+    const previous =
       previousBrokerEpoch === undefined ? '' : previousBrokerEpoch === this.epochs.get(id) ? ' clean' : ' unclean';
-    const response = await this.send(`register ${id}${former} ${shown(logged)}`, APIS.brokerRegistration, 4, {
+    const response = await this.send(`register ${id}${previous} ${shown(logged)}`, APIS.brokerRegistration, 4, {
       brokerId: id,
       clusterId: CLUSTER_ID,
       incarnationId: `INCARNATION${++this.#incarnations}`.padEnd(21, 'x').concat('A'),

@@ -545,8 +545,8 @@ describe('describing and listing', () => {
 describe('an unreadable log', () => {
   it('makes only its own groups unavailable', async () => {
     const logs = new MemoryLogs();
-    const damaged = buildBatch([{ key: Buffer.from([0, 1, 0, 9, 1]), value: null }]);
-    logs.batches.set(partitionFor('g', PARTITIONS), [damaged]);
+    const corrupt = buildBatch([{ key: Buffer.from([0, 1, 0, 9, 1]), value: null }]);
+    logs.batches.set(partitionFor('g', PARTITIONS), [corrupt]);
     const harness = await startCoordinator({}, { logs });
     expect((await join(harness).done).errorCode).toBe(ErrorCode.NOT_COORDINATOR);
     const other = join(harness, { groupId: 'other' });

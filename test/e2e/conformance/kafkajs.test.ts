@@ -149,7 +149,7 @@ describe('a service of two instances', () => {
     const partitions = 4;
     await admin.createTopics({ topics: [{ topic, numPartitions: partitions }] });
     const tally = new Tally();
-    const former = await Promise.all(
+    const previous = await Promise.all(
       [0, 1].map(async () => {
         const consumer = kafka.consumer({ groupId, heartbeatInterval: 200, maxWaitTimeInMs: 100 });
         await consumer.connect();
@@ -163,7 +163,7 @@ describe('a service of two instances', () => {
     const values = Array.from({ length: 100 }, (_, i) => `${i}`);
     await produce(topic, values, partitions);
     await tally.until(100);
-    for (const [i, old] of former.entries()) {
+    for (const [i, old] of previous.entries()) {
       const assignors = ['range', 'kafkajs'];
       const consumer = client.consumer({ groupId, assignors, offsetReset: 'earliest', heartbeatIntervalMs: 200 });
       const joined = new Promise<void>((resolve) => consumer.subscribe([topic], { onAssigned: () => resolve() }));

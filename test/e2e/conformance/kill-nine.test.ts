@@ -78,9 +78,9 @@ it(`holds every acknowledged record once and in order after ${KILLS} kills`, { t
   const wrong = numbers.findIndex((number, index) => number !== index);
   expect(wrong, `seed ${SEED}: record ${wrong} is ${numbers[wrong]}`).toBe(-1);
   expect(numbers).toHaveLength(producer.sent);
-  const refusals = [...producer.refusals].map(([code, times]) => `${code}: ${times}`).join(', ');
+  const rejections = [...producer.refusals].map(([code, times]) => `${code}: ${times}`).join(', ');
   console.log(
     `kill -9 x ${KILLS}, seed ${SEED}: ${producer.acknowledged} records acknowledged, all there once, in order` +
-      (refusals === '' ? '' : ` (refused and tried again: ${refusals})`),
+      (rejections === '' ? '' : ` (refused and tried again: ${rejections})`),
   );
 });

@@ -95,8 +95,8 @@ describe.runIf(KAFKA_JARS !== undefined).each(ENGINES)('share groups of %s', (en
     });
     const hasExited = new Promise((resolve) => child.on('close', resolve));
     let printed = '';
-    child.stdout.on('data', (piece) => {
-      printed += piece;
+    child.stdout.on('data', (chunk) => {
+      printed += chunk;
     });
     const theirs = () => printed.split('\n').slice(0, -1);
     while (theirs().length === 0) await new Promise((resolve) => setTimeout(resolve, 50));

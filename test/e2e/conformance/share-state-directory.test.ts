@@ -84,14 +84,14 @@ describe.skipIf(KAFKA_JARS === undefined)('the state of share partitions in a di
   }
 
   async function read(connection: RawConnection, leaderEpoch: number): Promise<unknown> {
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     for (const groupId of GROUPS) {
       const request = { groupId, topics: partitionsWith(() => ({ leaderEpoch })) } as never;
       const { results } = await connection.send(readShareGroupStateRequest, readShareGroupStateResponse, 0, request);
       const partitions = results.flatMap((topic) => topic.partitions);
-      answers.push(partitions.sort((a, b) => a.partition - b.partition));
+      responses.push(partitions.sort((a, b) => a.partition - b.partition));
     }
-    return answers;
+    return responses;
   }
 
   async function write(connection: RawConnection, turn: number): Promise<void> {

@@ -81,9 +81,9 @@ describe.skipIf(CLASS_PATH === undefined)('Kafka Streams in a streams group', ()
   async function isShared(among: number): Promise<boolean> {
     const connection = await RawConnection.open(home.bootstrap);
     const request = { groupIds: [GROUP], includeAuthorizedOperations: false };
-    const answer = await connection.send(streamsGroupDescribeRequest, streamsGroupDescribeResponse, 1, request);
+    const response = await connection.send(streamsGroupDescribeRequest, streamsGroupDescribeResponse, 1, request);
     connection.close();
-    const group = answer.groups[0];
+    const group = response.groups[0];
     const working = group?.members.filter(({ assignment }) => assignment.activeTasks.length > 0).length;
     return group?.groupState === 'Stable' && group.members.length === among && working === among;
   }

@@ -151,9 +151,9 @@ describe('RequestServer', () => {
         { maxLength: 12 },
       );
       fc.assert(
-        fc.property(hostile, fc.integer({ min: 1, max: 64 }), (pieces, step) => {
+        fc.property(hostile, fc.integer({ min: 1, max: 64 }), (chunks, step) => {
           const client = h.dial();
-          const all = Buffer.concat(pieces);
+          const all = Buffer.concat(chunks);
           for (let at = 0; at < all.length; at += step) client.send(all.subarray(at, at + step));
           client.frames();
           const left = client.received.length;
@@ -218,8 +218,8 @@ describe('RequestServer', () => {
       client.send(Buffer.concat([listFrame(1), apiVersionsFrame(2, 3, 'kcat', '1.7'), listFrame(3)]));
       client.send(apiVersionsFrame(4, 3, '-bad', ''));
       expect(seen).toEqual(['unknown/unknown', 'kcat/1.7']);
-      const refusal = client.frames()[3] as Buffer;
-      expect(decodeResponseFrame(apiVersionsResponse, 3, refusal).body.errorCode).toBe(42);
+      const rejection = client.frames()[3] as Buffer;
+      expect(decodeResponseFrame(apiVersionsResponse, 3, rejection).body.errorCode).toBe(42);
     });
   });
 

@@ -124,8 +124,8 @@ describe('nodeSockets with TLS', () => {
   ] as const)('sends a %s client the alert for a missing certificate', async (maxVersion, code) => {
     const { port } = await listen({ clientAuth: 'required' });
     const client = connectTls({ host: LOOPBACK, port, ca: authority, maxVersion });
-    const refusal = new Promise((resolve) => client.once('error', resolve));
-    expect(await refusal).toMatchObject({ code });
+    const rejection = new Promise((resolve) => client.once('error', resolve));
+    expect(await rejection).toMatchObject({ code });
   });
 
   it.each([
@@ -189,9 +189,9 @@ describe('nodeSockets with TLS', () => {
   it('ends the handshake if a client sends plaintext or disconnects', async () => {
     const { port, accepted } = await listen();
     const plain = await nodeSockets.connect({ host: LOOPBACK, port, timeoutMs: 30_000 });
-    const answer = received(plain, 7);
+    const response = received(plain, 7);
     plain.write(Buffer.from('000000170012000300000001', 'hex'));
-    expect((await answer)[0]).toBe(0x15);
+    expect((await response)[0]).toBe(0x15);
     await expect(accepted[0]).rejects.toThrow();
     const leaving = await nodeSockets.connect({ host: LOOPBACK, port, timeoutMs: 30_000 });
     leaving.destroy();
@@ -209,9 +209,9 @@ describe('nodeSockets with TLS', () => {
     client.write(Buffer.alloc(100_000, 'abc'));
     expect((await bytes).length).toBe(100_000);
     const browser = await open();
-    const answer = received(browser, 7);
+    const response = received(browser, 7);
     browser.write(Buffer.from('GET / HTTP/1.1\r\n\r\n'));
-    expect((await answer)[0]).toBe(0x15);
+    expect((await response)[0]).toBe(0x15);
     await expect(accepted[21]).rejects.toThrow('the client does not use TLS');
     // Half of them disconnect, and the listener closes the others.
     for (const [i, connection] of silent.entries()) (i % 2 === 0 ? connection : (plain[i] as Connection)).destroy();

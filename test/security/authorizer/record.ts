@@ -36,11 +36,11 @@ const output = execFileSync(
   ],
   { input: `${worlds.flatMap(linesOf).join('\n')}\n`, encoding: 'utf8', maxBuffer: 1 << 28 },
 );
-const answers = output
+const responses = output
   .split('world\n')
   .slice(1)
   .map((text) => text.trimEnd().split('\n'));
 // The first world is recorded with its full log, and the others with only the deciding rules.
-const log = answers[0] ?? [];
-const rules = answers.map((lines, seed) => rulesOf(lines, worlds[seed] as World));
+const log = responses[0] ?? [];
+const rules = responses.map((lines, seed) => rulesOf(lines, worlds[seed] as World));
 writeFileSync(path.join(here, 'expected.txt'), `${[...log, '', ...rules].join('\n')}\n`);

@@ -164,20 +164,20 @@ describe('ListenerTls', () => {
   });
 
   it('migrates to another CA by trusting both', () => {
-    const [former, next] = [certificate('authority').cert, certificate('stranger').cert];
+    const [previous, next] = [certificate('authority').cert, certificate('stranger').cert];
     const trusting = (...authorities: string[]) => ({
       'ssl.truststore.type': 'PEM',
       'ssl.truststore.certificates': authorities.join(''),
       'ssl.allow.dn.changes': 'true',
       'ssl.allow.san.changes': 'true',
     });
-    const { tls, config } = listener(trusting(former), { files: { 'next.pem': store('untrusted') } });
+    const { tls, config } = listener(trusting(previous), { files: { 'next.pem': store('untrusted') } });
     const renewed = { 'ssl.keystore.location': 'next.pem' };
     expect(() => tls.check(config({ ...trusting(next), ...renewed }))).toThrow(/a CA that is not in the trust/);
     expect(() => tls.check(config(trusting(next)))).toThrow(/a CA that is not in the trust/);
     for (const step of [
-      trusting(former, next),
-      { ...trusting(former, next), ...renewed },
+      trusting(previous, next),
+      { ...trusting(previous, next), ...renewed },
       { ...trusting(next), ...renewed },
     ]) {
       expect(() => tls.check(config(step))).not.toThrow();
@@ -189,9 +189,9 @@ describe('ListenerTls', () => {
   it('applies a trust store and certificate that were replaced before the next connection', () => {
     const names = { 'ssl.allow.dn.changes': 'true', 'ssl.allow.san.changes': 'true' };
     const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': 'trust.pem' };
-    const [former, next] = [certificate('authority').cert, certificate('stranger').cert];
-    const { tls, time, contents } = listener({ ...names, ...trust }, { files: { 'trust.pem': former } });
-    contents.set('trust.pem', `${former}${next}`);
+    const [previous, next] = [certificate('authority').cert, certificate('stranger').cert];
+    const { tls, time, contents } = listener({ ...names, ...trust }, { files: { 'trust.pem': previous } });
+    contents.set('trust.pem', `${previous}${next}`);
     contents.set('node.pem', store('untrusted'));
     time.advance(1000);
     expect(certificateOf(tls)).toBe(certificate('untrusted').cert);

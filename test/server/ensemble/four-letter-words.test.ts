@@ -23,13 +23,13 @@ afterAll(() => home.remove());
 /** Sends a word and returns everything received until the node closes the connection. */
 function ask(word: string, listener = 'ZOOKEEPER'): Promise<string> {
   return new Promise((resolve, reject) => {
-    let answer = '';
+    let response = '';
     const socket = net.connect(ports.get(listener) as number, '127.0.0.1', () => socket.write(word));
     socket.on('data', (bytes) => {
-      answer += bytes.toString();
+      response += bytes.toString();
     });
     socket.on('error', reject);
-    socket.on('close', () => resolve(answer));
+    socket.on('close', () => resolve(response));
   });
 }
 

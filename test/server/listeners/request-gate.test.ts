@@ -28,15 +28,15 @@ it('support deferred responses', async () => {
     queueMicrotask(() => later.due());
     return later;
   });
-  const answer = ask();
+  const response = ask();
   gate.open();
-  expect(await answer).toBe('later');
+  expect(await response).toBe('later');
 });
 
 it('are disconnected after a timeout, so that clients try another broker', async () => {
   const time = new ManualTime();
   const { ask } = guarded(time);
-  const answer = ask();
+  const response = ask();
   time.advance(5000);
-  expect(await answer).toBe(CLOSE_CONNECTION);
+  expect(await response).toBe(CLOSE_CONNECTION);
 });

@@ -108,20 +108,20 @@ function noted(cluster: ClusterClient, member: string, ledger: ShareLedger): Clu
         acknowledgementBatches.map((batch) => ({ ...batch, partition })),
       );
     const question = ledger.asks({ member, node: options.node as number, epoch, isFetch, batches });
-    let answer: Out;
+    let response: Out;
     try {
-      answer = await call(which, value, options);
+      response = await call(which, value, options);
     } catch (error) {
       ledger.unanswered(question);
       throw error;
     }
-    const { errorCode, responses } = answer as unknown as ShareFetchResponse | ShareAcknowledgeResponse;
+    const { errorCode, responses } = response as unknown as ShareFetchResponse | ShareAcknowledgeResponse;
     ledger.answered(
       question,
       errorCode,
       responses.flatMap(({ partitions }) => partitions.map(outcomeOf)),
     );
-    return answer;
+    return response;
   };
   return cluster;
 }

@@ -98,17 +98,17 @@ export class StreamsMember {
   async #beat(): Promise<number> {
     const { ledger, process } = this.#options;
     const sentMs = process.world.nowMs;
-    const answer = await this.#send(this.#news()).catch(ignoreTransient);
-    this.#mustReportTasks = answer === undefined || answer.errorCode !== ErrorCode.NONE;
-    if (answer === undefined) return 0;
-    if (answer.errorCode !== ErrorCode.NONE) {
-      this.#refused(answer);
+    const response = await this.#send(this.#news()).catch(ignoreTransient);
+    this.#mustReportTasks = response === undefined || response.errorCode !== ErrorCode.NONE;
+    if (response === undefined) return 0;
+    if (response.errorCode !== ErrorCode.NONE) {
+      this.#refused(response);
       return 200;
     }
     if (this.#epoch > 0) ledger.confirmed(this.#name, sentMs);
-    this.#epoch = answer.memberEpoch;
-    const { activeTasks, standbyTasks, warmupTasks } = answer;
-    if (activeTasks === null || standbyTasks === null || warmupTasks === null) return answer.heartbeatIntervalMs;
+    this.#epoch = response.memberEpoch;
+    const { activeTasks, standbyTasks, warmupTasks } = response;
+    if (activeTasks === null || standbyTasks === null || warmupTasks === null) return response.heartbeatIntervalMs;
     // Sometimes commit once more before releasing tasks.
     if (this.#random.chance(0.5)) await this.#commit();
     this.#take({ activeTasks, standbyTasks, warmupTasks });
@@ -164,14 +164,14 @@ export class StreamsMember {
       ...{ groupId: STREAMS_GROUP, memberId: this.#name, generationIdOrMemberEpoch: this.#epoch, groupInstanceId },
       topics: [{ name: topic, partitions }],
     };
-    const answer = await this.#coordinators
+    const response = await this.#coordinators
       .call(STREAMS_GROUP, OFFSET_COMMIT, request, {
         ...this.#once('commit'),
         maxVersion: COMMIT_VERSION,
         codeOf: ({ topics }) => topics[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE,
       })
       .catch(ignoreTransient);
-    const isTaken = answer?.topics.every((one) => one.partitions.every(({ errorCode }) => errorCode === 0));
+    const isTaken = response?.topics.every((one) => one.partitions.every(({ errorCode }) => errorCode === 0));
     if (isTaken === true) ledger.committed(sent);
   }
 

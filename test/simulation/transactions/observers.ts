@@ -99,10 +99,10 @@ export class Onlookers {
       await pause(random.between(50, 1_500));
       const known = partitionsOf(stage.input, stage).map(({ partition }) => stage.ledger.acknowledgedOffset(partition));
       const isStable = random.chance(0.5);
-      const answer = await admin.groupOffsets(COPIERS, { requireStable: isStable }).catch(() => null);
-      if (answer === null) continue;
+      const response = await admin.groupOffsets(COPIERS, { requireStable: isStable }).catch(() => null);
+      if (response === null) continue;
       for (const [partition, atLeast] of known.entries()) {
-        const told = answer.get(partitionKey(stage.input, partition))?.offset ?? -1;
+        const told = response.get(partitionKey(stage.input, partition))?.offset ?? -1;
         // A commit is acknowledged before its offsets apply, and a deposed coordinator may return stale offsets.
         stage.ledger.checkCommittedOffset(partition, told, isStable && stage.replicationFactor === 1 ? atLeast : -1);
       }
@@ -181,10 +181,10 @@ export class Onlookers {
     const queries = wanted.map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
     const cluster = clusterClient(this.#options, 'ends');
     for (;;) {
-      const answers = await listOffsets(cluster, queries, { readCommitted }).catch(() => null);
-      if (answers !== null && [...answers.values()].every(({ errorCode }) => errorCode === 0)) {
+      const responses = await listOffsets(cluster, queries, { readCommitted }).catch(() => null);
+      if (responses !== null && [...responses.values()].every(({ errorCode }) => errorCode === 0)) {
         cluster.close();
-        return new Map([...answers].map(([key, { offset }]) => [key, offset]));
+        return new Map([...responses].map(([key, { offset }]) => [key, offset]));
       }
       await this.#options.pause(100);
     }
@@ -222,9 +222,9 @@ export class Onlookers {
     const { stage, pause } = this.#options;
     const admin = new Admin(clusterClient(this.#options, 'copied'));
     for (;;) {
-      const answer = await admin.groupOffsets(COPIERS, { requireStable: true }).catch(() => null);
+      const response = await admin.groupOffsets(COPIERS, { requireStable: true }).catch(() => null);
       const committed = new Map(
-        [...input.keys()].map((partition) => [partition, answer?.get(`${stage.input}-${partition}`)?.offset ?? 0]),
+        [...input.keys()].map((partition) => [partition, response?.get(`${stage.input}-${partition}`)?.offset ?? 0]),
       );
       const isAll = [...input].every(([partition, records]) => {
         return (committed.get(partition) ?? 0) > (records.at(-1)?.offset ?? -1);

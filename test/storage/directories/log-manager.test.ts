@@ -150,13 +150,13 @@ describe('LogManager', () => {
 
   it('starts a recreated topic at its own start offset, even after a kill', async () => {
     const first = await open({ directories: [a] });
-    const former = first.manager.getOrCreateLog(request('t'));
-    for (let i = 0; i < 10; i++) former.appendAsLeader(batch(), 0);
-    former.updateHighWatermark(10);
-    former.deleteRecordsBefore(8);
+    const previous = first.manager.getOrCreateLog(request('t'));
+    for (let i = 0; i < 10; i++) previous.appendAsLeader(batch(), 0);
+    previous.updateHighWatermark(10);
+    previous.deleteRecordsBefore(8);
     await first.manager.checkpointOffsets();
     await first.manager.checkpointHighWatermarks();
-    first.manager.deleteLog(former);
+    first.manager.deleteLog(previous);
     const log = first.manager.getOrCreateLog(request('t'));
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
     const highWatermarks = join(a, 'replication-offset-checkpoint');
@@ -443,10 +443,10 @@ describe('LogManager', () => {
 
   it('carries nothing over from a stray log to the next log with its name', async () => {
     const first = await open({ directories: [a] });
-    const former = first.manager.getOrCreateLog(request('t'));
-    for (let i = 0; i < 3; i++) former.appendAsLeader(batch(), 0);
-    former.highWatermark = 3;
-    former.deleteRecordsBefore(2);
+    const previous = first.manager.getOrCreateLog(request('t'));
+    for (let i = 0; i < 3; i++) previous.appendAsLeader(batch(), 0);
+    previous.highWatermark = 3;
+    previous.deleteRecordsBefore(2);
     await first.manager.shutdown();
     fs.writeFileSync(join(a, 't-0', '00000000000000000000.log.swap'), Buffer.alloc(100, 7));
     const second = await open({ directories: [a] });
@@ -462,10 +462,10 @@ describe('LogManager', () => {
 
   it('keeps the records of a new log even if the checkpoints listed one that an operator removed', async () => {
     const first = await open({ directories: [a] });
-    const former = first.manager.getOrCreateLog(request('t'));
-    for (let i = 0; i < 6; i++) former.appendAsLeader(batch(), 0);
-    former.highWatermark = 6;
-    former.deleteRecordsBefore(5);
+    const previous = first.manager.getOrCreateLog(request('t'));
+    for (let i = 0; i < 6; i++) previous.appendAsLeader(batch(), 0);
+    previous.highWatermark = 6;
+    previous.deleteRecordsBefore(5);
     await first.manager.shutdown();
     fs.writeFileSync(join(a, 't-0', 'partition.metadata'), 'garbage');
     const second = await open({ directories: [a] });

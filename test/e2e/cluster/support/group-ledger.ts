@@ -51,23 +51,23 @@ export class GroupLedger {
   }
 
   async #coordinator(): Promise<string> {
-    const answer = await this.#probe.any(
+    const response = await this.#probe.any(
       FIND_COORDINATOR,
       { key: this.groupId, keyType: 0 },
       ({ errorCode }) => errorCode === 0,
     );
-    return `${answer.host}:${answer.port}`;
+    return `${response.host}:${response.port}`;
   }
 
   async #commit(wire: Wire): Promise<void> {
     const committedOffset = this.#next;
     const partitions = [{ partitionIndex: 0, committedOffset, committedMetadata: '' }];
-    const answer = await wire.call(OFFSET_COMMIT, {
+    const response = await wire.call(OFFSET_COMMIT, {
       groupId: this.groupId,
       memberId: '',
       topics: [{ name: this.#topic, partitions }],
     });
-    const code = answer.topics[0]?.partitions[0]?.errorCode ?? -1;
+    const code = response.topics[0]?.partitions[0]?.errorCode ?? -1;
     if (code !== 0) {
       if (!LATER.has(code)) this.faults.push(`${this.groupId}: a commit was refused with ${code}`);
       throw new Error(`refused: ${code}`);
@@ -78,13 +78,13 @@ export class GroupLedger {
   }
 
   async #fetch(wire: Wire): Promise<void> {
-    const answer = await wire.call(OFFSET_FETCH, {
+    const response = await wire.call(OFFSET_FETCH, {
       groupId: this.groupId,
       topics: [{ name: this.#topic, partitionIndexes: [0] }],
       requireStable: true,
     });
-    const partition = answer.topics[0]?.partitions[0];
-    const code = answer.errorCode || (partition?.errorCode ?? -1);
+    const partition = response.topics[0]?.partitions[0];
+    const code = response.errorCode || (partition?.errorCode ?? -1);
     if (code !== 0) throw new Error(`refused: ${code}`);
     this.fetches++;
     const told = Number(partition?.committedOffset ?? -1);

@@ -44,8 +44,8 @@ async function askShell([option = '', snapshot = '', ...words]: readonly string[
   fs.mkdirSync(path.dirname(copy));
   fs.copyFileSync(snapshot, copy);
   const late = { code: null, stdout: '', stderr: 'no answer' };
-  const answer = kafka.start('metadata-shell', [option, copy, ...words]).finished;
-  const result = await Promise.race([answer, setTimeout(SHELL_TIMEOUT_MS, late, { ref: false })]);
+  const response = kafka.start('metadata-shell', [option, copy, ...words]).finished;
+  const result = await Promise.race([response, setTimeout(SHELL_TIMEOUT_MS, late, { ref: false })]);
   fs.rmSync(home, { recursive: true });
   return result;
 }

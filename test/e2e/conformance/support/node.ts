@@ -95,9 +95,9 @@ function accepts(address: string): Promise<boolean> {
   const [host, port] = address.split(':') as [string, string];
   return new Promise((resolve) => {
     const socket = net.connect(Number(port), host);
-    const done = (answer: boolean) => {
+    const done = (response: boolean) => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     };
     socket.once('connect', () => done(true));
     socket.once('error', () => done(false));

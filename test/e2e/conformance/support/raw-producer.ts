@@ -94,13 +94,13 @@ export class RawProducer {
   }
 
   async #init(connection: RawConnection): Promise<void> {
-    const answer = await connection.send(initProducerIdRequest, initProducerIdResponse, 4, {
+    const response = await connection.send(initProducerIdRequest, initProducerIdResponse, 4, {
       transactionalId: null,
       transactionTimeoutMs: 0,
     });
-    if (answer.errorCode !== 0) throw new Error(`no producer id: ${answer.errorCode}`);
-    this.#producerId = answer.producerId;
-    this.#producerEpoch = answer.producerEpoch;
+    if (response.errorCode !== 0) throw new Error(`no producer id: ${response.errorCode}`);
+    this.#producerId = response.producerId;
+    this.#producerEpoch = response.producerEpoch;
   }
 
   #next(): Batch {
@@ -121,13 +121,13 @@ export class RawProducer {
       producerEpoch: this.#producerEpoch,
       baseSequence: batch.first,
     });
-    const answer = await connection.send(produceRequest, produceResponse, 9, {
+    const response = await connection.send(produceRequest, produceResponse, 9, {
       transactionalId: null,
       acks: -1,
       timeoutMs: REQUEST_TIMEOUT_MS,
       topicData: [{ name: topic, partitionData: [{ index: 0, records: bytes }] }],
     });
-    return answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
+    return response.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
   }
 }
 
