@@ -187,7 +187,7 @@ describe('brokers', () => {
   it('are removed when unregistered with the matching epoch', () => {
     const image = imageOf([register()]);
     const unregister = (brokerEpoch: number) => metadataRecord('unregisterBroker', 0, { brokerId: 1, brokerEpoch });
-    expect(() => imageOf([unregister(9)], image)).toThrow(/epoch 9 instead of 10/);
+    expect(() => imageOf([unregister(9)], image)).toThrow(/at epoch 9, but its epoch is 10/);
     expect(imageOf([unregister(10)], image).brokers.size).toBe(0);
   });
 });
