@@ -27,7 +27,7 @@ export function topicPattern(raw: string): RegExp {
  * Escapes the comma-separated parts that name an existing topic, because as a regex `orders.v1` would also match
  * `orders-v1`. The dot is the only regex character that topic names can contain.
  */
-export function withNamesAsTheyAre(pattern: string, topics: readonly ListedTopic[]): string {
+export function escapeExistingNames(pattern: string, topics: readonly ListedTopic[]): string {
   const names = new Set(topics.map(({ name }) => name));
   return pattern
     .split(',')
@@ -41,7 +41,7 @@ export function matchingTopics(
   pattern: RegExp | undefined,
   { excludeInternal }: { readonly excludeInternal: boolean },
 ): ListedTopic[] {
-  const isMeant = ({ name, isInternal }: ListedTopic) =>
+  const isSelected = ({ name, isInternal }: ListedTopic) =>
     (pattern === undefined || pattern.test(name)) && !(excludeInternal && isInternal);
-  return topics.filter(isMeant).sort((a, b) => compareNames(a.name, b.name));
+  return topics.filter(isSelected).sort((a, b) => compareNames(a.name, b.name));
 }

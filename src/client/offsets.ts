@@ -128,8 +128,8 @@ function settle(
     const isRefused = !errorRow(code).retriable;
     if (isKnown || !(isRefused || missingUntil.passed)) again.push(query);
     else {
-      const told = isRefused ? code : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      results.set(partitionKey(query.topic, query.partition), missing(query, told));
+      const reportedCode = isRefused ? code : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      results.set(partitionKey(query.topic, query.partition), missing(query, reportedCode));
     }
   }
 }
@@ -146,7 +146,7 @@ export async function requireOffsets(
     if (errorCode === 0) continue;
     const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
     if (errorCode === ErrorCode.REQUEST_TIMED_OUT && silent.has(leader)) {
-      const text = `no offset of ${key}: ${cluster.metadata.brokerText(leader)} does not answer`;
+      const text = `no offset of ${key}: ${cluster.metadata.brokerText(leader)} does not respond`;
       const cause = new UnreachableError(text, 'is it running?', 'listOffsets', undefined);
       throw new KafkaError(errorCode, text, { topic, partition, cause });
     }

@@ -13,7 +13,7 @@ import { parseJoptsimple } from '../console/parser/joptsimple.ts';
 import type { TranslatedArguments } from '../console/parser/legacy-options.ts';
 import { OptionError } from '../console/parser/option-error.ts';
 import type { ParsedOptions } from '../console/parser/parsed-options.ts';
-import { withTerminalEscaping } from '../console/terminal-output.ts';
+import { markUntrusted, withTerminalEscaping } from '../console/terminal-output.ts';
 
 /** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
 const STRICT_PIPE_EXIT = 141;
@@ -84,11 +84,11 @@ function reportStrictFailure(
   context: CommandContext,
   argv: readonly string[],
 ): number {
-  const answer = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
-  if (answer.out !== undefined) context.output.out(answer.out);
+  const failure = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
+  if (failure.out !== undefined) context.output.out(failure.out);
   context.output.flush();
-  if (answer.err !== undefined) context.output.err(answer.err);
-  return answer.exitCode;
+  if (failure.err !== undefined) context.output.err(failure.err);
+  return failure.exitCode;
 }
 
 /** Prints the oclif help page in default mode. Strict mode prints a plain page on the same stream as Kafka's tool. */
@@ -208,6 +208,7 @@ export async function runCommand(
   try {
     if (context.mode === 'strict') return await runParsed(commandClass, argv, context);
     const output = withTerminalEscaping(context.output);
+    markUntrusted(argv.map((argument) => argument.replace(/^-[\w.-]+=/, '')));
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
     return await Promise.race([runParsed(commandClass, argv, { ...context, output, giveUp }), givenUp]);
   } catch (error) {

@@ -253,9 +253,9 @@ describe('a certificate set as a dynamic config', () => {
 
   it("makes a controller's outgoing connections trust another CA", async () => {
     cluster = await TestCluster.of({ 1: ['controller'], 2: ['controller'] }, { ...OF_CONTROLLERS, ...ANY_HOST });
-    const former = { 'ssl.truststore.location': certificatePath('keytool.p12') };
+    const previous = { 'ssl.truststore.location': certificatePath('keytool.p12') };
     await Promise.all(
-      cluster.members.map((member) => member.start({ ...storeOf('node'), ...former, 'ssl.client.auth': 'none' })),
+      cluster.members.map((member) => member.start({ ...storeOf('node'), ...previous, 'ssl.client.auth': 'none' })),
     );
     const leader = await vi.waitUntil(() => cluster.activeController(), 30_000);
     const follower = cluster.member(3 - leader.id);
@@ -278,7 +278,7 @@ describe('a certificate set as a dynamic config', () => {
     await controller.start(storeOf('node'));
     await client.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 1 }]);
     expect(linesWith(controller, 'CERT_HAS_EXPIRED')).toEqual([]);
-    expect(linesWith(cluster.member(2), 'has no effect')).toEqual([expect.stringContaining(STORE_KEY)]);
+    expect(linesWith(cluster.member(2), 'have no effect')).toEqual([expect.stringContaining(STORE_KEY)]);
   });
 
   it('is rejected from a controller with another host name, with one log line', async () => {

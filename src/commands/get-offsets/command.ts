@@ -3,7 +3,7 @@
 import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
-import { withNamesAsTheyAre } from '../../admin/topic-pattern.ts';
+import { escapeExistingNames } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -54,9 +54,9 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     const topic = named ?? (this.strict ? undefined : singleArgument(options, false));
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      const isMeant = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
+      const isSelected = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
       const excludeInternal = options.has('exclude-internal-topics');
-      const offsets = await topicOffsets(cluster, { isMeant, excludeInternal }, this.#timestamp());
+      const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp());
       if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
       throw new CommandError(topic === undefined ? 'no partition matches' : `there is no topic '${topic}'`, {
         stage: 'run',
@@ -75,7 +75,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
    */
   async #literalIfExisting(cluster: ClusterClient, topic: string | undefined): Promise<string | undefined> {
     if (this.strict || !topic?.includes('.')) return topic;
-    return withNamesAsTheyAre(topic, await listTopics(cluster));
+    return escapeExistingNames(topic, await listTopics(cluster));
   }
 
   #timestamp(): number {

@@ -1,7 +1,7 @@
 /** Formats reassignments as data, tables and CSV. */
 
 import { partitionText } from '../../admin/partition-list.ts';
-import { filedPartitions, type PlanFile } from '../../admin/reassignment/plan-file.ts';
+import { type PlanFile, toPlanFilePartitions } from '../../admin/reassignment/plan-file.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { Cancellation } from './cancel.ts';
@@ -35,10 +35,15 @@ function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
     const cells: Cell[] = [one.topic, one.partition, one.replicas, other?.replicas ?? null];
     return named ? [...cells, one.log_dirs, other?.log_dirs ?? null] : cells;
   });
-  const columns = [TOPIC, PARTITION, { head: 'CURRENT', key: 'replicas' }, { head: 'TARGET', key: 'target' }];
+  const columns = [
+    TOPIC,
+    PARTITION,
+    { head: 'CURRENT', pipedHead: 'NOW', key: 'replicas' },
+    { head: 'TARGET', pipedHead: 'THEN', key: 'target' },
+  ];
   const more = [
-    { head: 'CURRENT DIRECTORIES', key: 'log_dirs' },
-    { head: 'TARGET DIRECTORIES', key: 'target_log_dirs' },
+    { head: 'CURRENT DIRECTORIES', pipedHead: 'DIRECTORIES NOW', key: 'log_dirs' },
+    { head: 'TARGET DIRECTORIES', pipedHead: 'DIRECTORIES THEN', key: 'target_log_dirs' },
   ];
   return { columns: named ? [...columns, ...more] : columns, rows };
 }
@@ -50,7 +55,7 @@ export function showProposal({ current, proposed }: ProposalFiles, isCsv: boolea
 
 export function showExecution(execution: Execution, isCsv: boolean): Shown {
   const { dryRun, rollback } = execution;
-  const partitions = filedPartitions(execution);
+  const partitions = toPlanFilePartitions(execution);
   return {
     data: { ...(dryRun ? { dryRun } : {}), rollback, partitions },
     sheets: isCsv ? [planSheet(rollback, partitions)] : [],

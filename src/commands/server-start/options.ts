@@ -17,13 +17,13 @@ export const serverStartTable = tool({
     flag('--show-config', 'print the effective properties with secrets hidden, and exit', {
       ktsOnly: true,
     }),
-    flag('--help', 'print this page', { ktsOnly: 'wrapper' }),
+    flag('--help', 'show this help', { ktsOnly: 'wrapper' }),
     VERSION,
   ],
   examples: [
     { what: 'run a local broker', line: 'kts server-start' },
     { what: 'run it on another port', line: 'kts server-start --port 9192' },
     { what: 'run a node from a properties file', line: 'kts server-start config/server.properties' },
-    { what: 'in the background', line: 'kts server-start -daemon config/server.properties' },
+    { what: 'run it in the background', line: 'kts server-start -daemon config/server.properties' },
   ],
 });

@@ -11,6 +11,7 @@ import { splitList } from '../listeners.ts';
 import {
   BITNAMI_PREFIX,
   bitnamiSettings,
+  fileInMountedDirectory,
   hasBitnamiListeners,
   isBitnamiVariable,
   resolveBitnamiVariables,
@@ -86,7 +87,8 @@ export function dialectOf(env: Environment): Dialect {
 
 /** Returns undefined if neither the environment nor the file configures a node. Throws a ConfigError. */
 export function containerConfig(variables: Environment, sources: ContainerSources): ContainerConfig | undefined {
-  const { file, files } = sources;
+  const { files } = sources;
+  const file = fileInMountedDirectory(variables, files) ?? sources.file;
   const dialect = dialectOf(variables);
   const env = resolveBitnamiVariables(variables, files, dialect === 'bitnami');
   const { topics, notes } = parseTopics(env['KAFKA_CREATE_TOPICS'] ?? '', env['KAFKA_CREATE_TOPICS_SEPARATOR']);
@@ -99,7 +101,7 @@ export function containerConfig(variables: Environment, sources: ContainerSource
 
   const systemProperties = new Map(nodeSystemProperties(env));
   const hasJaasOption = systemProperties.has(JAAS_FILE_PROPERTY);
-  const bitnami = bitnamiSettings({ env, files, given: properties }, hasJaasOption);
+  const bitnami = bitnamiSettings({ env, files, given: properties, mountedFile: file?.properties }, hasJaasOption);
   for (const [key, value] of bitnami.properties) {
     // An explicit client authentication variable overrides the mounted file, like any other variable.
     const isExplicit = key === 'ssl.client.auth' ? Boolean(env['KAFKA_TLS_CLIENT_AUTH']) : key.endsWith('.client.auth');
@@ -115,6 +117,9 @@ export function containerConfig(variables: Environment, sources: ContainerSource
   if (file !== undefined) notes.push(`using ${file.path}; environment variables override its properties`);
   const bitnamiClusterId = env['KAFKA_KRAFT_CLUSTER_ID'] || (dialect === 'bitnami' && env['KAFKA_CLUSTER_ID']);
   const clusterId = env['CLUSTER_ID'] || bitnamiClusterId || undefined;
+  if (env['KAFKA_CLUSTER_ID'] && env['KAFKA_CLUSTER_ID'] !== clusterId) {
+    notes.push('ignoring KAFKA_CLUSTER_ID: set CLUSTER_ID instead');
+  }
   return { dialect, properties, systemProperties, clusterId, scramUsers: bitnami.scramUsers, topics, notes };
 }
 
@@ -137,8 +142,9 @@ function directProperties(env: Environment, notes: string[]): Map<string, string
 }
 
 /**
- * Applications often keep the address of their broker in KAFKA_PORT. Treating it as the old `port` key would open a
- * trial node on all interfaces, so it counts only in the image or next to another old key, and never against `--port`.
+ * Applications often keep the address of their broker in KAFKA_PORT. Treating it as the old `port` key would expose a
+ * development node on all interfaces, so it applies only in the image or together with another old key, and never
+ * overrides `--port`.
  */
 function dropApplicationAddress(
   properties: Map<string, string>,

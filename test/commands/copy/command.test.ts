@@ -10,6 +10,9 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
+/** Recent, so that the brokers' retention does not delete records during a slow run. */
+const START_MS = Date.now() - 60_000;
+
 let broker: Broker;
 let other: Broker;
 let client: Client;
@@ -19,7 +22,7 @@ const kts = (line: string, options: ToolOptions = {}) => runTool(line.split(' ')
 
 /** Returns the records without their offsets, because transactions leave gaps between offsets. */
 async function recordsOf(topic: string, at = broker): Promise<string[]> {
-  const { stdout } = await kts(`export ${topic} --bootstrap-server ${at.bootstrapServers}`);
+  const { stdout } = await kts(`export ${topic} --records-only --bootstrap-server ${at.bootstrapServers}`);
   const lines = stdout.split('\n').filter((line) => line !== '');
   return lines.map((line) => JSON.stringify({ ...JSON.parse(line), topic: '', offset: 0, timestampType: '' })).sort();
 }
@@ -32,7 +35,7 @@ async function fill(topic: string, first: number, count: number): Promise<void> 
       return {
         key,
         value: `v${i + j}`,
-        timestamp: 1_700_000_000_000 + i + j,
+        timestamp: START_MS + i + j,
         headers: [{ key: 'n', value: `${i + j}` }],
       };
     });
@@ -239,7 +242,7 @@ describe('copy', () => {
         target: 'left',
         partitions: 2,
         keepsPartitions: true,
-        group: 'kts-copy.remaining',
+        group: 'kts-copy.left',
       },
       copied: new Map([0, 1].map((partition) => [partition, { first: 0, next: 0 }])),
       ends: new Map(ends.entries()),
@@ -248,13 +251,21 @@ describe('copy', () => {
     expect([copy.remaining, copy.records]).toEqual([0, ends[1]]);
   });
 
+  it('warns if the target keeps records for less time than the source', async () => {
+    await kts('topics --create brief --partitions 3 --config retention.ms=86400000');
+    expect((await kts('copy orders brief')).stderr).toContain(
+      'brief has a shorter retention than orders (retention.ms=86400000)',
+    );
+    expect((await kts('copy brief lasting')).stderr).not.toContain('shorter retention');
+  });
+
   it('names the required ACL if the target cluster denies its transactions', async () => {
     const cause = new KafkaError(
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
       'Transactional Id authorization failed.',
     );
-    const refusal = new TransactionError('over', cause, { transactionalId: 'kts-copy', timeoutMs: 60_000 });
-    const start = vi.spyOn(Producer.prototype, 'initTransactions').mockRejectedValueOnce(refusal);
+    const rejection = new TransactionError('over', cause, { transactionalId: 'kts-copy', timeoutMs: 60_000 });
+    const start = vi.spyOn(Producer.prototype, 'initTransactions').mockRejectedValueOnce(rejection);
     const run = await kts('copy orders refused');
     start.mockRestore();
     expect(run).toMatchObject({ exitCode: 4, stdout: '' });
@@ -271,7 +282,7 @@ describe('copy', () => {
     ['copy orders a b', 2, "unexpected argument 'b'"],
     ['copy order-s x', 3, 'did you mean orders?'],
     ['copy orders a:b', 4, "'a:b' contains one or more characters other than"],
-    ['copy orders --to-profile nowhere', 3, 'profile nowhere does not exist'],
+    ['copy orders --to-profile nowhere', 3, 'no profile'],
   ])('rejects "%s"', async (line, exitCode, text) => {
     const run = await kts(line);
     expect(run).toMatchObject({ exitCode, stdout: '' });

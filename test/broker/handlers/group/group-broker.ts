@@ -105,20 +105,20 @@ export class GroupBroker {
   }
 
   /** Decodes, handles and encodes like the dispatcher, then decodes the response like a client. */
-  // biome-ignore lint/suspicious/noExplicitAny: answers of every API, looked at field by field
+  // biome-ignore lint/suspicious/noExplicitAny: responses of any API, checked field by field
   async ask(apiKey: number, apiVersion: number, request: object): Promise<any> {
     const row = this.rows.get(apiKey) as ApiRow<Message<never, never>, Message<never, never>>;
     const decoded = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, request as never));
     const context = this.context(apiKey, apiVersion);
-    let answer: unknown;
+    let reply: unknown;
     try {
-      answer = await row.handle(decoded, context);
+      reply = await row.handle(decoded, context);
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : -1;
-      answer = row.errorResponse(decoded, code, (error as Error).message, context);
+      reply = row.errorResponse(decoded, code, (error as Error).message, context);
     }
-    if (answer === NO_RESPONSE) return answer;
-    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, answer as never));
+    if (reply === NO_RESPONSE) return reply;
+    return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
   }
 }
 
