@@ -13,6 +13,7 @@ import { strings } from './strings.ts';
 
 const SQL = '/clusters/:cluster/sql';
 const PAGE_SIZE = 100;
+const MAX_TOOLTIP_LENGTH = 2_000;
 
 type Result = Output<typeof SQL, 'post'>;
 
@@ -41,7 +42,7 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
       isNumeric: rows.some((row) => typeof row[i] === 'number'),
       cell: (index) => {
         const cell = rows[index]?.[i] ?? null;
-        return cell === null ? <i class="dim">null</i> : <code>{cell}</code>;
+        return cell === null ? <i class="dim">null</i> : <code title={String(cell).slice(0, MAX_TOOLTIP_LENGTH)}>{cell}</code>;
       },
     }),
   );
