@@ -10,6 +10,7 @@ const LONG_TESTS = [
   'test/client/examples.test.ts',
   'test/e2e/cluster/share-group.test.ts',
   'test/commands/fleet.test.ts',
+  'test/commands/queries.test.ts',
   'test/commands/transcripts/three-nodes.test.ts',
   'test/coordinator/transaction/transactions.property.test.ts',
   'test/e2e/image/image.test.ts',
