@@ -8,11 +8,11 @@ import { UsersPage } from './users-page.tsx';
 
 export const CHANGE_PAGES: readonly Page[] = [
   {
-    path: '/reassignments',
+    path: 'reassignments',
     component: ReassignmentsPage,
     navigation: { label: text.reassignments, section: 'operate' },
   },
-  { path: '/acls', component: AclsPage, navigation: { label: text.acls, section: 'secure' } },
-  { path: '/users', component: UsersPage, navigation: { label: text.users, section: 'secure' } },
-  { path: '/quotas', component: QuotasPage, navigation: { label: text.quotas, section: 'secure' } },
+  { path: 'acls', component: AclsPage, navigation: { label: text.acls, section: 'secure' } },
+  { path: 'users', component: UsersPage, navigation: { label: text.users, section: 'secure' } },
+  { path: 'quotas', component: QuotasPage, navigation: { label: text.quotas, section: 'secure' } },
 ];

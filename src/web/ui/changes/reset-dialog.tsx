@@ -135,7 +135,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { label: strings.committed, cell: ({ before }) => formatCount(before), isNumeric: true },
   { label: strings.end, cell: ({ endOffset }) => formatCount(endOffset), isNumeric: true, isOptional: true },
   { label: strings.newOffset, cell: ({ after }) => <b>{formatCount(after)}</b>, isNumeric: true },
-  { label: strings.effect, cell: (row) => <span class="dim">{effectOf(row)}</span> },
+  { label: strings.effect, cell: (row) => <span class="dim">{effectOf(row)}</span>, isOptional: true },
 ];
 
 function ResetPreview({ rows }: { rows: readonly Row[] }) {

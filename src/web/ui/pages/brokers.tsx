@@ -1,5 +1,6 @@
 /** The list of brokers, and the page of one broker with its log directories and configs. */
 import { type Output, useData } from '../api.ts';
+import { BrokerChanges } from '../changes/configs.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -90,6 +91,7 @@ export function BrokerPage({ name }: { name: string }) {
         status={broker && <Role {...broker} />}
       >
         <code class="dim">{broker?.address}</code>
+        <BrokerChanges id={name} />
       </PageHeader>
       <Stats>
         <Stat label={text.leaders} value={formatCount(broker?.leaders)} />

@@ -1,5 +1,6 @@
 /** The page of one group: its lag over time, its position in each partition and its members. */
 import { type Output, useData } from '../api.ts';
+import { GroupChanges } from '../changes/groups.tsx';
 import { Chart } from '../components/chart.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
@@ -114,6 +115,7 @@ export function GroupPage({ name }: { name: string }) {
     <>
       <PageHeader title={name} parent={{ label: common.groups, href: href(['groups']) }} status={status}>
         <RangePicker />
+        {data && <GroupChanges group={name} type={data.type} topics={data.positions.rows.map(({ topic }) => topic)} />}
       </PageHeader>
       <Loaded resource={resource}>{(group) => <GroupDetails group={group} />}</Loaded>
     </>

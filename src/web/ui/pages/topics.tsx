@@ -1,5 +1,6 @@
 /** The list of topics. */
 import { useData } from '../api.ts';
+import { CreateTopicButton } from '../changes/topics.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -48,7 +49,10 @@ const COLUMNS: readonly Column<Topic>[] = [
 export function FirstTopic() {
   return (
     <>
-      <EmptyState title={text.noTopics}>{text.firstTopic}</EmptyState>
+      <EmptyState title={text.noTopics}>
+        <p>{text.firstTopic}</p>
+        <CreateTopicButton />
+      </EmptyState>
       <CommandLine args={['topics', '--create', '--topic', 'orders', '--partitions', 3]} />
       <CommandLine args={['console-producer', '--topic', 'orders']} />
     </>
@@ -74,6 +78,7 @@ export function TopicsPage() {
             </option>
           ))}
         </select>
+        <CreateTopicButton />
       </PageHeader>
       <Loaded resource={useData('/clusters/:cluster/topics', { q, sort, page, show })}>
         {(list) => {

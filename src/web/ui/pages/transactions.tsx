@@ -1,5 +1,6 @@
 /** The transactional producers, starting with those that have an open transaction. */
 import { useData } from '../api.ts';
+import { HangingTransactions, TerminateButton } from '../changes/transactions.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -35,7 +36,12 @@ export function TransactionsPage() {
                   { label: text.transactionalId, cell: ({ name }) => name, sort: 'name' },
                   {
                     label: text.state,
-                    cell: ({ state, isOpen }) => <Tag tone={isOpen ? 'ok' : 'plain'}>{state}</Tag>,
+                    cell: ({ name, state, isOpen }) => (
+                      <>
+                        <Tag tone={isOpen ? 'ok' : 'plain'}>{state}</Tag>{' '}
+                        {isOpen && <TerminateButton transactionalId={name} />}
+                      </>
+                    ),
                     sort: '-isOpen',
                   },
                   { label: common.topics, cell: ({ topics }) => <TopicLinks topics={topics} />, isOptional: true },
@@ -61,6 +67,7 @@ export function TransactionsPage() {
           </Card>
         )}
       </Loaded>
+      <HangingTransactions />
     </>
   );
 }
