@@ -59,17 +59,20 @@ const isLong = process.env['npm_lifecycle_event'] === 'test:long' || process.env
 /** Long enough for a heavily loaded machine. */
 const timeoutMs = 120_000;
 
-const NEVER = ['test/e2e/conformance/**', '**/node_modules/**', '**/fixtures/**'];
+const NEVER = ['test/e2e/conformance/**', 'test/e2e/browser/**', '**/node_modules/**', '**/fixtures/**'];
 const short = [
   { name: 'alone', include: ['test/**/*.test.ts'], exclude: [...NEVER, ...LONG_TESTS, ...SHARING] },
   { name: 'sharing', include: SHARING, exclude: [...NEVER, ...LONG_TESTS, ...MOCKING], isolate: false },
   { name: 'mocking', include: MOCKING, exclude: NEVER },
 ];
 const long = [{ name: 'long', include: LONG_TESTS, exclude: NEVER }];
+/** These tests need Chromium. `npm run test:browser` runs them. */
+const browser = [{ name: 'browser', include: ['test/e2e/browser/*.test.ts'], fileParallelism: false }];
+const isBrowser = process.env['npm_lifecycle_event'] === 'test:browser';
 
 export default defineConfig({
   test: {
-    projects: (isLong ? long : short).map((test) => ({ extends: true, test })),
+    projects: (isBrowser ? browser : isLong ? long : short).map((test) => ({ extends: true, test })),
     pool: 'threads',
     // One more than there are cores, since many tests wait for processes and timers.
     maxWorkers: availableParallelism() + 1,

@@ -166,7 +166,7 @@ function runNode(node) {
   const bin = path.join(root, 'bin', 'kts.js');
   // The command that the node suggests for use in a second terminal.
   const env = { ...process.env, KTS_COMMAND: windows ? 'node bin/kts.js' : 'bin/kts.js' };
-  const child = spawn(node, [bin, 'server-start', ...process.argv.slice(3)], { stdio: 'inherit', env });
+  const child = spawn(node, [bin, 'server-start', '--ui', ...process.argv.slice(3)], { stdio: 'inherit', env });
   let asked = false;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {

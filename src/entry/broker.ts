@@ -23,6 +23,8 @@ export interface BrokerOptions {
   readonly dataDirectory?: string;
   /** Broker configs as in server.properties, e.g. `{ 'num.partitions': '3' }`. */
   readonly properties?: Readonly<Record<string, string | number | boolean>>;
+  /** Also runs the web dashboard: on a free port with `true`, or on the given port. Its address is `uiUrl`. */
+  readonly ui?: boolean | number;
   /** Receives the broker's log, one line per call. By default the log is discarded. */
   readonly log?: (line: string) => void;
   /**
@@ -40,6 +42,8 @@ export interface Broker extends AsyncDisposable {
   readonly clusterId: string;
   /** The directory that holds the broker's data. */
   readonly dataDirectory: string;
+  /** The address of the web dashboard, if the `ui` option is set. */
+  readonly uiUrl?: string;
   /** Performs a controlled shutdown, and removes the data directory if it is temporary. */
   stop(): Promise<void>;
 }
@@ -66,18 +70,37 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
       hostname: nodeProcesses.hostname,
       onFatal: options.onFatal ?? throwUncaught,
     });
+    const dashboard = await startUi(options, node.bootstrapServers).catch(async (error: unknown) => {
+      await node.stop();
+      throw error;
+    });
     const stop = async () => {
+      await dashboard?.stop();
       await node.stop();
       removeData();
     };
     const { bootstrapServers, clusterId } = node;
-    return { bootstrapServers, clusterId, dataDirectory, stop, [Symbol.asyncDispose]: stop };
+    const ui = dashboard === undefined ? {} : { uiUrl: dashboard.url };
+    return { bootstrapServers, clusterId, dataDirectory, ...ui, stop, [Symbol.asyncDispose]: stop };
   } catch (error) {
     removeData();
     throw error;
   }
 }
 
+async function startUi(
+  { ui = false, log = () => {} }: BrokerOptions,
+  bootstrapServers: string,
+): Promise<{ readonly url: string; stop(): Promise<void> } | undefined> {
+  if (ui === false) return undefined;
+  const port = ui === true ? 0 : ui;
+  if (!Number.isInteger(port) || port < 0 || port > 65_535) throw new ConfigError('ui must be a boolean or a port');
+  const { startDashboardThread } = await import('../web/server/dashboard-thread.ts');
+  const thread = startDashboardThread({ bootstrapServers, port }, nodeRuntime.timers, log);
+  return { url: await thread.url, stop: thread.stop };
+}
+
+// `ui` is omitted, because it is so short that unrelated names such as `id` would resemble it.
 const OPTION_NAMES = [
   'port',
   'dataDirectory',

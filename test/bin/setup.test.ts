@@ -109,7 +109,7 @@ describe.skipIf(process.platform === 'win32')('the setup script', () => {
   it('starts the node with the given arguments and returns its exit code', async () => {
     expect(await setUp(['start', '--override', 'a=b'])).toMatchObject({
       code: 4,
-      stdout: 'kts server-start --override a=b\n',
+      stdout: 'kts server-start --ui --override a=b\n',
     });
   });
 });

@@ -61,6 +61,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_BOOTSTRAP_SERVER', 'The brokers for commands that are given no `--bootstrap-server`.'],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_TOPIC', 'The topic for commands that are given none.'],
+  ['KTS_UI_TOKEN', 'The token that `kts ui` requires, instead of a generated one.'],
   ['KTS_STRICT', "Selects strict mode, which reproduces the output of Kafka's tools. The `kafka-*.sh` scripts set it."],
   ['KTS_CLUSTER_FILE', 'The file that describes the cluster for `kts cluster`.'],
   [

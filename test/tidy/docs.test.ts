@@ -4,7 +4,8 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { listFiles, ROOT } from './tree.ts';
 
-const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...listFiles('docs')];
+const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
+const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS];
 
 const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');
@@ -45,7 +46,7 @@ it('has no broken link', () => {
 
 it('lists every page in the index', () => {
   const listed = new Set(['docs/README.md', 'docs/reference/commands.md'].flatMap(linksOf).map(({ file }) => file));
-  expect(listFiles('docs').filter((page) => page !== 'docs/README.md' && !listed.has(page))).toEqual([]);
+  expect(DOCS.filter((page) => page !== 'docs/README.md' && !listed.has(page))).toEqual([]);
 });
 
 it('names only source paths that exist', () => {

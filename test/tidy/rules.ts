@@ -47,7 +47,7 @@ export const BEYOND: Readonly<Record<string, readonly string[]>> = {
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
   'client.ts': [...SPEAKING, 'client', 'admin'],
-  'broker.ts': [...SPEAKING, 'server'],
+  'broker.ts': [...SPEAKING, 'server', 'web'],
   'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };

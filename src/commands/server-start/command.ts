@@ -5,6 +5,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText, createLogger, type Logger, logTimestamp } from '../../base/logger.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
 import { configReport, hasPrintableValue } from '../../config/config-report.ts';
+import { UI_PORT } from '../../config/keys/kts-keys.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { ignoredJavaOptions, JAAS_FILE_PROPERTY, nodeSystemProperties } from '../../config/sources/java-options.ts';
@@ -95,9 +96,10 @@ export default class ServerStart extends Command<void> {
       const { hostname } = nodeProcesses;
       const systemProperties = nodeSystemProperties(this.context.env);
       this.#warnOfJavaOptions(systemProperties, logger);
-      await this.#serve((onFatal, whenAskedToStop) =>
-        startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties }),
-      );
+      await this.#serve(async (onFatal, whenAskedToStop) => {
+        const node = await startNode({ config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties });
+        return this.#withDashboard(node, config);
+      });
     } catch (error) {
       // The mode determines where the error is printed, but the log file always contains it.
       this.#logger('INFO', (line) => log?.write(line)).error('Exiting Kafka due to fatal exception', error);
@@ -169,9 +171,20 @@ export default class ServerStart extends Command<void> {
     const toStderr = (line: string): void => ignoringErrors(() => output.err(line));
     const logger = node.container === undefined ? this.#logger('WARN', toStderr) : this.#nodeLog();
     this.#warnOfJavaOptions(node.systemProperties, logger);
-    await this.#serve((onFatal, whenAskedToStop) => node.start({ logger, onFatal, whenAskedToStop }));
+    await this.#serve(async (onFatal, whenAskedToStop) => {
+      const started = await node.start({ logger, onFatal, whenAskedToStop });
+      return this.#withDashboard(started, started.config);
+    });
     // Ctrl-C is the usual way to stop this node, so it is not a failure.
     this.exitCode = EXIT.ok;
+  }
+
+  /** Starts the dashboard if it is wanted. The result stops the dashboard and then the node. */
+  async #withDashboard(node: RunningNode, config: BrokerConfig): Promise<Pick<RunningNode, 'stop'>> {
+    if (config[UI_PORT] < 0 && !this.options.has('ui')) return node;
+    const { startNodeDashboard } = await import('./dashboard.ts');
+    const stopDashboard = startNodeDashboard(this.context, node, config);
+    return { stop: () => stopDashboard().then(() => node.stop()) };
   }
 
   #port(): number | undefined {
@@ -198,7 +211,7 @@ export default class ServerStart extends Command<void> {
 
   /** Runs the node until a signal arrives or a fatal error occurs. */
   async #serve(
-    start: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<RunningNode>,
+    start: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<Pick<RunningNode, 'stop'>>,
   ): Promise<void> {
     const ended = Promise.withResolvers<StopReason | Error>();
     let isStopRequested = false;
@@ -244,6 +257,7 @@ export default class ServerStart extends Command<void> {
       this.nodeClass,
       ...(file === undefined ? ['--data-dir', dataDirectory] : [file]),
       ...(port === undefined ? [] : ['--port', String(port)]),
+      ...(options.has('ui') ? ['--ui'] : []),
       ...options.values('override').flatMap((pair) => ['--override', pair]),
     ];
     const outputFile = join(directory, this.outputName);

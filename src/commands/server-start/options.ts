@@ -14,6 +14,7 @@ export const serverStartTable = tool({
     flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
     value('--port', 'PORT', 'the port of a node without a file (default: 9092)', { ktsOnly: true, type: 'int32' }),
     value('--data-dir', 'DIRECTORY', 'the data directory of a node without a file', { ktsOnly: true }),
+    flag('--ui', 'also run the web dashboard, on kts.ui.port (default: 8048)', { ktsOnly: true }),
     flag('--show-config', 'print the effective properties with secrets hidden, and exit', {
       ktsOnly: true,
     }),

@@ -17,6 +17,9 @@ export const FAST_FAILURE_DETECTION = 'kts.fast.failure.detection';
 export const METRICS_PORT = 'kts.metrics.port';
 export const METRICS_HOST = 'kts.metrics.host';
 
+/** The port of the web dashboard on localhost. Port -1 disables the dashboard, and port 0 picks a free port. */
+export const UI_PORT = 'kts.ui.port';
+
 /**
  * Lets the node receive client metrics (KIP-714), for which Kafka needs a plugin. If disabled, the APIs are not
  * advertised, as in Kafka without a plugin.
@@ -49,6 +52,7 @@ const ROWS = [
   key(TOPOLOGY_DESCRIPTIONS, 'BOOLEAN', 'false', 'MEDIUM', { effect: true, internal: true }),
   key(METRICS_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
   key(METRICS_HOST, 'STRING', '127.0.0.1', 'MEDIUM', { effect: true, internal: true }),
+  key(UI_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
 ] as const;
 
 export type KtsBrokerValues = ValuesOf<typeof ROWS>;

@@ -21,7 +21,7 @@ import {
 } from '../summaries.ts';
 
 const TOP = 5;
-const CHARTED_GROUPS = 3;
+const CHARTED_GROUPS = 2;
 const SPARKLINE_POINTS = 40;
 const MAX_MATCHES = 8;
 

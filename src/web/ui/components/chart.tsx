@@ -2,11 +2,16 @@
 import 'uplot/dist/uPlot.min.css';
 import { useEffect, useRef } from 'preact/hooks';
 import Plot from 'uplot';
+import { formatDuration } from '../format.ts';
 import { locale } from '../language.ts';
 import { text } from '../pages/strings.ts';
 import { Card } from './layout.tsx';
 
 const COLORS = ['--accent', '--series-2', '--series-3'];
+/** Axis steps that are round in seconds, minutes, hours or days. */
+const DURATION_STEPS_MS = [1_000, 60_000, 3_600_000, 86_400_000, 8_640_000_000]
+  .flatMap((unit) => [1, 2, 5, 10, 30].map((count) => count * unit))
+  .sort((a, b) => a - b);
 
 interface ChartProps {
   readonly title: string;
@@ -40,7 +45,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
       {
         ...axis,
         size: 28,
-        space: 100,
+        space: 70,
         grid: { show: false },
         values: (_, ticks, __, ___, step) => ticks.map((ms) => label(ms, step)),
       },
@@ -48,6 +53,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
         ...axis,
         size: 76,
         space: 36,
+        ...(format === formatDuration ? { incrs: DURATION_STEPS_MS } : {}),
         grid: { stroke: color('--line'), width: 1 },
         values: (_, ticks) => ticks.map(format),
       },

@@ -1,0 +1,34 @@
+/** Opens the dashboard in Chromium. KTS_CHROMIUM names the browser if it is not Debian's. */
+import process from 'node:process';
+import axe from 'axe-core';
+import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import { expect } from 'vitest';
+
+export interface OpenDashboard extends AsyncDisposable {
+  readonly page: Page;
+  /** Uncaught exceptions and violations of the Content-Security-Policy. */
+  readonly errors: readonly string[];
+}
+
+export async function openDashboard(url: string, options: BrowserContextOptions = {}): Promise<OpenDashboard> {
+  const browser = await chromium.launch({ executablePath: process.env['KTS_CHROMIUM'] ?? '/usr/bin/chromium' });
+  const page = await browser.newPage({ locale: 'en-US', reducedMotion: 'reduce', ...options });
+  const errors: string[] = [];
+  page.setDefaultTimeout(60_000);
+  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('console', (message) => {
+    if (message.text().includes('Content Security Policy')) errors.push(message.text());
+  });
+  await page.goto(url);
+  return { page, errors, [Symbol.asyncDispose]: () => browser.close() };
+}
+
+/** Checks the current page against WCAG 2.1 AA. */
+export async function expectAccessible(page: Page): Promise<void> {
+  await page.evaluate(axe.source);
+  const options = { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] };
+  const violations = await page.evaluate(
+    `axe.run(${JSON.stringify(options)}).then((r) => r.violations.map((v) => v.id + ': ' + v.nodes[0].html))`,
+  );
+  expect(violations).toEqual([]);
+}

@@ -1,0 +1,76 @@
+/** The dashboard's HTTP API against a real node: the guards, validation and the cluster's state. */
+import { get } from 'node:http';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { connect } from '../../../src/entry/client.ts';
+import { nodeRuntime as runtime } from '../../../src/runtime/node/node-runtime.ts';
+import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
+
+const token = 'a-token-for-this-test';
+let broker: Broker;
+let dashboard: Dashboard;
+const urlOf = (path: string) => `http://127.0.0.1:${dashboard.port}/kafka${path}`;
+const call = (path: string, headers = {}) =>
+  fetch(urlOf(`/api${path}`), { headers: { authorization: `Bearer ${token}`, ...headers } });
+const read = async (path: string) => (await call(`/clusters/test${path}`)).json();
+
+beforeAll(async () => {
+  broker = await startBroker({ properties: { 'offsets.topic.num.partitions': 1 } });
+  const { bootstrapServers } = broker;
+  await using client = connect({ bootstrapServers });
+  await client.createTopics(['t10', 't2', 't1'].map((name) => ({ name, partitions: 1 })));
+  await client.producer().send({ topic: 't1', value: 'v' });
+  await client.admin.alterGroupOffsets('a/b 100%', [{ topic: 't1', partition: 0, offset: 0 }]);
+  const clusters = [{ name: 'test', settings: { bootstrapServers } }];
+  dashboard = await startDashboard({ runtime, clusters, port: 0, token, publicUrl: 'https://ops.example.com/kafka' });
+});
+
+afterAll(async () => {
+  await dashboard?.close();
+  await broker?.stop();
+});
+
+it('requires the token, and exchanges the link for a cookie', async () => {
+  expect((await call('/session', { authorization: 'Bearer wrong' })).status).toBe(401);
+  const { headers } = await fetch(urlOf(`/?token=${token}`), { redirect: 'manual' });
+  expect(headers.get('location')).toBe('/kafka/');
+  const cookie = headers.get('set-cookie')?.split(';')[0];
+  expect((await call('/session', { authorization: '', cookie })).status).toBe(200);
+});
+
+it('rejects another origin and an unexpected Host', async () => {
+  expect((await call('/session', { origin: 'https://other.example.com' })).status).toBe(403);
+  expect((await call('/session', { origin: 'https://ops.example.com' })).status).toBe(200);
+  const status = await new Promise((resolve) => {
+    get(urlOf('/'), { headers: { host: 'other.example.com' } }, (response) => resolve(response.resume().statusCode));
+  });
+  expect(status).toBe(403);
+});
+
+it('serves the page below the prefix with a strict policy', async () => {
+  const response = await fetch(urlOf('/clusters/test/topics'));
+  expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
+  expect(await response.text()).toContain('<base href="/kafka/">');
+});
+
+it('sorts and pages topics', async () => {
+  expect(await read('/topics?pageSize=2&page=2')).toMatchObject({ total: 3, rows: [{ name: 't10', messages: 0 }] });
+  expect(await read('/topics?sort=-messages&pageSize=1')).toMatchObject({ rows: [{ name: 't1', messages: 1 }] });
+});
+
+it('reports the lag of a group whose name needs escaping', async () => {
+  expect(await read(`/groups/${encodeURIComponent('a/b 100%')}`)).toMatchObject({ lag: 1, topics: ['t1'] });
+});
+
+it.each([
+  ['/clusters/test/topics?page=x', 400],
+  ['/clusters/test/topics/missing', 404],
+  ['/clusters/test/brokers/7/configs', 404],
+  ['/clusters/other/topics', 404],
+])('responds to %s with status %i', async (path, status) => {
+  expect((await call(path)).status).toBe(status);
+});
+
+it('describes its routes', async () => {
+  expect(await (await call('/openapi.json')).json()).toHaveProperty(['paths', '/clusters/{cluster}/topics', 'get']);
+});
