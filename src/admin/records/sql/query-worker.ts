@@ -85,6 +85,8 @@ function execute({ sql, tables, maxRows, maxResultBytes }: QueryRequest): QueryR
     statement.setReadBigInts(true);
     statement.setReturnArrays(true);
     const columns = statement.columns().map(({ name }) => name);
+    // `query_only` does not keep ATTACH and VACUUM INTO from creating files. Neither has result columns.
+    if (columns.length === 0) return { error: 'only SELECT statements are supported' };
     const rows: ResultCell[][] = [];
     let bytes = 0;
     for (const values of statement.iterate()) {

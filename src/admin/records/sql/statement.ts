@@ -25,8 +25,9 @@ export interface Statement {
   readonly tables: readonly string[];
 }
 
+/** As in SQLite, only a line feed ends a `--` comment. Otherwise a comment could hide the real first keyword. */
 const TOKEN =
-  /(--.*|\/\*[\s\S]*?\*\/)|('(?:[^']|'')*')|("(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\])|([\w$\u0080-\uffff]+)|<=|>=|<>|!=|==|\S/g;
+  /(--[^\n]*|\/\*[\s\S]*?\*\/)|('(?:[^']|'')*')|("(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\])|([\w$\u0080-\uffff]+)|<=|>=|<>|!=|==|\S/g;
 const ENDS_FROM = new Set('where group having order limit window union except intersect select'.split(' '));
 const WRITES = ['insert', 'update', 'delete', 'replace'];
 const EQUALITY = new Set(['=', '==', '!=', '<>', 'in']);
