@@ -40,13 +40,44 @@ function json(bytes: Buffer): string | undefined {
   return text !== undefined && parseJson(text) !== undefined ? text : undefined;
 }
 
+/** The size of the data that follows each MessagePack type byte from 0xca (float 32) to 0xd8 (fixext 16). */
+const FIXED_SIZES = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17];
+
+/**
+ * Returns whether the bytes hold every item that their arrays and maps declare. The decoder allocates each array at its
+ * declared length, so nested array headers alone could exhaust the heap. Throws if a length field is cut off.
+ */
+function hasDeclaredItems(bytes: Buffer): boolean {
+  let at = 0;
+  const readLength = (size: number) => {
+    at += size;
+    return bytes.readUIntBE(at - size, size);
+  };
+  for (let pending = 1; pending > 0; pending--) {
+    if (pending > bytes.length - at) return false;
+    const type = readLength(1);
+    let dataSize = 0;
+    if (type < 0x80 || type >= 0xe0) continue;
+    if (type <= 0x9f) pending += (type & 0x0f) * (type <= 0x8f ? 2 : 1); // fixmap, fixarray
+    else if (type <= 0xbf) dataSize = type & 0x1f; // fixstr
+    else if (type <= 0xc3) continue; // nil, booleans
+    else if (type <= 0xc6) dataSize = readLength(1 << (type - 0xc4)); // bin
+    else if (type <= 0xc9) dataSize = readLength(1 << (type - 0xc7)) + 1; // ext
+    else if (type <= 0xd8) dataSize = FIXED_SIZES[type - 0xca] as number;
+    else if (type <= 0xdb) dataSize = readLength(1 << (type - 0xd9)); // str
+    else pending += readLength(type & 1 ? 4 : 2) * (type >= 0xde ? 2 : 1); // array, map
+    at += dataSize;
+  }
+  return at === bytes.length;
+}
+
 /** Only maps and arrays are recognized, because almost any short byte sequence is a valid MessagePack scalar. */
 function messagePack(bytes: Buffer): string | undefined {
   const first = bytes[0] ?? 0;
   if (!((first >= 0x80 && first <= 0x9f) || (first >= 0xdc && first <= 0xdf))) return undefined;
   try {
-    const options = { useBigInt64: true, maxArrayLength: bytes.length, maxMapLength: bytes.length };
-    return JSON.stringify(decodeMessagePack(new Uint8Array(bytes), options), (_, value: unknown) => {
+    if (!hasDeclaredItems(bytes)) return undefined;
+    return JSON.stringify(decodeMessagePack(new Uint8Array(bytes), { useBigInt64: true }), (_, value: unknown) => {
       if (typeof value === 'bigint') return rawJSON(String(value));
       return value instanceof Uint8Array ? `0x${Buffer.from(value).toString('hex')}` : value;
     });
