@@ -8,6 +8,8 @@ import type * as Re2 from 're2js';
 
 /** RE2 compiles `x{n}` to n copies of `x`, so a short pattern can take seconds to compile. */
 export const MAX_EXPANDED_LENGTH = 100_000;
+/** A search reads whole records, and its time is proportional to their size multiplied by this length. */
+const MAX_SEARCH_LENGTH = 1_000;
 /** An escape, a character class, a counted repetition, or any other character. */
 const TOKEN = /\\.|\[\^?\]?(?:\\.|[^\\\]])*\]?|\{(\d+)(?:,(\d*))?\}|./gs;
 
@@ -15,18 +17,18 @@ let re2: typeof Re2 | undefined;
 
 /** Returns a function that tests whether a whole string matches. Throws if the pattern is invalid or too large. */
 export function compileLinearRegex(pattern: string): (text: string) => boolean {
-  const regex = compile(pattern);
+  const regex = compile(pattern, MAX_EXPANDED_LENGTH);
   return (text) => regex.matches(text);
 }
 
 /** Like `compileLinearRegex`, but the pattern may match any part of the string. */
 export function compileLinearSearch(pattern: string): (text: string) => boolean {
-  const regex = compile(pattern);
+  const regex = compile(pattern, MAX_SEARCH_LENGTH);
   return (text) => regex.matcher(text).find();
 }
 
-function compile(pattern: string): Re2.RE2JS {
-  if (expandedLength(pattern) > MAX_EXPANDED_LENGTH) throw new SyntaxError('regular expression is too large');
+function compile(pattern: string, maxLength: number): Re2.RE2JS {
+  if (expandedLength(pattern) > maxLength) throw new SyntaxError('regular expression is too large');
   re2 ??= createRequire(import.meta.url)('re2js') as typeof Re2;
   return re2.RE2JS.compile(re2.RE2JS.translateRegExp(pattern));
 }

@@ -109,7 +109,7 @@ describe('kts sql', () => {
   it.each([
     ['drop table t', 2, 'only SELECT'],
     ['with c as (select 1) delete from t', 2, 'only SELECT'],
-    ["/**/ --\rselect\npragma database_list", 2, 'only SELECT'],
+    ['/**/ --\rselect\npragma database_list', 2, 'only SELECT'],
     ['select 1; select 2', 2, 'more than one statement'],
     ['select * from nothing', 3, 'nothing'],
   ])('rejects %s', async (query, code, message) => {

@@ -58,13 +58,19 @@ function hasDeclaredItems(bytes: Buffer): boolean {
     const type = readLength(1);
     let dataSize = 0;
     if (type < 0x80 || type >= 0xe0) continue;
-    if (type <= 0x9f) pending += (type & 0x0f) * (type <= 0x8f ? 2 : 1); // fixmap, fixarray
-    else if (type <= 0xbf) dataSize = type & 0x1f; // fixstr
-    else if (type <= 0xc3) continue; // nil, booleans
-    else if (type <= 0xc6) dataSize = readLength(1 << (type - 0xc4)); // bin
-    else if (type <= 0xc9) dataSize = readLength(1 << (type - 0xc7)) + 1; // ext
+    if (type <= 0x9f)
+      pending += (type & 0x0f) * (type <= 0x8f ? 2 : 1); // fixmap, fixarray
+    else if (type <= 0xbf)
+      dataSize = type & 0x1f; // fixstr
+    else if (type <= 0xc3)
+      continue; // nil, booleans
+    else if (type <= 0xc6)
+      dataSize = readLength(1 << (type - 0xc4)); // bin
+    else if (type <= 0xc9)
+      dataSize = readLength(1 << (type - 0xc7)) + 1; // ext
     else if (type <= 0xd8) dataSize = FIXED_SIZES[type - 0xca] as number;
-    else if (type <= 0xdb) dataSize = readLength(1 << (type - 0xd9)); // str
+    else if (type <= 0xdb)
+      dataSize = readLength(1 << (type - 0xd9)); // str
     else pending += readLength(type & 1 ? 4 : 2) * (type >= 0xde ? 2 : 1); // array, map
     at += dataSize;
   }

@@ -89,7 +89,10 @@ export function createApp(services: Services, { publicUrl, token, log }: AppOpti
       const response = await handleRoute(route, context, services, access);
       const isPreview = route.input?.shape['dryRun'] !== undefined && context.req.query('dryRun') === 'true';
       if (isChange(route.action) && !isPreview) log(`${access.user}: ${context.req.method} ${context.req.path}`);
-      return response;
+      if (context.req.method !== 'HEAD') return response;
+      // Hono drops the body without cancelling it, which would leave an export open.
+      await response.body?.cancel();
+      return new Response(null, response);
     });
   }
   app.get('/api/openapi.json', async () => {

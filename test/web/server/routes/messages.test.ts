@@ -76,6 +76,11 @@ describe('message routes', () => {
     );
   });
 
+  it('releases the slot of an export after a HEAD request', async () => {
+    const url = new URL(`api/clusters/local/${MESSAGES}/export`, dashboard.url);
+    for (let i = 0; i < 5; i++) expect((await fetch(url, { method: 'HEAD' })).status).toBe(200);
+  });
+
   it('runs SQL', async () => {
     expect(await call('sql', { query: "select sum(JSON(msg, 'total')) as n from orders" })).toMatchObject({
       columns: ['n'],
@@ -85,6 +90,7 @@ describe('message routes', () => {
 
   it.each([
     [`${MESSAGES}/search`, { where: 'value.a =' }, 400],
+    [`${MESSAGES}/search`, { where: 'value matches ".{0,900}.{0,900}x"' }, 400],
     [`${MESSAGES}/search`, { from: 'soon' }, 400],
     [`${MESSAGES}/0/3`, undefined, 404],
     ['topics/order./messages/search', {}, 404],
