@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { rangeSchema, seriesInRange } from '../history-range.ts';
 import { defineRoute } from '../route.ts';
+import { optional } from '../snapshot.ts';
+import type { Point } from '../stored-history.ts';
 import { seriesSchema } from '../summaries.ts';
 
 export const historyRoutes = [
@@ -12,8 +14,10 @@ export const historyRoutes = [
     action: 'view',
     input: z.object({ topic: z.string().max(249), range: rangeSchema }),
     output: z.object({ messagesPerSecond: seriesSchema, bytesPerSecond: seriesSchema, sizeBytes: seriesSchema }),
-    handle(request) {
+    async handle(request) {
       const { topic } = request.input;
+      const snapshot = await optional(request.cluster.snapshot());
+      const current: Point[] = snapshot ? [[snapshot.atMs, snapshot.topics.get(topic)?.sizeBytes ?? null]] : [];
       const rate = (metric: 'messages' | 'bytes') => {
         const recent = request.cluster.history.series(
           (point) => point.topics.get(topic)?.[metric] ?? point.otherTopics,
@@ -23,7 +27,7 @@ export const historyRoutes = [
       return {
         messagesPerSecond: rate('messages'),
         bytesPerSecond: rate('bytes'),
-        sizeBytes: seriesInRange(request, 'size', topic),
+        sizeBytes: seriesInRange(request, 'size', topic, current),
       };
     },
   }),

@@ -9,6 +9,7 @@ import { Term } from '../components/term.tsx';
 import { formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
 import { currentCluster, href } from '../router.ts';
 import { common } from '../strings.ts';
+import { FiringNote } from './alerts/firing-note.tsx';
 import { BrokerTable, DISK_WARNING, formatShare } from './brokers.tsx';
 import { FlowMap } from './flow.tsx';
 import { LinkTo, lagTone } from './status.tsx';
@@ -143,6 +144,7 @@ function OverviewView({ isWall }: { isWall: boolean }) {
           {isWall ? text.exit : common.wallDisplay}
         </a>
       </PageHeader>
+      <FiringNote />
       <Loaded resource={resource}>
         {(data) => (
           <>

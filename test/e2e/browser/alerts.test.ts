@@ -1,0 +1,63 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { startBroker } from '../../../src/entry/broker.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { startDashboard } from '../../../src/web/server/dashboard.ts';
+import { startReceiver } from '../../web/server/alerts/receiver.ts';
+import { expectAccessible, openDashboard } from './support.ts';
+
+it('sets up a channel and a rule, silences the alert, and deletes both', { timeout: 180_000 }, async () => {
+  await using broker = await startBroker();
+  const clusters = [{ name: 'local', settings: { bootstrapServers: broker.bootstrapServers } }];
+  const dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
+  onTestFinished(() => dashboard.close());
+  const receiver = await startReceiver([404, 'no_service'], [200, 'ok']);
+  await using browser = await openDashboard(`${dashboard.url}/alerts?tab=channels`);
+  const { page } = browser;
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const open = (name: string) => page.getByRole('link', { name, exact: true }).click();
+  const submit = async () => {
+    await expectAccessible(page);
+    await page.locator('dialog [type=submit]').click();
+    await page.locator('dialog').waitFor({ state: 'detached' });
+  };
+
+  await click('New channel');
+  await page.getByLabel('Webhook URL').fill(receiver.url);
+  await submit();
+  await click('Send test');
+  await page.getByRole('alert').getByText('no_service').waitFor();
+  await click('Edit');
+  await submit();
+  await click('Send test');
+  await page.getByText('The test message was delivered').waitFor();
+
+  await open('Rules');
+  await click('New rule');
+  await page.getByLabel('Condition').selectOption('disk-usage');
+  await page.getByLabel('Above (%)').fill('0');
+  await page.getByLabel('For at least').fill('0');
+  await submit();
+  await vi.waitFor(() => expect(receiver.json(2)?.text).toContain('FIRING: Disk usage'), { timeout: 60_000 });
+
+  await open('Overview');
+  await page.getByLabel('Time range').selectOption('7d');
+  expect(page.url()).toContain('range=7d');
+  await open('Alerts →');
+  await click('Silence');
+  await submit();
+  await page.getByText('Silenced').waitFor();
+  await expectAccessible(page);
+  await click('End');
+  await page.getByText('Silenced').waitFor({ state: 'detached' });
+
+  for (const [tab, empty] of [
+    ['Rules', 'No alert rules yet'],
+    ['Channels', 'No channels yet'],
+  ] as const) {
+    await open(tab);
+    await click('Delete');
+    await submit();
+    await page.getByText(empty).waitFor();
+  }
+  expect(browser.errors).toEqual([]);
+});
