@@ -1,0 +1,75 @@
+/** The message browser, the produce dialog and the SQL page, in a browser and against a real node. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect } from '../../../src/entry/client.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
+import { expectAccessible, type OpenDashboard, openDashboard } from './support.ts';
+
+let broker: Broker;
+let server: Dashboard;
+let client: Client;
+let dashboard: OpenDashboard;
+const visit = (path: string) => dashboard.page.goto(`${server.url}/clusters/local/${path}`);
+const shown = (text: string) => dashboard.page.getByRole('main').getByText(text).first().waitFor();
+const press = (name: string) => dashboard.page.getByRole('button', { name, exact: true }).first().click();
+
+beforeAll(async () => {
+  broker = await startBroker();
+  const clusters = [{ name: 'local', settings: { bootstrapServers: broker.bootstrapServers } }];
+  server = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
+  client = connect({ bootstrapServers: broker.bootstrapServers });
+  await client.createTopics([
+    { name: 'orders', partitions: 3 },
+    { name: 'empty', partitions: 1 },
+  ]);
+  const records = Array.from({ length: 120 }, (_, i) => {
+    return { key: `o-${i}`, value: `{"status":"${i % 40 === 0 ? 'failed' : 'paid'}","total":129.90}` };
+  });
+  await client.producer().sendAll('orders', records);
+  dashboard = await openDashboard(server.url);
+});
+
+afterAll(async () => {
+  await dashboard?.[Symbol.asyncDispose]();
+  await server?.close();
+  await client?.close();
+  await broker?.stop();
+});
+
+it('pages, filters, shows a message exactly and produces it again', async () => {
+  const { page } = dashboard;
+  await visit('topics/orders');
+  await press('Load more');
+  await shown('100 messages');
+  await page.getByLabel('Filter', { exact: true }).fill('value.status = failed');
+  await press('Search');
+  await shown('3 matches');
+  await page.locator('tbody a').first().click();
+  await page.reload();
+  await shown('"total": 129.90');
+  await expectAccessible(page);
+  await press('Produce again…');
+  await expectAccessible(page);
+  await press('Produce');
+  await shown('of 121');
+});
+
+it('follows an empty topic, and shows markup as text', async () => {
+  await visit('topics/empty');
+  await shown('No messages yet');
+  await press('Live');
+  await shown('following new messages');
+  await client.producer().send({ topic: 'empty', value: '<img src=x>' });
+  await shown('<img src=x>');
+});
+
+it('runs SQL and explains an invalid query', async () => {
+  await visit('sql?q=select+nothing+from+orders');
+  await shown('Invalid query');
+  await dashboard.page.getByLabel('Query').fill('select partition, count(*) from orders group by 1');
+  await press('Run');
+  await shown('3 rows');
+  await expectAccessible(dashboard.page);
+  expect(dashboard.errors).toEqual([]);
+});
