@@ -3,8 +3,8 @@ import { parentPort } from 'node:worker_threads';
 import type { Thread } from './runtime.ts';
 import { startThread } from './thread.ts';
 
-export function startMessagingThread(name: string): Thread {
-  const worker = startThread(name, null);
+export function startMessagingThread(name: string, maxHeapMb?: number): Thread {
+  const worker = startThread(name, null, maxHeapMb);
   // An idle thread must not keep the process alive.
   worker.unref();
   return {

@@ -11,7 +11,7 @@ declare const __KTS_BUILT__: boolean | undefined;
 const BUILT_FOLDER = '/dist/';
 
 /** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
-export function startThread(name: string, workerData: unknown): Thread {
+export function startThread(name: string, workerData: unknown, maxHeapMb?: number): Thread {
   const file = workerFile(name);
   // Otherwise the thread would fail later, with an error that looks like a disk failure.
   if (!process.getBuiltinModule('node:fs').existsSync(file)) {
@@ -19,7 +19,8 @@ export function startThread(name: string, workerData: unknown): Thread {
   }
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   // The thread's stdout and stderr are not forwarded, because that would make the descriptors non-blocking.
-  return new Worker(file, { stdout: true, stderr: true, workerData });
+  const resourceLimits = maxHeapMb === undefined ? {} : { maxOldGenerationSizeMb: maxHeapMb };
+  return new Worker(file, { stdout: true, stderr: true, workerData, resourceLimits });
 }
 
 export function workerFile(name: string): URL {

@@ -9,6 +9,8 @@ import type { StorageOptions } from './storage.ts';
 
 /** How long the dashboard may take to close its data file before its thread is terminated. */
 const STOP_TIMEOUT_MS = 1_000;
+/** Above this the dashboard's thread ends, before it can exhaust the memory of the node's process. */
+const MAX_HEAP_MB = 1_024;
 
 export interface DashboardThreadOptions extends StorageOptions {
   readonly bootstrapServers: string;
@@ -29,7 +31,7 @@ export function startDashboardThread(
   timers: Timers,
   log: (line: string) => void,
 ): DashboardThread {
-  const thread = startMessagingThread('web/server/dashboard-worker');
+  const thread = startMessagingThread('web/server/dashboard-worker', MAX_HEAP_MB);
   const url = Promise.withResolvers<string>();
   const stopped = Promise.withResolvers<void>();
   let isListening = false;

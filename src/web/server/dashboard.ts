@@ -60,7 +60,9 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   });
   storage.start(clusters.values());
   for (const cluster of clusters.values()) cluster.sampleNow();
-  const base = publicUrl?.href.replace(/\/$/, '') ?? `http://localhost:${server.port}`;
+  // `localhost` can resolve to ::1, where another local user could listen and receive the token.
+  const host = token === undefined ? 'localhost' : '127.0.0.1';
+  const base = publicUrl?.href.replace(/\/$/, '') ?? `http://${host}:${server.port}`;
   return {
     url: token === undefined ? base : `${base}/?token=${encodeURIComponent(token)}`,
     port: server.port,
