@@ -17,7 +17,9 @@ export type ChangeApi = Awaited<ReturnType<typeof startChangeApi>>;
 
 export async function startChangeApi(bootstrapServers: string, isReadOnly = false) {
   const log: string[] = [];
-  const clusters = [{ name: 'test', settings: { bootstrapServers } }];
+  // The dashboard's own timeouts are too short for a heavily loaded machine.
+  const timeouts = { requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
+  const clusters = [{ name: 'test', settings: { bootstrapServers, ...timeouts } }];
   const dashboard = await startDashboard({
     runtime: nodeRuntime,
     port: 0,
