@@ -11,6 +11,7 @@ const LONG_TESTS = [
   'test/e2e/cluster/share-group.test.ts',
   'test/commands/fleet.test.ts',
   'test/commands/queries.test.ts',
+  'test/web/server/changes/routes.test.ts',
   'test/commands/transcripts/three-nodes.test.ts',
   'test/coordinator/transaction/transactions.property.test.ts',
   'test/e2e/image/image.test.ts',

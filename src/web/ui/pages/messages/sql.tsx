@@ -42,7 +42,11 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
       isNumeric: rows.some((row) => typeof row[i] === 'number'),
       cell: (index) => {
         const cell = rows[index]?.[i] ?? null;
-        return cell === null ? <i class="dim">null</i> : <code title={String(cell).slice(0, MAX_TOOLTIP_LENGTH)}>{cell}</code>;
+        return cell === null ? (
+          <i class="dim">null</i>
+        ) : (
+          <code title={String(cell).slice(0, MAX_TOOLTIP_LENGTH)}>{cell}</code>
+        );
       },
     }),
   );
