@@ -26,6 +26,6 @@ export const sqlTable = tool({
   ],
   examples: [
     { what: 'print the newest ten records', line: "kts sql 'select * from orders limit 10'" },
-    { what: 'count by a JSON field', line: `kts sql "select JSON(msg, 'status'), count(*) from orders group by 1"` },
+    { what: 'select a JSON field', line: `kts sql "select JSON(msg, 'status') from orders"` },
   ],
 });

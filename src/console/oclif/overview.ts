@@ -28,8 +28,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     lines: [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
       ['configs --describe orders', 'manage configs; kts acls manages permissions'],
-      ['top', 'watch topics, groups and brokers live'],
-      ['ui', 'run the web dashboard'],
+      ['ui', 'run the dashboard; kts top is for terminals'],
       ['profile set NAME …', "save a cluster's address and credentials"],
     ],
   },
