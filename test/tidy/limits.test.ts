@@ -1,4 +1,5 @@
 /** Every figure on the limits page equals the constant or config default that enforces it. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -50,6 +51,9 @@ import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/web/server/alerts/mon
 import { MAX_LIST_BYTES } from '../../src/web/server/alerts/notification.ts';
 import { MAX_QUEUED } from '../../src/web/server/alerts/outbox.ts';
 import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/web/server/alerts/store.ts';
+import { MAX_BODY_BYTES } from '../../src/web/server/app.ts';
+import { MAX_HEAP_MB } from '../../src/web/server/dashboard-thread.ts';
+import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
 import { MAX_BYTES as MAX_HISTORY_BYTES, MAX_SERIES_PER_KIND } from '../../src/web/server/stored-history.ts';
 import { ROOT } from './tree.ts';
 
@@ -86,6 +90,9 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Segment and index files that are open at once': MAX_POOL_SIZE,
   'Alert rules of a cluster': MAX_ALERT_ROWS.rules,
   'Silences of a cluster': MAX_ALERT_ROWS.silences,
+  'Request body': MAX_BODY_BYTES,
+  'Rows in one page of a list': MAX_PAGE_SIZE,
+  'Heap of a dashboard beside a node': MAX_HEAP_MB * 1024 * 1024,
   'Alert channels': MAX_ALERT_ROWS.channels,
   'Active alerts of a rule': MAX_ALERTS_PER_RULE,
   'List of alerts in one message': MAX_LIST_BYTES,

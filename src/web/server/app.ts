@@ -8,7 +8,7 @@ import { originGuard, securityHeaders, tokenGuard } from './guards.ts';
 import { describeError, HttpError } from './http-error.ts';
 import type { Route, Services } from './route.ts';
 
-const MAX_BODY_BYTES = 4 * 1024 * 1024;
+export const MAX_BODY_BYTES = 4 * 1024 * 1024;
 
 export interface AppOptions {
   readonly publicUrl: URL | undefined;

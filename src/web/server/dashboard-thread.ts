@@ -10,7 +10,7 @@ import type { StorageOptions } from './storage.ts';
 /** How long the dashboard may take to close its data file before its thread is terminated. */
 const STOP_TIMEOUT_MS = 1_000;
 /** Above this the dashboard's thread ends, before it can exhaust the memory of the node's process. */
-const MAX_HEAP_MB = 1_024;
+export const MAX_HEAP_MB = 1_024;
 
 export interface DashboardThreadOptions extends StorageOptions {
   readonly bootstrapServers: string;

@@ -1,6 +1,8 @@
 /** Searches, sorts and pages a list on the server, so that a response stays small however long the list is. */
 import { z } from 'zod';
 
+export const MAX_PAGE_SIZE = 1_000;
+
 const collator = new Intl.Collator('en', { numeric: true });
 
 /** The query parameters of a list that can be sorted by `fields`. A leading `-` sorts in descending order. */
@@ -9,7 +11,7 @@ export function listParameters(fields: readonly string[], defaultSort: string) {
     q: z.string().max(300).default('').describe('Only names that contain this text, ignoring case'),
     sort: z.enum(fields.flatMap((field) => [field, `-${field}`])).default(defaultSort),
     page: z.coerce.number().int().min(1).default(1),
-    pageSize: z.coerce.number().int().min(1).max(1000).default(50),
+    pageSize: z.coerce.number().int().min(1).max(MAX_PAGE_SIZE).default(50),
   };
 }
 
