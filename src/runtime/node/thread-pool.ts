@@ -1,17 +1,21 @@
 /**
  * A pool of worker threads for CPU-bound tasks. A thread starts when all others are busy, and exits when it has been
- * idle for a while. Tasks wait here and not in the threads, so that their owners take turns. Loaded on first use.
+ * idle for a while. Tasks wait here and not in the threads, so that their owners take turns. A thread that fails is
+ * replaced after a delay. Loaded on first use.
  *
  * A task's bytes are copied into memory that is shared with its thread. They are not transferred, because V8 makes
  * every typed array access in the process slower once any buffer has been detached.
  */
 import type { Worker } from 'node:worker_threads';
-import type { PoolOptions, PoolTask, ThreadPool, TimerHandle } from '../runtime.ts';
+import type { PoolOptions, PoolTask, ThreadPool, TimerHandle, Timers } from '../runtime.ts';
 import { startThread } from '../thread.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const MAX_DEFAULT_THREADS = 16;
 const IDLE_EXIT_MS = 30_000;
+/** After a failure, no thread starts for this long. The delay doubles with each failure until a task succeeds. */
+const MIN_RESTART_DELAY_MS = 1000;
+const MAX_RESTART_DELAY_MS = 300_000;
 /** A hand-off costs the event loop about half of this. */
 const MIN_TASK_MS = 0.08;
 /** Waiting tasks share one message up to this size, which spreads the cost of the hand-off. */
@@ -44,12 +48,16 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   readonly #waiting = new Map<object, PoolTask<Input, Output>[]>();
   /** The tasks that are neither done nor cancelled. */
   readonly #open = new Set<PoolTask<Input, Output>>();
-  /** Lowered if a thread fails. */
+  readonly #timers: Timers;
+  /** Zero once the pool is closed. */
   #maxThreads: number;
+  #restartDelayMs = MIN_RESTART_DELAY_MS;
+  #restartTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
 
-  constructor(options: PoolOptions) {
+  constructor(options: PoolOptions, timers: Timers = nodeTimers) {
     this.#options = options;
+    this.#timers = timers;
     const cores = process.getBuiltinModule('node:os').availableParallelism();
     this.#maxThreads = options.maxThreads ?? Math.min(Math.max(cores - 1, 1), MAX_DEFAULT_THREADS);
   }
@@ -70,6 +78,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   close(): void {
     this.#maxThreads = 0;
     this.#idleTimer?.cancel();
+    this.#restartTimer?.cancel();
     for (const thread of this.#threads) this.#end(thread);
     this.#returnAll();
   }
@@ -122,13 +131,13 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
 
   /** Starts one thread at a time, because a short burst is over before a thread is ready. */
   #addThread(): void {
-    if (this.#threads.size >= this.#maxThreads || [...this.#threads].some(({ tasks }) => tasks === null)) return;
+    if (this.#restartTimer !== null || this.#threads.size >= this.#maxThreads) return;
+    if ([...this.#threads].some(({ tasks }) => tasks === null)) return;
     let worker: Worker;
     try {
       worker = startThread(this.#options.worker, null);
     } catch (error) {
-      this.#maxThreads = this.#threads.size;
-      this.#options.onFailure(error);
+      this.#delayRestart(error);
       return;
     }
     const thread = { worker, memory: null, tasks: null, wasUsed: true };
@@ -144,6 +153,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   #receive(thread: PoolThread<PoolTask<Input, Output>>, response: PoolResponse<Output>): void {
     const tasks = thread.tasks ?? [];
     thread.tasks = [];
+    if (response.length > 0) this.#restartDelayMs = MIN_RESTART_DELAY_MS;
     this.#dispatch();
     for (const [index, task] of tasks.entries()) {
       if (this.#open.delete(task)) task.done(response[index]?.output ?? null, response[index]?.tookMs ?? 0);
@@ -152,10 +162,18 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
 
   #fail(thread: PoolThread<PoolTask<Input, Output>>, error: unknown): void {
     if (!this.#threads.delete(thread)) return;
-    this.#maxThreads--;
-    this.#options.onFailure(error);
+    this.#delayRestart(error);
     if (this.#hasReadyThread()) this.#receive(thread, []);
     else this.#returnAll();
+  }
+
+  #delayRestart(error: unknown): void {
+    const allowRestart = (): void => {
+      this.#restartTimer = null;
+    };
+    this.#restartTimer ??= this.#timers.after(this.#restartDelayMs, allowRestart, { unref: true });
+    this.#restartDelayMs = Math.min(2 * this.#restartDelayMs, MAX_RESTART_DELAY_MS);
+    this.#options.onFailure(error);
   }
 
   #returnAll(): void {
@@ -178,6 +196,6 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       }
       if (this.#threads.size > 0) this.#exitWhenIdle();
     };
-    this.#idleTimer ??= nodeTimers.after(IDLE_EXIT_MS, check, { unref: true });
+    this.#idleTimer ??= this.#timers.after(IDLE_EXIT_MS, check, { unref: true });
   }
 }

@@ -1,3 +1,4 @@
+import type { Worker } from 'node:worker_threads';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { VALIDATION_WORKER } from '../../../src/broker/produce/pooled-validation.ts';
 import type { ValidatedBatch, ValidationRules } from '../../../src/broker/produce/validate-batches.ts';
@@ -5,6 +6,7 @@ import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
 import { NodeThreadPool } from '../../../src/runtime/node/thread-pool.ts';
+import { ManualTime } from '../../support/manual-time.ts';
 
 const RULES: ValidationRules = {
   partition: 'orders-0',
@@ -20,9 +22,10 @@ const RULES: ValidationRules = {
 
 function open(worker: string) {
   const onFailure = vi.fn();
-  const pool = new NodeThreadPool<ValidationRules[], ValidatedBatch[]>({ worker, maxThreads: 1, onFailure });
+  const time = new ManualTime();
+  const pool = new NodeThreadPool<ValidationRules[], ValidatedBatch[]>({ worker, maxThreads: 1, onFailure }, time);
   onTestFinished(() => pool.close());
-  return { pool, onFailure };
+  return { pool, onFailure, time };
 }
 
 const IDLE_TASK = { owner: {}, input: [], parts: [], done: () => {} };
@@ -56,8 +59,27 @@ it('runs tasks in a thread, with owners taking turns', { timeout: 60_000 }, asyn
   expect(onFailure).not.toHaveBeenCalled();
 });
 
-it('reports once that no thread can start, and leaves the work to the caller', () => {
-  const { pool, onFailure } = open('broker/produce/removed-worker');
+it('leaves the work to the caller if no thread can start, and retries at growing intervals', () => {
+  const { pool, onFailure, time } = open('broker/produce/removed-worker');
   expect([pool.start(IDLE_TASK), pool.start(IDLE_TASK)]).toEqual([null, null]);
   expect(onFailure).toHaveBeenCalledOnce();
+  const failures = [1000, 1000, 1000].map((ms) => {
+    time.advance(ms);
+    pool.start(IDLE_TASK);
+    return onFailure.mock.calls.length;
+  });
+  expect(failures).toEqual([2, 2, 3]);
+});
+
+it('replaces a thread that has failed', { timeout: 60_000 }, async () => {
+  const { pool, onFailure, time } = open(VALIDATION_WORKER);
+  const started = new Promise<Worker>((resolve) => process.once('worker', resolve));
+  pool.start(IDLE_TASK);
+  await (await started).terminate();
+  expect(onFailure).toHaveBeenCalledOnce();
+  time.advance(1000);
+  const output = await new Promise((done) => {
+    void vi.waitUntil(() => pool.start({ ...IDLE_TASK, done }), { timeout: 50_000 });
+  });
+  expect(output).toEqual([]);
 });
