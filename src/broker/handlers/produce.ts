@@ -19,7 +19,7 @@ import type { Encodable } from '../../protocol/schema.ts';
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
 import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
-import type { QueuedRequest } from '../produce/pooled-validation.ts';
+import type { Prevalidated } from '../produce/pooled-validation.ts';
 import { admitTransactional, hasTransactionalRecords, type ProduceAdmissions } from '../produce/produce-admission.ts';
 import {
   appendPartition,
@@ -44,7 +44,7 @@ interface Appended {
   readonly responses: Response['responses'];
   readonly hasFailed: boolean;
   readonly waits: Waits;
-  readonly queued: QueuedRequest | null;
+  readonly prevalidated: Prevalidated | null;
 }
 
 export function produceRow(services: BrokerServices): ApiRow {
@@ -73,12 +73,13 @@ function handleProduce(
   }
   const writable = authorization.isEnforced ? writableTopics(services, request, context) : null;
   const { validation } = services;
-  if (validation === null || !validation.isNeeded(request, context, writable)) {
-    return produce(services, request, context, { admissions: null, writable, unknown: null, queued: null });
+  const plan = validation?.plan(request, context, writable) ?? null;
+  if (validation === null || !plan?.mustQueue) {
+    return produce(services, request, context, { admissions: null, writable, unknown: null, prevalidated: plan });
   }
   const unknown = unknownTopics(services, request, context);
-  return validation.enqueue(request, context, writable, (queued) =>
-    produce(services, request, context, { admissions: null, writable, unknown, queued }),
+  return validation.enqueue(request, context, plan, (prevalidated) =>
+    produce(services, request, context, { admissions: null, writable, unknown, prevalidated }),
   );
 }
 
@@ -136,7 +137,7 @@ async function appendOnceAdmitted(
   context: RequestContext,
   { admissions, ...checks }: Omit<Checks, 'admissions'> & { admissions: Promise<ProduceAdmissions> },
 ): Promise<HandlerResult<Response>> {
-  const release = checks.queued?.holdQueue() ?? context.holdConnection?.();
+  const release = checks.prevalidated?.holdQueue?.() ?? context.holdConnection?.();
   let appended: Appended;
   try {
     appended = append(services, request, context, { ...checks, admissions: await admissions });
@@ -157,15 +158,15 @@ interface Checks {
    * if the broker has learned of them since. Null if the request has not waited.
    */
   readonly unknown: ReadonlySet<ProduceRequest['topicData'][number]> | null;
-  /** Null unless the request has waited for a thread, or behind a request that did. */
-  readonly queued: QueuedRequest | null;
+  /** Null if the request has not waited in a queue and none of its batches was validated in advance. */
+  readonly prevalidated: Prevalidated | null;
 }
 
 function append(
   services: BrokerServices,
   request: ProduceRequest,
   context: RequestContext,
-  { admissions, writable, unknown, queued }: Checks,
+  { admissions, writable, unknown, prevalidated }: Checks,
 ): Appended {
   const { acks } = request;
   const waits: Waits = { pending: [], deferred: [], backlog: null };
@@ -192,7 +193,7 @@ function append(
           mayWriteInternal,
           mayDefer,
           admission: admissions?.get(data),
-          queued,
+          prevalidated,
         },
         waits,
       );
@@ -201,7 +202,7 @@ function append(
     });
     return { name: topic.name, topicId: topic.topicId, partitionResponses };
   });
-  return { responses, hasFailed, waits, queued };
+  return { responses, hasFailed, waits, prevalidated };
 }
 
 /** Builds the response. Called after all of the request's batches have been written or left to a thread. */
@@ -209,11 +210,11 @@ function buildResponse(
   services: BrokerServices,
   { acks, timeoutMs }: ProduceRequest,
   context: RequestContext,
-  { responses, hasFailed, waits, queued }: Appended,
+  { responses, hasFailed, waits, prevalidated }: Appended,
 ): HandlerResult<Response> | Promise<HandlerResult<Response>> {
   if (waits.backlog !== null) {
     const resume = context.pauseConnection?.();
-    void Promise.allSettled(waits.backlog).then(queued?.holdQueue()).then(resume);
+    void Promise.allSettled(waits.backlog).then(prevalidated?.holdQueue?.()).then(resume);
   }
   if (acks === 0) return hasFailed ? CLOSE_CONNECTION : NO_RESPONSE;
   const response: Response = { responses, throttleTimeMs: 0 };

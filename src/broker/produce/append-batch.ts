@@ -3,7 +3,13 @@
  * once, into the file, unless the topic's compression type forces the broker to rebuild the batch.
  */
 import type { AppendOrigin } from '../../protocol/batch/append-origin.ts';
-import { isTransactionalAt, maxTimestampAt, setLogAppendTime, setMaxCreateTime } from '../../protocol/batch/batch.ts';
+import {
+  codecAt,
+  isTransactionalAt,
+  maxTimestampAt,
+  setLogAppendTime,
+  setMaxCreateTime,
+} from '../../protocol/batch/batch.ts';
 import {
   ProducedBatch,
   type ProducedBatchRules,
@@ -26,7 +32,7 @@ export interface AppendRequest {
   readonly origin?: AppendOrigin;
   /** The log may buffer the batch in its write batch instead of writing it immediately. */
   readonly mayDefer?: boolean;
-  /** Set if a thread has already validated the batch under the topic's current configuration. */
+  /** Set if the batch has already been validated under the topic's current configuration. */
   readonly validated?: ValidatedBatch | undefined;
 }
 
@@ -34,6 +40,8 @@ export interface AppendOutcome {
   readonly errorCode: number;
   /** False if the batch was rejected during request validation, before it reached the log. */
   readonly reachedLog: boolean;
+  /** Whether the batch was rebuilt in the topic's codec. */
+  readonly isRecompressed: boolean;
   readonly message: string | null;
   readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
   readonly baseOffset: number;
@@ -85,6 +93,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
   return {
     errorCode: ErrorCode.NONE,
     reachedLog: true,
+    isRecompressed: codecAt(batch, 0) !== codecAt(bytes, 0),
     message: null,
     recordErrors: NO_RECORD_ERRORS,
     baseOffset: result.baseOffset,
@@ -113,6 +122,7 @@ function rejected(errorCode: number): AppendOutcome {
   return {
     errorCode,
     reachedLog: false,
+    isRecompressed: false,
     message: null,
     recordErrors: NO_RECORD_ERRORS,
     baseOffset: -1,

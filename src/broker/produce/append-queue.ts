@@ -4,23 +4,31 @@
  *
  * A thread's result is only a shortcut: a request can append without it, and then validates its batches itself.
  */
+import type { Timers } from '../../runtime/runtime.ts';
 
 export interface QueueEntry {
   /** Set while a thread has the request's batches. */
   cancelTask: (() => void) | null;
+  /** Validates the batches on the event loop. Returns false if they decompress to too much for that. */
+  readonly tryValidate: () => boolean;
   /** Must not throw. */
   readonly append: () => void;
 }
 
 export class AppendQueue {
   readonly #entries: QueueEntry[] = [];
+  readonly #timers: Timers;
   readonly #onEmpty: () => void;
   #holds = 0;
-  /** The number of entries that may wait for a thread. The oldest ones beyond it append without their results. */
+  /** The number of entries that may wait for a thread. The event loop validates the oldest ones beyond it. */
   #maxWaiting = Number.POSITIVE_INFINITY;
+  #isClosed = false;
+  /** Whether the closed queue has already taken an entry back from its thread in this event-loop turn. */
+  #hasUsedTurn = false;
 
   /** The queue must not be used after it has called `onEmpty`. */
-  constructor(onEmpty: () => void) {
+  constructor(timers: Timers, onEmpty: () => void) {
+    this.#timers = timers;
     this.#onEmpty = onEmpty;
   }
 
@@ -30,9 +38,12 @@ export class AppendQueue {
     this.advance();
   }
 
-  /** Stops waiting for threads. */
-  flush(): void {
-    this.#maxWaiting = 0;
+  /**
+   * Called when the connection has closed. Its requests no longer count against the request memory, so they must not
+   * accumulate behind busy threads. One of them appends in each event-loop turn, even without its result.
+   */
+  close(): void {
+    this.#isClosed = true;
     this.advance();
   }
 
@@ -53,7 +64,7 @@ export class AppendQueue {
         this.#onEmpty();
         return;
       }
-      if (entry.cancelTask !== null && this.#entries.length <= this.#maxWaiting) return;
+      if (entry.cancelTask !== null && !this.#takesBack(entry)) return;
       this.#entries.shift();
       entry.cancelTask?.();
       // An append can complete other requests, and so cause this connection to start another one.
@@ -61,5 +72,17 @@ export class AppendQueue {
       entry.append();
       this.#holds--;
     }
+  }
+
+  /** Decides whether the first entry stops waiting for its thread. */
+  #takesBack(entry: QueueEntry): boolean {
+    if (!this.#isClosed) return this.#entries.length > this.#maxWaiting && entry.tryValidate();
+    if (this.#hasUsedTurn) return false;
+    this.#hasUsedTurn = true;
+    this.#timers.soon(() => {
+      this.#hasUsedTurn = false;
+      if (this.#entries.length > 0) this.advance();
+    });
+    return true;
   }
 }

@@ -3,16 +3,20 @@
  * of that work to pay for the hand-off. Everything that depends on the log's state still happens on the event loop when
  * the request appends: leadership, sequence numbers, transactions and offsets.
  *
- * Invariants: the requests of a connection append in order. A waiting request stays charged to the request memory, so
- * when its connection closes, it appends without waiting for its thread. A result is used only if the topic's
- * configuration has not changed since.
+ * The work is estimated from the compressed size. Because a small batch can decompress to many megabytes, the event loop
+ * decompresses only up to a limit, and leaves a request that exceeds it to the pool.
+ *
+ * Invariants: the requests of a connection append in order. A result is used only if the topic's configuration has not
+ * changed since.
  */
 import { causeText } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
 import { COMPRESSION_THREADS } from '../../config/keys/kts-keys.ts';
 import { DeferredResponse, type Handle, type RequestContext } from '../../network/server/handler.ts';
 import { BATCH_HEADER_BYTES, codecAt, recordCountAt } from '../../protocol/batch/batch.ts';
+import { maxDecompressedBytes, ProducedBatch, validateProducedBatch } from '../../protocol/batch/batch-validation.ts';
 import { CODEC } from '../../protocol/compression/compression.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceRequest } from '../../protocol/messages/produce.ts';
 import type { ThreadPool } from '../../runtime/runtime.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
@@ -27,7 +31,7 @@ export const VALIDATION_WORKER = 'broker/produce/validation-worker';
 
 /**
  * An acks=0 client does not wait for the broker and may close at any time, so its connection must not be paused with
- * requests unread. Beyond this many waiting requests, the event loop validates the oldest one itself.
+ * requests unread. Beyond this many waiting requests, the event loop tries to validate the oldest one itself.
  */
 const MAX_WAITING_WITHOUT_ACKS = 8;
 
@@ -36,15 +40,29 @@ const NS_PER_BATCH = [0, 15_000, 2000, 2000, 15_000];
 const NS_PER_BYTE = [0, 12, 4, 4, 8];
 const NS_PER_RECORD = 50;
 const RECOMPRESSION_NS_PER_BYTE = 20;
-/** Smaller uncompressed batches are not worth looking up their topic's codec. */
+/** Smaller uncompressed batches are always recompressed on the event loop. */
 const MIN_UNCOMPRESSED_BYTES = 1024;
 
-/** What a request that has waited in the queue needs when it appends. */
-export interface QueuedRequest {
+/** The event loop decompresses this many bytes for a request, or this multiple of a batch's size if that is more. */
+const INLINE_BYTES = 256 * 1024;
+const INLINE_GROWTH = 32;
+
+/** What a request whose batches were validated in advance needs when it appends. */
+export interface Prevalidated {
   /** Returns undefined if the caller must validate the batch itself. */
   validated(partition: Partition, records: Buffer | null): ValidatedBatch | undefined;
-  /** No later request of the connection appends until the returned function is called. */
-  holdQueue(): () => void;
+  /**
+   * No later request of the connection appends until the returned function is called. Absent if the request has not
+   * waited in the connection's queue.
+   */
+  holdQueue?(): () => void;
+}
+
+export interface ValidationPlan extends Prevalidated {
+  readonly jobs: readonly Job[];
+  readonly needsThread: boolean;
+  /** Whether the request must go through `enqueue`, for its own sake or to stay behind an earlier one. */
+  readonly mustQueue: boolean;
 }
 
 interface Job {
@@ -53,10 +71,13 @@ interface Job {
   readonly logConfig: Partition['log']['config'];
   readonly settings: ReturnType<Partition['settings']>;
   readonly estimatedMs: number;
+  /** Set if the event loop has reached its limit while decompressing the batch. */
+  exceedsInlineLimit?: boolean;
   result?: ValidatedBatch | undefined;
 }
 
 type Services = Pick<BrokerServices, 'config' | 'runtime' | 'logger' | 'replicas' | 'image'>;
+type RequestRules = Parameters<typeof batchRules>[1];
 type Result<Res> = ReturnType<Handle<unknown, Res>>;
 
 export class PooledValidation {
@@ -65,32 +86,43 @@ export class PooledValidation {
   readonly #queues = new Map<string, AppendQueue>();
   #pool: ThreadPool<readonly ValidationRules[], readonly ValidatedBatch[]> | null = null;
   #state: 'unused' | 'opened' | 'closed';
+  /** Until a batch has been recompressed, uncompressed batches are not worth looking up their topic's codec. */
+  #hasRecompressed = false;
 
   constructor(services: Services) {
     this.#services = services;
     this.#state = services.config[COMPRESSION_THREADS] === 0 ? 'closed' : 'unused';
   }
 
-  /** Whether the request must go through `enqueue`, for its own sake or to stay behind an earlier one. */
-  isNeeded(request: ProduceRequest, context: RequestContext, writable: AuthorizedNames | null): boolean {
-    if (this.#queues.size > 0 && this.#queues.has(context.connectionId)) return true;
-    return this.#jobsOf(request, context, writable) !== null;
+  /** Validates the request's compressed batches if that is cheap. Returns null if the request can simply append. */
+  plan(request: ProduceRequest, context: RequestContext, writable: AuthorizedNames | null): ValidationPlan | null {
+    const isBehind = this.#queues.size > 0 && this.#queues.has(context.connectionId);
+    const jobs = this.#jobsOf(request, context, writable);
+    if (jobs.length === 0 && !isBehind) return null;
+    const needsThread = jobs.length > 0 && (this.#isWorthHandOff(jobs) || !this.#tryValidate(jobs, context));
+    const byRecords = new Map<Buffer | null, Job>(jobs.map((job) => [job.records, job]));
+    return {
+      jobs,
+      needsThread,
+      mustQueue: needsThread || isBehind,
+      validated: (partition, records) => currentResult(byRecords.get(records), partition),
+    };
+  }
+
+  /** Reports that an append has rebuilt a batch in its topic's codec. */
+  recordRecompression(): void {
+    this.#hasRecompressed = true;
   }
 
   /** Calls `produce` once the request's batches are validated and the connection's earlier requests have appended. */
   enqueue<Res>(
     request: ProduceRequest,
     context: RequestContext,
-    writable: AuthorizedNames | null,
-    produce: (queued: QueuedRequest) => Result<Res>,
+    { jobs, needsThread, validated }: ValidationPlan,
+    produce: (prevalidated: Prevalidated) => Result<Res>,
   ): DeferredResponse<Res> {
     const queue = this.#queueOf(context);
-    const jobs = this.#jobsOf(request, context, writable) ?? [];
-    const byRecords = new Map<Buffer | null, Job>(jobs.map((job) => [job.records, job]));
-    const queued: QueuedRequest = {
-      validated: (partition, records) => currentResult(byRecords.get(records), partition),
-      holdQueue: () => this.#queueOf(context).hold(),
-    };
+    const prevalidated: Prevalidated = { validated, holdQueue: () => this.#queueOf(context).hold() };
     const { clock } = this.#services.runtime;
     /** The time that counts against the client's request quota. */
     let busyMs = 0;
@@ -98,18 +130,26 @@ export class PooledValidation {
     const response = new DeferredResponse<Res>(() => compute());
     const append = (): void => {
       const startMs = clock.monotonicMs();
-      const result = attempt(() => produce(queued));
+      const result = attempt(() => produce(prevalidated));
       busyMs += clock.monotonicMs() - startMs;
       compute = result instanceof DeferredResponse ? result.compute : () => result;
       if (result instanceof DeferredResponse) result.whenDue((writeMs) => response.due(busyMs + writeMs));
       else microtask(() => response.due(busyMs));
     };
-    const entry: QueueEntry = { cancelTask: null, append };
-    entry.cancelTask = this.#start(queue, jobs, context, (tookMs) => {
-      busyMs += tookMs;
-      entry.cancelTask = null;
-      queue.advance();
-    });
+    const tryValidate = (): boolean => {
+      const startMs = clock.monotonicMs();
+      const isValidated = this.#tryValidate(jobs, context);
+      busyMs += clock.monotonicMs() - startMs;
+      return isValidated;
+    };
+    const entry: QueueEntry = { cancelTask: null, tryValidate, append };
+    if (needsThread) {
+      entry.cancelTask = this.#start(queue, jobs, context, (tookMs) => {
+        busyMs += tookMs;
+        entry.cancelTask = null;
+        queue.advance();
+      });
+    }
     queue.add(entry, request.acks === 0 ? MAX_WAITING_WITHOUT_ACKS : Number.POSITIVE_INFINITY);
     return response;
   }
@@ -123,8 +163,8 @@ export class PooledValidation {
   }
 
   #start(owner: AppendQueue, jobs: readonly Job[], context: RequestContext, done: (tookMs: number) => void) {
-    if (this.#pool === null || jobs.length === 0) return null;
-    const request = { nowMs: this.#services.runtime.clock.nowMs(), allowZstd: context.apiVersion >= 7 };
+    if (this.#pool === null) return null;
+    const request = this.#requestRules(context);
     return this.#pool.start({
       owner,
       input: jobs.map(({ partition, settings: { compressionType, compressionLevel } }) => ({
@@ -140,41 +180,50 @@ export class PooledValidation {
     });
   }
 
+  /** Returns false if a batch decompresses to more than the event loop's limit. Recompression is left to the append. */
+  #tryValidate(jobs: readonly Job[], context: RequestContext): boolean {
+    const request = this.#requestRules(context);
+    return jobs.every((job) => validateWithin(job, request, Math.ceil(INLINE_BYTES / jobs.length)));
+  }
+
+  #requestRules({ apiVersion }: RequestContext): RequestRules {
+    return { nowMs: this.#services.runtime.clock.nowMs(), allowZstd: apiVersion >= 7 };
+  }
+
   #queueOf(context: RequestContext): AppendQueue {
     const { connectionId } = context;
     const known = this.#queues.get(connectionId);
     if (known !== undefined) return known;
-    const queue = new AppendQueue(() => {
+    const queue = new AppendQueue(this.#services.runtime.timers, () => {
       if (this.#queues.get(connectionId) === queue) this.#queues.delete(connectionId);
       stopListening();
     });
-    const stopListening = context.onConnectionClosed(() => queue.flush());
+    const stopListening = context.onConnectionClosed(() => queue.close());
     this.#queues.set(connectionId, queue);
     return queue;
   }
 
-  /** Returns null if the request's batches are better validated on the event loop. */
-  #jobsOf(request: ProduceRequest, { apiVersion }: RequestContext, writable: AuthorizedNames | null): Job[] | null {
-    if (this.#state === 'closed') return null;
+  /** Returns the batches that need decompression or compression, or none if there is no pool to run them. */
+  #jobsOf(request: ProduceRequest, { apiVersion }: RequestContext, writable: AuthorizedNames | null): Job[] {
+    const jobs: Job[] = [];
+    if (this.#state === 'closed') return jobs;
     const services = this.#services;
-    let jobs: Job[] | null = null;
+    const minUncompressedBytes = this.#hasRecompressed ? MIN_UNCOMPRESSED_BYTES : Number.POSITIVE_INFINITY;
     for (const topic of request.topicData) {
       for (const { index, records } of topic.partitionData) {
         if (records === null || records.length < BATCH_HEADER_BYTES) continue;
-        if (records.length < MIN_UNCOMPRESSED_BYTES && codecAt(records, 0) === CODEC.none) continue;
+        if (records.length < minUncompressedBytes && codecAt(records, 0) === CODEC.none) continue;
         const name = apiVersion < 13 ? topic.name : services.image().topics.byId(topic.topicId)?.name;
         if (name === undefined || writable?.has(name) === false) continue;
         const job = jobOf(services.replicas.get(name, index), records);
-        if (job === null) continue;
-        jobs ??= [];
-        jobs.push(job);
+        if (job !== null) jobs.push(job);
       }
     }
-    return jobs !== null && this.#isWorthHandOff(jobs) ? jobs : null;
+    if (jobs.length > 0 && this.#state === 'unused') void this.#open();
+    return this.#pool === null ? [] : jobs;
   }
 
   #isWorthHandOff(jobs: readonly Job[]): boolean {
-    if (this.#state === 'unused') void this.#open();
     return this.#pool !== null && jobs.reduce((sum, job) => sum + job.estimatedMs, 0) >= this.#pool.minTaskMs;
   }
 
@@ -182,7 +231,9 @@ export class PooledValidation {
     const { config, runtime, logger } = this.#services;
     this.#state = 'opened';
     const onFailure = (error: unknown): void =>
-      logger.warn(`A thread for compressed batches failed, so the node continues without it: ${causeText(error)}`);
+      logger.warn(
+        `A thread for compressed batches failed, so the node continues without it for now: ${causeText(error)}`,
+      );
     const threads = config[COMPRESSION_THREADS];
     const options = { worker: VALIDATION_WORKER, maxThreads: threads < 0 ? null : threads, onFailure };
     try {
@@ -204,6 +255,20 @@ function jobOf(partition: Partition | null | undefined, records: Buffer): Job | 
   const nsPerByte = (NS_PER_BYTE[codec] ?? 0) + (isRecompressed ? RECOMPRESSION_NS_PER_BYTE : 0);
   const ns = (NS_PER_BATCH[codec] ?? 0) + nsPerByte * records.length + NS_PER_RECORD * recordCountAt(records, 0);
   return { partition, records, logConfig: partition.log.config, settings, estimatedMs: ns / 1e6 };
+}
+
+/** Sets the job's result and returns true, unless its batch decompresses to more than the event loop's limit. */
+function validateWithin(job: Job, request: RequestRules, shareBytes: number): boolean {
+  if (job.exceedsInlineLimit) return false;
+  const { records } = job;
+  const rules = batchRules(job.partition, request);
+  const inlineBytes = Math.max(shareBytes, INLINE_GROWTH * records.length);
+  const limit = Math.min(inlineBytes, maxDecompressedBytes(rules.maxMessageBytes));
+  const found = new ProducedBatch();
+  const errorCode = validateProducedBatch(records, 0, records.length, { ...rules, maxDecompressedBytes: limit }, found);
+  if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) job.exceedsInlineLimit = true;
+  else job.result = { errorCode, found, recompressed: null };
+  return !job.exceedsInlineLimit;
 }
 
 function currentResult(job: Job | undefined, partition: Partition): ValidatedBatch | undefined {

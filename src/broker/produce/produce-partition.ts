@@ -13,7 +13,7 @@ import type { Partition } from '../partition/partition.ts';
 import type { TopicMetrics } from '../partition/topic-metrics.ts';
 import type { BrokerServices } from '../services.ts';
 import { type AppendOutcome, appendBatch } from './append-batch.ts';
-import type { QueuedRequest } from './pooled-validation.ts';
+import type { Prevalidated } from './pooled-validation.ts';
 import type { ProduceAdmission } from './produce-admission.ts';
 
 type Result = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
@@ -53,7 +53,7 @@ interface PartitionAppend {
   readonly mayDefer: boolean;
   /** Undefined for a non-transactional batch. */
   readonly admission: ProduceAdmission | undefined;
-  readonly queued: QueuedRequest | null;
+  readonly prevalidated: Prevalidated | null;
 }
 
 export function appendPartition(
@@ -82,7 +82,7 @@ export function appendPartition(
       nowMs: services.runtime.clock.nowMs(),
       allowZstd,
       mayDefer: append.mayDefer,
-      validated: append.queued?.validated(partition, append.records),
+      validated: append.prevalidated?.validated(partition, append.records),
       ...(admission && { origin: { ...CLIENT_ORIGIN, guard: admission.guard } }),
     });
   } catch (error) {
@@ -104,6 +104,7 @@ export function appendPartition(
     const logStartOffset = reachedLog ? logStartOffsetForError(partition, errorCode) : -1;
     return { ...rejection(index, errorCode, message), recordErrors, logStartOffset };
   }
+  if (outcome.isRecompressed) services.validation?.recordRecompression();
   const result = {
     index,
     errorCode: ErrorCode.NONE,

@@ -1,5 +1,5 @@
 /** Produce with a pool whose tasks end when the test says so. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { validateBatches } from '../../../src/broker/produce/validate-batches.ts';
 import { ApiKey } from '../../../src/protocol/apis.ts';
 import { codecAt } from '../../../src/protocol/batch/batch.ts';
@@ -46,7 +46,7 @@ async function start(configs: Record<string, string> = {}, properties: Record<st
   };
   // The first compressed batch opens the pool.
   await produce(large(), { name: 'first' }).result();
-  return { broker, log: broker.partition('orders').log, tasks, produce, finish };
+  return { broker, pool, log: broker.partition('orders').log, tasks, produce, finish };
 }
 
 it('keeps small batches on the event loop', async () => {
@@ -117,11 +117,13 @@ it.each([
 
 it("recompresses with the topic's codec", async () => {
   const { broker, log, produce, finish } = await start({ 'compression.type': 'gzip' });
+  // The first batch shows that the node has a topic with its own codec.
+  await produce(records({}, 'first')).result();
   const sent = produce(large({ compression: CODEC.none }));
   finish();
   await sent.result();
-  expect(codecAt(log.read(0, 1 << 20, { maxOffset: 200, minOneBatch: true }).toBuffer(), 0)).toBe(CODEC.gzip);
-  expect(broker.partition('orders').metrics.produceConversions).toBe(200);
+  expect(codecAt(log.read(1, 1 << 20, { maxOffset: 201, minOneBatch: true }).toBuffer(), 0)).toBe(CODEC.gzip);
+  expect(broker.partition('orders').metrics.produceConversions).toBe(201);
 });
 
 it('does not keep a rebuilt batch that is far larger than the request, and rebuilds it for the append', async () => {
@@ -150,10 +152,36 @@ it("discards a result if the topic's configuration has changed", async () => {
   expect(await sent.result()).toMatchObject({ errorCode: ErrorCode.INVALID_RECORD });
 });
 
-it('lets few acks=0 requests wait, and appends them when the connection closes', async () => {
+it('lets few acks=0 requests wait, and appends one per turn when the connection closes', async () => {
   const { log, tasks, produce } = await start();
   const [first] = Array.from({ length: 10 }, () => produce(large(), { acks: 0 }));
   expect([log.logEndOffset, tasks.size]).toEqual([400, 8]);
   first?.closeConnection();
-  expect([log.logEndOffset, tasks.size]).toEqual([2000, 0]);
+  expect([log.logEndOffset, tasks.size]).toEqual([600, 7]);
+  await vi.waitUntil(() => tasks.size === 0, { interval: 1 });
+  expect(log.logEndOffset).toBe(2000);
+});
+
+const expanding = (compression: number) => buildBatch([{ value: Buffer.alloc(300_000) }], { compression });
+
+it.each(['gzip', 'lz4', 'zstd'] as const)('leaves a small %s batch with large records to a thread', async (codec) => {
+  const { pool, log, tasks, produce, finish } = await start();
+  pool.minTaskMs = 1;
+  const sent = [produce(large({ compression: CODEC[codec] })), produce(expanding(CODEC[codec]))];
+  expect([log.logEndOffset, tasks.size]).toEqual([200, 1]);
+  finish();
+  expect(await sent[1]?.result()).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 200 });
+});
+
+it('does not take such a batch back from its thread when many acks=0 requests wait', async () => {
+  const { log, tasks, produce } = await start();
+  for (let count = 0; count < 10; count++) produce(expanding(CODEC.zstd), { acks: 0 });
+  expect([log.logEndOffset, tasks.size]).toEqual([0, 10]);
+});
+
+it('looks up the partition of an uncompressed batch only for its append', async () => {
+  const { broker, produce } = await start();
+  const get = vi.spyOn(broker.services.replicas, 'get');
+  await produce(large({ compression: CODEC.none })).result();
+  expect(get).toHaveBeenCalledOnce();
 });
