@@ -65,6 +65,7 @@ export interface FileHandle {
   syncSync(): void;
   truncateSync(size: number): void;
   sizeSync(): number;
+  size(): Promise<number>;
   /** Closes the file once no thread pool operation is using it. */
   close(): void;
 }
@@ -273,7 +274,7 @@ export interface PoolOptions {
   readonly worker: string;
   /** If null, the limit follows from the number of cores. */
   readonly maxThreads: number | null;
-  /** Called when a thread fails. The pool continues with fewer threads, or with none. */
+  /** Called when a thread fails. The pool starts another one after a delay. */
   readonly onFailure: (error: unknown) => void;
 }
 

@@ -118,6 +118,10 @@ class MovableFile implements FileHandle {
     this.#current.truncateSync(size);
   }
 
+  size(): Promise<number> {
+    return this.#current.size();
+  }
+
   sizeSync(): number {
     return this.#current.sizeSync();
   }
@@ -135,7 +139,16 @@ function directoryHandle(path: string, syncSync: () => void): FileHandle {
     throw Object.assign(new Error(`EISDIR: '${path}' is a directory`), { code: 'EISDIR', path });
   };
   const io = { readSync: fail, writeSync: fail, writevSync: fail, read: fail, write: fail, truncateSync: fail };
-  return { ...io, startWrite: fail, path, sizeSync: () => 0, syncSync, sync: async () => syncSync(), close: () => {} };
+  return {
+    ...io,
+    startWrite: fail,
+    path,
+    sizeSync: () => 0,
+    size: async () => 0,
+    syncSync,
+    sync: async () => syncSync(),
+    close: () => {},
+  };
 }
 
 function retrying(sleep: (delayMs: number) => void, isLocked: (code: string | undefined) => boolean): Retry {

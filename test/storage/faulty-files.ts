@@ -255,6 +255,10 @@ class FaultyHandle implements FileHandle {
     this.#files.noteTruncated(this.path, size);
   }
 
+  size(): Promise<number> {
+    return this.#handle.size();
+  }
+
   sizeSync(): number {
     return this.#handle.sizeSync();
   }

@@ -3,7 +3,7 @@
  * local, latest tiered, earliest pending upload). Consumers see nothing above the high watermark. While a new leader's
  * high watermark is still in an earlier epoch, they get a retriable error instead of an offset that could go backwards.
  */
-import { mapInSteps, type Steps } from '../../base/steps.ts';
+import { awaitInSteps, mapInSteps, type Steps } from '../../base/steps.ts';
 import { type ApiRow, apiRow, type RequestContext, SlicedResponse } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -35,6 +35,9 @@ const CONSUMER = -1;
 const DEBUGGING_TOOL = -2;
 const READ_COMMITTED = 1;
 
+/** For requests without a timeout, which was added in version 10. Kafka uses the same default for remote lookups. */
+const DEFAULT_TIMEOUT_MS = 30_000;
+
 /** The first version that supports each special timestamp. */
 const KNOWN_SINCE: ReadonlyMap<number, number> = new Map([
   [MAX_TIMESTAMP, 7],
@@ -54,7 +57,9 @@ export function listOffsetsRow(services: BrokerServices): ApiRow {
 
 function* listOffsets(services: BrokerServices, request: ListOffsetsRequest, context: RequestContext): Steps<Response> {
   const { replicaId, isolationLevel } = request;
-  const requester = { version: context.apiVersion, replicaId, isolationLevel };
+  const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : DEFAULT_TIMEOUT_MS;
+  const deadlineMs = services.runtime.clock.monotonicMs() + timeoutMs;
+  const requester = { version: context.apiVersion, replicaId, isolationLevel, deadlineMs };
   const described = allowedTopics(services.authorization, context, 'DESCRIBE', request.topics);
   const topics: TopicResponse[] = [];
   for (const topic of request.topics) {
@@ -78,26 +83,47 @@ function* listTopicOffsets(
   const results = [...repeated].map((index) => rejection(index, ErrorCode.INVALID_REQUEST));
   for (const partition of partitions) {
     if (repeated.has(partition.partitionIndex)) continue;
-    yield prefetch(services, name, partition);
-    results.push(partitionResult(services, name, partition, requester));
+    const loading = prefetch(services, name, partition, requester.deadlineMs);
+    if (loading === null) yield;
+    if (loading === null || (yield* awaitInSteps(loading)))
+      results.push(partitionResult(services, name, partition, requester));
+    else results.push(rejection(partition.partitionIndex, ErrorCode.REQUEST_TIMED_OUT));
   }
   return { name, partitions: results };
 }
 
-/** If the lookup reads records from a disk that is slow or already busy with reads, loads them into the page cache. */
-function prefetch(services: BrokerServices, topic: string, request: PartitionRequest): Promise<void> | undefined {
+/**
+ * If the lookup reads records from a disk that is slow or already busy with reads, loads them into the page cache.
+ * Resolves to false if the deadline passes first. Returns null if there is nothing to load.
+ */
+function prefetch(
+  services: BrokerServices,
+  topic: string,
+  request: PartitionRequest,
+  deadlineMs: number,
+): Promise<boolean> | null {
   const timestamp = boundedTime(request.timestamp);
   const partition =
     timestamp >= 0 || timestamp === MAX_TIMESTAMP ? services.replicas.get(topic, request.partitionIndex) : null;
-  if (!partition) return undefined;
+  if (!partition) return null;
   const { log } = partition;
   const { coldReads, disk } = services.logs.directories.find(({ path }) => path === log.directory)?.context ?? {};
-  if (coldReads === undefined || !(coldReads.areLikely || disk?.isSlow)) return undefined;
-  return coldReads.prefetchTimestamp({
+  if (coldReads === undefined || !(coldReads.areLikely || disk?.isSlow)) return null;
+  const { clock, timers } = services.runtime;
+  const remainingMs = () => deadlineMs - clock.monotonicMs();
+  if (remainingMs() <= 0) return Promise.resolve(false);
+  const loaded = coldReads.prefetchTimestamp({
     segments: [...log.segments],
     timestamp: timestamp === MAX_TIMESTAMP ? null : timestamp,
     logStartOffset: log.logStartOffset,
-    isOpen: () => !partition.isClosed && partition.log === log && log.health.failure === null,
+    isOpen: () => remainingMs() > 0 && !partition.isClosed && partition.log === log && log.health.failure === null,
+  });
+  return new Promise((resolve) => {
+    const timer = timers.after(remainingMs(), () => resolve(false), { unref: true });
+    void loaded.then(() => {
+      timer.cancel();
+      resolve(remainingMs() > 0);
+    });
   });
 }
 
@@ -109,6 +135,8 @@ interface Requester {
   readonly version: number;
   readonly replicaId: number;
   readonly isolationLevel: number;
+  /** The monotonic time until which the request waits for the disk. */
+  readonly deadlineMs: number;
 }
 
 function partitionResult(

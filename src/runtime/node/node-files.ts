@@ -117,6 +117,10 @@ class NodeFileHandle implements FileHandle {
     return fs.fstatSync(this.#fd).size;
   }
 
+  async size(): Promise<number> {
+    return (await this.#pooled<fs.Stats>((end) => fs.fstat(this.#fd, end))).size;
+  }
+
   close(): void {
     if (this.#closing) return;
     this.#closing = true;

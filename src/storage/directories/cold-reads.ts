@@ -1,7 +1,8 @@
 /**
  * Keeps reads that miss the page cache off the event loop. Responses are always read synchronously. While the reads of
  * a log directory are going to its disk, a fetch first waits for the thread pool to read the same range and discard it,
- * which loads it into the page cache. A prefetch that is wrong or fails therefore costs only time.
+ * which loads it into the page cache. A prefetch that is wrong or fails therefore costs only time. A prefetch may never
+ * end, so callers wait for it with a timeout.
  */
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import type { PooledFile } from '../file-pool.ts';
@@ -17,6 +18,8 @@ const COLD_PERIOD_MS = 5000;
 const CACHED_MS = 10_000;
 /** Leaves half of Node's thread pool for fsync if the disk hangs. */
 const MAX_CONCURRENT_READS = 2;
+/** Limits the prefetches that accumulate while the disk hangs. */
+export const MAX_WAITING_PREFETCHES = 4096;
 const CHUNK_BYTES = 1024 * 1024;
 /** The index points to an earlier batch than the wanted one, so a prefetch reads at least this much more. */
 const MIN_SLACK_BYTES = 128 * 1024;
@@ -113,14 +116,21 @@ export class ColdReads {
       // A reader that has continued from its previous prefetch will probably continue from this one too.
       await this.#load(prefetch, this.#continues(prefetch) ? aheadOf(prefetch.maxBytes) / 2 : 0);
     };
-    const loaded = loading.get(offset) ?? this.#inTurn(load).finally(() => loading.delete(offset));
+    const known = loading.get(offset);
+    if (known !== undefined) return known;
+    if (this.#isFull) return neverLoaded();
+    const loaded = this.#inTurn(load).finally(() => loading.delete(offset));
     this.#loading.set(segment, loading.set(offset, loaded));
     return loaded;
   }
 
   /** Loads the indexes and records that a lookup by timestamp will need. Never rejects. */
   prefetchTimestamp(prefetch: TimestampPrefetch): Promise<void> {
-    return this.#inTurn(() => this.#loadTimestamp(prefetch));
+    return this.#isFull ? neverLoaded() : this.#inTurn(() => this.#loadTimestamp(prefetch));
+  }
+
+  get #isFull(): boolean {
+    return this.#waiting.length >= MAX_WAITING_PREFETCHES;
   }
 
   async #loadTimestamp({ segments, timestamp, logStartOffset, isOpen }: TimestampPrefetch): Promise<void> {
@@ -128,7 +138,7 @@ export class ColdReads {
     const readTimeIndex = async (segment: LogSegment, lastBytes: number): Promise<boolean> => {
       if (!isUsable(segment)) return false;
       const { file } = segment.timeIndex;
-      const to = file.get().sizeSync();
+      const to = await file.get().size();
       await this.#read(file, { from: Math.max(0, to - lastBytes), to }, () => isUsable(segment));
       return isUsable(segment);
     };
@@ -156,8 +166,8 @@ export class ColdReads {
     const isUsable = () => isOpen() && !segment.isDiscarded;
     if (!isUsable()) return;
     if (this.#cachedRanges(segment).length === 0) {
-      const { file, entries, unwritten, entrySize } = segment.offsetIndex;
-      await this.#read(file, { from: 0, to: (entries - unwritten) * entrySize }, isUsable);
+      const { file } = segment.offsetIndex;
+      await this.#read(file, { from: 0, to: await file.get().size() }, isUsable);
       if (!isUsable()) return;
     }
     const from = segment.offsetIndex.positionBefore(offset);
@@ -200,6 +210,11 @@ export class ColdReads {
     if (count > this.#diskReadCount || nowMs - startMs >= COLD_READ_MS) this.#coldUntilMs = nowMs + COLD_PERIOD_MS;
     this.#diskReadCount = count;
   }
+}
+
+/** The caller times out, as it would have in the queue. Resolving would make it read the disk on the event loop. */
+function neverLoaded(): Promise<void> {
+  return new Promise(() => {});
 }
 
 /** Returns -1 if the index cannot be read. The read that follows then repairs it or reports the error. */

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { FileHandle } from '../../../src/runtime/runtime.ts';
-import { BrokerHarness, configRecord, partitionChange, records, topicId } from '../harness.ts';
+import { BrokerHarness, configRecord, partitionChange, records, topicId, turn } from '../harness.ts';
 
 const LIST_OFFSETS = 2;
 const DELETE_RECORDS = 21;
@@ -294,4 +294,27 @@ it.each([
   const [read, readSync] = [vi.spyOn(file, 'read'), vi.spyOn(file, 'readSync')];
   expect(await list(time)).toMatchObject({ offset });
   expect(read).toHaveBeenCalledBefore(readSync);
+});
+
+it.each([
+  [11, 5000],
+  [9, 30_000],
+])('a lookup by timestamp in version %i times out after %i ms if the disk hangs', async (version, timeoutMs) => {
+  fill();
+  broker.logs.directories[0]?.context?.coldReads?.timed(() => broker.time.sleep(60));
+  const file = broker.partition('t').log.segments[0]?.timeIndex.file.get() as FileHandle;
+  vi.spyOn(file, 'size').mockReturnValue(new Promise(() => {}));
+  const topics = [
+    { name: 't', partitions: [{ partitionIndex: 0, timestamp: BigInt(T0) }] },
+    { name: 'empty', partitions: [{ partitionIndex: 0, timestamp: BigInt(LATEST) }] },
+  ];
+  const asked = broker.ask(LIST_OFFSETS, version, { replicaId: -1, topics, ...(version >= 10 && { timeoutMs }) });
+  await turn();
+  broker.time.advance(timeoutMs);
+  await turn();
+  broker.time.advance(0);
+  expect((await asked.answer).topics).toMatchObject([
+    { partitions: [{ errorCode: ErrorCode.REQUEST_TIMED_OUT }] },
+    { partitions: [{ errorCode: ErrorCode.NONE, offset: 0 }] },
+  ]);
 });

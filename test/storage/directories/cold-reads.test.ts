@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ColdReads } from '../../../src/storage/directories/cold-reads.ts';
+import { ColdReads, MAX_WAITING_PREFETCHES } from '../../../src/storage/directories/cold-reads.ts';
 import type { LogSegment } from '../../../src/storage/segment/log-segment.ts';
 import { batch, FakeClock, openLog, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
@@ -78,4 +78,17 @@ it('keeps the ranges of two consumers of one segment, even if loading them took 
   const consumers = [0, 30].map((offset) => ({ segment, offset, maxBytes: 40_000, isOpen: () => true }));
   for (const wanted of consumers) await reads.prefetch(wanted);
   expect(consumers.map((wanted) => reads.isLoaded(wanted))).toEqual([true, true]);
+});
+
+it('drops the prefetches beyond its limit without reporting them as loaded', async () => {
+  const reads = new ColdReads(new FakeClock(), {});
+  const lookup = { segments: [], timestamp: 0, logStartOffset: 0, isOpen: () => true };
+  const running = 2;
+  const accepted = Array.from({ length: running + MAX_WAITING_PREFETCHES }, () => reads.prefetchTimestamp(lookup));
+  const loaded = vi.fn();
+  void reads.prefetchTimestamp(lookup).then(loaded);
+  void reads.prefetch({ segment: {} as LogSegment, offset: 0, maxBytes: 1, isOpen: () => false }).then(loaded);
+  await Promise.all(accepted);
+  await reads.prefetchTimestamp(lookup);
+  expect(loaded).not.toHaveBeenCalled();
 });

@@ -436,6 +436,10 @@ class SimFileHandle implements FileHandle {
     this.#files.note('truncate', this.path, size);
   }
 
+  async size(): Promise<number> {
+    return this.sizeSync();
+  }
+
   sizeSync(): number {
     this.#enter('read');
     return this.#file.size;
@@ -504,6 +508,10 @@ class SimDirectoryHandle implements FileHandle {
 
   truncateSync(): void {
     throw fileError('EISDIR', 'ftruncate', this.path);
+  }
+
+  async size(): Promise<number> {
+    return this.sizeSync();
   }
 
   sizeSync(): number {
