@@ -12,6 +12,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer
 import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
 import { DelayedFetch, MIN_PREFETCH_WAIT_MS, type Wakeable } from '../fetch/delayed-fetch.ts';
 import { maxBytesWithinQuota, maxResponseBytes, throttledResponse, throttleTimeOf } from '../fetch/fetch-limits.ts';
+import { FetchPacing } from '../fetch/fetch-pacing.ts';
 import type {
   CachedPartition,
   FetchPartitionRequest,
@@ -37,26 +38,17 @@ import type { BrokerServices } from '../services.ts';
 type Response = Encodable<typeof fetchResponse>;
 type PartitionResponse = Response['responses'][number]['partitions'][number];
 
-/**
- * librdkafka stops fetching when its queue is full and then sleeps for up to a second. A broker that responds as fast
- * as it can triggers that sleep repeatedly (measured: 4.8 times slower), so large responses to librdkafka are delayed
- * slightly. One millisecond removes the stalls; two already cost a quarter of the throughput with a large queue
- * (measured).
- */
-const PACED_CLIENT = 'librdkafka';
-const PACED_BYTES = 256 * 1024;
-const PACE_MS = 1;
-
 /** The first version whose responses include the new leader and its address (KIP-951). */
 const LEADERS_SINCE = 16;
 
 const READ_COMMITTED = 1;
 
 export function fetchRow(services: BrokerServices): ApiRow {
+  const pacing = new FetchPacing(services.runtime.clock);
   return apiRow({
     request: fetchRequest,
     response: fetchResponse,
-    handle: (request, context) => handleFetch(services, request, context),
+    handle: (request, context) => handleFetch(services, pacing, request, context),
     measuredAs: (request) => (isFollower(request) ? 'FetchFollower' : 'FetchConsumer'),
     errorResponse: (_request, code) => ({ throttleTimeMs: 0, errorCode: code, responses: [] }),
   });
@@ -74,10 +66,13 @@ interface FetchOperation {
   readonly sessionContext: SessionContext;
   readonly access: PartitionAccess;
   readonly maxBytes: number;
+  readonly pacing: FetchPacing;
+  readonly arrivedMs: number;
 }
 
 function handleFetch(
   services: BrokerServices,
+  pacing: FetchPacing,
   request: FetchRequest,
   context: RequestContext,
 ): HandlerResult<Response> | Promise<HandlerResult<Response>> {
@@ -106,19 +101,27 @@ function handleFetch(
     requester.replicaId >= 0
       ? request.maxBytes
       : Math.min(request.maxBytes, services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
-  const operation: FetchOperation = { services, request, context, sessionContext, access, maxBytes };
+  const operation: FetchOperation = {
+    services,
+    request,
+    context,
+    sessionContext,
+    access,
+    maxBytes,
+    pacing,
+    arrivedMs: nowMs,
+  };
   const result = planNow(operation, nowMs);
   if (result.prefetches.length === 0) return replyOrWait(operation, result);
-  return replyOncePrefetched(operation, result.prefetches, nowMs);
+  return replyOncePrefetched(operation, result.prefetches);
 }
 
 /** If the disk takes longer than the fetch may wait, the response omits the records that have not been loaded. */
 async function replyOncePrefetched(
   operation: FetchOperation,
   prefetches: FetchResult['prefetches'],
-  arrivedMs: number,
 ): Promise<Response> {
-  const { services, request } = operation;
+  const { services, request, arrivedMs } = operation;
   const { clock, timers } = services.runtime;
   const loaded = new Set<CachedPartition>();
   const { promise, resolve } = Promise.withResolvers<unknown>();
@@ -225,8 +228,9 @@ function reply(operation: FetchOperation, result: FetchResult): Response | Promi
 }
 
 function paced(operation: FetchOperation, response: Response, bytes: number): Response | Promise<Response> {
-  if (bytes <= PACED_BYTES || !operation.context.clientSoftwareName.startsWith(PACED_CLIENT)) return response;
-  return new Promise((resolve) => operation.services.runtime.timers.after(PACE_MS, () => resolve(response)));
+  const delayMs = operation.pacing.delayMs(operation.context, bytes, operation.arrivedMs);
+  if (delayMs === 0) return response;
+  return new Promise((resolve) => operation.services.runtime.timers.after(delayMs, () => resolve(response)));
 }
 
 function partitionRequests(request: FetchRequest): FetchPartitionRequest[] {
