@@ -38,6 +38,21 @@ export interface WriteRequest {
   readonly done: (error: Error | null, tookMs: number) => void;
 }
 
+/**
+ * `create`, `write` and `empty` create a missing file, and `rename` and `remove` ignore one. `empty` discards the
+ * content. `prefetch` loads both ends of the file into the page cache.
+ */
+export type FileChange =
+  | { readonly kind: 'create' | 'empty' | 'prefetch' | 'sync' | 'remove'; readonly path: string }
+  | { readonly kind: 'write'; readonly path: string; readonly bytes: Uint8Array; readonly position: number }
+  | { readonly kind: 'rename'; readonly path: string; readonly to: string };
+
+export interface ChangesRequest extends Pick<WriteRequest, 'disk'> {
+  readonly changes: readonly FileChange[];
+  /** Called once, and never before `startChanges` has returned. `completed` counts the changes that succeeded. */
+  readonly done: (error: Error | null, completed: number) => void;
+}
+
 export interface ThreadedWrite {
   /** Blocks the event loop until the write has ended and `done` has been called. */
   wait(): void;
@@ -109,6 +124,8 @@ export interface Files {
   /** Like replaceFileSync, but in the thread pool. */
   replaceFile(path: string, content: Uint8Array | string): Promise<void>;
   renameSync(from: string, to: string): void;
+  /** Applies the changes in order, in one of the threads of `FileHandle.startWrite`, and stops at the first error. */
+  startChanges(request: ChangesRequest): ThreadedWrite;
   /** Sets the time that `statSync` returns as `modifiedMs`. */
   setModifiedSync(path: string, modifiedMs: number): void;
   /** Removes a file. A missing file is not an error. */

@@ -9,6 +9,7 @@
  *   changes durable.
  */
 import { dirname, join, resolve, sep } from 'node:path';
+import { changeOnEventLoop } from './file-changes.ts';
 import type { FileHandle, FileLock, Files, OpenMode, ThreadedWrite, WriteRequest } from './runtime.ts';
 
 /** The pauses between attempts on a locked file, which add up to about two seconds. */
@@ -217,6 +218,7 @@ export function windowsFiles(files: Files, sleep: (delayMs: number) => void): Fi
       for (const holder of replaced) holder.moved(null);
       for (const holder of moved) holder.moved(resolve(to) + holder.location.slice(resolve(from).length));
     },
+    startChanges: (request) => changeOnEventLoop(own, request),
     removeSync: (path) => remove(path, () => files.removeSync(path)),
     removeTreeSync: (path) => remove(path, () => files.removeTreeSync(path)),
     async removeTree(path) {

@@ -58,7 +58,7 @@ export class PooledFile {
     this.#path = path;
   }
 
-  /** Updates the path after the file's directory was renamed. */
+  /** Updates the path after the file or its directory was renamed. */
   moved(path: string): void {
     this.close();
     this.#path = path;
@@ -74,6 +74,8 @@ export class FilePool {
   readonly files: Files;
   #limit: number | undefined;
   readonly #open: PooledFile[] = [];
+  /** The new paths of the files that a thread is renaming. Such a file may be found under either name. */
+  readonly renaming = new Map<PooledFile, string>();
   #hand = 0;
   #runningFlushes = 0;
   readonly #queuedFlushes: (() => void)[] = [];
@@ -96,11 +98,11 @@ export class FilePool {
     while (this.#open.length >= (this.#limit ?? MIN_POOL_SIZE) && this.#open.length >= this.#size()) this.#evictOne();
     let handle: FileHandle;
     try {
-      handle = this.files.openSync(file.path, file.mode);
+      handle = this.#openFile(file);
     } catch (error) {
       if (!isTooManyFiles(error) || this.#open.length === 0) throw error;
       for (let left = Math.ceil(this.#open.length / 2); left > 0; left--) this.#evictOne();
-      handle = this.files.openSync(file.path, file.mode);
+      handle = this.#openFile(file);
     }
     // A file is created only once. If it vanishes later, opening it must fail.
     if (file.mode === 'create' || file.mode === 'new') file.mode = 'rw';
@@ -109,6 +111,16 @@ export class FilePool {
     file.slot = this.#open.length;
     this.#open.push(file);
     return handle;
+  }
+
+  #openFile(file: PooledFile): FileHandle {
+    try {
+      return this.files.openSync(file.path, file.mode);
+    } catch (error) {
+      const renamed = this.renaming.get(file);
+      if (renamed === undefined || (error as { code?: string }).code !== 'ENOENT') throw error;
+      return this.files.openSync(renamed, file.mode);
+    }
   }
 
   release(file: PooledFile): void {

@@ -4,8 +4,10 @@
  * without a sync are emptied.
  */
 import fs from 'node:fs';
+import { applyChanges } from '../../src/runtime/file-changes.ts';
 import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import type {
+  ChangesRequest,
   FileHandle,
   FileLock,
   FileStat,
@@ -145,6 +147,19 @@ export class FaultyFiles implements Files {
     this.#synced.delete(from);
   }
 
+  startChanges({ changes, done }: ChangesRequest): ThreadedWrite {
+    const write: ThreadedWrite = {
+      cancel: () => this.threadedWrites.delete(write),
+      wait: () => {
+        if (!this.threadedWrites.delete(write)) return;
+        const { error, completed } = applyChanges(this, changes);
+        done(error, completed);
+      },
+    };
+    this.threadedWrites.add(write);
+    return write;
+  }
+
   setModifiedSync(path: string, modifiedMs: number): void {
     nodeFiles.setModifiedSync(path, modifiedMs);
   }
@@ -185,6 +200,9 @@ class FaultyHandle implements FileHandle {
   readonly path: string;
   readonly #files: FaultyFiles;
   readonly #handle: FileHandle;
+  /** Like a real handle, this one stays open until its threaded writes have ended. */
+  #writes = 0;
+  #isClosed = false;
 
   constructor(files: FaultyFiles, handle: FileHandle) {
     this.path = handle.path;
@@ -222,8 +240,17 @@ class FaultyHandle implements FileHandle {
 
   startWrite({ parts, position, done }: WriteRequest): ThreadedWrite {
     const { threadedWrites } = this.#files;
+    this.#writes++;
+    const release = () => {
+      this.#writes--;
+      if (this.#isClosed) this.close();
+    };
     const write: ThreadedWrite = {
-      cancel: () => threadedWrites.delete(write),
+      cancel: () => {
+        const wasQueued = threadedWrites.delete(write);
+        if (wasQueued) release();
+        return wasQueued;
+      },
       wait: () => {
         if (!threadedWrites.delete(write)) return;
         const bytes = Buffer.concat(parts);
@@ -233,6 +260,7 @@ class FaultyHandle implements FileHandle {
         } catch (cause) {
           error = cause as Error;
         }
+        release();
         done(error, 300);
       },
     };
@@ -264,7 +292,8 @@ class FaultyHandle implements FileHandle {
   }
 
   close(): void {
-    this.#handle.close();
+    this.#isClosed = true;
+    if (this.#writes === 0) this.#handle.close();
   }
 }
 

@@ -70,15 +70,17 @@ export function followOffsets(partition: Partition, leader: { highWatermark: num
 export function truncateToDivergence(
   log: UnifiedLog,
   leader: { readonly epoch: number; readonly endOffset: number },
-  { logger, isInSync = false }: TruncationOptions,
+  options: TruncationOptions,
 ): void {
-  truncateFollower(log, commonOffset(log, leader), { logger, isInSync });
+  truncateFollower(log, commonOffset(log, leader), options);
 }
 
 export interface TruncationOptions {
   readonly logger: Logger;
   /** The replica is in the ISR and may be elected leader at any time. */
   readonly isInSync?: boolean;
+  /** On a slow disk a thread may sync the truncation, in which case the caller waits for `log.pending.written`. */
+  readonly mayUseThread?: boolean;
 }
 
 /**
@@ -90,13 +92,13 @@ export interface TruncationOptions {
 export function truncateFollower(
   log: UnifiedLog,
   offset: number,
-  { logger, isInSync = false }: TruncationOptions,
+  { logger, isInSync = false, mayUseThread = false }: TruncationOptions,
 ): void {
   if (offset < log.highWatermark) {
     logger.warn(`Truncating ${log.name} to offset ${offset} below high watermark ${log.highWatermark}`);
   }
   try {
-    log.truncateTo(offset);
+    log.truncateTo(offset, mayUseThread);
   } catch (error) {
     if (isInSync || !(error instanceof KafkaError) || error.code !== ErrorCode.CORRUPT_MESSAGE) throw error;
     const start = log.segments.findLast(({ baseOffset }) => baseOffset < offset)?.baseOffset ?? offset;

@@ -284,6 +284,9 @@ export class ReplicaFetcher {
     } else if (data.errorCode !== ErrorCode.NONE) {
       this.#logProblem(followed, `the leader returned ${errorName(data.errorCode)}`, isExpected(data.errorCode));
       after.rejected.push(followed);
+    } else if (followed.log.pending.written !== null) {
+      // Retention is rolling the log on a slow disk. An append would block, so the records are fetched again later.
+      this.#admit(followed);
     } else {
       this.#takeData(followed, data, after);
     }
@@ -312,7 +315,7 @@ export class ReplicaFetcher {
   }
 
   #truncationOptions({ partition }: FollowedPartition): TruncationOptions {
-    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId) };
+    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayUseThread: true };
   }
 
   #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {
@@ -328,7 +331,8 @@ export class ReplicaFetcher {
     const { log } = followed;
     const { logEndOffset, latestEpoch } = log;
     truncateToDivergence(log, data.divergingEpoch, this.#truncationOptions(followed));
-    this.#session.put(followed);
+    if (log.pending.written === null) this.#session.put(followed);
+    else this.#admit(followed);
     if (log.logEndOffset < logEndOffset || log.latestEpoch < latestEpoch) return;
     const { epoch, endOffset } = data.divergingEpoch;
     throw new KafkaError(

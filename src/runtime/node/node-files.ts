@@ -4,8 +4,18 @@
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { applyChanges } from '../file-changes.ts';
 import { makeDirectories } from '../make-directories.ts';
-import type { FileHandle, FileLock, FileStat, Files, OpenMode, ThreadedWrite, WriteRequest } from '../runtime.ts';
+import type {
+  ChangesRequest,
+  FileHandle,
+  FileLock,
+  FileStat,
+  Files,
+  OpenMode,
+  ThreadedWrite,
+  WriteRequest,
+} from '../runtime.ts';
 import { openSqlite, type Sqlite } from '../sqlite.ts';
 import { windowsFiles } from '../windows-files.ts';
 import { fileSystemOf } from './file-system-sync.ts';
@@ -20,6 +30,12 @@ const FLAGS: Record<OpenMode, number> = {
 };
 
 const threadsByDisk = new WeakMap<object, WriteThreads>();
+
+function threadsOf(disk: object): WriteThreads {
+  const threads = threadsByDisk.get(disk) ?? new WriteThreads();
+  threadsByDisk.set(disk, threads);
+  return threads;
+}
 
 class NodeFileHandle implements FileHandle {
   readonly path: string;
@@ -89,15 +105,20 @@ class NodeFileHandle implements FileHandle {
     }
   }
 
-  startWrite(request: WriteRequest): ThreadedWrite {
-    const threads = threadsByDisk.get(request.disk) ?? new WriteThreads();
-    threadsByDisk.set(request.disk, threads);
+  startWrite({ parts, position, disk, done }: WriteRequest): ThreadedWrite {
     this.#pending++;
-    return threads.start({
-      ...request,
-      fd: this.#fd,
-      writeSync: () => this.writevSync(request.parts, request.position),
+    return threadsOf(disk).start({
+      work: { fd: this.#fd, parts, position },
+      runSync: () => {
+        try {
+          this.writevSync(parts, position);
+          return { error: null, completed: 1 };
+        } catch (error) {
+          return { error: error as Error, completed: 0 };
+        }
+      },
       release: () => this.#release(),
+      done: ({ error }, tookMs) => done(error, tookMs),
     });
   }
 
@@ -297,6 +318,14 @@ class NodeFiles implements Files {
 
   renameSync(from: string, to: string): void {
     fs.renameSync(from, to);
+  }
+
+  startChanges({ changes, disk, done }: ChangesRequest): ThreadedWrite {
+    return threadsOf(disk).start({
+      work: { changes },
+      runSync: () => applyChanges(this, changes),
+      done: ({ error, completed }) => done(error, completed),
+    });
   }
 
   setModifiedSync(path: string, modifiedMs: number): void {

@@ -4,7 +4,8 @@
  * do before it truncates or closes the file. Threads start together on demand, and exit when they have been idle for a while.
  */
 import type { Worker } from 'node:worker_threads';
-import type { ThreadedWrite, TimerHandle, WriteRequest } from '../runtime.ts';
+import type { ChangesOutcome } from '../file-changes.ts';
+import type { FileChange, ThreadedWrite, TimerHandle } from '../runtime.ts';
 import { startThread, systemError } from '../thread.ts';
 import { nodeClock } from './node-time.ts';
 import { nodeTimers } from './node-timers.ts';
@@ -13,20 +14,33 @@ const MAX_WRITE_THREADS = 4;
 const IDLE_EXIT_MS = 30_000;
 const MIN_BUFFER_BYTES = 1024 * 1024;
 
-/** The message that starts a write. All of its arrays are in shared memory. */
-export interface WriteJob {
-  readonly fd: number;
-  readonly position: number;
-  readonly bytes: Uint8Array;
-  readonly result: { readonly isDone: Int32Array; readonly errno: Int32Array; readonly tookMs: Float64Array };
+interface Changes {
+  readonly changes: readonly FileChange[];
 }
 
-interface QueuedWrite extends WriteRequest {
+interface Target {
   readonly fd: number;
-  /** Performs the write on the calling thread. */
-  readonly writeSync: () => void;
+  readonly position: number;
+}
+
+/** The message that starts a write. `bytes` and the arrays of `result` are in shared memory. */
+export interface WriteJob {
+  readonly work: Changes | (Target & { readonly bytes: Uint8Array });
+  readonly result: {
+    readonly isDone: Int32Array;
+    readonly errno: Int32Array;
+    readonly completed: Int32Array;
+    readonly tookMs: Float64Array;
+  };
+}
+
+interface QueuedWrite {
+  readonly work: Changes | (Target & { readonly parts: readonly Uint8Array[] });
+  /** Performs the work on the calling thread. */
+  readonly runSync: () => ChangesOutcome;
   /** Called once the descriptor is no longer needed. */
-  readonly release: () => void;
+  readonly release?: () => void;
+  readonly done: (outcome: ChangesOutcome, tookMs: number) => void;
 }
 
 class WriteThread {
@@ -34,6 +48,7 @@ class WriteThread {
   readonly result: WriteJob['result'] = {
     isDone: new Int32Array(new SharedArrayBuffer(4)),
     errno: new Int32Array(new SharedArrayBuffer(4)),
+    completed: new Int32Array(new SharedArrayBuffer(4)),
     tookMs: new Float64Array(new SharedArrayBuffer(8)),
   };
   /** A thread gets no write before it is ready, so waiting for a write never depends on a thread that fails to start. */
@@ -43,7 +58,15 @@ class WriteThread {
   #buffer = new SharedArrayBuffer(MIN_BUFFER_BYTES);
 
   start(write: QueuedWrite): void {
-    const { fd, position, parts } = write;
+    const { work } = write;
+    const shared = 'changes' in work ? work : { fd: work.fd, position: work.position, bytes: this.#share(work.parts) };
+    this.write = write;
+    Atomics.store(this.result.isDone, 0, 0);
+    this.worker.ref();
+    this.worker.postMessage({ work: shared, result: this.result } satisfies WriteJob);
+  }
+
+  #share(parts: readonly Uint8Array[]): Uint8Array {
     const size = parts.reduce((sum, part) => sum + part.length, 0);
     if (size > this.#buffer.byteLength) this.#buffer = new SharedArrayBuffer(2 * size);
     const bytes = new Uint8Array(this.#buffer, 0, size);
@@ -52,10 +75,7 @@ class WriteThread {
       bytes.set(part, at);
       at += part.length;
     }
-    this.write = write;
-    Atomics.store(this.result.isDone, 0, 0);
-    this.worker.ref();
-    this.worker.postMessage({ fd, position, bytes, result: this.result } satisfies WriteJob);
+    return bytes;
   }
 }
 
@@ -76,7 +96,7 @@ export class WriteThreads {
       wait: () => this.#wait(write),
       cancel: () => {
         const wasQueued = this.#queue.delete(write);
-        if (wasQueued) write.release();
+        if (wasQueued) write.release?.();
         return wasQueued;
       },
     };
@@ -117,7 +137,7 @@ export class WriteThreads {
       const { write } = thread;
       thread.write = null;
       this.#dispatch();
-      // The disk has not failed, and a write at a fixed position can be repeated.
+      // The disk has not failed, and both a write at a fixed position and file changes can be repeated.
       if (write !== null) writeOnEventLoop(write);
     });
     this.#exitWhenIdle();
@@ -127,12 +147,15 @@ export class WriteThreads {
   #collect(thread: WriteThread): void {
     const { write, result } = thread;
     if (write !== null && Atomics.load(result.isDone, 0) === 0) return;
-    const [errno = 0, tookMs = 0] = [result.errno[0], result.tookMs[0]];
+    const [errno = 0, completed = 0, tookMs = 0] = [result.errno[0], result.completed[0], result.tookMs[0]];
     thread.write = null;
     thread.worker.unref();
     this.#dispatch();
-    write?.release();
-    write?.done(errno === 0 ? null : systemError(errno, 'write'), tookMs);
+    if (write === null) return;
+    const change = 'changes' in write.work ? write.work.changes[completed] : undefined;
+    const call = change === undefined ? 'write' : `${change.kind} '${change.path}'`;
+    write.release?.();
+    write.done({ error: errno === 0 ? null : systemError(errno, call), completed }, tookMs);
   }
 
   #wait(write: QueuedWrite): void {
@@ -161,12 +184,7 @@ export class WriteThreads {
 
 function writeOnEventLoop(write: QueuedWrite): void {
   const startMs = nodeClock.monotonicMs();
-  let error: Error | null = null;
-  try {
-    write.writeSync();
-  } catch (cause) {
-    error = cause as Error;
-  }
-  write.release();
-  write.done(error, nodeClock.monotonicMs() - startMs);
+  const outcome = write.runSync();
+  write.release?.();
+  write.done(outcome, nodeClock.monotonicMs() - startMs);
 }

@@ -1,10 +1,16 @@
-/** A thread that writes to the main thread's file descriptors, one write at a time. See write-threads.ts. */
+/** A thread that writes to the main thread's file descriptors or changes files by path, one job at a time. See write-threads.ts. */
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import { parentPort } from 'node:worker_threads';
+import { applyChanges } from '../file-changes.ts';
+import { nodeFiles } from './node-files.ts';
 import type { WriteJob } from './write-threads.ts';
 
-function write({ fd, bytes, position }: WriteJob): number {
+function errnoOf(error: unknown): number {
+  return (error as NodeJS.ErrnoException).errno ?? -constants.errno.EIO;
+}
+
+function write(fd: number, bytes: Uint8Array, position: number): number {
   try {
     for (let done = 0; done < bytes.length; ) {
       const wrote = fs.writeSync(fd, bytes, done, bytes.length - done, position + done);
@@ -13,14 +19,18 @@ function write({ fd, bytes, position }: WriteJob): number {
     }
     return 0;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).errno ?? -constants.errno.EIO;
+    return errnoOf(error);
   }
 }
 
-parentPort?.on('message', (job: WriteJob) => {
+parentPort?.on('message', ({ work, result }: WriteJob) => {
   const startMs = performance.now();
-  const { isDone, errno, tookMs } = job.result;
-  errno[0] = write(job);
+  const { isDone, errno, completed, tookMs } = result;
+  if ('changes' in work) {
+    const outcome = applyChanges(nodeFiles, work.changes);
+    errno[0] = outcome.error === null ? 0 : errnoOf(outcome.error);
+    completed[0] = outcome.completed;
+  } else errno[0] = write(work.fd, work.bytes, work.position);
   tookMs[0] = performance.now() - startMs;
   Atomics.store(isDone, 0, 1);
   Atomics.notify(isDone, 0);

@@ -4,11 +4,12 @@
  *
  * Invariants: segments are in offset order and only the last one is appended to; the log end offset advances only after
  * a complete batch is in the file; the recovery point advances only to an end offset captured before a successful fsync
- * of all segments up to it, and never across a truncation. All methods except the sync methods are synchronous.
+ * of all segments up to it, and never across a truncation. While a thread changes files by path, the log must
+ * not be truncated, renamed or closed, and no segment may be replaced.
  */
 import { dirname, join } from 'node:path';
 import { baseOffsetAt } from '../../protocol/batch/batch.ts';
-import type { ThreadedWrite } from '../../runtime/runtime.ts';
+import type { ChangesRequest, FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import type { LogCleaning } from '../cleaner/log-cleaning.ts';
 import type { ColdReads } from '../directories/cold-reads.ts';
@@ -25,7 +26,7 @@ import {
 import { createSegment, type LoadedLog, newSegment, type SegmentScope } from '../recovery/log-loader.ts';
 import type { LogSegment, RollLimits } from '../segment/log-segment.ts';
 import { floorSegment, type ReadOptions, sliceSegments } from '../segment/segment-read.ts';
-import { discardSegmentLater, discardTail, REPLACED_SUFFIXES } from '../segment/segment-removal.ts';
+import { discardSegmentLater, discardTail, planDiscard, REPLACED_SUFFIXES } from '../segment/segment-removal.ts';
 import { syncDirectory, syncFile } from '../sync-directory.ts';
 import { FetchSlice } from './fetch-slice.ts';
 import type { LogConfig } from './log-config.ts';
@@ -72,6 +73,9 @@ export class LocalLog {
    */
   #hasChanged: boolean;
   #truncations = 0;
+  /** Created on first use. */
+  #changing: Set<ThreadedWrite> | null = null;
+  #isDeleting = false;
   readonly #recent = new RecentAppends();
 
   constructor(context: LogContext, loaded: LoadedLog, options: LocalLogOptions) {
@@ -118,6 +122,32 @@ export class LocalLog {
   /** Whether a clean close must complete and sync the active segment's indexes. */
   get hasChanged(): boolean {
     return this.#hasChanged;
+  }
+
+  /** The calls of `startChanges` that have not ended. */
+  get changing(): ThreadedWrite[] {
+    return [...(this.#changing ?? [])];
+  }
+
+  /** Whether a thread is still renaming the segments of the last `deleteOldest`, which must not be called meanwhile. */
+  get isDeleting(): boolean {
+    return this.#isDeleting;
+  }
+
+  /** Changes files of the log in a thread. Only for a log whose directory has a monitor. */
+  startChanges(changes: readonly FileChange[], done: ChangesRequest['done']): ThreadedWrite {
+    this.#changing ??= new Set();
+    const changing = this.#changing;
+    const write = this.#context.files.startChanges({
+      changes,
+      disk: this.#context.disk as DiskMonitor,
+      done: (error, completed) => {
+        changing.delete(write);
+        done(error, completed);
+      },
+    });
+    changing.add(write);
+    return { wait: () => write.wait(), cancel: () => write.cancel() && changing.delete(write) };
   }
 
   /** Appends complete batches whose offsets are already assigned. */
@@ -196,11 +226,11 @@ export class LocalLog {
     return this.#active.shouldRoll(limits, incoming, this.#context.clock.nowMs());
   }
 
-  /** Starts a new active segment. The previous one must have been sealed. */
-  startSegment(baseOffset: number): void {
+  /** Starts a new active segment. The previous one must have been sealed. With `hasFiles`, its empty files exist. */
+  startSegment(baseOffset: number, hasFiles = false): void {
     this.#health.assert(baseOffset >= this.#logEndOffset, 'a segment begins at or after the log end offset');
     this.#health.assert(baseOffset > (this.#segments.at(-1)?.baseOffset ?? -1), 'segments ascend');
-    this.#active = createSegment(this.#context, this.#segmentScope, baseOffset);
+    this.#active = (hasFiles ? adoptSegment : createSegment)(this.#context, this.#segmentScope, baseOffset);
     this.#segments.push(this.#active);
     this.#hasNewNames = true;
     this.#hasChanged = true;
@@ -208,9 +238,9 @@ export class LocalLog {
 
   /**
    * Removes every batch that contains `offset` or a later offset. The log may then end before `offset`, at a batch
-   * boundary.
+   * boundary. Without `syncs`, the caller must sync the active segment before the next append.
    */
-  truncateTo(offset: number): void {
+  truncateTo(offset: number, syncs = true): void {
     const last = floorSegment(this.#segments, offset);
     // Corruption may make the offset impossible to locate. Report that before anything is removed.
     const segment = this.#segments[last] as LogSegment;
@@ -218,7 +248,7 @@ export class LocalLog {
     this.#discardFrom(last + 1);
     this.#active = this.#segments.at(-1) as LogSegment;
     this.#hasChanged = true;
-    this.#logEndOffset = this.#active.truncateTo(offset, this.#context.clock.nowMs());
+    this.#logEndOffset = this.#active.truncateTo(offset, this.#context.clock.nowMs(), syncs);
     this.#afterTruncation();
   }
 
@@ -236,9 +266,24 @@ export class LocalLog {
   deleteOldest(count: number): number {
     this.#health.assert(count < this.#segments.length, 'a log always has a segment to append to');
     const deleted = this.#segments.splice(0, count);
-    for (const segment of deleted) discardSegmentLater(this.#context, segment, this.config.fileDeleteDelayMs);
+    if (this.#context.disk?.isSlow === true) this.#discardInThread(deleted);
+    else for (const segment of deleted) discardSegmentLater(this.#context, segment, this.config.fileDeleteDelayMs);
     this.#hasNewNames = true;
     return (this.#segments[0] as LogSegment).baseOffset;
+  }
+
+  /** Renames the oldest segment first, so that the segments that a crash leaves behind are contiguous with the log. */
+  #discardInThread(segments: readonly LogSegment[]): void {
+    const plans = segments.map((segment) => planDiscard(this.#context, segment, this.config.fileDeleteDelayMs));
+    const changes = plans.flatMap((plan) => plan.changes);
+    this.#isDeleting = true;
+    this.startChanges(changes, (error) => {
+      this.#isDeleting = false;
+      this.#hasNewNames = true;
+      for (const { ended } of plans) ended(error === null);
+      if (error === null || this.#health.closed) return;
+      this.#health.fail(`Error while deleting old segments in ${this.#path}`, error);
+    });
   }
 
   /** Replaces the segments starting at `index` with the cleaned segment built from them. */
@@ -349,6 +394,13 @@ export class LocalLog {
     await syncDirectory(files, dirname(this.#path));
     this.#isNew = false;
   }
+}
+
+/** Returns a new segment whose empty files a thread has created. */
+function adoptSegment(context: LogContext, scope: SegmentScope, baseOffset: number): LogSegment {
+  const segment = newSegment(context, scope, { baseOffset, size: 0, isNew: true, hasTransactionIndex: false });
+  for (const file of [segment.log, segment.offsetIndex.file, segment.timeIndex.file]) file.mode = 'rw';
+  return segment;
 }
 
 interface SegmentSwap {

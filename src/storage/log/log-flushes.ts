@@ -11,7 +11,6 @@ import { GroupCommit } from './group-commit.ts';
 import type { LocalLog } from './local-log.ts';
 import type { LogContext } from './log-context.ts';
 import type { LogHealth } from './log-health.ts';
-import type { LogRolls } from './log-rolls.ts';
 
 interface FlushParts {
   readonly log: { readonly name: string; readonly gapAt: number | null };
@@ -27,14 +26,12 @@ export class LogFlushes {
   lastMs: number;
   readonly #parts: FlushParts;
   readonly #epochFile: EpochFile;
-  readonly #rolls: LogRolls;
   /** Created on first use. */
   #runs: GroupCommit | null = null;
 
-  constructor(parts: FlushParts, epochFile: EpochFile, rolls: LogRolls) {
+  constructor(parts: FlushParts, epochFile: EpochFile) {
     this.#parts = parts;
     this.#epochFile = epochFile;
-    this.#rolls = rolls;
     this.lastMs = parts.context.clock.monotonicMs();
   }
 
@@ -58,11 +55,9 @@ export class LogFlushes {
       // These writes fail on a full disk, and the log can continue without them. It cannot continue after a failed
       // fsync.
       await this.#epochFile.write();
-      while (this.#rolls.isWriting) await this.#rolls.written;
       // The log may have been closed meanwhile, and its files may be gone.
       health.check();
       local.sealUnflushed();
-      this.#rolls.flushEndOffset = mark.endOffset;
     } catch (error) {
       throw health.changeError(`flushing log for ${log.name}`, error);
     }

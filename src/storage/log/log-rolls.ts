@@ -1,13 +1,13 @@
 /**
  * Rolls a log's segments and writes its producer snapshots. A roll completes the indexes of the active segment and
- * takes a snapshot at the new base offset. On a slow disk threads write those files while the log continues.
+ * takes a snapshot at the new base offset. On a slow disk a thread does the same, in the same order, while the
+ * appends of that log wait.
  *
- * Invariants: the writes of at most one roll are in progress, and `finish` is called before the sealed segment or the
- * snapshots are changed or read again. Threads write only files that recovery would rebuild from the records, so none
- * of them is needed before the flush that follows the roll.
+ * Invariant: a new segment's log file is created last, because recovery skips a segment that ends at the recovery point
+ * and retention may delete the records that the snapshot describes.
  */
-import type { ThreadedWrite } from '../../runtime/runtime.ts';
-import type { DiskMonitor } from '../directories/disk-monitor.ts';
+import type { FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
+import { childPath, INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
 import { reloadProducerState, snapshotPath } from '../producers/producer-loading.ts';
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
@@ -23,26 +23,22 @@ interface RollParts {
   readonly producers: ProducerState;
 }
 
+/** Called when a thread has ended. `complete` applies the result to the log, or throws the thread's error. */
+export type StepEnded = (complete: () => void) => void;
+
 export class LogRolls {
-  /** The offset to which the latest flush advances the recovery point, even if that flush is still running. */
-  flushEndOffset = -1;
   readonly #parts: RollParts;
   /** The offset of the newest snapshot, or -1. */
   #snapshotOffset: number;
-  #running: { readonly writes: Set<ThreadedWrite>; readonly ended: PromiseWithResolvers<void> } | null = null;
 
   constructor(parts: RollParts, snapshotOffset: number) {
     this.#parts = parts;
     this.#snapshotOffset = snapshotOffset;
   }
 
+  /** Whether a thread is creating, writing or renaming files of the log by path. */
   get isWriting(): boolean {
-    return this.#running !== null;
-  }
-
-  /** Resolves when the threads have ended the writes of the last roll. Null if they already have. */
-  get written(): Promise<void> | null {
-    return this.#running?.ended.promise ?? null;
+    return this.#parts.local.changing.length > 0;
   }
 
   /** Whether the log has records that the newest snapshot does not cover. */
@@ -73,84 +69,70 @@ export class LogRolls {
 
   /** Seals the active segment and starts a new one. No append may be pending. */
   roll(baseOffset: number): void {
-    this.finish();
-    this.#roll(baseOffset, () => {
-      this.#parts.local.activeSegment.seal();
-      this.writeSnapshot(baseOffset);
-    });
-  }
-
-  /** Rolls at the log end offset and leaves the writes to threads. `snapshot` is the producer state at that offset. */
-  rollInThreads(snapshot: Buffer): void {
     const { context, local } = this.#parts;
-    const disk = context.disk as DiskMonitor;
-    const baseOffset = local.logEndOffset;
-    this.finish();
-    this.#roll(baseOffset, () => {
-      // Recovery skips a segment that ends at the recovery point, so its indexes must be written before the next exists.
-      if (Math.max(local.recoveryPoint, this.flushEndOffset) >= baseOffset) local.activeSegment.seal();
-      for (const index of local.activeSegment.completeIndexes()) this.#track((done) => index.startWrite(disk, done));
-      if (baseOffset === this.#snapshotOffset) return;
-      this.#track((done) => this.#startSnapshot(baseOffset, snapshot, done));
-    });
-  }
-
-  /** Blocks until the threads have ended the writes of the last roll. */
-  finish(): void {
-    for (const write of this.#running?.writes ?? []) write.wait();
-  }
-
-  #roll(baseOffset: number, seal: () => void): void {
-    const { log, context, local, health } = this.#parts;
     if (local.activeSegment.baseOffset === baseOffset) return;
     const startMs = context.clock.monotonicMs();
-    seal();
-    try {
-      local.startSegment(baseOffset);
-    } catch (error) {
-      // The sealed segment is still the active one, so its indexes are about to change.
-      this.finish();
-      throw error;
+    local.activeSegment.seal();
+    this.writeSnapshot(baseOffset);
+    local.startSegment(baseOffset);
+    this.#rolled(startMs);
+  }
+
+  /**
+   * Starts to roll at the log end offset in a thread. `snapshot` is the producer state at that offset. The active
+   * segment must not be empty, and must not change until `ended` is called.
+   */
+  startRoll(snapshot: Buffer, ended: StepEnded): ThreadedWrite {
+    const { context, local } = this.#parts;
+    const startMs = context.clock.monotonicMs();
+    const baseOffset = local.logEndOffset;
+    const indexes = local.activeSegment.completeIndexes().flatMap((index) => index.planWrite() ?? []);
+    const changes: FileChange[] = indexes.map(({ change }) => change);
+    if (baseOffset !== this.#snapshotOffset) {
+      const path = snapshotPath(local.path, baseOffset);
+      changes.push({ kind: 'empty', path }, { kind: 'write', path, bytes: snapshot, position: 0 });
     }
+    const stem = childPath(local.path, offsetName(baseOffset));
+    changes.push({ kind: 'remove', path: stem + TXN_INDEX_SUFFIX });
+    for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX, LOG_SUFFIX])
+      changes.push({ kind: 'empty', path: stem + suffix });
+    return local.startChanges(changes, (error, completed) => {
+      for (const { written } of indexes.slice(0, completed)) written();
+      ended(() => {
+        if (error !== null) throw error;
+        this.#snapshotOffset = baseOffset;
+        local.startSegment(baseOffset, true);
+        this.#rolled(startMs);
+      });
+    });
+  }
+
+  /** Starts to create the active segment's missing indexes, and to load what its first append reads, in a thread. */
+  startOpening(ended: StepEnded): ThreadedWrite {
+    const { local } = this.#parts;
+    const paths = [INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => local.activeSegment.pathOf(suffix));
+    const changes = [
+      ...paths.map((path) => ({ kind: 'create', path }) as const),
+      ...[...paths, local.activeSegment.log.path].map((path) => ({ kind: 'prefetch', path }) as const),
+    ];
+    // The append repeats whatever has failed, and reports the error.
+    return local.startChanges(changes, () => ended(() => {}));
+  }
+
+  /** Blocks until no thread is changing files of the log by path. */
+  finish(): void {
+    while (this.isWriting) this.#parts.local.changing[0]?.wait();
+  }
+
+  #rolled(startMs: number): void {
+    const { log, context, local, health } = this.#parts;
     const tookMs = Math.round(context.clock.monotonicMs() - startMs);
-    context.logger.info(`Rolled new log segment of ${log.name} at offset ${baseOffset} in ${tookMs} ms.`);
+    context.logger.info(
+      `Rolled new log segment of ${log.name} at offset ${local.activeSegment.baseOffset} in ${tookMs} ms.`,
+    );
     // Sync the sealed segment in the background, so that recovery need not read it. The flush reports its own failures.
     context.timers.soon(() => {
       if (!health.closed && health.failure === null) log.flush().catch(() => {});
     });
-  }
-
-  #track(start: (done: () => void) => ThreadedWrite): void {
-    let write: ThreadedWrite;
-    try {
-      write = start(() => {
-        running.writes.delete(write);
-        if (running.writes.size > 0) return;
-        this.#running = null;
-        running.ended.resolve();
-      });
-    } catch (error) {
-      // The roll has failed, so the segment stays active.
-      this.finish();
-      throw error;
-    }
-    this.#running ??= { writes: new Set(), ended: Promise.withResolvers() };
-    const running = this.#running;
-    running.writes.add(write);
-  }
-
-  #startSnapshot(offset: number, bytes: Buffer, ended: () => void): ThreadedWrite {
-    const { log, context, local, health } = this.#parts;
-    const path = snapshotPath(local.path, offset);
-    context.files.removeSync(path);
-    const file = context.files.openSync(path, 'create');
-    const done = (error: Error | null): void => {
-      file.close();
-      ended();
-      // On a full disk the log continues without the snapshot, as it does after a crash that tore the file.
-      if (error === null) this.#snapshotOffset = offset;
-      else if (!health.closed) health.changeError(`writing a producer snapshot of ${log.name}`, error);
-    };
-    return file.startWrite({ parts: [bytes], position: 0, disk: context.disk as DiskMonitor, done });
   }
 }

@@ -91,7 +91,7 @@ export class UnifiedLog {
     const parts = { log: this, context, local: this.#local, health: this.#health, epochs, producers };
     this.#epochFile = new EpochFile(parts, loaded.storedEpochs);
     this.#rolls = new LogRolls(parts, loaded.snapshotOffset);
-    this.#flushes = new LogFlushes(parts, this.#epochFile, this.#rolls);
+    this.#flushes = new LogFlushes(parts, this.#epochFile);
     this.#pending = new PendingWrites({
       local: this.#local,
       producers,
@@ -366,9 +366,9 @@ export class UnifiedLog {
   /**
    * Removes everything from `offset` onwards, and returns true if records were removed. After a truncation below the
    * recovery point, the checkpoint must be written before the next append, because recovery trusts everything below the
-   * recovery point.
+   * recovery point. With `mayUseThread` and a slow disk, the caller should wait for `pending.written`.
    */
-  truncateTo(offset: number): boolean {
+  truncateTo(offset: number, mayUseThread = false): boolean {
     this.#finishWrites();
     this.#health.check();
     if (offset >= this.logEndOffset) {
@@ -381,11 +381,13 @@ export class UnifiedLog {
       this.truncateFullyAndStartAt(offset);
       return true;
     }
+    const usesThread = mayUseThread && this.#pending.usesThread;
     this.#health.changing(`truncating ${this.name} to offset ${offset}`, () => {
-      this.#local.truncateTo(offset);
+      this.#local.truncateTo(offset, !usesThread);
       this.#afterTruncation();
       this.#rebuildProducers();
     });
+    if (usesThread) this.#pending.startSync();
     return true;
   }
 
@@ -407,13 +409,16 @@ export class UnifiedLog {
   /** Deletes the segments that are past retention or below the log start offset, and returns their number. */
   deleteOldSegments(): number {
     this.writePending();
-    if (this.#health.closed || this.#health.failure !== null) return 0;
+    if (this.#health.closed || this.#health.failure !== null || this.#local.isDeleting) return 0;
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       const plan = planRetention(this, this.#context.clock.nowMs());
       // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
-      if (plan.count === this.segments.length && this.#pending.isEmpty) this.#health.tryWithSpace(() => this.roll());
-      // Until the snapshot of a roll is written, the producer state depends on the sealed segment.
-      const count = Math.min(plan.count, this.segments.length - (this.#rolls.isWriting ? 2 : 1));
+      if (plan.count === this.segments.length && this.#pending.isEmpty) {
+        if (this.#pending.usesThread) this.#pending.startRoll();
+        else this.#health.tryWithSpace(() => this.roll());
+      }
+      if (this.#health.failure !== null) return 0;
+      const count = Math.min(plan.count, this.segments.length - 1);
       if (count <= 0) return 0;
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       const first = this.#local.deleteOldest(count);
@@ -429,9 +434,7 @@ export class UnifiedLog {
   /** Seals the active segment and starts a new one at the log end offset, or at `atOffset` after a gap. */
   roll(atOffset = this.logEndOffset): void {
     this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when a segment is rolled');
-    if (atOffset > this.logEndOffset) this.#rolls.roll(atOffset);
-    else if (this.#pending.usesThread) this.#rolls.rollInThreads(this.#rolls.takeSnapshot());
-    else this.#rolls.roll(this.logEndOffset);
+    this.#rolls.roll(Math.max(atOffset, this.logEndOffset));
   }
 
   /** Resolves when all earlier appends are durable, except those left to a thread. Concurrent callers share a flush. */

@@ -7,7 +7,8 @@
  * a thread writes one write batch while the next one collects appends.
  *
  * On a slow disk, segments roll between write batches, so a segment may exceed `segment.bytes` or `segment.ms` by what
- * was waiting for the disk.
+ * was waiting for the disk. A write batch passes through up to three steps in a thread: opening the active segment's
+ * files, rolling, and the write itself.
  *
  * Invariants: at most one write is in progress, and nothing else changes the active segment meanwhile. A log returns to
  * synchronous writes only when nothing is pending. If a write fails, so does the write batch after it.
@@ -32,7 +33,7 @@ import { latestTimestamp } from './append-checks.ts';
 import type { LocalLog } from './local-log.ts';
 import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import type { LogHealth } from './log-health.ts';
-import type { LogRolls } from './log-rolls.ts';
+import type { LogRolls, StepEnded } from './log-rolls.ts';
 
 /** On a fast disk, a write batch is written as soon as it reaches this size. */
 const MAX_WRITE_BATCH_BYTES = 256 * 1024;
@@ -57,8 +58,10 @@ export class WriteBatch {
   aborted: EndedTransaction[] | null = null;
   /** The batches come from the leader. They count in the producer state only once they are written. */
   isReplicated = false;
-  /** Set if the write batch starts a new segment: the producer snapshot from before its first batch. */
+  /** Set if the write batch may start a new segment: the producer snapshot from before its first batch. */
   rollSnapshot: Buffer | null = null;
+  /** The write batch has no records, and only holds back later ones until a truncation is durable. */
+  isSync = false;
 }
 
 /**
@@ -124,6 +127,10 @@ export class PendingWrites {
     return (this.#writeBatch?.bytes ?? 0) + (this.#running?.writeBatch.bytes ?? 0);
   }
 
+  get #batches(): number {
+    return (this.#writeBatch?.parts.length ?? 0) + (this.#running?.writeBatch.parts.length ?? 0);
+  }
+
   /** Returns the pending write batch that contains the offset, or null if the offset is already in the file. */
   writeBatchOf(offset: number): WriteBatch | null {
     if (offset < this.#options.local.logEndOffset) return null;
@@ -175,6 +182,20 @@ export class PendingWrites {
     writeBatch.isReplicated = true;
     this.write();
     return writeBatch;
+  }
+
+  /** Rolls in a thread, as a write batch without records. Nothing may be pending. */
+  startRoll(): void {
+    this.#startEmpty({ rollSnapshot: this.#options.rolls.takeSnapshot() });
+  }
+
+  /** Syncs the active segment in a thread after a truncation. Nothing may be pending. */
+  startSync(): void {
+    this.#startEmpty({ isSync: true });
+  }
+
+  #startEmpty(purpose: Partial<Pick<WriteBatch, 'rollSnapshot' | 'isSync'>>): void {
+    this.#leaveToThread(Object.assign(new WriteBatch(), purpose, { nextOffset: this.nextOffset }));
   }
 
   /**
@@ -237,14 +258,18 @@ export class PendingWrites {
     return !this.#exceeds({ segmentBytes: Infinity, segmentMs: Infinity, segmentIndexBytes }, bytes, maxOffset);
   }
 
-  /** Reports whether the active segment would exceed the limits with the pending batches and `bytes`. */
+  /**
+   * Reports whether the active segment would exceed the limits with the pending batches and `bytes`. Until a thread has
+   * opened the segment, they only have to fit into an empty one, because `#openInThread` can still roll.
+   */
   #exceeds(limits: RollLimits, bytes: Buffer, maxOffset: number): boolean {
     const { local, health } = this.#options;
     const incoming = {
-      batches: (this.#writeBatch?.parts.length ?? 0) + (this.#running?.writeBatch.parts.length ?? 0) + 1,
+      batches: this.#batches + 1,
       bytes: this.#bytes + bytes.length,
       maxTimestamp: latestTimestamp(bytes),
       maxOffset,
+      assumesEmpty: this.#writeBatch?.written !== null && this.usesThread && !local.activeSegment.areIndexesOpen,
     };
     try {
       return local.shouldRoll(incoming, limits);
@@ -265,7 +290,9 @@ export class PendingWrites {
   #newWriteBatch(bytes: Buffer, nextOffset: number): WriteBatch {
     const { local, rolls } = this.#options;
     const writeBatch = new WriteBatch();
-    if (this.usesThread && !rolls.isWriting && this.#exceeds(local.config, bytes, nextOffset - 1)) {
+    const isRolling = (this.#running?.writeBatch.rollSnapshot ?? null) !== null;
+    if (!this.usesThread || isRolling) return writeBatch;
+    if (!local.activeSegment.areIndexesOpen || this.#exceeds(local.config, bytes, nextOffset - 1)) {
       writeBatch.rollSnapshot = rolls.takeSnapshot();
     }
     return writeBatch;
@@ -290,29 +317,81 @@ export class PendingWrites {
     }
     if (this.#running !== null) return;
     this.#writeBatch = null;
-    const { local, health, rolls } = this.#options;
+    this.#disk.threadedWriteStarted(writeBatch);
+    this.#attempt(writeBatch, () => {
+      if (writeBatch.isSync) this.#syncInThread(writeBatch);
+      else if (this.#options.local.activeSegment.areIndexesOpen) this.#rollInThread(writeBatch);
+      else this.#openInThread(writeBatch);
+    });
+  }
+
+  #syncInThread(writeBatch: WriteBatch): void {
+    const { local, health } = this.#options;
+    const { path } = local.activeSegment.log;
+    const write = local.startChanges([{ kind: 'sync', path }], (error) => {
+      // A failed fsync is never retried, not even on a full disk.
+      if (error !== null && !health.closed) health.fail(`Error while syncing ${path} after a truncation`, error);
+      this.#ended(writeBatch, () => {});
+    });
+    this.#running = { writeBatch, write };
+  }
+
+  #openInThread(writeBatch: WriteBatch): void {
+    const { local, rolls } = this.#options;
+    const next = (): void => {
+      const [first] = writeBatch.parts;
+      if (first !== undefined) {
+        const [batches, bytes, maxOffset] = [this.#batches, this.#bytes, this.nextOffset - 1];
+        const incoming = { batches, bytes, maxTimestamp: latestTimestamp(first), maxOffset };
+        if (!local.shouldRoll(incoming)) writeBatch.rollSnapshot = null;
+      }
+      this.#rollInThread(writeBatch);
+    };
+    this.#running = { writeBatch, write: rolls.startOpening(this.#continueWith(writeBatch, next)) };
+  }
+
+  #rollInThread(writeBatch: WriteBatch): void {
+    const { local, rolls } = this.#options;
+    const next = (): void => {
+      writeBatch.rollSnapshot = null;
+      const { parts, nextOffset } = writeBatch;
+      const ended: StepEnded = (complete) => this.#ended(writeBatch, complete);
+      if (parts.length === 0) ended(() => {});
+      else this.#running = { writeBatch, write: local.startAppend(parts, nextOffset, ended) };
+    };
+    const snapshot = writeBatch.rollSnapshot;
+    if (snapshot === null || local.activeSegment.baseOffset >= local.logEndOffset) next();
+    else this.#running = { writeBatch, write: rolls.startRoll(snapshot, this.#continueWith(writeBatch, next)) };
+  }
+
+  #continueWith(writeBatch: WriteBatch, next: () => void): StepEnded {
+    return (complete) =>
+      this.#attempt(writeBatch, () => {
+        complete();
+        next();
+      });
+  }
+
+  #attempt(writeBatch: WriteBatch, step: () => void): void {
     try {
-      health.check();
-      if (writeBatch.rollSnapshot !== null) rolls.rollInThreads(writeBatch.rollSnapshot);
-      const write = local.startAppend(writeBatch.parts, writeBatch.nextOffset, (complete) =>
-        this.#ended(writeBatch, complete),
-      );
-      this.#running = { writeBatch, write };
-      this.#disk.threadedWriteStarted(writeBatch);
+      this.#options.health.check();
+      step();
     } catch (error) {
+      this.#running = null;
+      this.#disk.threadedWriteEnded(writeBatch);
       this.#failThreaded(writeBatch, error);
     }
   }
 
   #ended(writeBatch: WriteBatch, complete: () => void): void {
-    const { local, health, applyWritten, flushIfDue } = this.#options;
+    const { health, applyWritten, flushIfDue } = this.#options;
     this.#running = null;
     this.#disk.threadedWriteEnded(writeBatch);
     try {
       health.check();
       complete();
       if (writeBatch.isReplicated) applyWritten(writeBatch.parts[0] as Buffer);
-      for (const ended of writeBatch.aborted ?? []) local.activeSegment.transactionIndex.append(ended);
+      for (const ended of writeBatch.aborted ?? []) this.#indexAborted(ended);
       health.lacksSpace = false;
     } catch (error) {
       this.#failThreaded(writeBatch, error);
@@ -323,6 +402,13 @@ export class PendingWrites {
     const durable = flushIfDue();
     writeBatch.written?.resolve(durable ?? undefined);
     this.listener?.({ hasFailed: false, durable });
+  }
+
+  #indexAborted(ended: EndedTransaction): void {
+    const index = this.#options.local.activeSegment.transactionIndex;
+    index.keepsTail = true;
+    index.append(ended);
+    index.keepsTail = false;
   }
 
   /** Fails a thread's write batch and the one after it, whose offsets and sequence numbers depend on it. */

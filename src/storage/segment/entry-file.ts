@@ -7,7 +7,7 @@
  * The file may have fewer entries than the log would allow, because any subset is valid, but never wrong ones.
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { ThreadedWrite } from '../../runtime/runtime.ts';
+import type { FileChange } from '../../runtime/runtime.ts';
 import type { FilePool, PooledFile } from '../file-pool.ts';
 
 const MAX_TAIL_ENTRIES = 512;
@@ -100,16 +100,18 @@ export abstract class EntryFile {
   }
 
   /**
-   * Like `write`, but in a thread. No entry may be added or removed until `ended` is called. A failure is not reported,
-   * because `seal` then repeats the write.
+   * Returns the change by which a thread completes the file, or null if no file is needed. No entry may be added or
+   * removed until the change has failed or `written` has been called.
    */
-  startWrite(disk: object, ended: () => void): ThreadedWrite {
-    const parts = [(this.#tail as Buffer).subarray(0, this.#tailEntries * this.entrySize)];
-    const done = (error: Error | null): void => {
-      if (error === null) this.#tailWritten();
-      ended();
+  planWrite(): { readonly change: FileChange; readonly written: () => void } | null {
+    const { path } = this.file;
+    const bytes = (this.#tail ?? NO_BYTES).subarray(0, this.#tailEntries * this.entrySize);
+    const position = this.#diskEntries() * this.entrySize;
+    const written = (): void => {
+      this.file.mode = 'rw';
+      this.#tailWritten();
     };
-    return this.file.get().startWrite({ parts, position: this.#diskEntries() * this.entrySize, disk, done });
+    return { change: bytes.length > 0 ? { kind: 'write', path, bytes, position } : { kind: 'create', path }, written };
   }
 
   #tailWritten(): void {

@@ -160,19 +160,28 @@ export class LogSegment {
     return this.#pool.files.statSync(this.log.path)?.modifiedMs ?? this.createdMs;
   }
 
+  /** Whether an append has opened the indexes. Until then, `shouldRoll` and an append may have to read the disk. */
+  get areIndexesOpen(): boolean {
+    return this.#areIndexesOpen;
+  }
+
+  /** With `assumesEmpty`, no file is read: the segment's age and its index entries are ignored. */
   shouldRoll(
     limits: RollLimits,
-    incoming: { batches: number; bytes: number; maxTimestamp: number; maxOffset: number },
+    incoming: { batches: number; bytes: number; maxTimestamp: number; maxOffset: number; assumesEmpty?: boolean },
     nowMs: number,
   ): boolean {
+    const { batches } = incoming;
     if (this.size > Math.min(limits.segmentBytes, MAX_SEGMENT_BYTES) - incoming.bytes) return true;
     if (incoming.maxOffset - this.baseOffset > MAX_RELATIVE_OFFSET) return true;
-    if (this.size === 0) return false;
+    const maxTimeEntries = Math.floor(limits.segmentIndexBytes / TIME_INDEX_ENTRY_BYTES);
+    // The time index has the larger entries. A single batch always fits into an empty segment.
+    if (this.size === 0 || incoming.assumesEmpty === true) return batches > 1 && batches >= maxTimeEntries;
     if (this.#waitedMs(incoming.maxTimestamp, nowMs) > limits.segmentMs - this.rollJitterMs) return true;
     this.#openIndexes();
     return (
-      this.offsetIndex.entries + incoming.batches > Math.floor(limits.segmentIndexBytes / OFFSET_INDEX_ENTRY_BYTES) ||
-      this.timeIndex.entries + incoming.batches >= Math.floor(limits.segmentIndexBytes / TIME_INDEX_ENTRY_BYTES)
+      this.offsetIndex.entries + batches > Math.floor(limits.segmentIndexBytes / OFFSET_INDEX_ENTRY_BYTES) ||
+      this.timeIndex.entries + batches >= maxTimeEntries
     );
   }
 
@@ -360,8 +369,11 @@ export class LogSegment {
     return next;
   }
 
-  /** Removes every batch that contains `offset` or a later offset. Returns the new end offset. */
-  truncateTo(offset: number, nowMs: number): number {
+  /**
+   * Removes every batch that contains `offset` or a later offset. Returns the new end offset. Without `syncs`, the
+   * caller must sync the file before the next append.
+   */
+  truncateTo(offset: number, nowMs: number, syncs = true): number {
     let end = offset;
     let position = this.size;
     if (offset <= this.baseOffset) position = 0;
@@ -374,7 +386,7 @@ export class LogSegment {
     this.truncateToPosition(position, end, nowMs);
     // Otherwise a power failure could keep the removed batches together with later ones, and the log would have no gap
     // from which recovery or the leader could detect that.
-    if (hasRemoved) this.log.get().syncSync();
+    if (hasRemoved && syncs) this.log.get().syncSync();
     return end;
   }
 
@@ -432,7 +444,7 @@ export class LogSegment {
     for (const index of this.#indexes) index.get(this.#isNew).seal();
   }
 
-  /** Appends the final time index entry in memory, and returns the indexes that have unwritten entries. */
+  /** Appends the final time index entry in memory, and returns the indexes. */
   completeIndexes(): EntryFile[] {
     return this.#withIndexRepair(() => {
       this.#loadMaxTimestamp();
@@ -440,7 +452,7 @@ export class LogSegment {
       timeIndex.keepsTail = true;
       if (this.#maxTimestampMs >= 0) timeIndex.maybeAppend(this.#maxTimestampMs, this.#maxTimestampOffset);
       timeIndex.keepsTail = false;
-      return this.#indexes.map((index) => index.get(this.#isNew)).filter(({ unwritten }) => unwritten > 0);
+      return this.#indexes.map((index) => index.get(this.#isNew));
     });
   }
 

@@ -1,5 +1,5 @@
 /** Removes a segment's files, either immediately or by renaming them now and deleting them once readers are done. */
-import type { Files } from '../../runtime/runtime.ts';
+import type { FileChange, Files } from '../../runtime/runtime.ts';
 import {
   DELETED_SUFFIX,
   INDEX_SUFFIX,
@@ -48,7 +48,7 @@ export function discardSegmentLater(
   delayMs: number,
   suffixes: readonly string[] = SUFFIXES,
 ): void {
-  const { files, timers, logger } = context;
+  const { files } = context;
   segment.isDiscarded = true;
   segment.closeFiles();
   const paths: string[] = [];
@@ -60,7 +60,40 @@ export function discardSegmentLater(
     else files.renameSync(path, deleted);
     paths.push(deleted);
   }
-  // Unlinking a large file takes long even on a fast disk, so it runs in the thread pool.
+  removeLater(context, segment, paths, delayMs);
+}
+
+/**
+ * Like `discardSegmentLater`, but leaves the renames to the caller's thread, after which `ended` must be called. The log
+ * file is renamed first, so that a crash cannot leave records without their transaction index.
+ */
+export function planDiscard(
+  context: LogContext,
+  segment: LogSegment,
+  delayMs: number,
+): { readonly changes: readonly FileChange[]; readonly ended: (hasSucceeded: boolean) => void } {
+  const { files, pool } = context;
+  segment.isDiscarded = true;
+  segment.closeFiles();
+  const changes = SUFFIXES.toReversed().map((suffix) => {
+    const path = segment.pathOf(suffix);
+    return { kind: 'rename', path, to: deletedName(files, path) } as const;
+  });
+  const paths = changes.map(({ to }) => to);
+  const deletedLog = paths[0] as string;
+  pool.renaming.set(segment.log, deletedLog);
+  const ended = (hasSucceeded: boolean): void => {
+    pool.renaming.delete(segment.log);
+    if (!hasSucceeded) return;
+    segment.log.moved(deletedLog);
+    removeLater(context, segment, paths, delayMs);
+  };
+  return { changes, ended };
+}
+
+/** Unlinking a large file takes long even on a fast disk, so it runs in the thread pool. */
+function removeLater(context: LogContext, segment: LogSegment, paths: readonly string[], delayMs: number): void {
+  const { files, timers, logger } = context;
   const remove = async () => {
     segment.closeFiles();
     try {

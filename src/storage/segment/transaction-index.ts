@@ -6,7 +6,6 @@
  * As in Kafka, a segment without aborted transactions, which is the common case, has no file.
  */
 import { int16At, int64At, setInt16At, setInt64At } from '../../protocol/batch/batch.ts';
-import type { ThreadedWrite } from '../../runtime/runtime.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { EndedTransaction } from '../producers/open-transactions.ts';
 import { CorruptIndexError, EntryFile } from './entry-file.ts';
@@ -79,9 +78,10 @@ export class TransactionIndex extends EntryFile {
     super.write();
   }
 
-  override startWrite(disk: object, ended: () => void): ThreadedWrite {
+  override planWrite(): ReturnType<EntryFile['planWrite']> {
+    if (this.unwritten === 0) return null;
     this.#hasFile = true;
-    return super.startWrite(disk, ended);
+    return super.planWrite();
   }
 
   override seal(): void {

@@ -29,7 +29,13 @@ const produce = (batch: Buffer, acks = -1, name = 'slow') =>
 const resultOf = async ({ answer }: Asked) => (await answer).responses[0].partitionResponses[0];
 const inSequence = (baseSequence: number) => records({ producerId: 9, producerEpoch: 0, baseSequence }, 'a');
 
+/** Runs the next write of records. The first one is preceded by opening the segment's files. */
 function runWrite(): void {
+  if (broker.partition('slow').log.segments.at(-1)?.areIndexesOpen === false) runNext();
+  runNext();
+}
+
+function runNext(): void {
   const [write] = files.threadedWrites;
   if (write === undefined) throw new Error('no write is waiting');
   write.wait();

@@ -84,6 +84,22 @@ it('repeats the write of a thread that fails', async () => {
   expect([content(file), failOnJob.mock.calls.length]).toEqual(['a', 1]);
 });
 
+it('changes files in order, and stops at the first error', async () => {
+  const { path } = open();
+  const changes = [
+    { kind: 'write', path: `${path}.a`, bytes: Buffer.from('abc'), position: 0 },
+    { kind: 'rename', path: `${path}.missing`, to: `${path}.b` },
+    { kind: 'rename', path: `${path}.a`, to: `${path}.b` },
+    { kind: 'sync', path: `${path}.a` },
+    { kind: 'empty', path: `${path}.b` },
+  ] as const;
+  const outcome = await new Promise((resolve) => {
+    nodeFiles.startChanges({ changes, disk, done: (...result) => resolve(result) });
+  });
+  expect(outcome).toMatchObject([{ code: 'ENOENT', message: expect.stringContaining(`${path}.a`) }, 3]);
+  expect(fs.readFileSync(`${path}.b`, 'latin1')).toBe('abc');
+});
+
 it("reports the system's error code", async () => {
   expect(await start(open('r'), 0, ['a']).ended).toMatchObject({ code: expect.stringMatching(/^(EBADF|EPERM)$/) });
 });

@@ -1,6 +1,8 @@
 /** The files of one simulated process, over the disk of its host. */
 import { dirname } from 'node:path';
+import { applyChanges } from '../../../src/runtime/file-changes.ts';
 import type {
+  ChangesRequest,
   FileHandle,
   FileLock,
   FileStat,
@@ -153,6 +155,45 @@ export class SimFiles implements Files {
       source.delete(nameOf(from), true);
     }
     this.note('rename', to);
+  }
+
+  /** The changes land one at a time, over the duration of one write, so a crash may leave only the first ones. */
+  startChanges({ changes, done }: ChangesRequest): ThreadedWrite {
+    const process = this.#process;
+    const tookMs = this.disk.writeMs?.(`${dirname(changes[0]?.path ?? '/')}/.log`) ?? 0;
+    const delayMs = this.poolMs;
+    const startMs = process.elapsedMs + delayMs;
+    let completed = 0;
+    let error: Error | null = null;
+    const landUpTo = (count: number) => {
+      if (error !== null) return;
+      const outcome = applyChanges(this, changes.slice(completed, count));
+      completed += outcome.completed;
+      error = outcome.error;
+    };
+    const stop = () => {
+      for (const timer of timers) timer.cancel();
+    };
+    const end = () => {
+      stop();
+      landUpTo(changes.length);
+      done(error, completed);
+    };
+    const timers = changes.map(({ kind }, i) =>
+      process.after(delayMs + (tookMs * i) / changes.length, `thread.${kind}`, () => landUpTo(i + 1)),
+    );
+    timers.push(process.after(delayMs + tookMs, 'thread.done', end));
+    return {
+      wait: () => {
+        process.block(startMs + tookMs - process.elapsedMs);
+        end();
+      },
+      cancel: () => {
+        if (completed > 0 || process.elapsedMs >= startMs) return false;
+        stop();
+        return true;
+      },
+    };
   }
 
   setModifiedSync(path: string, modifiedMs: number): void {
