@@ -83,9 +83,12 @@ export class CoordinatorPartitions implements PartitionWriter {
 
   async *#read(partition: Partition): AsyncIterable<Uint8Array> {
     // After a failure, the coordinator reloads while its earlier appends may still be waiting for a slow disk.
-    partition.log.pending.finish();
+    partition.log.writePending();
+    const { written } = partition.log.pending;
+    if (written !== null) await written.catch(() => {});
     const end = partition.log.logEndOffset;
     let offset = partition.log.logStartOffset;
+    let mayPrefetch = true;
     while (offset < end) {
       if (offset >= partition.log.highWatermark) await this.#whenCommitted(partition, end - 1);
       const maxOffset = Math.min(end, partition.log.highWatermark);
@@ -93,7 +96,12 @@ export class CoordinatorPartitions implements PartitionWriter {
       const bytes = Math.min(share, this.#loadBytes());
       // With `cleanup.policy=compact,delete`, retention may have advanced the log start offset since the last read.
       offset = Math.max(offset, partition.log.logStartOffset);
-      const slice = partition.log.read(offset, bytes, { maxOffset, minOneBatch: true });
+      const slice = partition.log.read(offset, bytes, { maxOffset, minOneBatch: true, mayPrefetch });
+      mayPrefetch = slice.prefetch === null;
+      if (slice.prefetch !== null) {
+        await slice.prefetch;
+        continue;
+      }
       if (slice.sizeInBytes === 0) {
         if (maxOffset === end) return;
         // The high watermark is inside a gap left by compaction. The batches after the gap will be committed too.

@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CoordinatorPartitions } from '../../src/broker/coordinator-partitions.ts';
 import { RecordBatch, setInt64At } from '../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
+import type { ColdReads } from '../../src/storage/directories/cold-reads.ts';
 import { BrokerHarness, configRecord, partitionChange, records, topicId, turn } from './harness.ts';
 
 let broker: BrokerHarness;
@@ -39,6 +40,21 @@ it('appends in the leader epoch and reports the commit', async () => {
   broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
   await done;
   expect(broker.partition('__consumer_offsets').log.highWatermark).toBe(1);
+});
+
+it('prefetches the records that it loads from a slow disk', async () => {
+  broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
+  for (const value of ['a', 'b']) await offsets.append(0, records({}, value), 0).committed;
+  broker = await broker.restart('clean');
+  offsets = new CoordinatorPartitions('__consumer_offsets', {
+    replicas: broker.replicas,
+    timers: broker.time,
+    loadBytes: () => 1,
+  });
+  const { disk, coldReads } = broker.logs.directories[0]?.context ?? {};
+  disk?.recordWrite(300);
+  const prefetch = vi.spyOn(coldReads as ColdReads, 'prefetch');
+  expect([await load(0), prefetch.mock.calls.length]).toEqual([[0, 1], 1]);
 });
 
 it('counts appends as topic traffic, like Kafka', () => {
