@@ -69,6 +69,11 @@ export class Load {
     this.#keep('topic', () => this.#makeTopic(producers, consumers));
   }
 
+  /** Starts to write to a topic whose records soon expire, so that retention rolls and deletes segments. */
+  startExpiring(): void {
+    this.#keep('expiring', () => this.#produceExpiring());
+  }
+
   /** Starts only one more consumer in the group. */
   startReader(name: number): void {
     this.#keep('reader', () => this.#consume(name));
@@ -156,6 +161,25 @@ export class Load {
     while (this.#unanswered.size > 0) await Promise.all([...this.#unanswered]);
     await producer.close({ timeoutMs: 1_000 });
     this.#sending--;
+  }
+
+  /** The records are not checked, but the logs must keep their invariants and their replicas must get back in sync. */
+  async #produceExpiring(): Promise<void> {
+    const { random, replicationFactor } = this.#options;
+    const topic = 'expiring';
+    const configs = { 'segment.ms': '300', 'retention.ms': '800', 'file.delete.delay.ms': '200' };
+    const admin = new Admin(this.#cluster(topic));
+    const create = () => admin.createTopics([{ name: topic, partitions: 1, replicationFactor, configs }]);
+    while (!this.#stopped) {
+      const error = (await create().catch(() => null))?.get(topic);
+      if (error === null || error?.code === 36) break;
+      await this.#pause(200);
+    }
+    const producer = new Producer<string, string>(this.#cluster(topic), {});
+    while (!this.#stopped) {
+      await producer.send({ topic, key: null, value: 'x' }).catch(() => {});
+      await this.#pause(random.pick([50, 50, 200, 200, 2_000]));
+    }
   }
 
   #consume(index: number): Promise<void> {

@@ -77,7 +77,8 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   const random = world.random.fork('setup');
   const troubleMs = random.pick(FAULT_PHASE_MS);
   const shape = options.shape ?? world.random.fork('shape').pick(SHAPES);
-  const cluster = buildCluster(network, shape, random);
+  const hasSlowWrites = options.slowWrites ?? world.random.fork('has slow writes').chance(SLOW_WRITES_SHARE);
+  const cluster = buildCluster(network, shape, random, hasSlowWrites);
   const { nodes } = cluster;
   const watch = new Watch(world);
   for (const node of nodes) {
@@ -129,11 +130,12 @@ function runSeed(seed: string, options: RunOptions): RunResult {
     reader: () => readers.change(),
     transactors: () => scene?.replace(),
     untilMs: troubleMs,
-    hasSlowWrites: options.slowWrites ?? world.random.fork('has slow writes').chance(SLOW_WRITES_SHARE),
+    hasSlowWrites,
     weights: scene === null ? WEIGHTS : { ...WEIGHTS, transactors: 3 },
   });
   for (const node of nodes) node.start();
   load.start(1 + random.int(3), 1 + random.int(3));
+  if (hasSlowWrites) load.startExpiring();
   scene?.start();
   groups?.start();
   faults.start();

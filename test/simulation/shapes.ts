@@ -47,11 +47,12 @@ export interface Cluster {
   readonly transactionProtocol: 1 | 2;
 }
 
-export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded): Cluster {
+export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded, expires = false): Cluster {
   const members = MEMBERS[shape];
   const flushEach = shape === 'one' ? random.chance(0.8) : random.chance(0.4);
   const common = commonProperties(random, shape);
   if (flushEach) common['log.flush.interval.messages'] = '1';
+  if (expires) common['log.retention.check.interval.ms'] = '700';
   const controllers = members.filter(({ roles }) => roles !== 'broker');
   const voters = controllers.filter(({ joins }) => joins !== true);
   const addresses = controllers.map(({ id }) => `n${id}:9093`).join(',');
