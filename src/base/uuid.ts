@@ -17,14 +17,14 @@ const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const VALUE_OF = new Int8Array(128).fill(-1);
 for (let i = 0; i < ALPHABET.length; i++) VALUE_OF[ALPHABET.charCodeAt(i)] = i;
 
-/** Recently read ids and their bytes. Thousands of metadata records name the same topic and log directory. */
+/** Recently used ids and their bytes. Thousands of metadata records name the same topic and log directory. */
 const RECENT_SLOTS = 32;
 const recentBytes = new Uint8Array(16 * RECENT_SLOTS);
 const recentIds: (Uuid | undefined)[] = Array.from({ length: RECENT_SLOTS });
 
 /** Reads 16 bytes at `position`. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
-  const slot = (bytes[position + 15] as number) % RECENT_SLOTS;
+  const slot = (bytes[position + 15] as number) & (RECENT_SLOTS - 1);
   let id = recentIds[slot];
   for (let i = 0; i < 16; i++) {
     const byte = bytes[position + i] as number;
@@ -48,7 +48,27 @@ function encodeUuid(bytes: Uint8Array, position: number): Uuid {
 
 /** Writes 16 bytes at `position`. Throws a RangeError when the text is not a uuid. */
 export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void {
-  if (!isUuid(uuid)) throw new RangeError(`not a uuid (22 characters of base64url): ${uuid}`);
+  if (!tryUuidToBytes(uuid, target, position)) throw new RangeError(`not a uuid (22 characters of base64url): ${uuid}`);
+}
+
+/** Like `uuidToBytes`, but returns false when the text is not a uuid. */
+export function tryUuidToBytes(uuid: Uuid, target: Uint8Array, position: number): boolean {
+  if (uuid.length !== 22) return false;
+  const slot = lastByte(uuid) & (RECENT_SLOTS - 1);
+  if (recentIds[slot] !== uuid) {
+    if (!isUuid(uuid)) return false;
+    decodeUuid(uuid, recentBytes, 16 * slot);
+    recentIds[slot] = uuid;
+  }
+  for (let i = 0; i < 16; i++) target[position + i] = recentBytes[16 * slot + i] as number;
+  return true;
+}
+
+function lastByte(uuid: Uuid): number {
+  return ((VALUE_OF[uuid.charCodeAt(20)] as number) << 2) | ((VALUE_OF[uuid.charCodeAt(21)] as number) >>> 4);
+}
+
+function decodeUuid(uuid: Uuid, target: Uint8Array, position: number): void {
   let at = position;
   for (let i = 0; i < 20; i += 4) {
     const three =
@@ -60,7 +80,7 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
     target[at++] = three >>> 8;
     target[at++] = three;
   }
-  target[at] = ((VALUE_OF[uuid.charCodeAt(20)] as number) << 2) | ((VALUE_OF[uuid.charCodeAt(21)] as number) >>> 4);
+  target[at] = lastByte(uuid);
 }
 
 /** Reports whether the text is the canonical encoding of 16 bytes. */

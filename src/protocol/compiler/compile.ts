@@ -36,6 +36,8 @@ const ENCODE_VALUES = ENCODE_HELPERS.map(helper);
 /** Generating code costs about as much as it saves on a few hundred small messages, or on one message of this size. */
 const USES_AS_CLOSURES = 64;
 const LARGE_BYTES = 8 * 1024;
+/** The size in bytes is unknown before encoding, so the encoder counts array elements. */
+const LARGE_ELEMENTS = 1000;
 
 /** `replace` receives the generated decoder when it takes over. */
 export function compileDecoder(
@@ -65,18 +67,27 @@ export function compileEncoder(
   const closures = closureEncoder(plan, version);
   let usesLeft = USES_AS_CLOSURES;
   return (writer, value) => {
-    if (usesLeft > 0) {
+    if (usesLeft > 0 && elementsLeft(value, LARGE_ELEMENTS) > 0) {
       usesLeft--;
-      const start = writer.position;
       closures(writer, value);
-      // The size is known only after encoding, so the next message is the first to use generated code.
-      if (writer.position - start >= LARGE_BYTES) usesLeft = 0;
       return;
     }
     const encode = generatedEncoder(plan, version) ?? closures;
     replace(encode);
     encode(writer, value);
   };
+}
+
+/** Subtracts the number of elements in a struct's arrays, at any depth, from `limit`. Stops once none are left. */
+function elementsLeft(struct: unknown, limit: number): number {
+  if (typeof struct !== 'object' || struct === null || ArrayBuffer.isView(struct)) return limit;
+  let left = limit;
+  for (const member of Object.values(struct)) {
+    if (!Array.isArray(member)) continue;
+    left -= member.length;
+    for (let i = 0; i < member.length && left > 0; i++) left = elementsLeft(member[i], left);
+  }
+  return left;
 }
 
 /** Returns null if code generation is disallowed. */

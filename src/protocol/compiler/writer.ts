@@ -6,7 +6,7 @@
  * Only one message can be built at a time, so callbacks that run meanwhile (`sizeInBytes`, `allocate`) must not encode.
  * Record sources may, because `finish` releases the scratch buffer before it calls them.
  */
-import { isUuid, type Uuid, uuidToBytes } from '../../base/uuid.ts';
+import { tryUuidToBytes, type Uuid } from '../../base/uuid.ts';
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
 import { MissingFieldError, ProtocolError } from '../kafka-error.ts';
 import type { RecordsSource, UnknownTag } from '../schema.ts';
@@ -218,8 +218,8 @@ function writeText(target: Buffer, position: number, text: string, path: string)
 }
 
 export function writeUuid(target: Buffer, position: number, uuid: Uuid, path: string): void {
-  if (typeof uuid !== 'string' || !isUuid(uuid)) throw new ProtocolError(`${path}: not a uuid: ${String(uuid)}`);
-  uuidToBytes(uuid, target, position);
+  if (typeof uuid === 'string' && tryUuidToBytes(uuid, target, position)) return;
+  throw new ProtocolError(`${path}: not a uuid: ${String(uuid)}`);
 }
 
 export function notOfType(path: string, expected: string, value: unknown): ProtocolError {

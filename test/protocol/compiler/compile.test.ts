@@ -41,11 +41,11 @@ describe('switching codec implementations', () => {
     expect(isGenerated(bad, 'encodeFreshV0')).toBe(true);
   });
 
-  it('a large message switches decoding immediately, and encoding on the next call', () => {
+  it('a large message switches decoding and encoding immediately', () => {
     const fresh = freshMessage();
     const large = { ...VALUE, names: Array<string>(5000).fill('abc') };
-    const bytes = encodeMessage(fresh, 0, large);
     expect(isGenerated(() => encodeMessage(fresh, 0, { ...large, last: null as never }), 'encodeFreshV0')).toBe(true);
+    const bytes = encodeMessage(fresh, 0, large);
     expect(isGenerated(() => decodeMessage(fresh, 0, bytes, 0, bytes.length - 1), 'decodeFreshV0')).toBe(true);
     expect(decodeMessage(fresh, 0, bytes)).toEqual(large);
   });
