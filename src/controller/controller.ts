@@ -10,10 +10,11 @@
 import { assert } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
 import type { Logger } from '../base/logger.ts';
-import type { MetadataDelta } from '../metadata/delta.ts';
-import type { MetadataImage } from '../metadata/image.ts';
+import { MetadataDelta } from '../metadata/delta.ts';
+import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts';
 import { ImageBuilder, stepAfter } from '../metadata/image-builder.ts';
-import { encodeRecord, type MetadataRecord } from '../metadata/records.ts';
+import type { MetadataLoader } from '../metadata/loader.ts';
+import { encodeRecords, type MetadataRecord } from '../metadata/records.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
 import {
@@ -43,6 +44,8 @@ export interface ControllerOptions {
   readonly configRules: TopicConfigValidator;
   readonly bootstrap: BootstrapMetadata;
   readonly raft: RaftClient;
+  /** This node's loader, which follows the same log. The two share their work where they can. */
+  readonly loader?: Pick<MetadataLoader, 'replayedImage' | 'onScheduled'> | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -84,6 +87,8 @@ export class Controller implements RaftListener {
   /** The epoch in which this controller is active, or -1 if it is not. */
   #claimedEpoch = -1;
   #lastScheduledOffset = -1;
+  /** The last offset of the image that was taken from the loader. */
+  #adoptedOffset = -1;
   /** Raft may still elect this node while it is stopping. */
   #isClosed = false;
   readonly #timers = new Map<PeriodicTask, TimerHandle>();
@@ -199,6 +204,7 @@ export class Controller implements RaftListener {
       const { delta, image: after } = stepAfter(this.#image, records, { baseOffset, epoch, timestampMs });
       const lastOffset = this.#append(epoch, values, isDivisible);
       assert(lastOffset === after.offset, `${name}: raft appended at an unexpected offset`);
+      this.#options.loader?.onScheduled({ epoch, baseOffset, records, values });
       this.#image = after;
       this.#logScramChanges(delta);
       this.#lastScheduledOffset = lastOffset;
@@ -241,6 +247,7 @@ export class Controller implements RaftListener {
 
   onSnapshot(snapshot: SnapshotReader): void {
     assert(!this.isActive, 'an active controller never loads a snapshot');
+    if (this.#adoptLoaderImage(snapshot.id.endOffset - 1)) return;
     const { delta, image } = this.#builder.applySnapshot(snapshot);
     this.#image = image;
     this.#logScramChanges(delta);
@@ -251,6 +258,7 @@ export class Controller implements RaftListener {
     // leadership without being notified yet.
     if (this.isActive && batch.epoch !== this.#claimedEpoch) this.#renounce(`epoch ${batch.epoch} has begun`);
     if (!this.isActive) {
+      if (this.#adoptLoaderImage(batch.lastOffset)) return;
       for (const { delta } of this.#builder.applyBatch(batch)) this.#logScramChanges(delta);
       this.#image = this.#builder.image;
       return;
@@ -270,6 +278,23 @@ export class Controller implements RaftListener {
       this.#committedPart.push(batchFrom(batch, unfinished.baseOffset));
     }
     this.#completeWaiting(batch.lastOffset);
+  }
+
+  /**
+   * At start-up the loader replays the snapshot and the log first, so the controller begins with the loader's image.
+   * Returns true if that image includes `offset`.
+   */
+  #adoptLoaderImage(offset: number): boolean {
+    const image = this.#builder.image.offset < 0 ? this.#options.loader?.replayedImage : null;
+    if (image && image.offset >= offset) {
+      this.#builder.adopt(image, false);
+      this.#image = image;
+      this.#adoptedOffset = image.offset;
+      const credentials = new MetadataDelta(EMPTY_IMAGE);
+      for (const record of image.scram.values()) credentials.replay(record);
+      this.#logScramChanges(credentials);
+    }
+    return offset <= this.#adoptedOffset;
   }
 
   #completeWaiting(committedOffset: number): void {
@@ -368,7 +393,7 @@ export class Controller implements RaftListener {
  */
 function encoded(records: readonly MetadataRecord[]): Uint8Array[] {
   try {
-    return records.map(encodeRecord);
+    return encodeRecords(records);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     throw new KafkaError(ErrorCode.INVALID_REQUEST, error.message, { cause: error });

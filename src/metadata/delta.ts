@@ -272,9 +272,12 @@ function applyNullable<V>(
 
 function applyTopic(delta: TopicDelta): TopicImage {
   const partitions = delta.before === null ? [] : delta.before.partitions.slice();
-  for (const id of [...delta.partitions.keys()].sort((a, b) => a - b)) {
-    if (id > partitions.length) throw inconsistentLogError(`topic ${delta.name} lacks partition ${partitions.length}`);
-    partitions[id] = delta.partitions.get(id) as PartitionImage;
+  const firstNew = partitions.length;
+  delta.partitions.forEach((partition, id) => {
+    partitions[id] = partition;
+  });
+  for (let id = firstNew; id < partitions.length; id++) {
+    if (partitions[id] === undefined) throw inconsistentLogError(`topic ${delta.name} lacks partition ${id}`);
   }
   return { name: delta.name, id: delta.id, partitions };
 }

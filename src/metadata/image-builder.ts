@@ -27,7 +27,7 @@ export class ImageBuilder {
     return this.#transaction !== null;
   }
 
-  /** Continues from an image that the active controller built through its own replay. */
+  /** Continues from an image that was built by another replay of the same log. */
   adopt(image: MetadataImage, inTransaction: boolean): void {
     this.#image = image;
     this.#transaction = inTransaction ? new MetadataDelta(image) : null;
@@ -46,8 +46,11 @@ export class ImageBuilder {
     return { delta, image: this.#image };
   }
 
-  /** Returns the steps that the batch completes: exactly one, unless a transaction begins or ends within the batch. */
-  applyBatch(batch: CommittedBatch): ImageStep[] {
+  /**
+   * Returns the steps that the batch completes: exactly one, unless a transaction begins or ends within the batch.
+   * `records` are the batch's records, if the caller already has them.
+   */
+  applyBatch(batch: CommittedBatch, records?: readonly MetadataRecord[]): ImageStep[] {
     assert(batch.baseOffset > this.#image.offset, 'committed batches arrive in order, each once');
     const steps: ImageStep[] = [];
     let delta = this.#transaction ?? new MetadataDelta(this.#image);
@@ -56,9 +59,11 @@ export class ImageBuilder {
       steps.push({ delta, image: this.#image });
       delta = new MetadataDelta(this.#image);
     };
-    for (const [index, value] of batch.values.entries()) {
+    const values = records === undefined ? batch.values : [];
+    const count = (records ?? values).length;
+    for (let index = 0; index < count; index++) {
       const offset = batch.baseOffset + index;
-      const record = decodeRecord(value);
+      const record = records?.[index] ?? decodeRecord(values[index] as Uint8Array);
       if (record.type === 'beginTransaction') {
         assert(this.#transaction === null, 'a metadata transaction begins within another one');
         if (!delta.isEmpty) finish(offset - 1);
@@ -85,7 +90,9 @@ export function stepAfter(
   at: { readonly baseOffset: number; readonly epoch: number; readonly timestampMs: number },
 ): ImageStep {
   const delta = new MetadataDelta(before);
-  for (const [index, record] of records.entries()) delta.replay(record, at.baseOffset + index);
+  records.forEach((record, index) => {
+    delta.replay(record, at.baseOffset + index);
+  });
   const image = delta.apply({
     offset: at.baseOffset + records.length - 1,
     epoch: at.epoch,

@@ -8,6 +8,7 @@ import { MetadataDelta } from './delta.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from './image.ts';
 import { ImageBuilder, type ImageStep } from './image-builder.ts';
 import type { MetadataRecord } from './records.ts';
+import { type ScheduledAppend, ScheduledRecords } from './scheduled-records.ts';
 import { metadataRecordsOf } from './snapshot-records.ts';
 
 export interface MetadataPublisher {
@@ -31,6 +32,7 @@ export interface UpdateManifest {
 
 export class MetadataLoader implements RaftListener {
   readonly #builder = new ImageBuilder();
+  readonly #scheduled = new ScheduledRecords();
   readonly #publishers: MetadataPublisher[] = [];
   /** Committed updates that have not been published yet, in order. */
   readonly #waiting: { readonly step: ImageStep; readonly manifest: UpdateManifest }[] = [];
@@ -47,6 +49,11 @@ export class MetadataLoader implements RaftListener {
   /** The most recently published image. */
   get image(): MetadataImage {
     return this.#image;
+  }
+
+  /** The image of all batches received so far, published or not. Null within a metadata transaction. */
+  get replayedImage(): MetadataImage | null {
+    return this.#builder.inTransaction ? null : this.#builder.image;
   }
 
   get leader(): LeaderAndEpoch {
@@ -79,6 +86,11 @@ export class MetadataLoader implements RaftListener {
     return this.whenApplied(this.#builder.image.offset);
   }
 
+  /** Called when this node's controller appends records. They are replayed only if their batch is committed. */
+  onScheduled(append: ScheduledAppend): void {
+    this.#scheduled.add(append);
+  }
+
   onSnapshot(snapshot: SnapshotReader): void {
     const before = this.#builder.image;
     const step = this.#builder.applySnapshot(snapshot);
@@ -88,7 +100,7 @@ export class MetadataLoader implements RaftListener {
   }
 
   onCommit(batch: CommittedBatch): void {
-    const steps = this.#builder.applyBatch(batch);
+    const steps = this.#builder.applyBatch(batch, this.#scheduled.take(batch));
     for (const [index, step] of steps.entries()) {
       const logBytes = index === 0 ? batch.sizeInBytes : 0;
       this.#publish(step, { logBytes, fromSnapshot: false, endOfBatch: step.image.offset === batch.lastOffset });

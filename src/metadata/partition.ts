@@ -8,27 +8,30 @@ import { MIGRATING_DIR, type Uuid } from '../base/uuid.ts';
 import type { PartitionChangeRecord, PartitionRecord } from '../protocol/records/metadata.ts';
 import type { PartitionImage } from './image.ts';
 import { type MetadataRecord, partitionVersion } from './records.ts';
+import { sharedBrokerIds, sharedDirectories } from './shared-lists.ts';
 
 /** In a PartitionChange record, this value leaves the leader unchanged. */
 export const NO_LEADER_CHANGE = -2;
 
+const isMigrating = (id: Uuid): boolean => id === MIGRATING_DIR;
+
 /** Records that predate directory ids have none, so every replica gets MIGRATING. */
 function directoriesFor(replicas: readonly number[], directories: readonly Uuid[]): readonly Uuid[] {
-  if (directories.every((id) => id === MIGRATING_DIR)) return replicas.map(() => MIGRATING_DIR);
+  if (directories.every(isMigrating)) return sharedDirectories(replicas.map(() => MIGRATING_DIR));
   assert(directories.length === replicas.length, 'a partition has one directory for each replica, or none at all');
-  return directories;
+  return sharedDirectories(directories);
 }
 
 export function partitionFromRecord(record: PartitionRecord): PartitionImage {
   return {
     partitionId: record.partitionId,
-    replicas: record.replicas,
+    replicas: sharedBrokerIds(record.replicas),
     directories: directoriesFor(record.replicas, record.directories),
-    isr: record.isr,
-    elr: record.eligibleLeaderReplicas ?? [],
-    lastKnownElr: record.lastKnownElr ?? [],
-    adding: record.addingReplicas,
-    removing: record.removingReplicas,
+    isr: sharedBrokerIds(record.isr),
+    elr: sharedBrokerIds(record.eligibleLeaderReplicas),
+    lastKnownElr: sharedBrokerIds(record.lastKnownElr),
+    adding: sharedBrokerIds(record.addingReplicas),
+    removing: sharedBrokerIds(record.removingReplicas),
     leader: record.leader,
     leaderRecoveryState: record.leaderRecoveryState,
     leaderEpoch: record.leaderEpoch,
@@ -36,22 +39,25 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
   };
 }
 
+function changedIds(before: readonly number[], change: readonly number[] | null): readonly number[] {
+  return change === null ? before : sharedBrokerIds(change);
+}
+
 /** Returns the partition after one change. */
 export function applyPartitionChange(before: PartitionImage, change: PartitionChangeRecord): PartitionImage {
   const namesLeader = change.leader !== NO_LEADER_CHANGE;
-  const replicas = change.replicas ?? before.replicas;
+  const replicas = changedIds(before.replicas, change.replicas);
   // If the record names no directories and the replica count is unchanged, keep the existing directories.
-  const unchanged = before.directories.length === replicas.length ? before.directories : [];
-  const directories = change.directories ?? unchanged;
+  const keepsDirectories = change.directories === null && before.directories.length === replicas.length;
   return {
     partitionId: before.partitionId,
     replicas,
-    directories: directoriesFor(replicas, directories),
-    isr: change.isr ?? before.isr,
-    elr: change.eligibleLeaderReplicas ?? before.elr,
-    lastKnownElr: change.lastKnownElr ?? before.lastKnownElr,
-    adding: change.addingReplicas ?? before.adding,
-    removing: change.removingReplicas ?? before.removing,
+    directories: keepsDirectories ? before.directories : directoriesFor(replicas, change.directories ?? []),
+    isr: changedIds(before.isr, change.isr),
+    elr: changedIds(before.elr, change.eligibleLeaderReplicas),
+    lastKnownElr: changedIds(before.lastKnownElr, change.lastKnownElr),
+    adding: changedIds(before.adding, change.addingReplicas),
+    removing: changedIds(before.removing, change.removingReplicas),
     leader: namesLeader ? change.leader : before.leader,
     leaderRecoveryState: change.leaderRecoveryState === -1 ? before.leaderRecoveryState : change.leaderRecoveryState,
     leaderEpoch: before.leaderEpoch + (namesLeader ? 1 : 0),

@@ -5,8 +5,9 @@
  * The decoder rejects any record that it cannot parse completely (unknown type or version, trailing bytes), because a
  * node that skipped a record would diverge from its cluster.
  */
-import { readUnsignedVarint, unsignedVarintSize, varintEnd, writeUnsignedVarint } from '../base/varint.ts';
-import { decodeExactly, encodeMessage } from '../protocol/codec.ts';
+import { readUnsignedVarint, varintEnd } from '../base/varint.ts';
+import { decodeExactly, encodeFrame, encodeInto } from '../protocol/codec.ts';
+import type { Writer } from '../protocol/compiler/writer.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
 import * as schemas from '../protocol/records/metadata.ts';
 import type { Decoded, Encodable } from '../protocol/schema.ts';
@@ -112,35 +113,54 @@ export function metadataRecord<T extends MetadataRecordType>(
   return { type, version, value: full } as unknown as MetadataRecord;
 }
 
-/** Encodes a record for the metadata log or a snapshot. */
-export function encodeRecord(record: MetadataRecord): Uint8Array {
-  if (record.frame !== undefined) return record.frame;
+function writeRecord(writer: Writer, record: MetadataRecord): void {
+  if (record.frame !== undefined) {
+    writer.bytes(record.frame);
+    return;
+  }
   const schema = TYPES[record.type];
+  writer.varint(FRAME_VERSION);
+  writer.varint(schema.apiKey);
+  writer.varint(record.version);
   // The cast is safe: by construction, each union member's value matches its own schema.
-  const body = encodeMessage(schema as typeof schemas.noOpRecord, record.version, record.value as never);
-  const size = 1 + unsignedVarintSize(schema.apiKey) + unsignedVarintSize(record.version);
-  const frame = Buffer.allocUnsafe(size + body.length);
-  let at = writeUnsignedVarint(frame, 0, FRAME_VERSION);
-  at = writeUnsignedVarint(frame, at, schema.apiKey);
-  at = writeUnsignedVarint(frame, at, record.version);
-  frame.set(body, at);
-  return frame;
+  encodeInto(writer, schema as typeof schemas.noOpRecord, record.version, record.value as never);
 }
 
-function takeVarint(bytes: Uint8Array, cursor: { at: number }, what: string): number {
-  const value = readUnsignedVarint(bytes, cursor.at, bytes.length);
+/** Encodes a record for the metadata log or a snapshot. */
+export function encodeRecord(record: MetadataRecord): Uint8Array {
+  return encodeFrame((writer) => writeRecord(writer, record), Buffer.allocUnsafe);
+}
+
+/** Like `encodeRecord` for each record, but returns views of one buffer, which is several times faster. */
+export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array[] {
+  const ends: number[] = [];
+  const writeAll = (writer: Writer): void => {
+    for (const record of records) {
+      writeRecord(writer, record);
+      ends.push(writer.size);
+    }
+  };
+  const { buffer, byteOffset } = encodeFrame(writeAll, Buffer.allocUnsafe);
+  return ends.map((end, index) => {
+    const start = index === 0 ? 0 : (ends[index - 1] as number);
+    return new Uint8Array(buffer, byteOffset + start, end - start);
+  });
+}
+
+/** Reads a varint and leaves its end in `varintEnd`. */
+function frameVarint(bytes: Uint8Array, at: number, what: string): number {
+  const value = readUnsignedVarint(bytes, at, bytes.length);
   if (varintEnd < 0) throw new ProtocolError(`metadata record has a truncated or invalid ${what}`);
-  cursor.at = varintEnd;
   return value;
 }
 
 /** Decodes one record value. `bytes` is copied if the record needs to retain it. */
 export function decodeRecord(bytes: Uint8Array): MetadataRecord {
-  const cursor = { at: 0 };
-  const frameVersion = takeVarint(bytes, cursor, 'frame version');
+  const frameVersion = frameVarint(bytes, 0, 'frame version');
   if (frameVersion !== FRAME_VERSION) throw new ProtocolError(`unknown metadata frame version ${frameVersion}`);
-  const key = takeVarint(bytes, cursor, 'type');
-  const version = takeVarint(bytes, cursor, 'version');
+  const key = frameVarint(bytes, varintEnd, 'type');
+  const version = frameVarint(bytes, varintEnd, 'version');
+  const start = varintEnd;
   const type = TYPE_OF_KEY.get(key);
   if (type === undefined) throw new ProtocolError(`unknown metadata record type ${key}`);
   const schema = TYPES[type];
@@ -149,11 +169,11 @@ export function decodeRecord(bytes: Uint8Array): MetadataRecord {
     throw new ProtocolError(`unknown version ${version} of ${schema.name}`);
   }
   if (!VERBATIM.has(type)) {
-    const value = decodeExactly(schema as typeof schemas.noOpRecord, version, bytes, cursor.at);
+    const value = decodeExactly(schema as typeof schemas.noOpRecord, version, bytes, start);
     return { type, version, value } as unknown as MetadataRecord;
   }
   const frame = Buffer.from(bytes);
-  const value = decodeExactly(schema as typeof schemas.noOpRecord, version, frame, cursor.at);
+  const value = decodeExactly(schema as typeof schemas.noOpRecord, version, frame, start);
   return { type, version, value, frame } as unknown as MetadataRecord;
 }
 

@@ -9,7 +9,7 @@ import type { Clock } from '../runtime/runtime.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataPublisher, UpdateManifest } from './loader.ts';
-import { encodeRecord } from './records.ts';
+import { encodeRecords, type MetadataRecord } from './records.ts';
 import { metadataRecordsOf } from './snapshot-records.ts';
 
 export interface SnapshotGeneratorOptions {
@@ -24,8 +24,15 @@ export interface SnapshotGeneratorOptions {
 /** A node that stops takes a snapshot if it has this share of the bytes at which a running node would. */
 const STOP_SHARE = 1 / 64;
 
+/** The number of records that are encoded together. */
+const CHUNK_RECORDS = 256;
+
 function* encodedRecords(image: MetadataImage): IterableIterator<Uint8Array> {
-  for (const record of metadataRecordsOf(image)) yield encodeRecord(record);
+  const chunk: MetadataRecord[] = [];
+  for (const record of metadataRecordsOf(image)) {
+    if (chunk.push(record) === CHUNK_RECORDS) yield* encodeRecords(chunk.splice(0));
+  }
+  yield* encodeRecords(chunk);
 }
 
 export class SnapshotGenerator implements MetadataPublisher {

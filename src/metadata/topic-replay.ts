@@ -29,8 +29,8 @@ export function replayTopicRecord(delta: MetadataDelta, record: TopicRecordUnion
     }
     case 'partitionChange': {
       const { topicId, partitionId } = record.value;
-      const before = delta.partition(topicId, partitionId);
       const topic = delta.topicDelta(topicId);
+      const before = topic?.partitions.get(partitionId) ?? topic?.before?.partitions[partitionId];
       if (before === undefined || topic === undefined) {
         throw inconsistentLogError(`an unknown partition ${topicId}-${partitionId} is changed`);
       }

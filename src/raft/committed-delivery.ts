@@ -102,12 +102,17 @@ function checkBatch(bytes: Uint8Array, at: number, nextOffset: number): void {
 function deliverBatch(reader: Reader, bytes: Uint8Array, at: number): void {
   const { epoch, timestampMs } = batchTimes(bytes, at);
   reader.nextOffset = nextOffsetAt(bytes, at);
+  let values: readonly Uint8Array[] | undefined;
   reader.listener.onCommit({
     baseOffset: baseOffsetAt(bytes, at),
     lastOffset: lastOffsetAt(bytes, at),
     epoch,
     appendTimestampMs: timestampMs,
     sizeInBytes: batchSizeAt(bytes, at),
-    values: isControlAt(bytes, at) ? [] : batchValues(bytes, at),
+    // The listeners on the leader already have the records that they appended.
+    get values() {
+      values ??= isControlAt(bytes, at) ? [] : batchValues(bytes, at);
+      return values;
+    },
   });
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { metadataRecord } from '../../src/metadata/records.ts';
+import { MetadataLoader } from '../../src/metadata/loader.ts';
+import { encodeRecords, type MetadataRecord, metadataRecord } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import { codeOf, Harness, settle } from './harness.ts';
@@ -43,6 +44,46 @@ describe('activation on an empty log', () => {
     harness.controller.start();
     await settle();
     expect(harness.take()).toEqual(['FeatureLevel{name:"metadata.version", featureLevel:12}']);
+  });
+});
+
+describe('start-up beside the loader', () => {
+  /** Delivers the batches to the loader and then to the controller, as Raft does. */
+  function caughtUp(...batches: MetadataRecord[][]) {
+    const loader = new MetadataLoader(() => {});
+    const { controller } = new Harness({ loader });
+    const deliver = (listener: Pick<MetadataLoader, 'onCommit'>, baseOffset: number, all: MetadataRecord[][]) => {
+      let next = baseOffset;
+      for (const records of all) {
+        const offsets = { baseOffset: next, lastOffset: next + records.length - 1 };
+        listener.onCommit({
+          ...offsets,
+          epoch: 1,
+          appendTimestampMs: 1,
+          sizeInBytes: 1,
+          values: encodeRecords(records),
+        });
+        next += records.length;
+      }
+    };
+    for (const listener of [loader, controller]) deliver(listener, 0, batches);
+    const commit = (...records: MetadataRecord[]) => deliver(controller, batches.flat().length, [records]);
+    return { loader, controller, commit };
+  }
+
+  it("begins with the loader's image and replays later batches itself", () => {
+    const { loader, controller, commit } = caughtUp([config('a')], [config('b')]);
+    expect(controller.image).toBe(loader.image);
+    commit(config('c'));
+    expect(valueIn(controller.image)).toBe('c');
+  });
+
+  it('replays the log itself if it ends within a transaction', () => {
+    const begin = metadataRecord('beginTransaction', 0, { name: 'x' });
+    const { controller, commit } = caughtUp([config('a')], [config('b'), begin, config('c')]);
+    expect(valueIn(controller.image)).toBe('b');
+    commit(metadataRecord('endTransaction', 0, {}));
+    expect(valueIn(controller.image)).toBe('c');
   });
 });
 

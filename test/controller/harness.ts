@@ -3,7 +3,7 @@ import { assert } from '../../src/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../src/base/logger.ts';
 import { brokerHeartbeat, type HeartbeatReply } from '../../src/controller/brokers/heartbeat.ts';
 import { registerBroker } from '../../src/controller/brokers/registration.ts';
-import { Controller } from '../../src/controller/controller.ts';
+import { Controller, type ControllerOptions } from '../../src/controller/controller.ts';
 import type { ControllerConfig, TopicConfigValidator } from '../../src/controller/controller-config.ts';
 import { SUPPORTED_FEATURES } from '../../src/metadata/features.ts';
 import { decodeRecord, type MetadataRecord, metadataRecord, recordName } from '../../src/metadata/records.ts';
@@ -215,6 +215,7 @@ export interface HarnessOptions {
   readonly configRules?: TopicConfigValidator;
   readonly raft?: ScriptedRaft;
   readonly logger?: Logger;
+  readonly loader?: ControllerOptions['loader'];
 }
 
 export class Harness {
@@ -246,6 +247,7 @@ export class Harness {
       configRules: options.configRules ?? RULES,
       bootstrap: { records: bootstrap(options.levels), source: 'the test' },
       raft: this.raft,
+      loader: options.loader,
       clock: this.time,
       timers: this.time,
       random: new CountingRandom(),

@@ -16,7 +16,7 @@ import type { OperationContext, OperationResult } from '../operation.ts';
 import {
   hasLeaderships,
   leaderAndIsrChanges,
-  partitionsOf,
+  partitionsWhere,
   type TopicPartitionImage,
 } from '../partitions/leadership.ts';
 import {
@@ -104,14 +104,8 @@ function stateRecords(context: OperationContext, broker: BrokerRegistration, nex
   }
 }
 
-function* partitionsInDirectory(
-  image: MetadataImage,
-  brokerId: number,
-  directory: Uuid,
-): IterableIterator<TopicPartitionImage> {
-  for (const one of partitionsOf(image)) {
-    if (replicaDirectory(one.partition, brokerId) === directory) yield one;
-  }
+function partitionsInDirectory(image: MetadataImage, brokerId: number, directory: Uuid): TopicPartitionImage[] {
+  return partitionsWhere(image, (partition) => replicaDirectory(partition, brokerId) === directory);
 }
 
 /** Returns the registered directories that have since failed. */

@@ -10,6 +10,7 @@ import { MV } from '../../metadata/features.ts';
 import { NO_LEADER, type PartitionImage, RECOVERING } from '../../metadata/image.ts';
 import { NO_LEADER_CHANGE } from '../../metadata/partition.ts';
 import { type MetadataRecord, partitionChangeVersion } from '../../metadata/records.ts';
+import { sameList } from '../../metadata/shared-lists.ts';
 
 /**
  * `online` elects a safe leader if there is one, `preferred` elects the first replica if it may lead, and `unclean`
@@ -47,7 +48,6 @@ interface Change {
 }
 
 const without = (list: readonly number[], drop: readonly number[]): number[] => list.filter((id) => !drop.includes(id));
-const same = <T>(a: readonly T[], b: readonly T[]): boolean => a.length === b.length && a.every((x, i) => x === b[i]);
 
 class PartitionChangeBuilder {
   readonly #o: PartitionChangeOptions;
@@ -81,7 +81,7 @@ class PartitionChangeBuilder {
     this.#populateElr();
     this.#elect();
     const mayChangeIsr = this.#isr.length > 0 || this.#hasElr;
-    if (this.#change.isr === null && mayChangeIsr && !same(this.#isr, this.#partition.isr)) {
+    if (this.#change.isr === null && mayChangeIsr && !sameList(this.#isr, this.#partition.isr)) {
       this.#change.isr = this.#isr;
     }
     this.#bumpEpochForRemovedReplicas();
@@ -217,13 +217,14 @@ class PartitionChangeBuilder {
   /** Returns null if the directories are unchanged. */
   #directories(): readonly Uuid[] | null {
     const { partition, directories, defaultDirectory } = this.#o;
+    if (directories === undefined && this.#replicas === partition.replicas) return null;
     const target = this.#replicas.map((id) => {
       const given = directories?.get(id);
       if (given !== undefined) return given;
       const index = partition.replicas.indexOf(id);
       return index >= 0 ? (partition.directories[index] as Uuid) : (defaultDirectory?.(id) as Uuid);
     });
-    return same(target, partition.directories) ? null : target;
+    return sameList(target, partition.directories) ? null : target;
   }
 
   #record(): MetadataRecord | null {
@@ -244,11 +245,11 @@ class PartitionChangeBuilder {
       isr: change.isr,
       leader: change.leader,
       leaderRecoveryState: change.leaderRecoveryState,
-      replicas: same(this.#replicas, partition.replicas) ? null : this.#replicas,
-      removingReplicas: same(this.#removing, partition.removing) ? null : this.#removing,
-      addingReplicas: same(this.#adding, partition.adding) ? null : this.#adding,
+      replicas: sameList(this.#replicas, partition.replicas) ? null : this.#replicas,
+      removingReplicas: sameList(this.#removing, partition.removing) ? null : this.#removing,
+      addingReplicas: sameList(this.#adding, partition.adding) ? null : this.#adding,
       directories: version >= 1 ? this.#directories() : null,
-      eligibleLeaderReplicas: version < 2 || same(elr, partition.elr) ? null : elr,
+      eligibleLeaderReplicas: version < 2 || sameList(elr, partition.elr) ? null : elr,
       lastKnownElr: version < 2 ? null : this.#lastKnownElr(),
     };
     const isNoOp =

@@ -6,7 +6,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ElectLeadersRequest } from '../../protocol/messages/elect-leaders.ts';
 import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationResult } from '../operation.ts';
 import { buildPartitionChange, type Election } from './change-builder.ts';
-import { changeOptions, partitionsOf, partitionsWithNoLeader, uncleanElectionEnabled } from './leadership.ts';
+import { changeOptions, partitionsWhere, partitionsWithNoLeader, uncleanElectionEnabled } from './leadership.ts';
 
 const MAX_ELECTIONS_PER_TURN = 1_000;
 
@@ -98,9 +98,8 @@ export function electLeaders(
 /** Returns true if more elections remain than one run could perform. */
 export function electPreferredLeaders(context: OperationContext): OperationResult<boolean> {
   const records: MetadataRecord[] = [];
-  for (const one of partitionsOf(context.image)) {
+  for (const one of partitionsWhere(context.image, (partition) => !hasPreferredLeader(partition))) {
     if (records.length >= MAX_ELECTIONS_PER_TURN) break;
-    if (hasPreferredLeader(one.partition)) continue;
     const options = changeOptions(context.image, context.config, one);
     const record = buildPartitionChange({ ...options, election: 'preferred' });
     if (record !== null) records.push(record);

@@ -15,6 +15,7 @@ import {
   topicConfigs,
 } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
+import { sameList } from '../../metadata/shared-lists.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
 import type { ControllerConfig } from '../controller-config.ts';
 import { buildPartitionChange, type Election, type PartitionChangeOptions } from './change-builder.ts';
@@ -27,10 +28,15 @@ export interface TopicPartitionImage {
   readonly partition: PartitionImage;
 }
 
-export function* partitionsOf(image: MetadataImage): IterableIterator<TopicPartitionImage> {
+export function partitionsWhere(
+  image: MetadataImage,
+  matches: (partition: PartitionImage) => boolean,
+): TopicPartitionImage[] {
+  const found: TopicPartitionImage[] = [];
   for (const topic of image.topics.values()) {
-    for (const partition of topic.partitions) yield { topic, partition };
+    for (const partition of topic.partitions) if (matches(partition)) found.push({ topic, partition });
   }
+  return found;
 }
 
 /**
@@ -112,6 +118,29 @@ export interface LeadershipChange {
   readonly brokerWithUncleanShutdown?: number;
 }
 
+/** A change that was built for one partition, and the inputs that it depends on. */
+interface BuiltChange {
+  readonly partition: PartitionImage;
+  readonly minIsr: number;
+  readonly election: Election;
+  readonly record: MetadataRecord | null;
+}
+
+/** Compares everything that a change depends on, which is all but the partition's id and epochs. */
+function hasSameState(a: PartitionImage, b: PartitionImage): boolean {
+  return (
+    a.leader === b.leader &&
+    a.leaderRecoveryState === b.leaderRecoveryState &&
+    sameList(a.replicas, b.replicas) &&
+    sameList(a.directories, b.directories) &&
+    sameList(a.isr, b.isr) &&
+    sameList(a.elr, b.elr) &&
+    sameList(a.lastKnownElr, b.lastKnownElr) &&
+    sameList(a.adding, b.adding) &&
+    sameList(a.removing, b.removing)
+  );
+}
+
 /** Returns the change records for the given partitions, omitting those that are unchanged. */
 export function leaderAndIsrChanges(
   image: MetadataImage,
@@ -122,33 +151,52 @@ export function leaderAndIsrChanges(
   const { brokerToRemove = NO_LEADER, brokerToAdd = NO_LEADER, brokerWithUncleanShutdown = NO_LEADER } = change;
   const isAvailable = (id: number): boolean =>
     id !== brokerToRemove && id !== brokerWithUncleanShutdown && (id === brokerToAdd || isActive(image, id));
-  const records: MetadataRecord[] = [];
-  for (const one of partitions) {
-    const record = buildPartitionChange({
+  const build = (one: TopicPartitionImage, election: Election): MetadataRecord | null =>
+    buildPartitionChange({
       ...changeOptions(image, config, one),
-      election: permittedElection(image, config, one.topic),
+      election,
       isAcceptableLeader: (id) => isAvailable(id) && isInOnlineDirectory(image, one.partition, id),
       targetIsr: one.partition.isr.filter((id) => id !== brokerToRemove && id !== brokerWithUncleanShutdown),
-      ...(brokerWithUncleanShutdown === NO_LEADER ? {} : { uncleanShutdownReplicas: [brokerWithUncleanShutdown] }),
+      uncleanShutdownReplicas: brokerWithUncleanShutdown === NO_LEADER ? [] : [brokerWithUncleanShutdown],
     });
-    if (record !== null) records.push(record);
+  const records: MetadataRecord[] = [];
+  // Partitions with the same replicas share that list and are usually in the same state, so their change is built once.
+  const byReplicas = new Map<readonly number[], BuiltChange>();
+  let lastTopic: TopicImage | undefined;
+  let minIsr = 0;
+  let election: Election = 'online';
+  for (const one of partitions) {
+    const { topic, partition } = one;
+    if (topic !== lastTopic) {
+      lastTopic = topic;
+      minIsr = effectiveMinIsr(image, config, topic);
+      election = permittedElection(image, config, topic);
+    }
+    let built = byReplicas.get(partition.replicas);
+    if (built?.minIsr !== minIsr || built.election !== election || !hasSameState(built.partition, partition)) {
+      built = { partition, minIsr, election, record: build(one, election) };
+      byReplicas.set(partition.replicas, built);
+    }
+    if (built.record?.type !== 'partitionChange') continue;
+    const { type, version, value } = built.record;
+    records.push({ type, version, value: { ...value, partitionId: partition.partitionId, topicId: topic.id } });
   }
   return records;
 }
 
-export function* partitionsWithBrokerInIsr(image: MetadataImage, id: number): IterableIterator<TopicPartitionImage> {
-  for (const one of partitionsOf(image)) if (one.partition.isr.includes(id)) yield one;
+export function partitionsWithBrokerInIsr(image: MetadataImage, id: number): TopicPartitionImage[] {
+  return partitionsWhere(image, ({ isr }) => isr.includes(id));
 }
 
-export function* partitionsWithBrokerInElr(image: MetadataImage, id: number): IterableIterator<TopicPartitionImage> {
-  for (const one of partitionsOf(image)) if (one.partition.elr.includes(id)) yield one;
+export function partitionsWithBrokerInElr(image: MetadataImage, id: number): TopicPartitionImage[] {
+  return partitionsWhere(image, ({ elr }) => elr.includes(id));
 }
 
-export function* partitionsWithNoLeader(image: MetadataImage): IterableIterator<TopicPartitionImage> {
-  for (const one of partitionsOf(image)) if (one.partition.leader === NO_LEADER) yield one;
+export function partitionsWithNoLeader(image: MetadataImage): TopicPartitionImage[] {
+  return partitionsWhere(image, ({ leader }) => leader === NO_LEADER);
 }
 
 export function hasLeaderships(image: MetadataImage, id: number): boolean {
-  for (const { partition } of partitionsOf(image)) if (partition.leader === id) return true;
+  for (const { partitions } of image.topics.values()) if (partitions.some(({ leader }) => leader === id)) return true;
   return false;
 }

@@ -20,7 +20,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { probe } from '../probe.ts';
 
 export interface BrokerLivenessOptions {
-  readonly controller: Pick<Controller, 'isActive' | 'image' | 'submit'>;
+  readonly controller: Pick<Controller, 'config' | 'isActive' | 'image' | 'submit'>;
   /** The listener to probe. A broker without it is considered dead if all of its listeners refuse connections. */
   readonly interBrokerListenerName: string;
   /** The id of this process's own broker, which is not probed. */
@@ -73,6 +73,9 @@ export class BrokerLiveness {
     const previous = controller.image.brokers.get(brokerId);
     if (previous === undefined || previous.incarnationId === incarnationId) return;
     if (!controller.isActive || this.#heartbeatConnections.has(brokerId)) return;
+    // This process's own broker may register despite a session, and its registration removes it from every ISR. Fencing
+    // it first would change each partition twice.
+    if (brokerId === this.#options.nodeId && incarnationId === controller.config.localBroker?.incarnationId) return;
     const hasSameAddress = this.#addressesOf(previous).every((address) =>
       listeners.some(({ host, port }) => host === address.host && port === address.port),
     );

@@ -58,6 +58,7 @@ export class ControllerNode {
       configRules: options.configRules,
       bootstrap: readBootstrap(runtime.files, config.metadataLogDir),
       raft: quorum.raft,
+      loader: quorum.loader,
       clock: runtime.clock,
       timers: runtime.timers,
       random: runtime.random,

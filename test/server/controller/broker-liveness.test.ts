@@ -27,6 +27,7 @@ class World {
     const world = this;
     this.liveness = new BrokerLiveness({
       controller: {
+        config: { localBroker: { id: 1, incarnationId: 'new' } } as never,
         get isActive() {
           return world.isActive;
         },
@@ -185,6 +186,12 @@ describe('a broker that restarts before it is fenced', () => {
     await world.comesBack(2, 'n');
     expect(world.fenced).toEqual(['fenceLostBroker']);
     expect(world.dialled).toEqual([]);
+  });
+
+  it("is not fenced first if it is the controller's own broker, whose registration has the same effect", async () => {
+    const world = new World();
+    await world.comesBack(1, 'n');
+    expect(world.fenced).toEqual([]);
   });
 
   it('also replaces a predecessor that was never unfenced', async () => {
