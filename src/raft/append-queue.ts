@@ -3,6 +3,7 @@
  * within controller.quorum.append.linger.ms. Offsets are assigned immediately, so the controller does not have to wait.
  */
 import { assert } from '../base/assert.ts';
+import { BATCH_HEADER_BYTES } from '../protocol/batch/batch.ts';
 import { BatchBuilder } from '../protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
@@ -65,7 +66,11 @@ export class AppendQueue {
     }
     if (this.#builder !== null && this.#builder.sizeInBytes + bytes > MAX_BATCH_BYTES) this.drain();
     if (this.#builder === null) {
-      this.#builder = new BatchBuilder({ baseOffset: this.#baseOffset, partitionLeaderEpoch: this.#epoch });
+      this.#builder = new BatchBuilder({
+        baseOffset: this.#baseOffset,
+        partitionLeaderEpoch: this.#epoch,
+        initialBytes: BATCH_HEADER_BYTES + bytes,
+      });
       this.#appendMs = this.#clock.nowMs();
       this.#timers.soon(() => this.drain());
     }

@@ -1,14 +1,20 @@
 /** AlterPartition: a leader proposes a new ISR. Each partition is validated separately. */
 import type { Uuid } from '../../base/uuid.ts';
-import { type MetadataImage, type PartitionImage, RECOVERED, RECOVERING } from '../../metadata/image.ts';
+import {
+  type MetadataImage,
+  type PartitionImage,
+  RECOVERED,
+  RECOVERING,
+  type TopicImage,
+} from '../../metadata/image.ts';
 import { applyPartitionChange } from '../../metadata/partition.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { AlterPartitionRequest } from '../../protocol/messages/alter-partition.ts';
 import { checkBrokerEpoch } from '../brokers/heartbeat.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
-import { buildPartitionChange } from './change-builder.ts';
-import { changeOptions, permittedElection } from './leadership.ts';
+import { buildPartitionChange, type Election } from './change-builder.ts';
+import { changeOptions, effectiveMinIsr, permittedElection } from './leadership.ts';
 
 type Proposal = AlterPartitionRequest['topics'][number]['partitions'][number];
 
@@ -98,28 +104,41 @@ interface ProposalOutcome {
   readonly result: AlteredPartition;
 }
 
+/** A topic and its configs, which are looked up once for all of its proposals. */
+interface ConfiguredTopic {
+  readonly topic: TopicImage;
+  readonly minIsr: number;
+  readonly election: Election;
+}
+
+function configuredTopic({ image, config }: OperationContext, topicId: Uuid): ConfiguredTopic | undefined {
+  const topic = image.topics.byId(topicId);
+  if (topic === undefined) return undefined;
+  return { topic, minIsr: effectiveMinIsr(image, config, topic), election: permittedElection(image, config, topic) };
+}
+
 function alterOne(
   context: OperationContext,
   request: AlterPartitionRequest,
-  topicId: Uuid,
+  configured: ConfiguredTopic | undefined,
   proposal: Proposal,
   apiVersion: number,
 ): ProposalOutcome {
   const { image, config } = context;
-  const topic = image.topics.byId(topicId);
   const reject = (code: number): ProposalOutcome => ({
     record: null,
     result: rejection(proposal.partitionIndex, code),
   });
-  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_ID);
+  if (configured === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_ID);
+  const { topic, minIsr, election } = configured;
   const partition = topic.partitions[proposal.partitionIndex];
   if (partition === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const members = membersOf(proposal, apiVersion);
   const code = validateProposal(image, partition, proposal, { brokerId: request.brokerId, members });
   if (code !== ErrorCode.NONE) return reject(code);
   const record = buildPartitionChange({
-    ...changeOptions(image, config, { topic, partition }),
-    election: permittedElection(image, config, topic),
+    ...changeOptions(image, config, { topic, partition }, minIsr),
+    election,
     targetIsr: members.map((member) => member.brokerId),
     targetRecoveryState: proposal.leaderRecoveryState,
   });
@@ -139,13 +158,14 @@ export function alterPartition(
 ): OperationResult<AlteredTopic[]> {
   checkBrokerEpoch(context.image, request.brokerId, request.brokerEpoch);
   const records: MetadataRecord[] = [];
-  const response = request.topics.map(({ topicId, partitions }) => ({
-    topicId,
-    partitions: partitions.map((proposal) => {
-      const outcome = alterOne(context, request, topicId, proposal, apiVersion);
+  const response = request.topics.map(({ topicId, partitions }) => {
+    const topic = configuredTopic(context, topicId);
+    const alter = (proposal: Proposal): AlteredPartition => {
+      const outcome = alterOne(context, request, topic, proposal, apiVersion);
       if (outcome.record !== null) records.push(outcome.record);
       return outcome.result;
-    }),
-  }));
+    };
+    return { topicId, partitions: partitions.map(alter) };
+  });
   return { records, response, isDivisible: true };
 }

@@ -87,11 +87,13 @@ function isInOnlineDirectory(image: MetadataImage, partition: PartitionImage, id
 
 /**
  * Returns the options common to all changes of a partition. The election is `online` unless the caller overrides it.
+ * A caller that changes many partitions of a topic passes `minIsr`, to look it up only once.
  */
 export function changeOptions(
   image: MetadataImage,
   config: ControllerConfig,
   { topic, partition }: TopicPartitionImage,
+  minIsr = effectiveMinIsr(image, config, topic),
 ): PartitionChangeOptions {
   return {
     topicId: topic.id,
@@ -99,7 +101,7 @@ export function changeOptions(
     isAcceptableLeader: (id) => isActive(image, id) && isInOnlineDirectory(image, partition, id),
     metadataVersion: metadataVersionOf(image),
     elrEnabled: elrEnabled(image),
-    minIsr: effectiveMinIsr(image, config, topic),
+    minIsr,
     defaultDirectory: (id) => defaultDirectory(image, id),
   };
 }
@@ -151,9 +153,9 @@ export function leaderAndIsrChanges(
   const { brokerToRemove = NO_LEADER, brokerToAdd = NO_LEADER, brokerWithUncleanShutdown = NO_LEADER } = change;
   const isAvailable = (id: number): boolean =>
     id !== brokerToRemove && id !== brokerWithUncleanShutdown && (id === brokerToAdd || isActive(image, id));
-  const build = (one: TopicPartitionImage, election: Election): MetadataRecord | null =>
+  const build = (one: TopicPartitionImage, minIsr: number, election: Election): MetadataRecord | null =>
     buildPartitionChange({
-      ...changeOptions(image, config, one),
+      ...changeOptions(image, config, one, minIsr),
       election,
       isAcceptableLeader: (id) => isAvailable(id) && isInOnlineDirectory(image, one.partition, id),
       targetIsr: one.partition.isr.filter((id) => id !== brokerToRemove && id !== brokerWithUncleanShutdown),
@@ -174,7 +176,7 @@ export function leaderAndIsrChanges(
     }
     let built = byReplicas.get(partition.replicas);
     if (built?.minIsr !== minIsr || built.election !== election || !hasSameState(built.partition, partition)) {
-      built = { partition, minIsr, election, record: build(one, election) };
+      built = { partition, minIsr, election, record: build(one, minIsr, election) };
       byReplicas.set(partition.replicas, built);
     }
     if (built.record?.type !== 'partitionChange') continue;

@@ -6,7 +6,7 @@ import type { ApiTable } from '../../network/server/api-table.ts';
 import { type ApiRow, CLOSE_CONNECTION, NO_RESPONSE, type RequestContext } from '../../network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { encodeRequestFrame } from '../../protocol/frames.ts';
+import { decodeRequestHeader, encodeRequestFrame } from '../../protocol/frames.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import { THIS_NODE } from '../../security/principal.ts';
@@ -38,7 +38,8 @@ export class LocalControllerChannel {
     const header = { correlationId, clientId: String(this.#nodeId) };
     const frame = encodeRequestFrame(request, version, header, value).subarray(FRAME_SIZE_BYTES);
     const context = this.#context(request.apiKey, version, correlationId, frame);
-    const result = await handle(row, decodeMessage(request, version, encodeMessage(request, version, value)), context);
+    const body = decodeMessage(request, version, frame, decodeRequestHeader(frame).bodyStart);
+    const result = await handle(row, body, context);
     return decodeMessage(response, version, encodeMessage(row.response, version, result)) as Decoded<Res>;
   }
 
