@@ -78,6 +78,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   replay(offset: number, producerId: number, record: GroupRecord, timestampMs: number): void {
     if (CONSUMER_RECORDS.has(record)) {
       this.#consumerReplay.replay(offset, record, timestampMs);
+      if (record.kind === 'consumer-epoch' && record.value === null) this.#classicGroups.onConsumerGroupRemoved(offset);
       return;
     }
     if (STREAMS_RECORDS.has(record)) {

@@ -9,16 +9,27 @@ import type { Rebalance } from './rebalance.ts';
 export class ClassicGroups {
   readonly #context: GroupContext;
   readonly #rebalance: Rebalance;
+  /** The offset of the last consumer group tombstone. A downgrade writes the classic group's record right after it. */
+  #tombstoneOffset = Number.NEGATIVE_INFINITY;
+  /** Replayed groups whose latest record was written by a downgrade. */
+  readonly #downgraded = new WeakSet<ClassicGroup>();
 
   constructor(context: GroupContext, rebalance: Rebalance) {
     this.#context = context;
     this.#rebalance = rebalance;
   }
 
+  /** Called when the last tombstone of a consumer group is replayed. */
+  onConsumerGroupRemoved(offset: number): void {
+    this.#tombstoneOffset = offset;
+  }
+
   replay(offset: number, { group: groupId, value }: GroupMetadataRecord): void {
     const { groups } = this.#context;
     if (value !== null) {
-      groups.put(groupId, loadGroup(groupId, value), offset);
+      const loaded = loadGroup(groupId, value);
+      if (offset === this.#tombstoneOffset + 1 && loaded.memberCount > 0) this.#downgraded.add(loaded);
+      groups.put(groupId, loaded, offset);
       return;
     }
     const group = groups.classic(groupId);
@@ -27,7 +38,10 @@ export class ClassicGroups {
     groups.put(groupId, null, offset);
   }
 
-  /** Starts a session for every member that was loaded from the log. */
+  /**
+   * Starts a session for every member that was loaded from the log. A group that has not rebalanced since its downgrade
+   * does so now, because its record assigns the partitions of the departed members to nobody.
+   */
   onLoaded(): void {
     const { config } = this.#context;
     for (const group of this.#context.groups.committed()) {
@@ -37,6 +51,9 @@ export class ClassicGroups {
         const reason =
           `Freshly-loaded group ${group.groupId} (size ${group.memberCount}) is over capacity ${config.maxSize}. ` +
           'Rebalancing in order to give a chance for consumers to commit offsets';
+        this.#context.submit('classic-group-rebalance', () => this.#rebalance.prepare(group, reason));
+      } else if (this.#downgraded.has(group)) {
+        const reason = `Freshly-loaded group ${group.groupId} has not rebalanced since its downgrade to classic.`;
         this.#context.submit('classic-group-rebalance', () => this.#rebalance.prepare(group, reason));
       }
     }

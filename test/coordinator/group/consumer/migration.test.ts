@@ -84,6 +84,17 @@ it('upgrade with the first consumer member and downgrade when the last leaves', 
   expect(classic.partitions).toEqual([0, 1, 2, 3]);
 });
 
+it('rebalance once if the coordinator changes right after a downgrade', async () => {
+  const [classic, consumer] = await mixed();
+  await consumer.leave();
+  harness = await startCoordinator({}, { logs: harness.logs });
+  expect(classic.partitions).toHaveLength(2);
+  await settled(classic);
+  expect(classic.partitions).toEqual([0, 1, 2, 3]);
+  harness = await startCoordinator({}, { logs: harness.logs });
+  expect(await classic.beat()).toBe(ErrorCode.NONE);
+});
+
 it('accept final commits from members that are unaware of the downgrade', async () => {
   const [classic, consumer] = await mixed();
   const { memberId, generationId } = classic;
