@@ -155,7 +155,7 @@ export class MetadataLog implements RaftLog {
     let isFull = false;
     for (;;) {
       this.#heal();
-      if (this.#waitsForThread ? await this.#writeInThread() : this.#writeHeld()) {
+      if (this.#writeHeld() && (!this.#waitsForThread || (await this.#writeInThread()))) {
         try {
           await this.#log.flush();
           if (isFull && (this.#held.length === 0 || this.#waitsForThread)) this.#stalled = Promise.withResolvers();
@@ -221,14 +221,16 @@ export class MetadataLog implements RaftLog {
     this.#log.pending.finish();
     if (!this.#waitsForThread) return;
     this.#waitsForThread = false;
-    this.#writeWhileThereIsSpace();
-    if (this.#held.length > 0) this.#waitForSpace();
+    let hasSpace = true;
+    while (hasSpace && this.#held.length > 0) hasSpace = this.#writeFirstHeld();
+    if (!hasSpace) this.#waitForSpace();
   }
 
-  #writeWhileThereIsSpace(): void {
-    while (this.#held.length > 0 && this.#tryToWrite(this.#held[0] as Uint8Array)) {
-      this.#heldBytes -= (this.#held.shift() as Uint8Array).length;
-    }
+  /** Returns false if the disk is full. */
+  #writeFirstHeld(): boolean {
+    if (!this.#tryToWrite(this.#held[0] as Uint8Array)) return false;
+    this.#heldBytes -= (this.#held.shift() as Uint8Array).length;
+    return true;
   }
 
   /** A thread's write in progress would look like that of another process. */
@@ -236,14 +238,16 @@ export class MetadataLog implements RaftLog {
     if (this.#writing === null) this.#tail.heal();
   }
 
-  /** Returns true if no batch is left waiting. */
+  /** Returns true if no batch is left waiting for space. If the disk is slow, the rest is left to a thread. */
   #writeHeld(): boolean {
-    if (this.#held.length === 0) return true;
+    if (this.#held.length === 0 || this.#waitsForThread) return true;
     // Every failed write logs an error, so retry only when the disk has free space.
     const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
     if (totalBytes > 0 && usableBytes < MIN_FREE_BYTES + this.#heldBytes) return false;
-    this.#writeWhileThereIsSpace();
-    if (this.#held.length > 0) return false;
+    while (this.#held.length > 0 && !this.#waitsForThread) {
+      if (!this.#writeFirstHeld()) return false;
+      this.#waitsForThread = this.#held.length > 0 && this.#heldBytes <= MAX_SLOW_BYTES && this.#log.pending.usesThread;
+    }
     this.#stalled = Promise.withResolvers();
     this.#context.logger.info('Disk space is available again for __cluster_metadata-0');
     return true;

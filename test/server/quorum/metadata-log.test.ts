@@ -247,6 +247,24 @@ describe('on a slow disk', () => {
     await log.close();
   });
 
+  it('leaves the backlog of a full disk to a thread once a write has succeeded', async () => {
+    const { files, log, runWrites, timers } = openSlow();
+    log.append(at(1, 1));
+    files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1 });
+    const synced = log.sync();
+    runWrites();
+    await log.whenStalled();
+    for (let offset = 2; offset < 10; offset++) log.append(at(offset, 1));
+    await new Promise(setImmediate);
+    timers.advance(500);
+    await new Promise(setImmediate);
+    expect([log.partitionLog.logEndOffset, log.waitsForSpace()]).toEqual([2, false]);
+    runWrites();
+    await synced;
+    expect(log.partitionLog.recoveryPoint).toBe(10);
+    await log.close();
+  });
+
   it('waits for space if the thread finds the disk full', async () => {
     const { files, log, runWrites, timers } = openSlow();
     log.append(at(1, 1));
