@@ -53,6 +53,7 @@ export interface InputOffset {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
+  readonly leaderEpoch?: number;
 }
 
 export interface TransactionalClient {
@@ -114,8 +115,8 @@ export class TransactionClient implements TransactionalClient {
       name,
       partitions: offsets
         .filter(({ topic }) => topic === name)
-        .map(({ partition: partitionIndex, offset: committedOffset }) => {
-          return { partitionIndex, committedOffset, committedMetadata: '' };
+        .map(({ partition: partitionIndex, offset: committedOffset, leaderEpoch: committedLeaderEpoch = -1 }) => {
+          return { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata: '' };
         }),
     }));
     await this.#repeat(OFFSET_COMMIT, async (deadline) => {

@@ -350,6 +350,24 @@ describe('a log that changed', () => {
     expect(String(error)).toContain('The log of t-0 was truncated at offset 10, and the position is 20 of epoch 0');
   });
 
+  it('is not read from a deposed leader that is older than the position', async () => {
+    const { cluster, topic, log, consumer, poll, take } = start({}, { brokers: 2, records: 10 });
+    consumer.assign([{ topic: 't', partition: 0, offset: 20, leaderEpoch: 1 }]);
+    expect(await poll(5_000)).toEqual([]);
+    expect([cluster.count('OffsetForLeaderEpoch'), await cluster.until(consumer.position('t', 0))]).toEqual([0, 20]);
+    expect(cluster.count('Metadata')).toBeLessThan(20);
+    topic.partitions[0]!.epoch = 1;
+    topic.partitions[0]!.leader = 2;
+    log.write(numbers(10, 22), { epoch: 1 });
+    expect(await take(2)).toEqual(['20', '21']);
+  });
+
+  it('is read after a timeout if no leader ever has the epoch of the position', async () => {
+    const { consumer, take } = start({}, { records: 10 });
+    consumer.assign([{ topic: 't', partition: 0, offset: 8, leaderEpoch: 7 }]);
+    expect(await take(2)).toEqual(['8', '9']);
+  });
+
   it('keeps a position that still exists', async () => {
     const { topic, log, take } = start({}, { records: 20 });
     await take(20);

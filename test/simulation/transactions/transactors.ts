@@ -5,7 +5,7 @@
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
-import { type TransactionalClient, TransactionClient } from '../../support/transaction-client.ts';
+import { type InputOffset, type TransactionalClient, TransactionClient } from '../../support/transaction-client.ts';
 import { clusterClient } from '../client.ts';
 import type { Write } from './latest-ledger.ts';
 import { LibraryClient } from './library-client.ts';
@@ -148,10 +148,13 @@ export class Transactors {
     });
     try {
       const committed = await this.#committedOffsets(new Admin(cluster), mine);
-      consumer.assign(mine);
-      for (const one of mine) {
-        consumer.seek(one.topic, one.partition, committed.get(`${one.topic}-${one.partition}`)?.offset ?? 0);
-      }
+      // Without the leader epoch, a deposed leader could reject the offset and cause a reset, as in Kafka.
+      consumer.assign(
+        mine.map((one) => {
+          const { offset = 0, leaderEpoch = -1 } = committed.get(`${one.topic}-${one.partition}`) ?? {};
+          return { ...one, offset, leaderEpoch };
+        }),
+      );
       const pauseMs = random.pick(COPIER_PAUSES_MS);
       while (!stage.isFinished) {
         const records = await consumer.poll(200);
@@ -187,10 +190,11 @@ export class Transactors {
     const { ledger } = stage;
     const transaction = ledger.begin(transactionalId);
     const partitions = [...new Set(records.map(({ partition }) => partition))];
-    const offsets: { topic: string; partition: number; offset: number }[] = [];
+    const offsets: InputOffset[] = [];
     const writes = partitions.map((partition) => {
       const read = records.filter((record) => record.partition === partition);
-      offsets.push({ topic: stage.input, partition, offset: (read.at(-1)?.offset ?? 0) + 1 });
+      const last = read.at(-1) as ConsumerRecord;
+      offsets.push({ topic: stage.input, partition, offset: last.offset + 1, leaderEpoch: last.leaderEpoch });
       const copies = read.map(({ offset }) => {
         return { key: null, value: ledger.nextValue(transaction, `${partition}:${offset}`) };
       });

@@ -35,6 +35,7 @@ export interface StartOffset extends TopicPartition {
    * `offsetsForTimes` returns for a time after the last record, means the end.
    */
   readonly offset?: number | undefined;
+  /** The leader epoch of the record before `offset`. It detects log truncation and brokers with stale metadata. */
   readonly leaderEpoch?: number;
 }
 
@@ -60,6 +61,8 @@ export class Fetcher {
    * cluster id is included because a client that returns from another cluster sees its original topics again.
    */
   readonly #replaced = new Set<string>();
+  /** When each position was first found to have a later epoch than its partition's leader. */
+  readonly #waitingSinceMs = new WeakMap<OffsetAndEpoch, number>();
   #states = new Map<string, TopicPartitionState>();
   readonly #unread = new FetchBuffer();
   /** A fetch was postponed because too much data is unread. */
@@ -287,13 +290,25 @@ export class Fetcher {
     }
     if (view.leaderEpoch !== state.validEpoch) {
       if (state.position !== undefined && state.position.leaderEpoch >= 0 && view.leaderEpoch >= 0) {
-        add(to.unchecked, view.leader, state);
+        if (this.#awaitsNewerLeader(state.position, view.leaderEpoch, nowMs)) to.leaderless.push(state);
+        else add(to.unchecked, view.leader, state);
         return;
       }
       state.validEpoch = view.leaderEpoch;
     }
     if (state.replica !== undefined && state.replica.untilMs <= nowMs) state.replica = undefined;
     add(to.byNode, state.replica?.node ?? view.leader, state);
+  }
+
+  /**
+   * A position from a later epoch than the leader's shows that the metadata is stale. The deposed leader would report
+   * the position as truncated or out of range. The wait is bounded, because the epoch may come from another log.
+   */
+  #awaitsNewerLeader(position: OffsetAndEpoch, leaderEpoch: number, nowMs: number): boolean {
+    if (position.leaderEpoch <= leaderEpoch) return false;
+    const sinceMs = this.#waitingSinceMs.get(position) ?? nowMs;
+    this.#waitingSinceMs.set(position, sinceMs);
+    return nowMs - sinceMs < this.#cluster.settings.apiTimeoutMs;
   }
 
   async #find(states: readonly TopicPartitionState[]): Promise<void> {
@@ -316,7 +331,9 @@ export class Fetcher {
     for (const state of states) this.#postpone(state);
     await Promise.all([...new Set(states.map(({ topic }) => topic))].map((topic) => this.#update(topic)));
     for (const state of states) {
-      if ((this.#cluster.metadata.partition(state.topic, state.partition)?.leader ?? -1) >= 0) state.retryAtMs = 0;
+      const { leader = -1, leaderEpoch = -1 } = this.#cluster.metadata.partition(state.topic, state.partition) ?? {};
+      const isStale = leaderEpoch >= 0 && leaderEpoch < (state.position?.leaderEpoch ?? -1);
+      if (leader >= 0 && !isStale) state.retryAtMs = 0;
     }
     this.#pump();
   }
