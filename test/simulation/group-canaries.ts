@@ -36,7 +36,7 @@ export const GROUP_CANARIES: readonly Canary[] = [
   },
   {
     name: 'a coordinator that now and then keeps the offset behind the one that was committed',
-    firstSeed: 3,
+    firstSeed: 5,
     shape: 'one',
     says: /no member of the group was given/,
     plant: () => {
