@@ -1,5 +1,5 @@
 /**
- * Deletes partition directories. A directory is renamed immediately, so that start-up recognizes it as deleted, and its
+ * Deletes partition directories and obsolete files. A directory is renamed immediately, so that start-up recognizes it as deleted, and its
  * files are removed later, when no reader is using them.
  */
 import { join } from 'node:path';
@@ -21,8 +21,8 @@ export class LogRemoval {
   readonly #random: Random;
   readonly #scheduler: LogScheduler;
   readonly #logger: Logger;
-  /** The directories that are due. The first is being removed. */
-  readonly #due = new Set<string>();
+  /** The paths that are due, and whether each is a partition directory. The first is being removed. */
+  readonly #due = new Map<string, boolean>();
 
   constructor(options: { readonly files: Files; readonly random: Random }, scheduler: LogScheduler, logger: Logger) {
     this.#files = options.files;
@@ -59,19 +59,25 @@ export class LogRemoval {
   }
 
   removeLater(path: string, delayMs: number): void {
-    this.#scheduler.after(delayMs, () => {
-      if (this.#due.has(path)) return;
-      this.#due.add(path);
-      if (this.#due.size === 1) void this.#removeDue();
-    });
+    this.#scheduler.after(delayMs, () => this.#enqueue(path, true));
   }
 
-  /** Removes one directory at a time, because thousands at once would flood the event loop and the thread pool. */
+  removeFile(path: string): void {
+    this.#enqueue(path, false);
+  }
+
+  #enqueue(path: string, isDirectory: boolean): void {
+    if (this.#due.has(path)) return;
+    this.#due.set(path, isDirectory);
+    if (this.#due.size === 1) void this.#removeDue();
+  }
+
+  /** Removes one path at a time, because thousands at once would flood the event loop and the thread pool. */
   async #removeDue(): Promise<void> {
-    for (const path of this.#due) {
+    for (const [path, isDirectory] of this.#due) {
       if (this.#scheduler.isStopped) return;
       await this.#files.removeTree(path).then(
-        () => this.#logger.info(`Deleted log for partition directory ${path}.`),
+        () => isDirectory && this.#logger.info(`Deleted log for partition directory ${path}.`),
         (error: unknown) => this.#logger.error(`${path} could not be removed`, error),
       );
       this.#due.delete(path);

@@ -31,6 +31,8 @@ export interface LogContext {
    * deleted.
    */
   readonly recoveredDirectory: string | null;
+  /** Deletes a file with the `.deleted` suffix in the background. If absent, obsolete files are deleted at once. */
+  removeInBackground?(path: string): void;
   /** Called when an append is rejected because the disk is full. */
   onFullDisk?(): void;
   /** Called when a log's disk has failed and its directory must go offline. */

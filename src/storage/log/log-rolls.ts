@@ -3,8 +3,8 @@
  * takes a snapshot at the new base offset. On a slow disk a thread does the same, in the same order, while the
  * appends of that log wait.
  *
- * Invariant: a new segment's log file is created last, because recovery skips a segment that ends at the recovery point
- * and retention may delete the records that the snapshot describes.
+ * Invariant: a new segment's log file is created last, because Kafka's recovery skips a segment that ends at the
+ * recovery point, and retention may delete the records that the snapshot describes.
  */
 import type { FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
 import { childPath, INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';

@@ -8,6 +8,7 @@ import { childPath, offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-na
 import type { LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
+import { discardFile } from '../segment/segment-removal.ts';
 import { restoreRecentBatches } from './producer-history.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot } from './producer-snapshot.ts';
 import { isExpired, ProducerState } from './producer-state.ts';
@@ -44,11 +45,14 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   for (const [i, offset] of offsets.entries()) {
     const path = snapshotPath(scope.directory, offset);
     const isBase = scope.segments.some((s) => s.baseOffset === offset);
-    if (offset < start || offset > (scope.trustedUpTo ?? scope.logEndOffset) || (from >= 0 && !isBase)) {
+    if (offset < start || offset > (scope.trustedUpTo ?? scope.logEndOffset)) {
       files.removeSync(path);
       continue;
     }
-    if (from >= 0) continue;
+    if (from >= 0) {
+      if (!isBase) discardFile(context, path);
+      continue;
+    }
     try {
       const entries = decodeProducerSnapshot(files.readFileSync(path), path);
       const nowMs = clock.nowMs();

@@ -35,6 +35,8 @@ export function settleRenames(context: LogContext, directory: string, names: str
   // old segment is still intact.
   for (const name of marked.sort()) {
     if (name.endsWith(SWAP_SUFFIX) && baseOf(name) < smallestCleaned) swaps.push(name);
+    else if (name.endsWith(DELETED_SUFFIX) && context.removeInBackground)
+      context.removeInBackground(join(directory, name));
     else if (!name.endsWith(CLEANED_SUFFIX)) files.removeSync(join(directory, name));
   }
   // Remove these last, because without them a related `.swap` file would look complete.

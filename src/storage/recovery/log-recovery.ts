@@ -24,13 +24,12 @@ import type { FileHandle } from '../../runtime/runtime.ts';
 import { LOG_SUFFIX, offsetName } from '../file-names.ts';
 import type { PooledFile } from '../file-pool.ts';
 import { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
-import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log/log-config.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
 import { indexAborted } from '../producers/aborted-transactions.ts';
 import { walkBatches, walkHeaders } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import { discardTail } from '../segment/segment-removal.ts';
+import { discardFile, discardTail } from '../segment/segment-removal.ts';
 
 export interface RecoveryScope {
   readonly options: OpenLogOptions;
@@ -58,8 +57,7 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
   let first = segments.length - 1;
   // An active segment is synced without its indexes. If the recovery point is at its end, it may have been rolled
   // since.
-  const synced = isSyncedWhileActive(options.config) ? options.recoveryPoint - 1 : options.recoveryPoint;
-  while (first > 0 && (segments[first] as LogSegment).baseOffset > synced) first--;
+  while (first > 0 && (segments[first] as LogSegment).baseOffset >= options.recoveryPoint) first--;
   // The epoch checkpoint may be ahead of the records. A power failure can bring back truncated records at offsets
   // that a new leader had overwritten, and a follower would then mistake them for the new leader's records.
   scope.epochs.truncateFromEnd(segments[first]?.baseOffset ?? 0);
@@ -85,10 +83,6 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
     if (next !== undefined && end < next.baseOffset) noteGap(context, gaps, end, next);
   }
   return { dropped: 0, gaps };
-}
-
-function isSyncedWhileActive({ flushMessages, flushMs }: LogConfig): boolean {
-  return flushMessages !== DEFAULT_LOG_CONFIG.flushMessages || flushMs !== DEFAULT_LOG_CONFIG.flushMs;
 }
 
 function noteGap(context: LogContext, gaps: number[], offset: number, nextSegment: LogSegment): void {
@@ -119,7 +113,9 @@ function recoverSegment(
   const sizeOnDisk = segment.size;
   let next = segment.baseOffset;
   let hasMarkers = false;
-  segment.resetIndexes();
+  segment.resetIndexes((index) => {
+    if ((context.files.statSync(index)?.size ?? 0) > 0) discardFile(context, index);
+  });
   const result = walkBatches(segment.log.get(), 0, sizeOnDisk, (bytes, at, position, size) => {
     const base = baseOffsetAt(bytes, at);
     const last = lastOffsetAt(bytes, at);

@@ -430,8 +430,8 @@ export class LogSegment {
   }
 
   /** Discards the indexes. The caller must then call `noteAppended` for each batch. */
-  resetIndexes(): void {
-    for (const index of this.#indexes) index.reset(this.#pool.files);
+  resetIndexes(remove = (path: string): void => this.#pool.files.removeSync(path)): void {
+    for (const index of this.#indexes) index.reset(remove);
     this.#bytesSinceIndexEntry = 0;
     this.#maxTimestampMs = -1;
     this.#maxTimestampOffset = this.baseOffset;
@@ -440,8 +440,15 @@ export class LogSegment {
 
   /** Makes the segment inactive: appends the final time index entry and writes out the indexes. */
   seal(): void {
+    if (this.size === 0 && this.#usedIndexes === null && this.#hasEmptyIndexes()) return;
     this.completeIndexes();
     for (const index of this.#indexes) index.get(this.#isNew).seal();
+  }
+
+  /** Faster than opening the indexes, which matters when thousands of empty logs are closed after a recovery. */
+  #hasEmptyIndexes(): boolean {
+    const isEmpty = (suffix: string): boolean => this.#pool.files.statSync(this.pathOf(suffix))?.size === 0;
+    return !this.#isNew && !this.hadTransactionIndex && isEmpty(INDEX_SUFFIX) && isEmpty(TIME_INDEX_SUFFIX);
   }
 
   /** Appends the final time index entry in memory, and returns the indexes. */

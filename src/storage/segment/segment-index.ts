@@ -1,5 +1,4 @@
 /** One index of a segment. The file is opened and validated on first use, and recreated if it is corrupt. */
-import type { Files } from '../../runtime/runtime.ts';
 import { childPath, offsetName } from '../file-names.ts';
 import type { EntryFile } from './entry-file.ts';
 
@@ -35,10 +34,10 @@ export class SegmentIndex<Index extends EntryFile = EntryFile> {
     return index;
   }
 
-  /** Replaces the file with an empty index. */
-  reset(files: Files): void {
+  /** Replaces the file with an empty index. `remove` is called with its path. */
+  reset(remove: (path: string) => void): void {
     this.close();
-    files.removeSync(this.#path);
+    remove(this.#path);
     this.#index = this.#options.open(this.#path, true);
   }
 

@@ -12,8 +12,24 @@ import {
 import type { LogContext } from '../log/log-context.ts';
 import type { LogSegment } from './log-segment.ts';
 
-/** The log file is deleted last. Start-up removes any orphaned index files. */
-const SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX, LOG_SUFFIX];
+/**
+ * The log file goes first, so that a crash cannot leave records without their transaction index. Start-up removes any
+ * orphaned index files.
+ */
+const SUFFIXES = [LOG_SUFFIX, SNAPSHOT_SUFFIX, TXN_INDEX_SUFFIX, TIME_INDEX_SUFFIX, INDEX_SUFFIX];
+
+/**
+ * Removes an existing index or snapshot. Freeing a file's blocks can take a millisecond, which adds up over thousands
+ * of logs, so the file is only renamed here.
+ */
+export function discardFile(context: Pick<LogContext, 'files' | 'removeInBackground'>, path: string): void {
+  if (context.removeInBackground === undefined) {
+    context.files.removeSync(path);
+    return;
+  }
+  context.files.renameSync(path, path + DELETED_SUFFIX);
+  context.removeInBackground(path + DELETED_SUFFIX);
+}
 
 export function discardSegment(files: Files, segment: LogSegment): void {
   segment.isDiscarded = true;
@@ -64,8 +80,7 @@ export function discardSegmentLater(
 }
 
 /**
- * Like `discardSegmentLater`, but leaves the renames to the caller's thread, after which `ended` must be called. The log
- * file is renamed first, so that a crash cannot leave records without their transaction index.
+ * Like `discardSegmentLater`, but leaves the renames to the caller's thread, after which `ended` must be called.
  */
 export function planDiscard(
   context: LogContext,
@@ -75,7 +90,7 @@ export function planDiscard(
   const { files, pool } = context;
   segment.isDiscarded = true;
   segment.closeFiles();
-  const changes = SUFFIXES.toReversed().map((suffix) => {
+  const changes = SUFFIXES.map((suffix) => {
     const path = segment.pathOf(suffix);
     return { kind: 'rename', path, to: deletedName(files, path) } as const;
   });

@@ -344,10 +344,17 @@ describe('recovery after an unclean shutdown', () => {
     write(6, logConfig({ segmentBytes: 2 * one }));
     overwrite(`${FIRST}.log`, 65, Buffer.from('damage'));
     const context = testContext();
-    const log = openLog(context, directory, { clean: false, recoveryPoint: 4 });
+    const log = openLog(context, directory, { clean: false, recoveryPoint: 5 });
     expect(log.logEndOffset).toBe(6);
     expect(context.logger.matching(/Recovering unflushed segment/)).toHaveLength(1);
     log.abandon();
+  });
+
+  it("recovers a segment that ends at the recovery point, because a topic's flush settings skip its indexes", () => {
+    write(6, logConfig({ segmentBytes: 2 * one }));
+    const context = testContext();
+    openLog(context, directory, { clean: false, recoveryPoint: 4 }).abandon();
+    expect(context.logger.matching(/Recovering unflushed segment [24]\./)).toHaveLength(2);
   });
 
   it('keeps and reports a batch with a wrong checksum below the recovery point', () => {
