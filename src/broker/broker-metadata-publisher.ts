@@ -24,6 +24,7 @@ import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
 import { isOutOfSpace } from '../storage/log/log-context.ts';
 import type { UnifiedLog } from '../storage/log/unified-log.ts';
+import { DeferredPartitions } from './partition/deferred-partitions.ts';
 import { Partition, type PartitionContext, type TopicSettings } from './partition/partition.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
@@ -51,7 +52,7 @@ export interface BrokerMetadataPublisherOptions {
   readonly followers: Followers;
   readonly moves: DirectoryMoves;
   readonly logger: Logger;
-  readonly timers: Pick<Timers, 'soon'>;
+  readonly timers: Timers;
   readonly coordinators: CoordinatorLeadership;
   /** Merges a topic's overrides from the image over the broker's own configuration. */
   readonly effectiveConfig: (image: MetadataImage, topic: string) => EffectiveTopicConfig;
@@ -76,6 +77,7 @@ interface Replica {
 }
 
 export class BrokerMetadataPublisher implements MetadataPublisher {
+  readonly deferred: DeferredPartitions;
   readonly #options: BrokerMetadataPublisherOptions;
   readonly #effective = new Map<string, EffectiveTopicConfig>();
   /** The latest image. Partitions read it from here, because holding their first image would keep it in memory. */
@@ -89,11 +91,20 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   constructor(options: BrokerMetadataPublisherOptions) {
     this.#options = options;
+    this.deferred = new DeferredPartitions({
+      nodeId: options.nodeId,
+      logs: options.logs.deferred,
+      runtime: { clock: options.partitionContext.clock, timers: options.timers },
+      image: () => this.#image,
+      host: (topic, state) => this.#applyPartition(this.#image, topic, state),
+    });
+    options.replicas.deferred = this.deferred;
   }
 
   /** Deletes and creates logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
-    const { nodeId, replicas } = this.#options;
+    const { nodeId, logs, replicas } = this.#options;
+    this.deferred.hostChanged(delta, image);
     // Deletions come first, because a new topic may have the name of a deleted one.
     const steps: (() => void)[] = [];
     for (const { name, id } of delta.deletedTopics.values()) {
@@ -106,6 +117,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       const isHostedEarly = canHostEarly(delta, topic);
       if (isHostedEarly) this.#effective.delete(topic.name);
       for (const state of topic.partitions.values()) {
+        if (logs.deferred.has(topic.name, state.partitionId)) continue;
         const isHosted = replicas.get(topic.name, state.partitionId)?.log.topicId === topic.id;
         if (!state.replicas.includes(nodeId) || isHosted) continue;
         steps.push(() => {
@@ -121,6 +133,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** Ends the preparation of an update, because the logs are about to be closed. */
   stop(): void {
     this.#isStopped = true;
+    this.deferred.stop();
   }
 
   /** Ignores failures: the remaining steps are retried, and the error logged, when the update is applied. */
@@ -141,6 +154,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
+    this.deferred.hostChanged(delta, image);
     this.#image = image;
     this.#deleteTopics(delta);
     this.#applyConfigs(delta, image);
@@ -256,7 +270,8 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     topic: { readonly name: string; readonly id: string },
     state: PartitionImage,
   ): void {
-    const { nodeId, replicas } = this.#options;
+    const { nodeId, logs, replicas } = this.#options;
+    if (logs.deferred.has(topic.name, state.partitionId)) return;
     const hosted = replicas.get(topic.name, state.partitionId);
     if (!state.replicas.includes(nodeId)) {
       if (hosted) this.#deletePartition(topic, state.partitionId, ErrorCode.NOT_LEADER_OR_FOLLOWER);

@@ -100,6 +100,8 @@ export interface FileLock {
 /** A file system that can be synced as a whole. */
 export interface FileSystem {
   contains(path: string): boolean;
+  /** Tries to give a file a second name, so that replacing it does not have to free its blocks, which is slow. */
+  retain?(path: string, secondPath: string): void;
   /** Makes all earlier changes to its files and directories durable, and rejects if any of them was lost. */
   sync(): Promise<void>;
 }

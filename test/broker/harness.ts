@@ -67,6 +67,7 @@ export interface HarnessOptions {
   readonly properties?: Readonly<Record<string, string>>;
   readonly directories?: number;
   readonly files?: Files;
+  readonly defersLogs?: boolean;
   readonly fetchSessionSlots?: number;
   /** Without an authorizer, everything is allowed. */
   readonly authorizer?: Authorizer;
@@ -166,6 +167,8 @@ export class BrokerHarness {
     }
     for (const record of [brokerRecord(), unfence()]) delta.replay(record, 0);
     next.image = delta.apply({ offset: this.image.offset, epoch: 1, timestampMs: 1 });
+    const { deferred } = next.metadataPublisher;
+    if (deferred.isOpeningRequired(next.image)) await deferred.openRequired(next.image);
     next.metadataPublisher.onMetadataUpdate(delta, next.image);
     return next;
   }
@@ -184,6 +187,7 @@ export class BrokerHarness {
       random,
       logger,
       configOf: () => topicConfig(config),
+      defersLogs: options.defersLogs,
       producerSettings: producerSettings(config),
       onDirectoryFailure: ({ path }) => harness?.metadataPublisher.directoryFailed(path),
       onBug: (failure) => {

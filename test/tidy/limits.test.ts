@@ -9,6 +9,7 @@ import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
 import { MAX_FAILED_SCHEMA_REQUESTS } from '../../src/admin/records/schema-decoder.ts';
+import { MAX_OPENED_PER_TURN } from '../../src/broker/partition/deferred-partitions.ts';
 import {
   MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
   MAX_INSTANCES,
@@ -72,6 +73,7 @@ import {
   MAX_SOURCE_REQUEST_BYTES,
 } from '../../src/sources/flume/sources/network.ts';
 import { MAX_OPEN_FILES } from '../../src/sources/tail/open-files.ts';
+import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads.ts';
 import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { BACKLOG_BYTES } from '../../src/storage/log/write-batch.ts';
@@ -141,6 +143,8 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Duration of the first SASL authentication': SASL_LOGIN_TIME_LIMIT_MS,
   'Records of one partition that wait for a slow disk': BACKLOG_BYTES,
   'Records of one log directory that wait for a slow disk': DISK_MAX_QUEUED_BYTES,
+  'Reads of old records that wait for one log directory': MAX_WAITING_PREFETCHES,
+  'Partitions that requests open at once, just after a start': MAX_OPENED_PER_TURN,
   'Segment and index files that are open at once': MAX_POOL_SIZE,
   'Alert rules of a cluster': MAX_ALERT_ROWS.rules,
   'Silences of a cluster': MAX_ALERT_ROWS.silences,

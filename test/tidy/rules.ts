@@ -203,7 +203,7 @@ export const WIDE_CLASSES: Readonly<Record<string, number>> = {
   // One of them is a deprecated alias, and one serves the kafkajs API.
   Consumer: 33,
   LocalLog: 27,
-  LogManager: 23,
+  LogManager: 24,
   LogSegment: 33,
   MetadataDelta: 21,
   NodeFiles: 22,

@@ -30,6 +30,7 @@ export function describeLogDirsRow(services: BrokerServices): ApiRow {
 }
 
 function* describeLogDirs(services: BrokerServices, request: DescribeLogDirsRequest): Steps<Response> {
+  yield* services.replicas.deferred?.hostRemaining() ?? [];
   const hosted = new Map(services.logs.directories.map(({ path }) => [path, new HostedTopics()]));
   for (const partition of wantedPartitions(services, request)) {
     const { log } = partition;

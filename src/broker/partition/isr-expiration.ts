@@ -2,8 +2,9 @@
  * Every half of `replica.lag.time.max.ms`, checks each partition that this broker leads for ISR members that have
  * fallen behind (Kafka's isr-expiration task).
  */
+
+import { inSlices } from '../../runtime/in-slices.ts';
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
-import { inSlices } from '../../storage/in-slices.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 export interface IsrExpirationOptions {

@@ -1,5 +1,6 @@
 /** The partitions that this broker hosts, indexed by topic name and partition number to avoid building key strings. */
 import { AwaitedFollowers } from './awaited-followers.ts';
+import type { DeferredPartitions } from './deferred-partitions.ts';
 import type { Partition } from './partition.ts';
 import { BrokerTopicMetrics } from './topic-metrics.ts';
 
@@ -7,6 +8,8 @@ export class ReplicaManager {
   /** Followers that this broker's partitions are waiting for. */
   readonly awaited = new AwaitedFollowers();
   readonly topicMetrics = new BrokerTopicMetrics();
+  /** The partitions that are not hosted yet. Only `get` hosts them; the other members leave them out. */
+  deferred: Pick<DeferredPartitions, 'hostRequested' | 'hostRemaining'> | null = null;
   readonly #byTopic = new Map<string, (Partition | undefined)[]>();
   #count = 0;
 
@@ -15,6 +18,9 @@ export class ReplicaManager {
   }
 
   get(topic: string, partition: number): Partition | undefined {
+    const hosted = this.#byTopic.get(topic)?.[partition];
+    if (hosted !== undefined) return hosted;
+    this.deferred?.hostRequested(topic, partition);
     return this.#byTopic.get(topic)?.[partition];
   }
 

@@ -33,6 +33,7 @@ export async function fileSystemOf(path: string, directories: number): Promise<F
     await lastSyncs.get(dev);
     return {
       contains: (other) => fs.statSync(other, { throwIfNoEntry: false })?.dev === dev,
+      retain,
       async sync() {
         const syncing = Promise.resolve(lastSyncs.get(dev)).then(() => run('--file-system', '--', path));
         lastSyncs.set(dev, syncing);
@@ -42,6 +43,14 @@ export async function fileSystemOf(path: string, directories: number): Promise<F
   } catch {
     // The program is missing, this process may not start others, or a sync of the device has failed.
     return null;
+  }
+}
+
+function retain(path: string, secondPath: string): void {
+  try {
+    fs.linkSync(path, secondPath);
+  } catch {
+    // The file is then freed when it is replaced.
   }
 }
 

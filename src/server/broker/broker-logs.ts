@@ -40,7 +40,7 @@ export function cordonDirectories({ directories }: LogManager, config: BrokerCon
   return hasChanged;
 }
 
-/** Locks the directories, recovers every log and removes the clean-shutdown markers. */
+/** Locks the directories, recovers the logs that need it and removes the clean-shutdown markers. */
 export async function openBrokerLogs({
   config,
   runtime,
@@ -55,6 +55,7 @@ export async function openBrokerLogs({
     logger,
     // Each log gets its topic's own configuration as soon as the metadata is known.
     configOf: () => defaults,
+    defersLogs: true,
     onDirectoryFailure,
     onBug,
     intervals: {

@@ -241,6 +241,8 @@ export class BrokerNode {
     });
     await lifecycle.start();
     await logs.completeTransactionIndexes(loader.image.topics.byName(TRANSACTION_STATE.name) !== undefined);
+    const { deferred } = this.#metadataPublisher;
+    while (deferred.isOpeningRequired(loader.image)) await deferred.openRequired(loader.image);
     const strays = logs.renameStrays((log) => isAssigned(loader.image, config.nodeId, log));
     if (strays > 0) logger.warn(`${strays} logs belong to no topic of this cluster and were renamed to -stray`);
     this.#unfollow = loader.addPublisher(this.#metadataPublisher);
@@ -252,6 +254,7 @@ export class BrokerNode {
     this.#isrExpiration.start();
     this.#fullDisks.start();
     await lifecycle.unfence();
+    deferred.start();
     // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
     // instead of with the next heartbeat.
     loader.addPublisher({
@@ -386,7 +389,10 @@ export class BrokerNode {
         return clientMetrics();
       },
       image: () => this.#image,
-      absentPartitionError: (topic, partition) => absentPartitionError(this.#image, config.nodeId, topic, partition),
+      absentPartitionError: (topic, partition) =>
+        logs.deferred.has(topic, partition)
+          ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+          : absentPartitionError(this.#image, config.nodeId, topic, partition),
       responseBytesLeft: () => Math.max(0, RESPONSE_BUDGET_BYTES - responseBytes()),
       autoCreateTopics: (names, client) =>
         this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),

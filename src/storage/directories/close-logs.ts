@@ -3,8 +3,9 @@
  * log needs several fsyncs, so many of them are made durable together instead, by syncing their file system. The work
  * runs in slices, because the node may still be serving the quorum.
  */
+
+import { inSlices } from '../../runtime/in-slices.ts';
 import type { FileSystem, Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../in-slices.ts';
 import type { UnsyncedLog } from '../log/log-closing.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 
@@ -55,7 +56,7 @@ async function closeTogether(
   try {
     await fileSystem.sync();
     const renames = unsynced.flatMap(({ renameEpochs }) => renameEpochs ?? []);
-    await inSlices(runtime, renames, (rename) => rename());
+    await inSlices(runtime, renames, (rename) => rename(fileSystem));
     if (renames.length > 0) await fileSystem.sync();
     for (const log of unsynced) log.markSynced();
   } catch (error) {

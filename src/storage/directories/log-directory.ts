@@ -39,8 +39,10 @@ type CheckpointedLog = Pick<
   readonly cleaning: { readonly checkpoint: number | null };
 };
 
-interface UnopenedLog extends CheckpointedLog {
-  readonly path: string;
+/** A partition directory that has not been opened, with its checkpoint entries. */
+export interface FoundLog extends CheckpointedLog {
+  /** `topic-partition` */
+  readonly name: string;
   /** Whether the log was last closed uncleanly. */
   readonly needsRecovery: boolean;
 }
@@ -52,7 +54,9 @@ export class LogDirectory {
    * Logs that could not be opened, by name. Their checkpoint entries are preserved, because the next start-up may
    * succeed in opening them.
    */
-  readonly unopened = new Map<string, UnopenedLog>();
+  readonly unopened = new Map<string, FoundLog>();
+  /** Logs that will be opened when they are needed, by name. Their checkpoint entries are preserved too. */
+  readonly deferred = new Map<string, FoundLog>();
   /** Set once by the manager, right after construction. */
   context: LogContext | null = null;
   id: Uuid = MIGRATING_DIR;
@@ -62,7 +66,8 @@ export class LogDirectory {
   failure: string | null = null;
   /** The number of appends rejected because the disk was full. */
   fullDiskRejections = 0;
-  cleanShutdown: CleanShutdown | null = null;
+  /** `isByKts` means that no log needs a conversion or a scan either. */
+  cleanShutdown: (CleanShutdown & { readonly isByKts: boolean }) | null = null;
   /** Whether every aborted transaction in the logs is recorded in a transaction index. */
   hasTransactionIndexes = false;
   readonly #files: Files;
@@ -81,7 +86,7 @@ export class LogDirectory {
       new CheckpointWriter<CheckpointedLog>({
         path: join(path, name),
         runtime,
-        logs: () => Array.from<CheckpointedLog>(this.unopened.values()).concat([...this.logs]),
+        logs: () => [...this.unopened.values(), ...this.logs, ...this.deferred.values()],
         offsetOf,
         mayWrite: () => !this.offline && this.#lock !== null,
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
@@ -108,7 +113,7 @@ export class LogDirectory {
     const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
     if (open !== undefined) return `${open.path} may lack records`;
     const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
-    return unopened && `${unopened.path} could not be opened and must be repaired or moved away`;
+    return unopened && `${join(this.path, unopened.name)} could not be opened and must be repaired or moved away`;
   }
 
   get offline(): boolean {
@@ -133,8 +138,9 @@ export class LogDirectory {
     }
     this.id = readMetaProperties(this.#files, this.path)?.directoryId ?? MIGRATING_DIR;
     const cleanShutdown = readCleanShutdownFile(this.#files, this.path);
-    this.cleanShutdown = cleanShutdown;
     this.hasTransactionIndexes = hasTransactionIndexes(this.#files, this.path, { cleanShutdown, lockFile });
+    // Apache Kafka deletes its lock file on a clean shutdown.
+    this.cleanShutdown = cleanShutdown && { ...cleanShutdown, isByKts: lockFile && this.hasTransactionIndexes };
   }
 
   readCheckpoints(): LoadedCheckpoints {

@@ -61,6 +61,8 @@ export interface LogManagerOptions {
   readonly onBug: (failure: AssertionFailure) => void;
   readonly intervals?: Partial<LogManagerIntervals>;
   readonly producerSettings?: ProducerSettings;
+  /** If true, the logs of a directory that kts shut down cleanly are not opened at start-up; see DeferredLogs. */
+  readonly defersLogs?: boolean;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
   /** If absent, logs are cleaned on the main thread. */

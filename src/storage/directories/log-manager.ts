@@ -14,11 +14,11 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { inSlices } from '../../runtime/in-slices.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../cleaner/cleaner-settings.ts';
 import { LogCleaner, startCleanerThread } from '../cleaner/log-cleaner.ts';
 import { partitionDirectory } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
-import { inSlices } from '../in-slices.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { hasDiskFailed, isOutOfSpace, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
@@ -27,6 +27,7 @@ import {
   type DirectoryLoad,
   type FoundDirectory,
   loadDirectory,
+  openDeferred,
   openPromoted,
 } from '../recovery/log-directory-loader.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
@@ -34,9 +35,10 @@ import { checkNoCaseCollision } from './case-collisions.ts';
 import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
 import { closeLogs } from './close-logs.ts';
 import { ColdReads } from './cold-reads.ts';
+import { DeferredLogs } from './deferred-logs.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import { FutureLogs } from './future-logs.ts';
-import { LogDirectory } from './log-directory.ts';
+import { type FoundLog, LogDirectory } from './log-directory.ts';
 import {
   DEFAULT_LOG_MANAGER_INTERVALS,
   type LogManagerIntervals,
@@ -85,6 +87,8 @@ export class LogManager {
   readonly #unusable = new Map<string, { readonly reason: string; readonly topicId: Uuid | null }>();
   /** Future logs of partitions that move between log directories. */
   readonly futures: FutureLogs;
+  /** Logs that are not open yet. `logs()` and the background tasks leave them out. */
+  readonly deferred: DeferredLogs;
   readonly #scheduler: LogScheduler;
   readonly #removal: LogRemoval;
   readonly cleaner: LogCleaner;
@@ -95,7 +99,7 @@ export class LogManager {
   #isLoaded = false;
   #nextRewrite: Promise<unknown> | null = null;
 
-  /** Locks the directories, loads every log and removes the clean-shutdown markers. */
+  /** Locks the directories, loads or defers every log and removes the clean-shutdown markers. */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
     try {
@@ -119,6 +123,7 @@ export class LogManager {
     this.futures = new FutureLogs(this, this.#removal);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
+    this.deferred = new DeferredLogs(this.directories, (...deferred) => this.#openDeferred(...deferred));
     try {
       for (const directory of this.directories) this.#openDirectory(directory);
     } catch (error) {
@@ -138,7 +143,7 @@ export class LogManager {
   }
 
   getLog(topic: string, partition: number): UnifiedLog | null {
-    return this.#logs.get(partitionDirectory(topic, partition)) ?? null;
+    return this.#loaded(partitionDirectory(topic, partition)) ?? null;
   }
 
   /**
@@ -147,7 +152,7 @@ export class LogManager {
    */
   getOrCreateLog(request: LogRequest): UnifiedLog {
     const name = partitionDirectory(request.topic, request.partition);
-    const existing = this.#logs.get(name);
+    const existing = this.#loaded(name, request.topicId);
     if (existing !== undefined) {
       if (existing.topicId === request.topicId || existing.topicId === ZERO_UUID) {
         // The log was opened at start-up with the broker's defaults; the topic's configuration arrives with the
@@ -390,6 +395,7 @@ export class LogManager {
         return producerSettings().verifiesTransactions;
       },
       recoveredDirectory: `${directory.path}.recovered`,
+      removeInBackground: (path) => this.#removal.removeFile(path),
       onFullDisk: () => {
         directory.fullDiskRejections++;
       },
@@ -421,7 +427,7 @@ export class LogManager {
     }
     await this.#settleFutures(futures);
     const took = Math.round(this.#options.clock.monotonicMs() - started);
-    this.#logger.info(`Loaded ${this.#logs.size} logs in ${took}ms`);
+    this.#logger.info(`Loaded ${this.#logs.size + this.deferred.size} logs in ${took}ms`);
   }
 
   #loadOf(directory: LogDirectory, futures: FoundDirectory[]): DirectoryLoad {
@@ -431,7 +437,8 @@ export class LogManager {
       timers: this.#options.timers,
       logger: this.#logger,
       configOf: this.#options.configOf,
-      loaded: (name) => this.#logs.get(name),
+      mayDefer: this.#options.defersLogs === true && directory.cleanShutdown?.isByKts === true,
+      loaded: (name) => this.#loaded(name),
       onNeverUsed: (found) => this.#discard(found),
       onLog: (log) => this.#add(directory, log),
       onDuplicate: (log) => void this.#duplicates.push(log),
@@ -447,7 +454,7 @@ export class LogManager {
   async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
     for (const future of futures) {
       const name = partitionDirectory(future.topic, future.partition);
-      if (this.#logs.has(name)) {
+      if (this.#loaded(name) !== undefined) {
         this.futures.noteInterrupted(name, future.directory.path);
         this.#discard(future);
       } else if (this.#unusable.has(name) || this.liveDirectories.length < this.directories.length) {
@@ -456,6 +463,26 @@ export class LogManager {
         await openPromoted(this.#loadOf(future.directory, []), future);
       }
     }
+  }
+
+  #loaded(name: string, topicId?: Uuid): UnifiedLog | undefined {
+    this.deferred.open(name, topicId);
+    return this.#logs.get(name);
+  }
+
+  #openDeferred(directory: LogDirectory, found: FoundLog, topicId: Uuid | null): void {
+    try {
+      if (directory.offline || this.#closing || this.#scheduler.isStopped) directory.unopened.set(found.name, found);
+      else {
+        const log = openDeferred(this.#loadOf(directory, []), found);
+        // Recovery trusts everything below the checkpoint, so it must not stay beyond a log that has lost its end.
+        if (this.#isLoaded && log !== null && log.recoveryPoint < found.recoveryPoint) void this.#rewriteCheckpoints();
+        return;
+      }
+    } catch (error) {
+      this.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
+    }
+    this.#unusable.set(found.name, { reason: directory.failure ?? 'the logs are closed', topicId });
   }
 
   #add(directory: LogDirectory, log: UnifiedLog): void {

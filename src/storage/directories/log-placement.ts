@@ -27,9 +27,13 @@ export function chooseDirectory(
   const wanted = live.find((directory) => directory.id === id && id !== ZERO_UUID);
   if (wanted !== undefined) return wanted;
   const open = live.filter((directory) => !directory.isCordoned);
-  const emptiest = (open.length > 0 ? open : live).toSorted((a, b) => a.logs.size - b.logs.size)[0];
+  const emptiest = (open.length > 0 ? open : live).toSorted((a, b) => logCount(a) - logCount(b))[0];
   if (emptiest === undefined) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, 'No log directory is online');
   return emptiest;
+}
+
+function logCount({ logs, deferred }: LogDirectory): number {
+  return logs.size + deferred.size;
 }
 
 /** A replica whose assigned directory is offline may have its records there, so it must not be recreated elsewhere. */

@@ -5,9 +5,9 @@
  * the other epochs have changed, and electing a leader for an idle partition costs no write.
  */
 import { join } from 'node:path';
-import type { Files } from '../../runtime/runtime.ts';
+import type { FileSystem, Files } from '../../runtime/runtime.ts';
 import { encodeEpochCheckpoint } from '../directories/checkpoint-file.ts';
-import { LEADER_EPOCH_CHECKPOINT } from '../file-names.ts';
+import { DELETED_SUFFIX, LEADER_EPOCH_CHECKPOINT } from '../file-names.ts';
 import { GroupCommit } from './group-commit.ts';
 import type { EpochEntry, LeaderEpochCache } from './leader-epoch-cache.ts';
 
@@ -57,14 +57,17 @@ export class EpochFile {
 
   /**
    * For a log that is being closed: writes the temporary file without a sync, and returns the function that renames it.
-   * Returns null if the file is up to date.
+   * The old file is deleted when the log is next opened. Returns null if the file is up to date.
    */
-  writeTemporary(): (() => void) | null {
+  writeTemporary(): ((fileSystem: FileSystem) => void) | null {
     if (!this.isStale) return null;
     const { context, epochs, local } = this.#parts;
     const path = join(local.path, LEADER_EPOCH_CHECKPOINT);
     context.files.writeFileSync(`${path}.tmp`, encodeEpochCheckpoint(epochs.entries));
-    return () => context.files.renameSync(`${path}.tmp`, path);
+    return (fileSystem) => {
+      if (this.#stored?.length !== 0) fileSystem.retain?.(path, path + DELETED_SUFFIX);
+      context.files.renameSync(`${path}.tmp`, path);
+    };
   }
 
   async #writeNow(): Promise<void> {

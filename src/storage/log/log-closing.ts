@@ -2,6 +2,7 @@
  * Closes a log cleanly. The next start-up trusts its indexes, producer snapshot and epochs, so they must be complete,
  * and durable before the clean shutdown marker is written.
  */
+import type { FileSystem } from '../../runtime/runtime.ts';
 import type { EpochFile } from './epoch-file.ts';
 import type { LocalLog } from './local-log.ts';
 import type { LogFlushes } from './log-flushes.ts';
@@ -12,7 +13,7 @@ import type { PendingWrites } from './write-batch.ts';
 /** A closed log whose files are complete but not durable. Each step must follow a sync of the file system. */
 export interface UnsyncedLog {
   /** Replaces the epoch file with its temporary file. Null if the epochs have not changed. */
-  readonly renameEpochs: (() => void) | null;
+  readonly renameEpochs: ((fileSystem: FileSystem) => void) | null;
   readonly markSynced: () => void;
 }
 

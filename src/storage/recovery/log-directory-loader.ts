@@ -1,4 +1,4 @@
-/** Opens every partition log in one log directory, yielding to the event loop between logs. */
+/** Finds the partition logs in one log directory and opens or defers them, yielding to the event loop between logs. */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -6,8 +6,9 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Files, Timers } from '../../runtime/runtime.ts';
-import type { LogDirectory } from '../directories/log-directory.ts';
+import type { FoundLog, LoadedCheckpoints, LogDirectory } from '../directories/log-directory.ts';
 import {
+  childPath,
   LOG_SUFFIX,
   METADATA_TOPIC_DIRECTORY,
   offsetName,
@@ -27,7 +28,9 @@ export interface DirectoryLoad {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly configOf: (topic: string) => LogConfig;
-  /** Returns the log of that name in another directory, if one is open. */
+  /** Whether logs that need no recovery may stay closed. */
+  readonly mayDefer: boolean;
+  /** Returns the log of that name in another directory, if there is one. */
   readonly loaded: (name: string) => UnifiedLog | undefined;
   readonly onLog: (log: UnifiedLog) => void;
   /** Called for a log that has the same name as another topic's log in a different directory. */
@@ -52,11 +55,15 @@ export interface FoundDirectory {
 }
 
 const LOGS_PER_TURN = 32;
+const NO_SEGMENTS: FoundLog['segments'] = [];
+const NEVER_CLEANED: FoundLog['cleaning'] = { checkpoint: null };
 
 export async function loadDirectory(load: DirectoryLoad): Promise<void> {
   const { directory, files, logger } = load;
   const clean = directory.cleanShutdown !== null;
-  const names = files.listSync(directory.path).filter((name) => isPartitionDirectory(load, name));
+  const checkpoints = directory.readCheckpoints();
+  const { recoveryPoints } = checkpoints;
+  const names = files.listSync(directory.path).filter((n) => recoveryPoints.has(n) || isPartitionDirectory(load, n));
   if (clean) {
     logger.info(`Skipping recovery of ${names.length} logs from ${directory.path} since clean shutdown file was found`);
   } else {
@@ -64,86 +71,124 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
       `Attempting recovery for all ${names.length} logs from ${directory.path} since no clean shutdown file was found`,
     );
   }
-  const checkpoints = directory.readCheckpoints();
-  let done = 0;
+  let opened = 0;
   for (const name of names.sort()) {
     const parsed = parsePartitionDirectory(name);
     if (parsed === null) continue;
-    const path = join(directory.path, name);
+    const path = childPath(directory.path, name);
     if (parsed.kind === 'delete') load.onDeleted(path);
     else if (parsed.kind === 'stray') logger.warn(`Found stray log dir ${path}; it is kept and not served`);
     else if (parsed.kind === 'future') load.onFuture({ directory, path, ...parsed });
-    else await openLog(load, { path, name, topic: parsed.topic, partition: parsed.partition, clean }, checkpoints);
-    if (++done % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
+    else if (load.mayDefer && recoveryPoints.has(name) && load.loaded(name) === undefined) {
+      directory.deferred.set(name, foundLog(name, parsed, false, checkpoints));
+    } else {
+      await openOrConvert(load, foundLog(name, parsed, !clean, checkpoints));
+      if (++opened % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
+    }
   }
+}
+
+function foundLog(
+  name: string,
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+  needsRecovery: boolean,
+  checkpoints?: LoadedCheckpoints,
+): FoundLog {
+  const logStartOffset = checkpoints?.logStartOffsets.get(name) ?? 0;
+  const cleanEnd = checkpoints?.cleanerOffsets.get(name);
+  return {
+    name,
+    topic,
+    partition,
+    needsRecovery,
+    recoveryPoint: checkpoints?.recoveryPoints.get(name) ?? 0,
+    logStartOffset,
+    highWatermark: checkpoints?.highWatermarks.get(name) ?? logStartOffset,
+    segments: NO_SEGMENTS,
+    cleaning: cleanEnd === undefined ? NEVER_CLEANED : { checkpoint: cleanEnd },
+  };
 }
 
 /**
  * Promotes and opens a future log that was about to be renamed when the node was killed. It is recovered from the
  * beginning.
  */
-export async function openPromoted(load: DirectoryLoad, { path, topic, partition }: FoundDirectory): Promise<void> {
-  const name = partitionDirectory(topic, partition);
+export async function openPromoted(load: DirectoryLoad, future: FoundDirectory): Promise<void> {
+  const name = partitionDirectory(future.topic, future.partition);
   const live = join(load.directory.path, name);
-  load.logger.warn(`${path} is the only directory of ${name}; it is renamed to ${live}`);
-  load.files.renameSync(path, live);
-  const none = {
-    recoveryPoints: new Map(),
-    logStartOffsets: new Map(),
-    highWatermarks: new Map(),
-    cleanerOffsets: new Map(),
-  };
-  await openLog(load, { path: live, name, topic, partition, clean: false }, none);
+  load.logger.warn(`${future.path} is the only directory of ${name}; it is renamed to ${live}`);
+  load.files.renameSync(future.path, live);
+  await openOrConvert(load, foundLog(name, future, true));
 }
 
-async function openLog(
-  load: DirectoryLoad,
-  at: { path: string; name: string; topic: string; partition: number; clean: boolean },
-  checkpoints: ReturnType<LogDirectory['readCheckpoints']>,
-): Promise<void> {
-  const { directory, logger } = load;
-  if (!resolveDuplicate(load, at)) return;
-  const { topic, partition, clean } = at;
-  const recoveryPoint = checkpoints.recoveryPoints.get(at.name) ?? 0;
-  const logStartOffset = checkpoints.logStartOffsets.get(at.name) ?? 0;
-  const highWatermark = checkpoints.highWatermarks.get(at.name);
-  const cleanEnd = checkpoints.cleanerOffsets.get(at.name);
+/** Opens a deferred log. Returns null if it is broken, and throws if the disk has failed. */
+export function openDeferred(load: DirectoryLoad, found: FoundLog): UnifiedLog | null {
   let log: UnifiedLog;
   try {
-    log = await openUpgraded(directory.context as LogContext, {
-      path: at.path,
-      directoryId: directory.id,
-      topic,
-      partition,
-      topicId: null,
-      config: load.configOf(topic),
-      clean,
-      recoveryPoint,
-      logStartOffset,
-      highWatermark,
-    });
+    log = UnifiedLog.open(load.directory.context as LogContext, openOptions(load, found));
   } catch (error) {
-    if (isDiskError(error)) throw error;
-    const reason = `The log in ${at.path} cannot be opened`;
-    logger.error(reason, error);
-    directory.unopened.set(at.name, {
-      topic,
-      partition,
-      path: at.path,
-      needsRecovery: !clean,
-      recoveryPoint,
-      logStartOffset,
-      highWatermark: highWatermark ?? logStartOffset,
-      segments: [],
-      cleaning: { checkpoint: cleanEnd ?? null },
-    });
-    load.onBroken(at.name, reason);
+    // Only start-up converts old message formats, and a recovery makes the next one open every log.
+    return reportBroken(load, { ...found, needsRecovery: isOldFormat(error) }, error);
+  }
+  register(load, found, log);
+  return log;
+}
+
+async function openOrConvert(load: DirectoryLoad, found: FoundLog): Promise<void> {
+  const options = openOptions(load, found);
+  if (!resolveDuplicate(load, found, options.path)) return;
+  const context = load.directory.context as LogContext;
+  let log: UnifiedLog | null = null;
+  try {
+    while (log === null) {
+      try {
+        log = UnifiedLog.open(context, options);
+      } catch (error) {
+        if (!isOldFormat(error)) throw error;
+        const { upgradeOldSegments } = await import('./old-segments.ts');
+        if ((await upgradeOldSegments(context, options)) === 0) throw error;
+      }
+    }
+  } catch (error) {
+    reportBroken(load, found, error);
     return;
   }
+  register(load, found, log);
+}
+
+function isOldFormat(error: unknown): boolean {
+  return (error as KafkaError).code === ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+}
+
+function openOptions({ directory, configOf }: DirectoryLoad, found: FoundLog): OpenLogOptions {
+  return {
+    path: childPath(directory.path, found.name),
+    directoryId: directory.id,
+    topic: found.topic,
+    partition: found.partition,
+    topicId: null,
+    config: configOf(found.topic),
+    clean: !found.needsRecovery,
+    recoveryPoint: found.recoveryPoint,
+    logStartOffset: found.logStartOffset,
+    highWatermark: found.highWatermark,
+  };
+}
+
+function reportBroken(load: DirectoryLoad, found: FoundLog, error: unknown): null {
+  if (isDiskError(error)) throw error;
+  const reason = `The log in ${childPath(load.directory.path, found.name)} cannot be opened`;
+  load.logger.error(reason, error);
+  load.directory.unopened.set(found.name, found);
+  load.onBroken(found.name, reason);
+  return null;
+}
+
+function register(load: DirectoryLoad, { name, cleaning }: FoundLog, log: UnifiedLog): void {
   // A crash may have truncated the log, and the records that the leader sends to refill it may be dirty.
-  if (cleanEnd !== undefined) log.cleaning.checkpoint = Math.min(cleanEnd, log.logEndOffset);
-  if (load.loaded(at.name) !== undefined) {
-    directory.logs.add(log);
+  if (cleaning.checkpoint !== null) log.cleaning.checkpoint = Math.min(cleaning.checkpoint, log.logEndOffset);
+  if (load.loaded(name) !== undefined) {
+    load.directory.logs.add(log);
     load.onDuplicate(log);
     return;
   }
@@ -152,45 +197,30 @@ async function openLog(
   if (log.topicId === ZERO_UUID) load.onStray(log);
 }
 
-async function openUpgraded(context: LogContext, options: OpenLogOptions): Promise<UnifiedLog> {
-  for (;;) {
-    try {
-      return UnifiedLog.open(context, options);
-    } catch (error) {
-      if ((error as KafkaError).code !== ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT) throw error;
-      const { upgradeOldSegments } = await import('./old-segments.ts');
-      if ((await upgradeOldSegments(context, options)) === 0) throw error;
-    }
-  }
-}
-
 /**
  * Decides whether to open a log if another directory has one with the same name. If a disk failure interrupted the
  * creation of a log, which was then created in another directory, one of the two is empty. A disk that was offline
  * while a topic was deleted and recreated brings back the old topic's log. Two non-empty logs of the same topic need an
  * operator's decision.
  */
-function resolveDuplicate(
-  load: DirectoryLoad,
-  at: { readonly path: string; readonly name: string; readonly topic: string; readonly partition: number },
-): boolean {
+function resolveDuplicate(load: DirectoryLoad, at: FoundLog, path: string): boolean {
   const duplicate = load.loaded(at.name);
   if (duplicate === undefined) return true;
   const warnEmpty = (empty: string, kept: string): void =>
     load.logger.warn(`${empty} has no records and is removed; ${kept} is the log of ${at.name}`);
-  if (wasNeverUsed(load.files, at.path)) {
-    warnEmpty(at.path, duplicate.path);
-    load.onNeverUsed({ directory: load.directory, ...at });
+  if (wasNeverUsed(load.files, path)) {
+    warnEmpty(path, duplicate.path);
+    load.onNeverUsed({ directory: load.directory, path, topic: at.topic, partition: at.partition });
     return false;
   }
   if (duplicate.logEndOffset === 0) {
-    warnEmpty(duplicate.path, at.path);
+    warnEmpty(duplicate.path, path);
     load.onReplaced(duplicate);
     return true;
   }
-  if (isOfOtherTopic(load.files, at.path, duplicate)) return true;
+  if (isOfOtherTopic(load.files, path, duplicate)) return true;
   throw new KtsError(
-    `Duplicate log directories for ${at.name} are found in both ${duplicate.path} and ${at.path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
+    `Duplicate log directories for ${at.name} are found in both ${duplicate.path} and ${path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
   );
 }
 

@@ -98,3 +98,16 @@ it('ends a retention pass that is in progress', async () => {
   await Promise.all([manager.deleteOldSegments(), manager.shutdown()]);
   expect(retained.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 0]);
 });
+
+it('leaves replaced epoch files and snapshots to the background of the next start', async () => {
+  const fileSystem = { contains: () => true, sync: async () => {}, retain: fs.linkSync };
+  for (const epoch of [0, 1]) await (await open(epoch, fileSystem)).manager.shutdown();
+  expect([read('t-0', 'leader-epoch-checkpoint.deleted'), read('t-0', 'leader-epoch-checkpoint')]).toEqual([
+    '0\n1\n0 0\n',
+    '0\n2\n0 0\n1 1\n',
+  ]);
+  const { manager } = await open(null);
+  const obsolete = () => fs.readdirSync(join(directory, 't-0')).filter((name) => /deleted|01\.snapshot/.test(name));
+  await expect.poll(obsolete, { timeout: 20_000 }).toEqual([]);
+  manager.abandon();
+});

@@ -1,5 +1,5 @@
 /** Runs work over many items without holding the event loop. */
-import type { Runtime } from '../runtime/runtime.ts';
+import type { Runtime } from './runtime.ts';
 
 /** Clients are served after this much work. */
 const SLICE_MS = 1;

@@ -1,0 +1,47 @@
+/**
+ * The logs that start-up has found but not opened. After a clean shutdown their files and checkpoint entries are final,
+ * so a log can stay closed until it is needed, and even through the next shutdown.
+ */
+import type { Uuid } from '../../base/uuid.ts';
+import { partitionDirectory } from '../file-names.ts';
+import type { FoundLog, LogDirectory } from './log-directory.ts';
+
+/** Opens the log, or records why it is unusable. `topicId` is null if the partition's topic id is unknown. */
+type OpenDeferred = (directory: LogDirectory, found: FoundLog, topicId: Uuid | null) => void;
+
+export class DeferredLogs {
+  readonly #directories: readonly LogDirectory[];
+  readonly #open: OpenDeferred;
+
+  constructor(directories: readonly LogDirectory[], open: OpenDeferred) {
+    this.#directories = directories;
+    this.#open = open;
+  }
+
+  get size(): number {
+    let size = 0;
+    for (const { deferred } of this.#directories) size += deferred.size;
+    return size;
+  }
+
+  has(topic: string, partition: number): boolean {
+    if (this.size === 0) return false;
+    const name = partitionDirectory(topic, partition);
+    return this.#directories.some(({ deferred }) => deferred.has(name));
+  }
+
+  /** Logs may be opened during the iteration. */
+  *all(): Generator<FoundLog> {
+    for (const { deferred } of this.#directories) yield* deferred.values();
+  }
+
+  /** Opens the log with this name, if it is deferred. */
+  open(name: string, topicId: Uuid | null = null): void {
+    for (const directory of this.#directories) {
+      const found = directory.deferred.get(name);
+      if (found === undefined) continue;
+      directory.deferred.delete(name);
+      this.#open(directory, found, topicId);
+    }
+  }
+}
