@@ -340,21 +340,15 @@ describe('recovery after an unclean shutdown', () => {
     log.abandon();
   });
 
-  it('does not read segments below the recovery point', () => {
+  // A segment that ends at the recovery point may have been synced without its indexes.
+  it.each([5, 4])('reads only the segments from the one that holds the offset before %i', (recoveryPoint) => {
     write(6, logConfig({ segmentBytes: 2 * one }));
     overwrite(`${FIRST}.log`, 65, Buffer.from('damage'));
     const context = testContext();
-    const log = openLog(context, directory, { clean: false, recoveryPoint: 5 });
+    const log = openLog(context, directory, { clean: false, recoveryPoint });
     expect(log.logEndOffset).toBe(6);
-    expect(context.logger.matching(/Recovering unflushed segment/)).toHaveLength(1);
+    expect(context.logger.matching(/Recovering unflushed segment/)).toHaveLength(6 - recoveryPoint);
     log.abandon();
-  });
-
-  it("recovers a segment that ends at the recovery point, because a topic's flush settings skip its indexes", () => {
-    write(6, logConfig({ segmentBytes: 2 * one }));
-    const context = testContext();
-    openLog(context, directory, { clean: false, recoveryPoint: 4 }).abandon();
-    expect(context.logger.matching(/Recovering unflushed segment [24]\./)).toHaveLength(2);
   });
 
   it('keeps and reports a batch with a wrong checksum below the recovery point', () => {
