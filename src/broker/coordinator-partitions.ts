@@ -19,6 +19,8 @@ const MAX_TURN_BYTES = 512 * 1024;
 /** The minimum bytes that each load replays per turn, so that it always makes progress. */
 const MIN_LOAD_BYTES = 32 * 1024;
 const FULL_DISK_RETRY_MS = 500;
+/** A prefetch that the log directory has dropped never ends, so a load repeats it after this long. */
+const PREFETCH_RETRY_MS = 500;
 
 export interface CoordinatorPartitionsOptions {
   readonly replicas: ReplicaManager;
@@ -97,11 +99,11 @@ export class CoordinatorPartitions implements PartitionWriter {
       // With `cleanup.policy=compact,delete`, retention may have advanced the log start offset since the last read.
       offset = Math.max(offset, partition.log.logStartOffset);
       const slice = partition.log.read(offset, bytes, { maxOffset, minOneBatch: true, mayPrefetch });
-      mayPrefetch = slice.prefetch === null;
       if (slice.prefetch !== null) {
-        await slice.prefetch;
+        mayPrefetch = !(await this.#endsInTime(slice.prefetch));
         continue;
       }
+      mayPrefetch = true;
       if (slice.sizeInBytes === 0) {
         if (maxOffset === end) return;
         // The high watermark is inside a gap left by compaction. The batches after the gap will be committed too.
@@ -133,6 +135,16 @@ export class CoordinatorPartitions implements PartitionWriter {
       }
       await new Promise<void>((resolve) => this.#timers.after(FULL_DISK_RETRY_MS, resolve, { unref: true }));
     }
+  }
+
+  #endsInTime(prefetch: Promise<void>): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = this.#timers.after(PREFETCH_RETRY_MS, () => resolve(false), { unref: true });
+      void prefetch.then(() => {
+        timer.cancel();
+        resolve(true);
+      });
+    });
   }
 
   /** Yields to the event loop between two reads. */

@@ -42,7 +42,8 @@ it('appends in the leader epoch and reports the commit', async () => {
   expect(broker.partition('__consumer_offsets').log.highWatermark).toBe(1);
 });
 
-it('prefetches the records that it loads from a slow disk', async () => {
+/** Restarts the broker with two records on a slow disk, and returns a spy on its prefetches. */
+async function restartOnSlowDisk() {
   broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
   for (const value of ['a', 'b']) await offsets.append(0, records({}, value), 0).committed;
   broker = await broker.restart('clean');
@@ -53,8 +54,21 @@ it('prefetches the records that it loads from a slow disk', async () => {
   });
   const { disk, coldReads } = broker.logs.directories[0]?.context ?? {};
   disk?.recordWrite(300);
-  const prefetch = vi.spyOn(coldReads as ColdReads, 'prefetch');
+  return vi.spyOn(coldReads as ColdReads, 'prefetch');
+}
+
+it('prefetches the records that it loads from a slow disk', async () => {
+  const prefetch = await restartOnSlowDisk();
   expect([await load(0), prefetch.mock.calls.length]).toEqual([[0, 1], 1]);
+});
+
+it('repeats a prefetch that the log directory has dropped', async () => {
+  const prefetch = await restartOnSlowDisk();
+  prefetch.mockReturnValueOnce(new Promise(() => {}));
+  const loading = load(0);
+  await turn();
+  broker.time.advance(500);
+  expect([await loading, prefetch.mock.calls.length]).toEqual([[0, 1], 2]);
 });
 
 it('counts appends as topic traffic, like Kafka', () => {
