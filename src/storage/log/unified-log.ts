@@ -201,6 +201,11 @@ export class UnifiedLog {
     return this.#local.segments;
   }
 
+  /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
+  get isDeletingSegments(): boolean {
+    return this.#local.isDeleting;
+  }
+
   /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   get lastFlushedMs(): number {
     return this.#flushes.lastMs;

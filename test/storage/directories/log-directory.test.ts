@@ -1,0 +1,33 @@
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import { FaultyFiles } from '../faulty-files.ts';
+import { batch, logConfig, removeDirectory, TOPIC_ID, temporaryDirectory, testContext } from '../support.ts';
+
+it('checkpoints the log start offset until a slow disk has renamed the segments below it', async () => {
+  const directory = temporaryDirectory();
+  const files = new FaultyFiles();
+  const manager = await LogManager.open({
+    ...testContext({ files }),
+    directories: [directory],
+    configOf: () => logConfig(),
+    onDirectoryFailure: () => {},
+  });
+  onTestFinished(() => {
+    manager.abandon();
+    removeDirectory(directory);
+  });
+  const checkpoint = async () => {
+    await manager.checkpointOffsets();
+    return fs.readFileSync(join(directory, 'log-start-offset-checkpoint'), 'utf8');
+  };
+  const log = manager.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config: logConfig() });
+  log.appendAsLeader(batch(), 0);
+  log.roll();
+  log.deleteRecordsBefore(log.updateHighWatermark(1));
+  manager.directories[0]?.context?.disk?.recordWrite(300);
+  expect([log.deleteOldSegments(), await checkpoint()]).toEqual([1, '0\n1\nt 0 1\n']);
+  for (const write of files.threadedWrites) write.wait();
+  expect(await checkpoint()).toBe('0\n0\n');
+});
