@@ -1,4 +1,7 @@
-/** A thread that writes to the main thread's file descriptors or changes files by path, one job at a time. See write-threads.ts. */
+/**
+ * A thread that writes to the main thread's file descriptors or changes files by path, one job at a time. See
+ * write-threads.ts.
+ */
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import { parentPort } from 'node:worker_threads';

@@ -1,6 +1,6 @@
 /**
- * Deletes partition directories and obsolete files. A directory is renamed immediately, so that start-up recognizes it as deleted, and its
- * files are removed later, when no reader is using them.
+ * Deletes partition directories and obsolete files. A directory is renamed immediately, so that start-up recognizes it
+ * as deleted, and its files are removed later, when no reader is using them.
  */
 import { join } from 'node:path';
 import type { Logger } from '../../base/logger.ts';

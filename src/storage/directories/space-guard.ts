@@ -17,6 +17,8 @@ export const RESERVED_BYTES = 4 * 1024 * 1024;
  * The maximum number of bytes appended between two free space checks, because other processes may also fill the disk.
  */
 const MAX_UNCHECKED_BYTES = 64 * 1024 * 1024;
+/** More than recovery writes for one segment's indexes. */
+const LOW_SPACE_BYTES = 64 * 1024 * 1024;
 
 export class SpaceGuard {
   readonly #files: Pick<Files, 'freeBytesSync'>;
@@ -30,6 +32,11 @@ export class SpaceGuard {
     this.#files = files;
     this.#directory = directory;
     this.#logger = logger;
+  }
+
+  /** Whether the disk is nearly full. Queries the file system. */
+  isLow(): boolean {
+    return this.#usableBytes() < LOW_SPACE_BYTES;
   }
 
   /** Throws KAFKA_STORAGE_ERROR if appending `bytes` would use up part of the reserve. */

@@ -18,6 +18,7 @@ import {
 } from '../file-names.ts';
 import type { LogContext } from '../log/log-context.ts';
 import { walkHeaders } from '../segment/batch-scan.ts';
+import { discardFile } from '../segment/segment-removal.ts';
 
 const REPLACED = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
@@ -35,8 +36,7 @@ export function settleRenames(context: LogContext, directory: string, names: str
   // old segment is still intact.
   for (const name of marked.sort()) {
     if (name.endsWith(SWAP_SUFFIX) && baseOf(name) < smallestCleaned) swaps.push(name);
-    else if (name.endsWith(DELETED_SUFFIX) && context.removeInBackground)
-      context.removeInBackground(join(directory, name));
+    else if (name.endsWith(DELETED_SUFFIX)) discardFile(context, join(directory, name));
     else if (!name.endsWith(CLEANED_SUFFIX)) files.removeSync(join(directory, name));
   }
   // Remove these last, because without them a related `.swap` file would look complete.

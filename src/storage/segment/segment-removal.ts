@@ -19,16 +19,18 @@ import type { LogSegment } from './log-segment.ts';
 const SUFFIXES = [LOG_SUFFIX, SNAPSHOT_SUFFIX, TXN_INDEX_SUFFIX, TIME_INDEX_SUFFIX, INDEX_SUFFIX];
 
 /**
- * Removes an existing index or snapshot. Freeing a file's blocks can take a millisecond, which adds up over thousands
- * of logs, so the file is only renamed here.
+ * Removes an existing file that is obsolete. Freeing a file's blocks can take a millisecond, which adds up over
+ * thousands of logs, so the file is only renamed here. On a nearly full disk it is removed at once, because recovery
+ * needs its space and even a rename may fail.
  */
-export function discardFile(context: Pick<LogContext, 'files' | 'removeInBackground'>, path: string): void {
-  if (context.removeInBackground === undefined) {
+export function discardFile(context: Pick<LogContext, 'files' | 'space' | 'removeInBackground'>, path: string): void {
+  if (context.removeInBackground === undefined || context.space?.isLow() === true) {
     context.files.removeSync(path);
     return;
   }
-  context.files.renameSync(path, path + DELETED_SUFFIX);
-  context.removeInBackground(path + DELETED_SUFFIX);
+  const deleted = path.endsWith(DELETED_SUFFIX) ? path : path + DELETED_SUFFIX;
+  if (deleted !== path) context.files.renameSync(path, deleted);
+  context.removeInBackground(deleted);
 }
 
 export function discardSegment(files: Files, segment: LogSegment): void {
