@@ -103,8 +103,12 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   /** Deletes and creates logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
+    const hosting = this.deferred.hostChangedInSlices(delta, image);
+    return hosting?.then(() => this.#prepareLogs(delta, image)) ?? this.#prepareLogs(delta, image);
+  }
+
+  #prepareLogs(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
     const { nodeId, logs, replicas } = this.#options;
-    this.deferred.hostChanged(delta, image);
     // Deletions come first, because a new topic may have the name of a deleted one.
     const steps: (() => void)[] = [];
     for (const { name, id } of delta.deletedTopics.values()) {

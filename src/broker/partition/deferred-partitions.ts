@@ -49,16 +49,12 @@ export class DeferredPartitions {
 
   /** Hosts the partitions that an update deletes or reassigns. Must be called before the update is applied. */
   hostChanged(delta: MetadataDelta, image: MetadataImage): void {
-    if (this.#options.logs.size === 0) return;
-    for (const { name } of delta.deletedTopics.values()) {
-      const partitions = this.#options.image().topics.byName(name)?.partitions ?? [];
-      for (const id of partitions.keys()) this.#host(name, id);
-    }
-    for (const { name, partitions } of delta.topics.values()) {
-      for (const { partitionId } of partitions.values()) {
-        if (!this.#mayDefer(image, name, partitionId)) this.#host(name, partitionId);
-      }
-    }
+    for (const [name, id] of this.#changed(delta, image)) this.#host(name, id);
+  }
+
+  /** Like `hostChanged`, but in slices. Returns undefined if one slice was enough. */
+  hostChangedInSlices(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
+    return inSlices(this.#options.runtime, this.#changed(delta, image), ([name, id]) => this.#host(name, id));
   }
 
   /** Hosts a partition that a request names. Beyond the limit per turn, the client gets a retriable error. */
@@ -89,6 +85,19 @@ export class DeferredPartitions {
 
   stop(): void {
     this.#isStopped = true;
+  }
+
+  *#changed(delta: MetadataDelta, image: MetadataImage): Generator<[topic: string, partition: number]> {
+    if (this.#options.logs.size === 0) return;
+    for (const { name } of delta.deletedTopics.values()) {
+      const partitions = this.#options.image().topics.byName(name)?.partitions ?? [];
+      for (const id of partitions.keys()) yield [name, id];
+    }
+    for (const { name, partitions } of delta.topics.values()) {
+      for (const { partitionId } of partitions.values()) {
+        if (!this.#mayDefer(image, name, partitionId)) yield [name, partitionId];
+      }
+    }
   }
 
   #mayDefer(image: MetadataImage, topic: string, partition: number): boolean {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { DeferredPartitions, MAX_OPENED_PER_TURN } from '../../../src/broker/partition/deferred-partitions.ts';
+import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { BrokerHarness, configRecord, partitionChange, removeTopic, topicId, topicRecords } from '../harness.ts';
 
@@ -77,6 +78,22 @@ it('deletes the closed logs of a deleted topic, so that a new topic with its nam
   broker.apply(removeTopic(topicId(0)), ...topicRecords('t', { id: topicId(7) }));
   expect(entries(broker).filter((name) => name.endsWith('-delete'))).toHaveLength(3);
   expect([broker.logs.deferred.size, ...offsets(broker.partition('t'))]).toEqual([0, 0, 0]);
+});
+
+it('opens the closed logs of a deleted topic in slices', async () => {
+  const broker = await restarted();
+  const delta = new MetadataDelta(broker.image);
+  const offset = broker.image.offset + 1;
+  delta.replay(removeTopic(topicId(0)), offset);
+  const image = delta.apply({ offset, epoch: 1, timestampMs: 1 });
+  // Every log takes longer than a slice.
+  vi.spyOn(broker.time, 'monotonicMs').mockImplementation(() => -10 * broker.logs.deferred.size);
+  const preparing = broker.metadataPublisher.prepare(delta, image);
+  expect(broker.logs.deferred.size).toBe(2);
+  await preparing;
+  expect(broker.logs.deferred.size).toBe(0);
+  broker.metadataPublisher.onMetadataUpdate(delta, image);
+  expect(entries(broker).filter((name) => name.endsWith('-delete'))).toHaveLength(3);
 });
 
 it('hosts a partition that gains a replica, and deletes one that moves away', async () => {
