@@ -36,7 +36,7 @@ type CheckpointedLog = Pick<
   'topic' | 'partition' | 'recoveryPoint' | 'highWatermark' | 'logStartOffset'
 > & {
   readonly segments: readonly { readonly baseOffset: number }[];
-  readonly isDeletingSegments?: boolean;
+  readonly pending?: { readonly isDeleting: boolean };
   readonly cleaning: { readonly checkpoint: number | null };
 };
 
@@ -93,8 +93,8 @@ export class LogDirectory {
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
-    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, ({ logStartOffset, segments, isDeletingSegments }) =>
-      isDeletingSegments === true || logStartOffset > (segments[0]?.baseOffset ?? 0) ? logStartOffset : null,
+    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, ({ logStartOffset, segments, pending }) =>
+      pending?.isDeleting === true || logStartOffset > (segments[0]?.baseOffset ?? 0) ? logStartOffset : null,
     );
     this.#highWatermarks = writer(HIGH_WATERMARK_CHECKPOINT, (log) => log.highWatermark);
     this.#cleanerOffsets = writer(CLEANER_OFFSET_CHECKPOINT, (log) => log.cleaning.checkpoint);

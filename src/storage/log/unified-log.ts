@@ -201,11 +201,6 @@ export class UnifiedLog {
     return this.#local.segments;
   }
 
-  /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
-  get isDeletingSegments(): boolean {
-    return this.#local.isDeleting;
-  }
-
   /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   get lastFlushedMs(): number {
     return this.#flushes.lastMs;
@@ -216,8 +211,8 @@ export class UnifiedLog {
     return this.#health;
   }
 
-  /** The appends that are not in the file yet. */
-  get pending(): Pick<PendingWrites, 'usesThread' | 'written' | 'isBacklogged' | 'listener' | 'finish'> {
+  /** The appends and deletions that have not reached the files yet. */
+  get pending(): Pick<PendingWrites, 'usesThread' | 'written' | 'isBacklogged' | 'isDeleting' | 'listener' | 'finish'> {
     return this.#pending;
   }
 

@@ -119,6 +119,11 @@ export class PendingWrites {
     return this.#bytes > BACKLOG_BYTES || (this.#options.disk?.queuedBytes ?? 0) > MAX_QUEUED_BYTES / 4;
   }
 
+  /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
+  get isDeleting(): boolean {
+    return this.#options.local.isDeleting;
+  }
+
   get #last(): WriteBatch | undefined {
     return this.#writeBatch ?? this.#running?.writeBatch;
   }

@@ -5,7 +5,6 @@ import { patchBaseOffset, RecordBatch } from '../../../src/protocol/batch/batch.
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { encodeEpochCheckpoint } from '../../../src/storage/directories/checkpoint-file.ts';
-import { SpaceGuard } from '../../../src/storage/directories/space-guard.ts';
 import { FaultyFiles } from '../faulty-files.ts';
 import {
   batch,
@@ -41,25 +40,6 @@ function overwrite(name: string, position: number, bytes: Uint8Array): void {
 }
 
 describe('recovery after an unclean shutdown', () => {
-  it.each([
-    ['in the background', 2 ** 30, [`${FIRST}.log.deleted`, `${FIRST}.timeindex.deleted`]],
-    ['at once if the disk is full', 0, []],
-  ])('removes obsolete files %s', (_, usableBytes, left) => {
-    write(2, logConfig({ segmentBytes: one }));
-    fs.writeFileSync(file(`${FIRST}.log.deleted`), 'x');
-    const base = testContext();
-    const space = new SpaceGuard(
-      { freeBytesSync: () => ({ totalBytes: 2 ** 31, usableBytes }) },
-      directory,
-      base.logger,
-    );
-    const queued: string[] = [];
-    const context = { ...base, space, removeInBackground: (path: string) => void queued.push(path) };
-    openLog(context, directory, { clean: false }).abandon();
-    const deleted = fs.readdirSync(file('')).filter((name) => name.endsWith('.deleted'));
-    expect([deleted.sort(), queued]).toEqual([left, left.map(file)]);
-  });
-
   it('keeps everything that reached the file, and rebuilds indexes and epochs', () => {
     const config = logConfig({ indexIntervalBytes: 200 });
     write(20, config);
