@@ -46,7 +46,7 @@ function rejected(row: ApiRow, apiVersion: number): unknown {
 }
 
 it('can be encoded in every version', () => {
-  const deps = { controller: {}, authorization: {}, config: {} } as never;
+  const deps = { controller: {}, authorization: {}, config: {}, runtime: {} } as never;
   const rows = [
     ...brokerRows(deps),
     ...shareRows(deps),
