@@ -140,6 +140,7 @@ async function measure(session: Session, broker: Broker): Promise<void> {
   record('memory', broker.residentMegabytes());
   await writeActive();
   await start('recover');
+  await sleep(IDLE_MS);
   await stop('stop');
 }
 

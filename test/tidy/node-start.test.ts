@@ -14,7 +14,7 @@ const ENTRIES = [
 ];
 
 /** The budget for the start path, in kilobytes of source code. */
-const MOST_KILOBYTES = 1_536;
+const MOST_KILOBYTES = 1_540;
 
 /** Code that is needed only by particular listeners, clients or groups. */
 const LATER = [

@@ -350,7 +350,8 @@ class NodeFiles implements Files {
   }
 
   async removeTree(path: string): Promise<void> {
-    await fs.promises.rm(path, { recursive: true, force: true });
+    // Most paths are files, for which `rm` would make three calls.
+    await fs.promises.unlink(path).catch(() => fs.promises.rm(path, { recursive: true, force: true }));
   }
 
   makeDirectorySync(path: string): void {

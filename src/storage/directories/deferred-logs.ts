@@ -1,8 +1,10 @@
 /**
- * The logs that start-up has found but not opened. After a clean shutdown their files and checkpoint entries are final,
- * so a log can stay closed until it is needed, and even through the next shutdown.
+ * The logs that start-up has found but not opened. A log keeps its files and checkpoint entries until it is needed. If
+ * it was closed cleanly, it can stay closed through the next shutdown.
  */
 import type { Uuid } from '../../base/uuid.ts';
+import { inSlices } from '../../runtime/in-slices.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 import { partitionDirectory } from '../file-names.ts';
 import type { FoundLog, LogDirectory } from './log-directory.ts';
 
@@ -33,6 +35,11 @@ export class DeferredLogs {
   /** Logs may be opened during the iteration. */
   *all(): Generator<FoundLog> {
     for (const { deferred } of this.#directories) yield* deferred.values();
+  }
+
+  /** Opens the logs that were not closed cleanly, because a clean shutdown marker would vouch for them. */
+  recoverAll(runtime: Pick<Runtime, 'clock' | 'timers'>): Promise<void> | undefined {
+    return inSlices(runtime, this.all(), ({ name, needsRecovery }) => (needsRecovery ? this.open(name) : undefined));
   }
 
   /** Opens the log with this name, if it is deferred. */

@@ -61,7 +61,7 @@ export interface LogManagerOptions {
   readonly onBug: (failure: AssertionFailure) => void;
   readonly intervals?: Partial<LogManagerIntervals>;
   readonly producerSettings?: ProducerSettings;
-  /** If true, the logs of a directory that kts shut down cleanly are not opened at start-up; see DeferredLogs. */
+  /** If true, logs that are quick to open stay closed until they are needed; see DeferredLogs. */
   readonly defersLogs?: boolean;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;

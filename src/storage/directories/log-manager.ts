@@ -337,6 +337,7 @@ export class LogManager {
     this.#logger.info('Shutting down.');
     this.#scheduler.clear();
     await this.cleaner.stop();
+    await this.deferred.recoverAll(this.#options);
     await this.#eachDirectory(async (directory) => {
       await closeLogs(this.#options, directory.path, [...directory.logs]);
       await directory.writeOffsetCheckpoints();
@@ -437,7 +438,7 @@ export class LogManager {
       timers: this.#options.timers,
       logger: this.#logger,
       configOf: this.#options.configOf,
-      mayDefer: this.#options.defersLogs === true && directory.cleanShutdown?.isByKts === true,
+      defersLogs: this.#options.defersLogs === true,
       loaded: (name) => this.#loaded(name),
       onNeverUsed: (found) => this.#discard(found),
       onLog: (log) => this.#add(directory, log),
@@ -472,7 +473,7 @@ export class LogManager {
 
   #openDeferred(directory: LogDirectory, found: FoundLog, topicId: Uuid | null): void {
     try {
-      if (directory.offline || this.#closing || this.#scheduler.isStopped) directory.unopened.set(found.name, found);
+      if (directory.offline || this.#scheduler.isStopped) directory.unopened.set(found.name, found);
       else {
         const log = openDeferred(this.#loadOf(directory, []), found);
         // Recovery trusts everything below the checkpoint, so it must not stay beyond a log that has lost its end.

@@ -28,8 +28,8 @@ export interface DirectoryLoad {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly configOf: (topic: string) => LogConfig;
-  /** Whether logs that need no recovery may stay closed. */
-  readonly mayDefer: boolean;
+  /** Whether logs that are quick to open may stay closed. */
+  readonly defersLogs: boolean;
   /** Returns the log of that name in another directory, if there is one. */
   readonly loaded: (name: string) => UnifiedLog | undefined;
   readonly onLog: (log: UnifiedLog) => void;
@@ -71,7 +71,7 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
       `Attempting recovery for all ${names.length} logs from ${directory.path} since no clean shutdown file was found`,
     );
   }
-  let opened = 0;
+  let done = 0;
   for (const name of names.sort()) {
     const parsed = parsePartitionDirectory(name);
     if (parsed === null) continue;
@@ -79,13 +79,25 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
     if (parsed.kind === 'delete') load.onDeleted(path);
     else if (parsed.kind === 'stray') logger.warn(`Found stray log dir ${path}; it is kept and not served`);
     else if (parsed.kind === 'future') load.onFuture({ directory, path, ...parsed });
-    else if (load.mayDefer && recoveryPoints.has(name) && load.loaded(name) === undefined) {
-      directory.deferred.set(name, foundLog(name, parsed, false, checkpoints));
-    } else {
-      await openOrConvert(load, foundLog(name, parsed, !clean, checkpoints));
-      if (++opened % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
+    else {
+      const found = foundLog(name, parsed, !clean, checkpoints);
+      if (recoveryPoints.has(name) && mayDefer(load, found, path)) directory.deferred.set(name, found);
+      else await openOrConvert(load, found);
     }
+    if (++done % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
   }
+}
+
+/**
+ * A deferred log is opened on the event loop while clients are served, so it must not need a conversion or a scan of
+ * its records. That holds after a clean shutdown by kts, and for an empty log.
+ */
+function mayDefer(load: DirectoryLoad, { name, recoveryPoint }: FoundLog, path: string): boolean {
+  const { files, directory } = load;
+  if (!load.defersLogs || load.loaded(name) !== undefined) return false;
+  if (directory.cleanShutdown !== null) return directory.cleanShutdown.isByKts;
+  if (files.statSync(childPath(path, offsetName(recoveryPoint) + LOG_SUFFIX))?.size !== 0) return false;
+  return recoveryPoint === 0 || files.listSync(path).filter((file) => file.endsWith(LOG_SUFFIX)).length === 1;
 }
 
 function foundLog(
@@ -127,8 +139,8 @@ export function openDeferred(load: DirectoryLoad, found: FoundLog): UnifiedLog |
   try {
     log = UnifiedLog.open(load.directory.context as LogContext, openOptions(load, found));
   } catch (error) {
-    // Only start-up converts old message formats, and a recovery makes the next one open every log.
-    return reportBroken(load, { ...found, needsRecovery: isOldFormat(error) }, error);
+    // Only start-up converts old message formats, and a recovery makes the next one open this log.
+    return reportBroken(load, { ...found, needsRecovery: found.needsRecovery || isOldFormat(error) }, error);
   }
   register(load, found, log);
   return log;

@@ -83,8 +83,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   let changed = isCreated;
   let gaps: readonly number[] = [];
   if (!options.clean && segments.length > 0) {
+    changed ||= !hasOnlyEmptyFiles(files, segments);
     gaps = recover(context, { options, segments, epochs });
-    changed = true;
   }
   let logStartOffset = options.logStartOffset;
   if (segments.length === 0) {
@@ -146,6 +146,12 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     // The node may have been killed before the first flush.
     isNew: isCreated || !options.clean,
   };
+}
+
+/** Such a log needs no repair, so a clean shutdown has no indexes to write or sync. */
+function hasOnlyEmptyFiles(files: Files, [segment, next]: readonly LogSegment[]): boolean {
+  if (segment?.size !== 0 || next !== undefined || segment.hadTransactionIndex) return false;
+  return [INDEX_SUFFIX, TIME_INDEX_SUFFIX].every((suffix) => files.statSync(segment.pathOf(suffix))?.size === 0);
 }
 
 function segmentScope(options: OpenLogOptions, segments: readonly LogSegment[]): SegmentScope {

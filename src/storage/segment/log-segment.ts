@@ -440,15 +440,8 @@ export class LogSegment {
 
   /** Makes the segment inactive: appends the final time index entry and writes out the indexes. */
   seal(): void {
-    if (this.size === 0 && this.#usedIndexes === null && this.#hasEmptyIndexes()) return;
     this.completeIndexes();
     for (const index of this.#indexes) index.get(this.#isNew).seal();
-  }
-
-  /** Faster than opening the indexes, which matters when thousands of empty logs are closed after a recovery. */
-  #hasEmptyIndexes(): boolean {
-    const isEmpty = (suffix: string): boolean => this.#pool.files.statSync(this.pathOf(suffix))?.size === 0;
-    return !this.#isNew && !this.hadTransactionIndex && isEmpty(INDEX_SUFFIX) && isEmpty(TIME_INDEX_SUFFIX);
   }
 
   /** Appends the final time index entry in memory, and returns the indexes. */

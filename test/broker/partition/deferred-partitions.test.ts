@@ -1,4 +1,4 @@
-/** After a clean shutdown, the logs of unreplicated partitions stay closed until they are needed. */
+/** After a start, the logs of unreplicated partitions stay closed until they are needed. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -10,6 +10,7 @@ import { BrokerHarness, configRecord, partitionChange, removeTopic, topicId, top
 
 const DESCRIBE_LOG_DIRS = 35;
 const TOPIC = 2;
+const INDEX = 't-1/00000000000000000000.index';
 
 /** Restarts a broker on which `t-0` has three records, of which the first is deleted. */
 async function restarted(how: 'clean' | 'killed' = 'clean', whileStopped = (_directory: string) => {}) {
@@ -21,6 +22,7 @@ async function restarted(how: 'clean' | 'killed' = 'clean', whileStopped = (_dir
   await first.logs.completeTransactionIndexes(false);
   first.append('t', 'a', 'b', 'c');
   first.partition('t').log.deleteRecordsBefore(1);
+  await first.logs.checkpointOffsets();
   if (how === 'clean') await first.logs.shutdown(1);
   whileStopped(first.directories[0] as string);
   const broker = await first.restart(how, { defersLogs: true });
@@ -40,8 +42,15 @@ it('opens replicated and internal partitions at once, and the others on first us
   expect(opened(broker)).toEqual(['__consumer_offsets-0', 'replicated-0', 't-0']);
 });
 
-it('defers no log after a kill, or after a shutdown by Kafka', async () => {
-  expect(opened(await restarted('killed'))).toHaveLength(5);
+it('defers only empty logs after a kill, and recovers them before a clean shutdown', async () => {
+  const broker = await restarted('killed', (directory) => fs.writeFileSync(join(directory, INDEX), Buffer.alloc(80)));
+  expect(opened(broker)).toEqual(['__consumer_offsets-0', 'replicated-0', 't-0']);
+  await broker.logs.shutdown(2);
+  expect(entries(broker)).toContain('.kafka_cleanshutdown');
+  expect(fs.statSync(join(broker.directories[0] as string, INDEX)).size).toBe(0);
+});
+
+it('defers no log after a shutdown by Kafka', async () => {
   expect(opened(await restarted('clean', (directory) => fs.rmSync(join(directory, '.lock'))))).toHaveLength(5);
 });
 
