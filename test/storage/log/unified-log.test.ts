@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FaultyFiles } from '../faulty-files.ts';
@@ -292,9 +292,13 @@ describe('retention', () => {
     log.deleteOldSegments();
     expect(log.logStartOffset).toBe(4);
     expect(readdirSync(log.path).some((n) => n === '00000000000000000000.log.deleted')).toBe(true);
-    context.timers.advance(60_000);
     // A pending response may reopen the file while it is being removed.
-    oldest?.log.get();
+    const removal = vi.spyOn(context.files, 'removeTree').mockImplementationOnce(async (path) => {
+      removal.mockRestore();
+      oldest?.log.get();
+      await context.files.removeTree(path);
+    });
+    context.timers.advance(60_000);
     await expect.poll(() => context.logger.matching(/Deleted log/), { timeout: 30_000 }).toHaveLength(2);
     expect(readdirSync(log.path).filter((n) => n.endsWith('.deleted'))).toEqual([]);
     expect(oldest?.log.handle).toBeNull();
