@@ -39,12 +39,18 @@ export class MembersLedger {
     this.#fail = fail;
   }
 
-  assigned(member: string, partitions: readonly number[], nowMs: number): void {
+  /**
+   * `requestedMs` is when the member sent the request whose response has the assignment. A paused member reads that
+   * response late, so it proves nothing against a member that took the partition after the request.
+   */
+  assigned(member: string, partitions: readonly number[], nowMs: number, requestedMs = nowMs): void {
     for (const partition of partitions) {
       this.given++;
-      for (const other of this.#holdings.values())
-        if (other.partition === partition && other.member !== member) other.rival ??= { member, atMs: nowMs };
-      const holding = { member, partition, sinceMs: nowMs, generation: -1, rival: null };
+      const holding: Holding = { member, partition, sinceMs: nowMs, generation: -1, rival: null };
+      for (const other of this.#holdings.values()) {
+        if (other.partition !== partition || other.member === member) continue;
+        if (other.sinceMs <= requestedMs) other.rival ??= { member, atMs: nowMs };
+      }
       this.#holdings.set(`${member} ${partition}`, holding);
     }
   }

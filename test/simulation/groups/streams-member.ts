@@ -111,7 +111,7 @@ export class StreamsMember {
     if (activeTasks === null || standbyTasks === null || warmupTasks === null) return response.heartbeatIntervalMs;
     // Sometimes commit once more before releasing tasks.
     if (this.#random.chance(0.5)) await this.#commit();
-    this.#take({ activeTasks, standbyTasks, warmupTasks });
+    this.#take({ activeTasks, standbyTasks, warmupTasks }, sentMs);
     this.#mustReportTasks = true;
     return 0;
   }
@@ -128,7 +128,7 @@ export class StreamsMember {
     };
   }
 
-  #take(tasks: Tasks): void {
+  #take(tasks: Tasks, requestedMs?: number): void {
     const { ledger, process } = this.#options;
     const before = this.active;
     this.#tasks = tasks;
@@ -142,6 +142,7 @@ export class StreamsMember {
       this.#name,
       active.filter((one) => !before.includes(one)),
       process.world.nowMs,
+      requestedMs,
     );
   }
 
