@@ -140,7 +140,7 @@ export function openDeferred(load: DirectoryLoad, found: FoundLog): UnifiedLog |
     log = UnifiedLog.open(load.directory.context as LogContext, openOptions(load, found));
   } catch (error) {
     // Only start-up converts old message formats, and a recovery makes the next one open this log.
-    return reportBroken(load, { ...found, needsRecovery: found.needsRecovery || isOldFormat(error) }, error);
+    return reportBroken(load, { ...found, needsRecovery: found.needsRecovery || needsConversion(error) }, error);
   }
   register(load, found, log);
   return log;
@@ -149,18 +149,9 @@ export function openDeferred(load: DirectoryLoad, found: FoundLog): UnifiedLog |
 async function openOrConvert(load: DirectoryLoad, found: FoundLog): Promise<void> {
   const options = openOptions(load, found);
   if (!resolveDuplicate(load, found, options.path)) return;
-  const context = load.directory.context as LogContext;
-  let log: UnifiedLog | null = null;
+  let log: UnifiedLog;
   try {
-    while (log === null) {
-      try {
-        log = UnifiedLog.open(context, options);
-      } catch (error) {
-        if (!isOldFormat(error)) throw error;
-        const { upgradeOldSegments } = await import('./old-segments.ts');
-        if ((await upgradeOldSegments(context, options)) === 0) throw error;
-      }
-    }
+    log = await openUpgraded(load.directory.context as LogContext, options);
   } catch (error) {
     reportBroken(load, found, error);
     return;
@@ -168,7 +159,19 @@ async function openOrConvert(load: DirectoryLoad, found: FoundLog): Promise<void
   register(load, found, log);
 }
 
-function isOldFormat(error: unknown): boolean {
+async function openUpgraded(context: LogContext, options: OpenLogOptions): Promise<UnifiedLog> {
+  for (;;) {
+    try {
+      return UnifiedLog.open(context, options);
+    } catch (error) {
+      if (!needsConversion(error)) throw error;
+      const { upgradeOldSegments } = await import('./old-segments.ts');
+      if ((await upgradeOldSegments(context, options)) === 0) throw error;
+    }
+  }
+}
+
+function needsConversion(error: unknown): boolean {
   return (error as KafkaError).code === ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT;
 }
 
