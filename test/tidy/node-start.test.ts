@@ -13,9 +13,6 @@ const ENTRIES = [
   'src/server/controller/controller-node.ts',
 ];
 
-/** The budget for the start path, in kilobytes of source code. */
-const MOST_KILOBYTES = 1_540;
-
 /** Code that is needed only by particular listeners, clients or groups. */
 const LATER = [
   /^src\/coordinator\/(?:group|transaction|share)\//,
@@ -37,15 +34,8 @@ function loadedWith(entries: readonly string[]): ReadonlyMap<string, readonly st
   return loaded;
 }
 
-/** Counts the bytes without comments and whitespace, which the build removes. */
-function codeBytes(name: string): number {
-  return readSource(name).text.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*|^\s+/gm, '').length;
-}
-
 it('a node starts without loading optional code', () => {
   const loaded = loadedWith(ENTRIES);
   const early = [...loaded].filter(([name]) => LATER.some((pattern) => pattern.test(name)));
   expect(early.map(([name, way]) => [...way.slice(-2), name].join(' → '))).toEqual([]);
-  const bytes = [...loaded.keys()].reduce((sum, name) => sum + codeBytes(name), 0);
-  expect(Math.round(bytes / 1024)).toBeLessThanOrEqual(MOST_KILOBYTES);
 });

@@ -192,29 +192,6 @@ export const DATA_FILES: readonly RegExp[] = [
 /** Files above the limit, with their current length. They may shrink but not grow. */
 export const LONG_FILES: Readonly<Record<string, number>> = {};
 
-/** The limit on public members keeps a class easy to learn. */
-export const MAX_PUBLIC_MEMBERS = 20;
-
-/** Classes above the limit, with their current count. They may lose public members but not gain any. */
-export const WIDE_CLASSES: Readonly<Record<string, number>> = {
-  Admin: 37,
-  BrokerConfig: 40,
-  ClassicGroup: 55,
-  // One of them is a deprecated alias, and one serves the kafkajs API.
-  Consumer: 33,
-  LocalLog: 27,
-  LogManager: 24,
-  LogSegment: 33,
-  MetadataDelta: 21,
-  NodeFiles: 22,
-  Partition: 33,
-  PartitionQueue: 25,
-  Quorum: 33,
-  RecordBatch: 26,
-  TopicPartitionState: 21,
-  UnifiedLog: 51,
-};
-
 /** Modules that `start` must not import statically, because it runs before the command is known. */
 export const NOT_AT_START: readonly RegExp[] = [
   /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora)$/,

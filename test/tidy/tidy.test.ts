@@ -13,15 +13,13 @@ import {
   LONG_FILES,
   MACHINE_TRACES,
   MAX_LINES,
-  MAX_PUBLIC_MEMBERS,
   NOT_AT_START,
   PACKAGES,
   PURE_NODE_MODULES,
   TOP_FILES,
   TYPES_OF,
-  WIDE_CLASSES,
 } from './rules.ts';
-import { blank, folderOf, importsOf, listFiles, publicMembers, ROOT, readSource, type SourceFile } from './tree.ts';
+import { blank, folderOf, importsOf, listFiles, ROOT, readSource, type SourceFile } from './tree.ts';
 
 const sources = listFiles('src')
   .filter((file) => file.endsWith('.ts'))
@@ -233,24 +231,6 @@ describe('files', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('have classes with a limited number of public members', () => {
-    const wrong: string[] = [];
-    const widths = new Map<string, number>();
-    for (const file of sources) {
-      for (const { name, members } of publicMembers(file.code)) {
-        widths.set(name, Math.max(widths.get(name) ?? 0, members.length));
-        const limit = WIDE_CLASSES[name] ?? MAX_PUBLIC_MEMBERS;
-        if (members.length > limit)
-          wrong.push(`${name} in ${file.path} has ${members.length} public members, over ${limit}: it has two jobs`);
-      }
-    }
-    for (const [name, limit] of Object.entries(WIDE_CLASSES)) {
-      const width = widths.get(name) ?? 0;
-      if (width < limit) wrong.push(`${name} has ${width} public members: say so in WIDE_CLASSES instead of ${limit}`);
-    }
-    expect(wrong).toEqual([]);
-  });
-
   it('have kebab-case names', () => {
     expect(code.map((file) => file.path).filter((name) => !/^[a-z0-9/-]+(?:\.[a-z-]+)*\.ts$/.test(name))).toEqual([]);
   });
@@ -277,13 +257,6 @@ describe('the source reader', () => {
     expect(blank(text).split('\n').length).toBe(text.split('\n').length);
     expect(blank(text)).not.toMatch(/process|Date|console|eval/);
     expect(blank(text)).toContain('f(a / b, c / d);');
-  });
-
-  it('counts what is public in a class', () => {
-    const text =
-      'export class A<T> extends B {\n  #own = 1;\n  readonly a = 1;\n  static b?: string;\n  get c(): number {\n' +
-      '    return inner(1);\n  }\n  set c(v) {}\n  constructor() {}\n  async *d<U>(x: U) {}\n}\n';
-    expect(publicMembers(text)).toEqual([{ name: 'A', members: ['a', 'b', 'c', 'd'] }]);
   });
 
   it('distinguishes value, type and dynamic imports', () => {

@@ -86,16 +86,3 @@ export function readSource(file: string): SourceFile {
 export function folderOf(file: string): string {
   return file.split('/')[1] as string;
 }
-
-const CLASS = /^(?:export )?(?:default )?(?:abstract )?class (\w+)[\s\S]*?^\}/gm;
-const MEMBER =
-  /^ {2}(?:(?:static|readonly|async|override|abstract|get|set|accessor|declare) )*\*?([A-Za-z_]\w*)(?=[?!]?\s*[(:<=;])/gm;
-
-/** Returns the top-level classes of a formatted file with their members, except `#private` ones and the constructor. */
-export function publicMembers(code: string): { readonly name: string; readonly members: readonly string[] }[] {
-  return [...code.matchAll(CLASS)].map(([body, name]) => {
-    const names = new Set([...body.matchAll(MEMBER)].map((match) => match[1] as string));
-    names.delete('constructor');
-    return { name: name as string, members: [...names] };
-  });
-}
