@@ -4,7 +4,7 @@
  */
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import type { ConfigKeys } from '../config/config-key.ts';
+import { type ConfigKey, type ConfigKeys, parseValue } from '../config/config-key.ts';
 import { compatibleConfigs } from '../config/config-layers.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from '../config/keys/group-keys.ts';
 import { isIneffectiveDynamicConfig } from '../config/keys/ineffective-keys.ts';
@@ -74,12 +74,23 @@ export class IneffectiveConfigs {
       return this.#appliesToThisNode({ type, name: of }) && isIneffectiveDynamicConfig(name, text, this.#config);
     }
     const row = KINDS.get(type)?.[1].get(name);
-    const hasEffect = row?.effect && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);
-    return row !== undefined && !hasEffect && text !== row.default;
+    // A controller of another version may have accepted a key or a value that this version does not know.
+    if (row === undefined) return KINDS.has(type);
+    const hasEffect = row.effect && isValid(row, text) && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);
+    return !hasEffect && text !== row.default;
   }
 
   #nameOf({ type, name }: ConfigResource): string {
     if (type === BROKER) return name === '' ? 'all brokers' : `broker ${name}`;
     return `${KINDS.get(type)?.[0]} ${name}`;
+  }
+}
+
+function isValid(row: ConfigKey, text: string): boolean {
+  try {
+    parseValue(row, text);
+    return true;
+  } catch {
+    return false;
   }
 }

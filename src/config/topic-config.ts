@@ -103,6 +103,15 @@ function bounded(value: number): number {
   return Math.min(value, Number.MAX_SAFE_INTEGER);
 }
 
+/** For each key that decides when records are deleted, the value with which none are. */
+const KEEP_ALL_RECORDS: ReadonlyMap<string, string> = new Map([
+  ['cleanup.policy', ''],
+  ['retention.ms', '-1'],
+  ['retention.bytes', '-1'],
+  ['delete.retention.ms', '9223372036854775807'],
+  ['min.compaction.lag.ms', '9223372036854775807'],
+]);
+
 type Read = <Name extends keyof TopicValues>(name: Name) => TopicValues[Name];
 
 function reader(overrides: ReadonlyMap<string, string>, config: BrokerConfig, dynamic: DynamicBrokerConfigs): Read {
@@ -112,7 +121,10 @@ function reader(overrides: ReadonlyMap<string, string>, config: BrokerConfig, dy
     try {
       return parseValue(row, text);
     } catch (error) {
-      // Another version has stored an invalid value. Fall back to the next layer.
+      // Another version has stored a value that this one does not know. Fall back to the next layer, unless that could
+      // delete records which the value was meant to keep.
+      const keepsRecords = KEEP_ALL_RECORDS.get(name);
+      if (keepsRecords !== undefined && source < ConfigSource.STATIC_BROKER) return parseValue(row, keepsRecords);
       if (source === ConfigSource.TOPIC) return reader(new Map(), config, dynamic)(name);
       if (source < ConfigSource.STATIC_BROKER) return reader(overrides, config, NO_DYNAMIC_CONFIGS)(name);
       if (source === ConfigSource.STATIC_BROKER && row.default !== REQUIRED) return parseValue(row, row.default);
@@ -162,6 +174,11 @@ export function topicConfig(
     compressionLz4Level: number('compression.lz4.level'),
     compressionZstdLevel: number('compression.zstd.level'),
   };
+}
+
+/** Reports whether a topic's overrides enable tiered storage (KIP-405), for which there is no broker default. */
+export function isTiered(overrides: ReadonlyMap<string, string>): boolean {
+  return overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
 }
 
 /** Formats the overrides, sorted by name, as Kafka logs them when it creates a log. */

@@ -69,6 +69,8 @@ export class MetadataDelta {
     delegationTokens: new Map(),
   };
   nextProducerId: number | undefined;
+  /** Not part of the image: as in Kafka 4, snapshots omit the state of a completed migration. */
+  zkMigrationState: number | undefined;
   readonly #idByNewName = new Map<string, Uuid>();
 
   constructor(base: MetadataImage) {
@@ -105,8 +107,10 @@ export class MetadataDelta {
       case 'producerIds':
         this.nextProducerId = record.value.nextProducerId;
         return;
-      case 'noOp':
       case 'zkMigrationState':
+        this.zkMigrationState = record.value.zkMigrationState;
+        return;
+      case 'noOp':
       // The loader and the controller group a transaction's records before replay, so there is nothing to do here.
       case 'beginTransaction':
       case 'endTransaction':

@@ -154,20 +154,31 @@ function frameVarint(bytes: Uint8Array, at: number, what: string): number {
   return value;
 }
 
-/** Decodes one record value. `bytes` is copied if the record needs to retain it. */
-export function decodeRecord(bytes: Uint8Array): MetadataRecord {
+/** Returns the record's type without decoding its fields. Throws if the type or the version is unknown. */
+export function recordTypeOf(bytes: Uint8Array): MetadataRecordType {
+  return readFrame(bytes).type;
+}
+
+/** Reads the framing and leaves the start of the fields in `varintEnd`. */
+function readFrame(bytes: Uint8Array): { readonly type: MetadataRecordType; readonly version: number } {
   const frameVersion = frameVarint(bytes, 0, 'frame version');
   if (frameVersion !== FRAME_VERSION) throw new ProtocolError(`unknown metadata frame version ${frameVersion}`);
   const key = frameVarint(bytes, varintEnd, 'type');
   const version = frameVarint(bytes, varintEnd, 'version');
-  const start = varintEnd;
   const type = TYPE_OF_KEY.get(key);
   if (type === undefined) throw new ProtocolError(`unknown metadata record type ${key}`);
-  const schema = TYPES[type];
-  const range = schema.validVersions;
+  const { name, validVersions: range } = TYPES[type];
   if (range === null || version < range.min || version > range.max) {
-    throw new ProtocolError(`unknown version ${version} of ${schema.name}`);
+    throw new ProtocolError(`unknown version ${version} of ${name}`);
   }
+  return { type, version };
+}
+
+/** Decodes one record value. `bytes` is copied if the record needs to retain it. */
+export function decodeRecord(bytes: Uint8Array): MetadataRecord {
+  const { type, version } = readFrame(bytes);
+  const start = varintEnd;
+  const schema = TYPES[type];
   if (!VERBATIM.has(type)) {
     const value = decodeExactly(schema as typeof schemas.noOpRecord, version, bytes, start);
     return { type, version, value } as unknown as MetadataRecord;

@@ -62,3 +62,10 @@ it("warns with the reason when a cluster-wide config conflicts with this node's 
     'WARN log.cleaner.threads was altered but has no effect on this node, because it conflicts with other configs: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
   ]);
 });
+
+it("reports a topic's key or value that only another version knows", () => {
+  const configs = { 'message.format.version': '2.8', 'segment.bytes': '1000', 'retention.ms': '1' };
+  expect(logged([[TOPIC, 't', configs]])).toEqual([
+    'WARN Configs altered for topic t: message.format.version, segment.bytes',
+  ]);
+});

@@ -41,7 +41,15 @@ describe('topicConfig', () => {
   });
 
   it('falls back to the next layer for an unparsable override', () => {
-    expect(topicConfig(config, new Map([['retention.ms', 'forever']])).retentionMs).toBe(604_800_000);
+    expect(topicConfig(config, new Map([['segment.ms', 'forever']])).segmentMs).toBe(604_800_000);
+  });
+
+  it('deletes no records because of an override that it cannot parse', () => {
+    const overrides = new Map(Object.entries({ 'retention.ms': 'forever', 'cleanup.policy': 'compact,archive' }));
+    expect(topicConfig(config, overrides)).toMatchObject({
+      retentionMs: -1,
+      cleanupPolicy: { delete: false, compact: false },
+    });
   });
 });
 

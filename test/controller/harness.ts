@@ -144,7 +144,8 @@ export class ScriptedRaft implements RaftClient {
 export const RULES: TopicConfigValidator = {
   checkTopic(overrides) {
     for (const [name, value] of overrides) {
-      if (!['min.insync.replicas', 'retention.ms', 'cleanup.policy', 'unclean.leader.election.enable'].includes(name)) {
+      const known = ['min.insync.replicas', 'retention.ms', 'cleanup.policy', 'unclean.leader.election.enable'];
+      if (!known.includes(name) && !name.startsWith('remote.')) {
         throw new KafkaError(ErrorCode.INVALID_CONFIG, `Unknown topic config name: ${name}`);
       }
       if (name === 'retention.ms' && Number.isNaN(Number(value))) {

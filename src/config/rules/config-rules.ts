@@ -20,7 +20,7 @@ import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from '../keys/group-keys.ts';
 import { STATIC_ONLY_KEYS } from '../keys/ineffective-keys.ts';
 import { TOPIC_KEYS } from '../keys/topic-keys.ts';
-import { topicValue } from '../topic-config.ts';
+import { isTiered, topicValue } from '../topic-config.ts';
 import { unappliedRestriction } from './access-restrictions.ts';
 import { checkThreadCounts, rejectReconfiguration } from './thread-counts.ts';
 
@@ -97,7 +97,7 @@ export class ConfigRules {
   checkTopic(overrides: Overrides): void {
     rejectUnknownKeys(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
     invalidConfig(() => this.#parseTopic(overrides), INVALID_CONFIG);
-    if (overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
+    if (isTiered(overrides)) {
       throw new KafkaError(
         INVALID_CONFIG,
         'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',

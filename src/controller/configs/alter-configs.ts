@@ -16,6 +16,7 @@ import {
   checkBrokerConfigs,
   checkContent,
   checkExists,
+  checkRemoteRecordsAreKept,
   checkResource,
   checkValueSizes,
   fail,
@@ -101,6 +102,7 @@ function alterResource(
   checkValueSizes(changes.values());
   checkBrokerConfigs(context, resource, changes, forwarded);
   checkContent(context, resource, after);
+  if (resourceType === ConfigResourceType.TOPIC) checkRemoteRecordsAreKept(current, after);
   checkExists(context, resource);
   return records;
 }

@@ -1,6 +1,7 @@
 /**
  * Validates a config resource's name, its existence and its new values. Throws the KafkaError to return to the client.
  */
+import { isTiered } from '../../config/topic-config.ts';
 import { MV, metadataVersionName } from '../../metadata/features.ts';
 import {
   type ConfigMap,
@@ -79,6 +80,16 @@ export function checkContent(context: OperationContext, resource: Resource, over
       configRules.checkClientMetrics(overrides);
       return;
   }
+}
+
+/** Brokers of Apache Kafka may hold tiered topics. Turning tiering off would silently hide their remote records. */
+export function checkRemoteRecordsAreKept(before: ConfigMap, after: ConfigMap): void {
+  if (!isTiered(before) || isTiered(after)) return;
+  if (after.get('remote.log.delete.on.disable')?.trim().toLowerCase() === 'true') return;
+  fail(
+    ErrorCode.INVALID_CONFIG,
+    'It is invalid to disable remote storage without deleting remote data. If you want to keep the remote data and turn to read only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. If you want to disable remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.',
+  );
 }
 
 /** ELR relies on a minimum ISR that all brokers agree on. */

@@ -9,6 +9,7 @@ import {
 import { createTopics } from '../../../src/controller/topics/create-topics.ts';
 import { SUPPORTED_FEATURES } from '../../../src/metadata/features.ts';
 import { configsOf } from '../../../src/metadata/image.ts';
+import { configRecord } from '../../../src/metadata/snapshot-records.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { codeOf, Harness, type HarnessOptions } from '../harness.ts';
 
@@ -372,4 +373,15 @@ describe('updating features', () => {
     await update(harness, [elr, { feature: 'metadata.version', level: 25, upgradeType: UPGRADE }]);
     expect(harness.take()).toContain('FeatureLevel{name:"eligible.leader.replicas.version", featureLevel:1}');
   });
+});
+
+it("turns off another controller's tiered storage only together with its remote records", async () => {
+  const harness = await started();
+  const records = [configRecord(TOPIC, 't', 'remote.storage.enable', 'true')];
+  await harness.controller.submit('tier', () => ({ records, response: null }));
+  const off: Change = ['remote.storage.enable', SET, 'false'];
+  expect(await alter(harness, TOPIC, 't', off)).toContain('invalid to disable remote storage');
+  expect(await alter(harness, TOPIC, 't', ['remote.storage.enable', DELETE, null])).toContain('invalid to disable');
+  await alter(harness, TOPIC, 't', off, ['remote.log.delete.on.disable', SET, 'true']);
+  expect(configsOf(harness.controller.image, TOPIC, 't').get('remote.storage.enable')).toBe('false');
 });
