@@ -307,7 +307,11 @@ function openSegments(context: LogContext, options: OpenLogOptions, names: reado
 /** Rebuilds the indexes from the batch headers without verifying checksums. Corruption is reported when it is read. */
 function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSegment): void {
   const { config, segments } = scope;
-  segment.resetIndexes();
+  const { files } = context;
+  const transactionPath = segment.pathOf(TXN_INDEX_SUFFIX);
+  // If the node is killed meanwhile, an empty transaction index is rebuilt again, whereas a missing one is trusted.
+  const isEmptied = (path: string): boolean => path === transactionPath && files.statSync(path) !== null;
+  segment.resetIndexes((path) => (isEmptied(path) ? files.writeFileSync(path, '') : files.removeSync(path)));
   let next = segment.baseOffset;
   let hasMarkers = false;
   try {
@@ -327,6 +331,7 @@ function rebuildIndexes(context: LogContext, scope: SegmentScope, segment: LogSe
   }
   if (hasMarkers) indexAborted(context, segments, new Set([segment]));
   segment.seal();
+  if (segment.transactionIndex.entries === 0) files.removeSync(transactionPath);
 }
 
 function logCorruptIndex(context: LogContext, segment: LogSegment, cause: CorruptIndexError): void {

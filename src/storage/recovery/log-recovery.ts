@@ -136,6 +136,7 @@ function recoverSegment(
   if (result.position === sizeOnDisk) {
     // The active segment's indexes are written when it is rolled or closed.
     if (segment !== scope.segments.at(-1)) segment.seal();
+    else if (segment.size > 0 && context.space?.isLow() !== true) segment.createIndexFiles();
     return { end: next, isWhole: true, hasMarkers };
   }
   rejectOldFormat(segment.log, result.position, sizeOnDisk);

@@ -77,7 +77,8 @@ export abstract class EntryFile {
   /** Reserves an entry at the end, and returns the position in `view` at which to write it. */
   protected extend(): number {
     this.#diskEntries();
-    if (this.#tailEntries >= MAX_TAIL_ENTRIES && !this.keepsTail) this.#tryWrite();
+    // A small index is written more often, so that tools which read the file of an active segment find entries in it.
+    if (this.#tailEntries >= Math.min(MAX_TAIL_ENTRIES, this.#onDisk + 1) && !this.keepsTail) this.#tryWrite();
     const need = (this.#tailEntries + 1) * this.entrySize;
     if (this.#tail === null || this.#tail.length < need) {
       const grown = Buffer.allocUnsafeSlow(Math.max(8, this.#tailEntries * 4) * this.entrySize);
@@ -128,6 +129,13 @@ export abstract class EntryFile {
     } catch {
       // The next roll, flush or close hits the same error at a point where the caller can handle it.
     }
+  }
+
+  /** Creates the file if it does not exist yet, and leaves it closed. */
+  create(): void {
+    if (this.file.mode !== 'create') return;
+    this.file.get();
+    this.file.close();
   }
 
   /** Writes all entries to the file and frees the tail. Called when the segment becomes inactive. */

@@ -232,7 +232,14 @@ export class LogSegment {
   /** Does everything that can fail before a write, because nothing may fail between the write and the bookkeeping. */
   #prepareAppend(): FileHandle {
     this.#openIndexes();
+    if (this.size === 0) this.createIndexFiles();
     return this.log.get();
+  }
+
+  /** Kafka's tools expect both files beside a segment with records. An empty partition has none, which keeps it cheap. */
+  createIndexFiles(): void {
+    this.offsetIndex.create();
+    this.timeIndex.create();
   }
 
   #openIndexes(): void {

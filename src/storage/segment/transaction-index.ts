@@ -30,9 +30,9 @@ export class TransactionIndex extends EntryFile {
     this.#hasFile = !isNew;
   }
 
-  /** Kafka writes no padding here. A marker is never at offset 0, because a record of its transaction precedes it. */
-  protected override isEntry(at: number): boolean {
-    return int64At(this.view, at + LAST_AT) > 0;
+  /** Kafka writes no padding here, so zeros are corruption and must not be trimmed. */
+  protected override isEntry(): boolean {
+    return true;
   }
 
   append(ended: Omit<EndedTransaction, 'isAborted'>): void {
@@ -96,14 +96,23 @@ export class TransactionIndex extends EntryFile {
     this.truncateToEntries(this.#firstEndingAt(offset));
   }
 
+  /**
+   * Checks every entry, because a lost one shows aborted records to `read_committed` consumers. A file is created with
+   * its first entry, so an empty one may have lost its content too.
+   */
   sanityCheck(): void {
     const count = this.entries;
-    if (count === 0) return;
-    const at = this.locate(count - 1);
-    const version = int16At(this.view, at);
-    if (version === 0 && this.#lastOffset(0) >= this.baseOffset && this.#lastOffset(count - 1) >= this.#lastOffset(0)) {
-      return;
+    let isValid = count > 0 || !this.#hasFile;
+    // A marker is never at offset 0, because a record of its transaction precedes it.
+    let previous = Math.max(this.baseOffset - 1, 0);
+    for (let i = 0; i < count && isValid; i++) {
+      const at = this.locate(i);
+      const lastOffset = int64At(this.view, at + LAST_AT);
+      isValid =
+        int16At(this.view, at) === 0 && lastOffset > previous && int64At(this.view, at + FIRST_AT) <= lastOffset;
+      previous = lastOffset;
     }
+    if (isValid) return;
     throw new CorruptIndexError(
       `Corrupt transaction index found, index file (${this.file.path}) does not match a segment with base offset ${this.baseOffset}`,
     );

@@ -67,9 +67,9 @@ async function live(runtime: Runtime, failures: string[] = []): Promise<void> {
     end(log, 3, i === 2);
     if (i === 1) await log.flush().catch(() => {});
   }
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   attempt(() => log.truncateTo(14));
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   write(log, 3);
   end(log, 3, false);
   log.highWatermark = log.logEndOffset;

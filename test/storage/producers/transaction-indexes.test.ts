@@ -81,6 +81,27 @@ afterEach(() => {
   removeDirectory(directory);
 });
 
+describe('a corrupt transaction index', () => {
+  const zero = (path: string, from: number, to?: number) =>
+    fs.writeFileSync(path, fs.readFileSync(path).fill(0, from, to));
+  const corruptions = {
+    zeroed: (path: string) => zero(path, 0),
+    'zeroed in its first entry': (path: string) => zero(path, 0, 34),
+    'zeroed in its last entry': (path: string) => zero(path, fs.statSync(path).size - 34),
+    emptied: (path: string) => fs.truncateSync(path, 0),
+  };
+
+  it.each(Object.entries(corruptions))('is rebuilt once if it was %s', async (_, corrupt) => {
+    await manager.shutdown(3);
+    for (const name of indexes()) corrupt(join(directory, 't-0', name));
+    expect(aborted(await start())).toEqual(ABORTED);
+    expect(logger.matching(/Corrupt transaction index/)).toHaveLength(indexes().length);
+    await manager.shutdown(4);
+    expect(aborted(await start())).toEqual(ABORTED);
+    expect(logger.matching(/Corrupt transaction index/)).toEqual([]);
+  });
+});
+
 describe('a directory that an earlier version has used', () => {
   it('is indexed on the first start and not scanned again', async () => {
     await manager.shutdown(3);

@@ -177,7 +177,7 @@ describe('TransactionIndex', () => {
   const make = (isNew: boolean) =>
     new TransactionIndex(new FilePool(nodeFiles), join(directory, 'x.txnindex'), BASE, isNew);
 
-  it('is valid with trailing zeros, regardless of what was read from other indexes', () => {
+  it('is corrupt with trailing zeros, regardless of what was read from other indexes', () => {
     const written = make(true);
     // Fill exactly one block, so that the zeros are found by the next read.
     for (let i = 1; i <= 120; i++) {
@@ -188,9 +188,7 @@ describe('TransactionIndex', () => {
     const other = new OffsetIndex(new FilePool(nodeFiles), join(directory, 'x.index'), BASE, true);
     for (let i = 1; i <= 20_000; i++) other.append(BASE + i, i * 5001);
     for (let i = 1; i <= 20_000; i += 100) expect(other.positionBefore(BASE + i)).toBe(i * 5001);
-    const index = make(false);
-    index.sanityCheck();
-    expect(index.entries).toBe(120);
+    expect(() => make(false).sanityCheck()).toThrow('Corrupt transaction index');
   });
 });
 
