@@ -5,6 +5,7 @@
  */
 import type { Logger } from '../base/logger.ts';
 import { LOST_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
+import { isTiered } from '../config/topic-config.ts';
 import type { MetadataDelta, TopicDelta } from '../metadata/delta.ts';
 import { changesBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import {
@@ -22,7 +23,7 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Timers } from '../runtime/runtime.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
-import { isOutOfSpace } from '../storage/log/log-context.ts';
+import { isShortage } from '../storage/log/log-context.ts';
 import type { UnifiedLog } from '../storage/log/unified-log.ts';
 import { DeferredPartitions } from './partition/deferred-partitions.ts';
 import { Partition, type PartitionContext, type TopicSettings } from './partition/partition.ts';
@@ -82,10 +83,12 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   readonly #effective = new Map<string, EffectiveTopicConfig>();
   /** The latest image. Partitions read it from here, because holding their first image would keep it in memory. */
   #image: MetadataImage = EMPTY_IMAGE;
-  /** Replicas whose log could not be created because the disk was full, keyed by topic id and partition. */
+  /** Replicas whose log could not be created for lack of space or descriptors, keyed by topic id and partition. */
   readonly #uncreatedReplicas = new Map<string, { readonly topicId: Uuid; readonly partitionId: number }>();
   /** The new and deleted topics of the next update that `prepare` has completely applied. */
   readonly #prepared = new Set<Uuid>();
+  /** The tiered topics with replicas that are assigned to this broker but not hosted. */
+  readonly #declinedTopics = new Set<Uuid>();
   #retryAtMs = 0;
   #isStopped = false;
 
@@ -125,7 +128,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
         const isHosted = replicas.get(topic.name, state.partitionId)?.log.topicId === topic.id;
         if (!state.replicas.includes(nodeId) || isHosted) continue;
         steps.push(() => {
-          this.#logOf(image, topic, state);
+          if (!this.#isDeclined(image, topic, state)) this.#logOf(image, topic, state);
           if (isHostedEarly) this.#applyPartition(image, topic, state);
         });
       }
@@ -167,6 +170,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       for (const partition of topic.partitions.values()) this.#applyPartition(image, topic, partition);
     }
     this.#prepared.clear();
+    if (delta.configs.size > 0) this.#retryDeclinedTopics(image);
     if (this.#uncreatedReplicas.size > 0) this.#retryUncreatedReplicas(image);
     this.#options.publish(image);
     this.#options.coordinators.onMetadataUpdate(delta, image);
@@ -290,9 +294,9 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     if (state.leader === nodeId || state.leader === NO_LEADER) this.#options.followers.unfollow(partition);
     partition.applyState(state);
     // A previous leader starts fetching only after it has stopped appending. A partition on a failed disk does not
-    // fetch.
+    // fetch, nor does one that has withdrawn.
     const { leader, leaderEpoch } = partition;
-    if (leader !== nodeId && leader !== NO_LEADER && !partition.isClosed) {
+    if (leader !== nodeId && leader !== NO_LEADER && !partition.isClosed && partition.withdrawal === null) {
       this.#options.followers.follow(partition, leader, leaderEpoch);
     }
     this.#notifyCoordinators(partition, led);
@@ -317,9 +321,38 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     });
   }
 
+  /** A new replica of a tiered topic would need the remote records. An existing one has them all, and withdraws. */
+  #isDeclined(image: MetadataImage, { name, id }: Replica['topic'], { partitionId }: PartitionImage): boolean {
+    return isTiered(topicConfigs(image, name)) && this.#options.logs.getLog(name, partitionId)?.topicId !== id;
+  }
+
+  #decline({ name, id }: Replica['topic'], partitionId: number, assigned: Uuid | undefined): void {
+    const { logger, assignDirectory } = this.#options;
+    if (assigned !== LOST_DIR) assignDirectory(id, partitionId, LOST_DIR);
+    if (this.#declinedTopics.has(id)) return;
+    this.#declinedTopics.add(id);
+    logger.error(
+      `Topic ${name} uses tiered storage, which kts does not support. Its replicas on this broker are offline; reassign them to brokers of Apache Kafka`,
+    );
+  }
+
+  /** Hosts the declined replicas of topics that are no longer tiered. */
+  #retryDeclinedTopics(image: MetadataImage): void {
+    for (const id of this.#declinedTopics) {
+      const topic = image.topics.byId(id);
+      if (topic !== undefined && isTiered(topicConfigs(image, topic.name))) continue;
+      this.#declinedTopics.delete(id);
+      for (const state of topic?.partitions ?? []) this.#applyPartition(image, topic as TopicImage, state);
+    }
+  }
+
   #host(image: MetadataImage, topic: Replica['topic'], state: PartitionImage): Partition | null {
     const { nodeId, logs, replicas, moves, logger, partitionContext } = this.#options;
     const assigned = state.directories[state.replicas.indexOf(nodeId)];
+    if (this.#isDeclined(image, topic, state)) {
+      this.#decline(topic, state.partitionId, assigned);
+      return null;
+    }
     try {
       const log = this.#logOf(image, topic, state);
       const { name } = topic;
@@ -331,7 +364,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       return partition;
     } catch (error) {
       logger.error(`The log of ${topic.name}-${state.partitionId} could not be opened`, error);
-      if (isOutOfSpace(error)) {
+      if (isShortage(error)) {
         const { partitionId } = state;
         if (this.#uncreatedReplicas.size === 0)
           this.#retryAtMs = partitionContext.clock.monotonicMs() + FULL_DISK_RETRY_MS;

@@ -13,6 +13,7 @@ import {
   type KtsBrokerValues,
   METRICS_HOST,
   METRICS_PORT,
+  STALL_TIMEOUT,
 } from './keys/kts-keys.ts';
 import {
   type Endpoint,
@@ -192,6 +193,11 @@ export class BrokerConfig extends KeyedValues {
 
   get fastFailureDetection(): boolean {
     return this[FAST_FAILURE_DETECTION];
+  }
+
+  /** Infinite if it is disabled. */
+  get stallTimeoutMs(): number {
+    return this[STALL_TIMEOUT] < 0 ? Number.POSITIVE_INFINITY : this[STALL_TIMEOUT];
   }
 
   /** The address of the metrics endpoint, or null if it is disabled. */

@@ -30,6 +30,8 @@ import { downloadSnapshot } from './snapshot-download.ts';
 
 /** How long the leader may park a fetch when there are no new records. Kafka uses the same value. */
 const MAX_WAIT_MS = 500;
+/** A voter whose sync takes longer than this is of no use to the quorum anyway. */
+const STALLED_SYNC_MS = 5000;
 const DEFAULT_MAX_BYTES = 1 << 20;
 /** The delay after a rejected fetch. It equals the maximum backoff for reconnecting to an unreachable node. */
 const REJECTED_BACKOFF_MS = 200;
@@ -73,7 +75,7 @@ export class LogFollower {
     const state = this.#state;
     const { quorum } = state;
     if (quorum.canVote && !this.#parts.sync.isDurable && !state.log.waitsForSpace()) {
-      await this.#parts.sync.whenDurable();
+      await this.#whenDurableOrStalled();
       if (state.isClosed || !quorum.isCurrentFetch(flight.generation)) return;
       // Time spent waiting for the local disk must not count towards the fetch timeout.
       if (quorum.hasFetched) quorum.leaderResponded(state.nowMs());
@@ -97,12 +99,24 @@ export class LogFollower {
     await this.#handleResponse(flight, request, response, address);
   }
 
+  /** A node whose disk hangs must still learn who leads its partitions, or it would send clients to itself. */
+  async #whenDurableOrStalled(): Promise<void> {
+    const { sync } = this.#parts;
+    const leftMs = STALLED_SYNC_MS - sync.waitedMs();
+    if (leftMs <= 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = this.#state.options.timers.after(leftMs, resolve, { unref: true });
+    await Promise.race([sync.whenDurable(), promise]);
+    timer.cancel();
+  }
+
+  /** A voter's fetch promises that its log is durable. While it is not, the voter fetches anonymously. */
   #request(): FetchRequest {
     const { log, quorum, options } = this.#state;
     return {
       kind: 'fetch',
       clusterId: options.clusterId,
-      replica: quorum.canVote && log.waitsForSpace() ? READER : quorum.local,
+      replica: quorum.canVote && (log.waitsForSpace() || !this.#parts.sync.isDurable) ? READER : quorum.local,
       epoch: quorum.epoch,
       offset: log.endOffset(),
       lastEpoch: log.lastEpoch(),

@@ -139,6 +139,11 @@ export interface Files {
   syncDirectorySync(path: string): void;
   /** Returns the path's file system if syncing it is possible, and faster than syncing the files of so many directories. */
   fileSystemOf?(path: string, directories: number): Promise<FileSystem | null>;
+  /**
+   * Declares a directory to be a disk of its own until the returned function is called. If that disk hangs, calls in the
+   * thread pool for other disks still complete.
+   */
+  addDisk?(directory: string): () => void;
   chmodSync(path: string, mode: number): void;
   /** Whether the paths are real files on Windows, where access control lists apply instead of modes. */
   hasAccessLists?(): boolean;

@@ -7,7 +7,7 @@ export interface EmbeddedAddress {
   /** Port 0 lets the system choose a free port. */
   readonly port: number;
   readonly controllerPort: number;
-  /** Whether the machine has ::1, because `localhost` may resolve to either address. */
+  /** Whether ::1 gets a listener of its own, named LOCAL6. */
   readonly ipv6: boolean;
 }
 

@@ -46,7 +46,10 @@ export interface EmbeddedNode extends RunningNode {
 
 export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<EmbeddedNode> {
   const { dataDirectory, port, controllerPort, overrides, runtime, logger, hostname, onFatal } = options;
-  const ipv6 = port !== 0 && (await hasIpv6Loopback(runtime));
+  // `localhost` may resolve to either address. Both belong to one listener, so that its settings apply to both, unless
+  // the properties configure the second one by its name.
+  const hasIpv6 = port !== 0 && (await hasIpv6Loopback(runtime));
+  const ipv6 = hasIpv6 && [...(overrides ?? [])].some((entry) => /\blocal6\b/i.test(entry.join('=')));
   const defaults = embeddedProperties(dataDirectory, { port, controllerPort, ipv6 }, overrides);
   const world = { env: nodeProcesses.env, files: runtime.files };
   const config = BrokerConfig.from(options.configured?.(defaults) ?? resolveProviders(defaults, world));
@@ -60,7 +63,11 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   }
   const { whenAskedToStop, systemProperties = new Map() } = options;
   const asked = whenAskedToStop === undefined ? {} : { whenAskedToStop };
-  const node = await startNode({ config, runtime, logger, hostname, onFatal, systemProperties, ...asked });
+  const isDefaultListener =
+    !overrides?.has('listeners') &&
+    config.listeners.some((one) => one.listener === 'PLAINTEXT' && one.host === '127.0.0.1' && one.port === port);
+  const extraHosts = new Map(hasIpv6 && !ipv6 && isDefaultListener ? [['PLAINTEXT', '::1']] : []);
+  const node = await startNode({ config, runtime, logger, hostname, onFatal, systemProperties, extraHosts, ...asked });
   const bound = clientListener(config, node.listeners)?.port;
   return {
     config,
@@ -69,6 +76,7 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
     listeners: node.listeners,
     bootstrapServers: bound === undefined ? '' : `${port === 0 ? '127.0.0.1' : 'localhost'}:${bound}`,
     isNew,
+    isDiskBlocked: () => node.isDiskBlocked(),
     stop: () => node.stop(),
   };
 }

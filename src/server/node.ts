@@ -21,6 +21,7 @@ import { useNativeCrc } from '../protocol/batch/crc32c.ts';
 import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
+import { isOutOfSpace } from '../storage/log/log-context.ts';
 import type { BrokerNode } from './broker/broker-node.ts';
 import { ControllerChannels } from './channel/controller-channels.ts';
 import { LocalControllerChannel } from './channel/local-controller-channel.ts';
@@ -33,6 +34,7 @@ import { RequestGate } from './listeners/request-gate.ts';
 import type { MetricsEndpoint } from './metrics/metrics-endpoint.ts';
 import { loadNodeIdentity, lockDirectory, type NodeIdentity } from './node-identity.ts';
 import { QuorumNode } from './quorum/quorum-node.ts';
+import { checkStoredState } from './stored-state/check-stored-state.ts';
 
 /** How long in-flight requests get to complete when the node stops. */
 const CLOSE_GRACE_MS = 5_000;
@@ -51,6 +53,8 @@ export interface NodeOptions {
    * The system properties that Kafka's JVM would be started with. They name the file with the users of SASL listeners.
    */
   readonly systemProperties?: ReadonlyMap<string, string>;
+  /** By listener name, a second address on which the listener accepts connections. */
+  readonly extraHosts?: ReadonlyMap<string, string>;
 }
 
 export interface RunningNode {
@@ -58,6 +62,8 @@ export interface RunningNode {
   readonly nodeId: number;
   /** The listeners with their bound ports. */
   readonly listeners: readonly Listener[];
+  /** Whether a thread is waiting for a disk that does not respond. The process cannot exit normally meanwhile. */
+  isDiskBlocked(): boolean;
   /** Performs a controlled shutdown: completes requests and closes the logs with the clean-shutdown marker. */
   stop(): Promise<void>;
 }
@@ -70,8 +76,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     return node;
   } catch (error) {
     await node.abort();
-    throw node.failure ?? error;
+    const cause = node.failure ?? error;
+    throw isOutOfSpace(cause) ? fullDiskError(options.config, cause) : cause;
   }
+}
+
+function fullDiskError({ logDirs, metadataLogDir }: BrokerConfig, cause?: unknown): KtsError {
+  const directories = cause === undefined ? [metadataLogDir] : [...new Set([metadataLogDir, ...logDirs])];
+  return new KtsError(`The node cannot start, because the disk of ${directories.join(' or ')} is full.`, {
+    hint: "Free a few megabytes outside of the node's directories, or enlarge the disk. The node then starts, and you can delete topics or records.",
+    cause,
+  });
 }
 
 /** The modules for this node's roles. */
@@ -106,6 +121,7 @@ class Node implements RunningNode {
   #links: LinkSecurity = PLAIN_LINKS;
   #identity: NodeIdentity | null = null;
   #metadataLock: FileLock | null = null;
+  readonly #removeDisks: (() => void)[] = [];
   #logs: LogManager | null = null;
   #quorum: QuorumNode | null = null;
   #channels: ControllerChannels | null = null;
@@ -136,6 +152,7 @@ class Node implements RunningNode {
       onBug: options.onFatal,
       quotas: this.#quotas,
       quorum: () => this.#quorum,
+      filePool: () => this.#logs?.pool,
       isServing: () => this.#gate.passed(),
       loadController: () => void this.#loadController().catch((error: unknown) => this.#fail(error)),
     });
@@ -149,9 +166,14 @@ class Node implements RunningNode {
     return this.#listeners.bound;
   }
 
+  isDiskBlocked(): boolean {
+    return this.#quorum?.disk.mayBlock === true || (this.#logs?.directories.some(({ disk }) => disk.mayBlock) ?? false);
+  }
+
   async start(): Promise<void> {
     const { config, runtime } = this.#options;
     checkAccessRestrictions(config, this.#options.systemProperties);
+    checkStoredState(config, runtime.files);
     const roles = await loadRoles(config);
     const identity = loadNodeIdentity(config, runtime, this.#logger);
     this.#identity = identity;
@@ -163,6 +185,7 @@ class Node implements RunningNode {
     this.#options.whenAskedToStop?.then(() => this.#abandonStart());
     await this.#serveMetrics();
     this.#quorum?.start();
+    void this.#failIfStuckOnFullDisk();
     await this.#startRoles();
     // Only a broker has read all of the metadata by now.
     if (this.#broker !== null && this.#quorum !== null) {
@@ -198,6 +221,15 @@ class Node implements RunningNode {
     await this.#metrics.open();
   }
 
+  /** With other voters, a node on a full disk starts and keeps new metadata in memory. The only voter cannot. */
+  async #failIfStuckOnFullDisk(): Promise<void> {
+    const quorum = this.#quorum;
+    await quorum?.whenStalled();
+    const voters = quorum?.raft.voters() ?? [];
+    if (this.#started || voters.length !== 1 || voters[0]?.id !== this.nodeId) return;
+    this.#fail(fullDiskError(this.#options.config));
+  }
+
   #abandonStart(): void {
     if (this.#started) return;
     this.#broker?.leaveController();
@@ -219,7 +251,7 @@ class Node implements RunningNode {
     await this.#closeQuorum(0).catch((error: unknown) => this.#logger.error('Failed to close the quorum', error));
     await this.#logs?.shutdown(epoch >= 0 ? epoch : this.#logs.previousBrokerEpoch);
     await this.#metrics?.close();
-    this.#metadataLock?.release();
+    this.#releaseDirectories();
   }
 
   async #stop(): Promise<void> {
@@ -239,8 +271,13 @@ class Node implements RunningNode {
       this.#logger.error('Failed to close the quorum', error);
     });
     await this.#metrics?.close();
-    this.#metadataLock?.release();
+    this.#releaseDirectories();
     logger.info(`[KafkaRaftServer nodeId=${this.nodeId}] shut down completed`);
+  }
+
+  #releaseDirectories(): void {
+    for (const remove of this.#removeDisks.splice(0)) remove();
+    this.#metadataLock?.release();
   }
 
   /** Closes the quorum after the broker, which this node's own controller may have had to release. */
@@ -270,6 +307,10 @@ class Node implements RunningNode {
 
   async #openDirectories({ broker }: Roles): Promise<void> {
     const { config, runtime, logger } = this.#options;
+    for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
+      const remove = runtime.files.addDisk?.(directory);
+      if (remove !== undefined) this.#removeDisks.push(remove);
+    }
     if (broker === null || !config.logDirs.includes(config.metadataLogDir)) {
       this.#metadataLock = lockDirectory(runtime.files, config.metadataLogDir);
     }

@@ -7,14 +7,20 @@
  * and FileHandle.close waits for that.
  */
 import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
+import { isOutOfDescriptors } from './log/log-context.ts';
 
-const MIN_POOL_SIZE = 16;
+export const MIN_POOL_SIZE = 16;
 export const MAX_POOL_SIZE = 2000;
 /** Descriptors that Node itself, the listeners, the locks and the metadata log need. */
 const RESERVED_DESCRIPTORS = 64;
 /** One flush for each thread of Node's default thread pool. */
 const MIN_CONCURRENT_FLUSHES = 4;
 const POOLED_FILES_PER_FLUSH = 8;
+
+/** Returns the number of descriptors that connections and pooled files share. */
+export function spareDescriptors(files: Pick<Files, 'openFileLimit'>): number {
+  return (files.openFileLimit?.() ?? Number.POSITIVE_INFINITY) - RESERVED_DESCRIPTORS;
+}
 
 export class PooledFile {
   #path: string;
@@ -72,15 +78,16 @@ export class PooledFile {
 
 export class FilePool {
   readonly files: Files;
-  #limit: number | undefined;
+  readonly #limit: number | undefined;
   readonly #open: PooledFile[] = [];
   /** The new paths of the files that a thread is renaming. Such a file may be found under either name. */
   readonly renaming = new Map<PooledFile, string>();
   #hand = 0;
-  #runningFlushes = 0;
-  readonly #queuedFlushes: (() => void)[] = [];
+  #connections = 0;
+  /** The flushes of each disk are limited separately, so that a disk that hangs cannot take every turn. */
+  readonly #flushes = new Map<object, { running: number; readonly queued: (() => void)[] }>();
 
-  /** Without a `limit`, the pool takes half of the process's spare descriptors and leaves the rest for connections. */
+  /** Without a `limit`, the pool takes at most half of the process's spare descriptors, and fewer if connections need them. */
   constructor(files: Files, limit?: number) {
     this.files = files;
     this.#limit = limit === undefined ? undefined : Math.max(1, limit);
@@ -95,12 +102,12 @@ export class FilePool {
   }
 
   open(file: PooledFile): FileHandle {
-    while (this.#open.length >= (this.#limit ?? MIN_POOL_SIZE) && this.#open.length >= this.#size()) this.#evictOne();
+    while (this.#exceedsSize(this.#open.length + 1)) this.#evictOne();
     let handle: FileHandle;
     try {
       handle = this.#openFile(file);
     } catch (error) {
-      if (!isTooManyFiles(error) || this.#open.length === 0) throw error;
+      if (!isOutOfDescriptors(error) || this.#open.length === 0) throw error;
       for (let left = Math.ceil(this.#open.length / 2); left > 0; left--) this.#evictOne();
       handle = this.#openFile(file);
     }
@@ -139,26 +146,39 @@ export class FilePool {
    * Runs `flush` now, or after earlier flushes if too many are in progress. A running fsync holds its descriptor even
    * after the pool has evicted the file, so flushing every partition at once could exceed the process's limit.
    */
-  async runFlush(flush: () => Promise<void>): Promise<void> {
-    const running = this.#runningFlushes;
-    if (running < MIN_CONCURRENT_FLUSHES || running < this.#size() / POOLED_FILES_PER_FLUSH) this.#runningFlushes++;
-    else await new Promise<void>((start) => this.#queuedFlushes.push(start));
+  async runFlush(disk: object, flush: () => Promise<void>): Promise<void> {
+    const flushes = this.#flushes.get(disk) ?? { running: 0, queued: [] };
+    this.#flushes.set(disk, flushes);
+    const { running } = flushes;
+    const hasTurn =
+      running < MIN_CONCURRENT_FLUSHES || running < this.#size() / POOLED_FILES_PER_FLUSH / this.#flushes.size;
+    if (hasTurn) flushes.running++;
+    else await new Promise<void>((start) => flushes.queued.push(start));
     try {
       await flush();
     } finally {
-      const next = this.#queuedFlushes.shift();
-      if (next === undefined) this.#runningFlushes--;
+      const next = flushes.queued.shift();
+      if (next === undefined) flushes.running--;
       else next();
     }
   }
 
-  /** Computed on first use, because reading the process's limit can be slow and a small node never needs it. */
+  /** Closes files until this many connections fit into the process's limit beside the pool. */
+  leaveRoomFor(connections: number): void {
+    this.#connections = connections;
+    while (this.#exceedsSize(this.#open.length)) this.#evictOne();
+  }
+
+  #exceedsSize(files: number): boolean {
+    return files > (this.#limit ?? MIN_POOL_SIZE) && files > this.#size();
+  }
+
+  /** Reading the process's limit can be slow, so this is not called for the few files of a small node. */
   #size(): number {
-    if (this.#limit === undefined) {
-      const spare = (this.files.openFileLimit?.() ?? Number.POSITIVE_INFINITY) - RESERVED_DESCRIPTORS;
-      this.#limit = Math.min(Math.max(Math.floor(spare / 2), MIN_POOL_SIZE), MAX_POOL_SIZE);
-    }
-    return this.#limit;
+    if (this.#limit !== undefined) return this.#limit;
+    const spare = spareDescriptors(this.files);
+    const size = Math.min(Math.floor(spare / 2), spare - this.#connections, MAX_POOL_SIZE);
+    return Math.max(size, MIN_POOL_SIZE);
   }
 
   #evictOne(): void {
@@ -173,9 +193,4 @@ export class FilePool {
       this.#hand++;
     }
   }
-}
-
-function isTooManyFiles(error: unknown): boolean {
-  const code = (error as { code?: string }).code;
-  return code === 'EMFILE' || code === 'ENFILE';
 }

@@ -156,6 +156,7 @@ export class ReplicaGroup {
           compressionLevel: undefined,
           leaderThrottled: new Set(),
           followerThrottled: new Set(),
+          isTiered: false,
         }),
         partitionContext: {
           nodeId: id,

@@ -110,6 +110,22 @@ describe('three voters', () => {
     expect([leader.watcher.state.at(-1), full.watcher.state.at(-1)]).toEqual(['d', 'd']);
   });
 
+  it('receive commits while their sync hangs, and do not count meanwhile', async () => {
+    const world = await started();
+    const leader = leaderOf(world);
+    const [stuck, other] = world.up.filter(({ id }) => id !== leader.id) as [Member, Member];
+    stuck.log.isStuck = true;
+    write(leader, 'a');
+    await world.run(6_000);
+    write(leader, 'b');
+    await world.run(1_000);
+    expect(stuck.watcher.state).toEqual(['a', 'b']);
+    isolate(world, other.id);
+    write(leader, 'c');
+    await world.run(1_000);
+    expect(leader.watcher.state).toEqual(['a', 'b']);
+  });
+
   it('deliver committed records as soon as a full disk has written them', async () => {
     const world = await started();
     const leader = leaderOf(world);

@@ -258,7 +258,7 @@ export class Faults {
     const beginPhase = (): void => {
       if (this.#quiet) return;
       const kind = random.pick(['fast', 'slow', 'slow', 'slow', 'hanging'] as const);
-      const phaseMs = random.between(300, 4_000);
+      const phaseMs = random.between(300, kind === 'hanging' ? 8_000 : 4_000);
       const endMs = world.nowMs + phaseMs;
       const where = random.pick(['/', ...config.logDirs]);
       const maxMs = random.pick([2, 15, 40, 400]);

@@ -52,6 +52,8 @@ export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded, 
   const flushEach = shape === 'one' ? random.chance(0.8) : random.chance(0.4);
   const common = commonProperties(random, shape);
   if (flushEach) common['log.flush.interval.messages'] = '1';
+  // Short enough for hanging writes to make replicas withdraw.
+  common['kts.log.dir.stall.timeout.ms'] = '1500';
   if (expires) common['log.retention.check.interval.ms'] = '700';
   const controllers = members.filter(({ roles }) => roles !== 'broker');
   const voters = controllers.filter(({ joins }) => joins !== true);

@@ -31,7 +31,7 @@ describe('FilePool', () => {
       throw new Error('EIO');
     };
     for (let round = 0; round < 2; round++) {
-      const results = await Promise.allSettled(Array.from({ length: 300 }, () => pool.runFlush(flush)));
+      const results = await Promise.allSettled(Array.from({ length: 300 }, () => pool.runFlush(pool, flush)));
       expect(results.filter(({ status }) => status === 'rejected')).toHaveLength(300);
     }
     expect(peak).toBe(12);

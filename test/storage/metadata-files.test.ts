@@ -143,9 +143,9 @@ describe('meta.properties', () => {
 });
 
 describe('.kafka_cleanshutdown', () => {
-  it('returns the broker epoch, unless the file is missing or unparsable', () => {
+  it('returns the broker epoch, unless the file is missing or unparsable', async () => {
     expect(readCleanShutdownFile(nodeFiles, directory)).toBeNull();
-    writeCleanShutdownFile(nodeFiles, directory, 18);
+    await writeCleanShutdownFile(nodeFiles, directory, 18);
     expect(fs.readFileSync(path('.kafka_cleanshutdown'), 'utf8')).toBe('{"version":0,"brokerEpoch":18}');
     expect(readCleanShutdownFile(nodeFiles, directory)).toEqual({ brokerEpoch: 18 });
     fs.writeFileSync(path('.kafka_cleanshutdown'), '');

@@ -16,6 +16,9 @@ import { partitionDirectory } from '../../storage/file-names.ts';
 /** Requests open at most this many logs in one turn of the event loop, which also carries the heartbeats. */
 export const MAX_OPENED_PER_TURN = 4096;
 
+/** The pause before another attempt on logs that could not be opened for lack of file descriptors. */
+const RETRY_MS = 500;
+
 export interface DeferredPartitionsOptions {
   readonly nodeId: number;
   readonly logs: DeferredLogs;
@@ -45,6 +48,7 @@ export class DeferredPartitions {
     await inSlices(runtime, logs.all(), ({ topic, partition, name }) => {
       if (!this.#mayDefer(image, topic, partition)) logs.open(name, image.topics.byName(topic)?.id);
     });
+    if (this.isOpeningRequired(image)) await new Promise<void>((resolve) => runtime.timers.after(RETRY_MS, resolve));
   }
 
   /** Hosts the partitions that an update deletes or reassigns. Must be called before the update is applied. */
@@ -80,7 +84,10 @@ export class DeferredPartitions {
 
   /** Starts hosting in the background, because retention, compaction and the metrics need every log. */
   start(): void {
-    void inSlices(this.#options.runtime, this.hostRemaining(), () => {});
+    const { runtime, logs } = this.#options;
+    void Promise.resolve(inSlices(runtime, this.hostRemaining(), () => {})).then(() => {
+      if (logs.size > 0 && !this.#isStopped) runtime.timers.after(RETRY_MS, () => this.start(), { unref: true });
+    });
   }
 
   stop(): void {

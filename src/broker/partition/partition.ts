@@ -42,7 +42,11 @@ export interface TopicSettings {
   /** The topic's throttled replicas (KIP-73), on the leader side and the follower side. */
   readonly leaderThrottled: ThrottledPartitions;
   readonly followerThrottled: ThrottledPartitions;
+  /** A controller of Apache Kafka has enabled tiered storage for the topic. */
+  readonly isTiered: boolean;
 }
+
+export type WithdrawalReason = 'full' | 'stalled' | 'tiered';
 
 /** Dependencies shared by all partitions of a broker. */
 export interface PartitionContext {
@@ -83,6 +87,8 @@ export class Partition implements Wakeable {
   readonly settings: () => TopicSettings;
   /** The topic's metrics, set when the broker starts hosting the partition. */
   metrics = new TopicMetrics();
+  /** Set while this replica stays out of the ISR of its own accord, and does not fetch. See Withdrawals. */
+  withdrawal: WithdrawalReason | null = null;
   #log: UnifiedLog;
   readonly #context: PartitionContext;
   readonly #replicas: PartitionReplicas;
@@ -238,7 +244,8 @@ export class Partition implements Wakeable {
    * check the write batch for an error first.
    */
   append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
-    if (!this.isLeader) {
+    // A leader that is handing over a stalled partition sends producers away, instead of queueing their records.
+    if (!this.isLeader || this.withdrawal === 'stalled') {
       const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
       throw new KafkaError(code, `this broker is not the leader of partition ${this.name}`);
     }
@@ -445,7 +452,7 @@ export class Partition implements Wakeable {
     const replicas = this.#replicas;
     if (!this.isLeader || replicas.isr.length < this.requiredInsync) return;
     const leaderEnd = log.logEndOffset;
-    const isUnsynced = this.#hasFlushFailed && log.logEndOffset - log.recoveryPoint >= log.config.flushMessages;
+    const isUnsynced = this.#hasFlushFailed && log.isFlushDue;
     const ownEnd = this.#flushes > 0 || isUnsynced ? log.recoveryPoint : leaderEnd;
     const end = replicas.remotes.length === 0 ? ownEnd : replicas.committedEnd(ownEnd, leaderEnd, this.#now);
     if (!log.maybeIncrementHighWatermark(end)) return;

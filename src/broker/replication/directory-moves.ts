@@ -134,9 +134,11 @@ export class DirectoryMoves {
 
   /**
    * Reports the replica's real directory to the controller, after a move that was cancelled once already reported, or
-   * after the replica left the ISR because of a full disk. Returns false if there is nothing to correct.
+   * after the replica has withdrawn. A replica on a stalled disk stays lost, because electing it would block the node.
+   * Returns false if there is nothing to correct.
    */
-  #correct({ log, id }: Partition, directoryId: Uuid): boolean {
+  #correct({ log, id, withdrawal }: Partition, directoryId: Uuid): boolean {
+    if (withdrawal === 'stalled') return false;
     const { logs, assignDirectory } = this.#options;
     const isLive = (wanted: Uuid) => logs.liveDirectories.some((one) => one.id === wanted);
     if (log.directoryId === directoryId || !isLive(directoryId === LOST_DIR ? log.directoryId : directoryId)) {

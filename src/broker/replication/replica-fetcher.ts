@@ -18,6 +18,7 @@ import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { isOutOfSpace } from '../../storage/log/log-context.ts';
 import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import {
@@ -43,11 +44,8 @@ export interface ReplicaFetcherOptions {
   readonly logger: Logger;
   readonly settings: () => FetchSettings;
   readonly quota: FollowerQuota;
-  /**
-   * Writes the recovery points after a log was truncated below its recovery point. Resolves with the directories that
-   * were full.
-   */
-  readonly checkpoint: () => Promise<ReadonlySet<string>>;
+  /** Writes a log directory's recovery points after a truncation. Resolves with false if its disk was full. */
+  readonly checkpoint: (directory: string) => Promise<boolean>;
   /** Truncated logs whose lowered recovery point has not been written yet. Shared by all fetchers. */
   readonly unwritten: WeakSet<UnifiedLog>;
 }
@@ -79,6 +77,8 @@ const FULL_DISK_RETRY_MS = 500;
 const CHECKPOINT_MS = 50;
 /** How long other partitions wait for those on a slow disk, for the same reason. */
 const SLOW_WRITE_MS = 5;
+/** The same for a flush, which takes tens of milliseconds on a healthy disk. */
+const SLOW_FLUSH_MS = 250;
 /**
  * The longest that the leader may delay a request which omits partitions on a slow disk. They rejoin with the next
  * request; cancelling this one would cost a new connection for every write.
@@ -310,6 +310,8 @@ export class ReplicaFetcher {
     } catch (error) {
       this.#logProblem(followed, causeText(error), false);
       after.rejected.push(followed);
+      // Deleting records on the leader is a way to free space here.
+      if (isOutOfSpace(error) && data.divergingEpoch.epoch < 0) followOffsets(followed.partition, data);
     }
     this.#recordIfTruncated(followed, recoveryPoint, after);
   }
@@ -389,18 +391,28 @@ export class ReplicaFetcher {
       if (after.truncated.length > 0) await this.#checkpointTruncated(after.truncated);
     }
     if (after.durable.length > 0) await this.#settleFlushes(after.durable);
-    if (after.writes.length === 0) return;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#options.runtime.timers.after(SLOW_WRITE_MS, resolve, { unref: true });
-    await Promise.race([promise, Promise.all(after.writes)]);
-    timer.cancel();
+    if (after.writes.length > 0) await this.#waitAtMost(SLOW_WRITE_MS, Promise.all(after.writes));
   }
 
-  /** A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. */
+  /**
+   * A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. A
+   * partition whose flush takes long is omitted from requests until it has ended.
+   */
   async #settleFlushes(durable: PendingWork['durable']): Promise<void> {
-    const ends = await Promise.allSettled(durable.map(({ flush }) => flush));
-    const rejected = durable.filter((_, i) => ends[i]?.status === 'rejected').map(({ followed }) => followed);
-    if (rejected.length > 0) this.#pausePartitions(rejected, FULL_DISK_RETRY_MS);
+    const running = new Set(durable);
+    const rejected: FollowedPartition[] = [];
+    const ends = durable.map((one) =>
+      one.flush.catch(() => rejected.push(one.followed)).then(() => running.delete(one)),
+    );
+    await this.#waitAtMost(SLOW_FLUSH_MS, Promise.all(ends));
+    if (rejected.length > 0) this.#pausePartitions([...rejected], FULL_DISK_RETRY_MS);
+    for (const { followed, flush } of running) this.#resumeWhenDurable(followed, flush);
+  }
+
+  async #waitAtMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = this.#options.runtime.timers.after(timeoutMs, resolve, { unref: true });
+    await Promise.race([promise, work]).finally(() => timer.cancel());
   }
 
   async #reset(after: PendingWork): Promise<void> {
@@ -425,31 +437,22 @@ export class ReplicaFetcher {
    */
   #checkpointTruncated(truncated: readonly FollowedPartition[]): Promise<void> {
     for (const followed of truncated) this.#session.drop(followed);
-    return new Promise((resolve, failed) => {
-      const timer = this.#options.runtime.timers.after(CHECKPOINT_MS, resolve, { unref: true });
-      const settled = this.#checkpoint(truncated).then((written) => {
-        timer.cancel();
-        this.#resume(written);
-        this.#scheduleCancel();
-        resolve();
-      });
-      settled.catch(failed);
-    });
+    return this.#waitAtMost(CHECKPOINT_MS, this.#resumeAfterCheckpoint(truncated));
   }
 
   /**
    * Recovery trusts everything below the recovery point, so nothing may be appended until the lowered one is written.
-   * Partitions on a full disk are paused until there is space. Returns the partitions that may continue.
+   * Partitions on a full disk are paused until there is space.
    */
-  async #checkpoint(truncated: readonly FollowedPartition[]): Promise<readonly FollowedPartition[]> {
-    const full = await this.#options.checkpoint();
-    const [held, written] = [
-      truncated.filter(({ log }) => full.has(log.directory)),
-      truncated.filter(({ log }) => !full.has(log.directory)),
-    ];
-    for (const { log } of written) this.#options.unwritten.delete(log);
-    if (held.length > 0) this.#pausePartitions(held, FULL_DISK_RETRY_MS);
-    return written;
+  #resumeAfterCheckpoint(truncated: readonly FollowedPartition[]): Promise<unknown> {
+    const { checkpoint, unwritten } = this.#options;
+    const resumeGroup = async ([directory, group]: [string, FollowedPartition[]]): Promise<void> => {
+      if (!(await checkpoint(directory))) return this.#pausePartitions(group, FULL_DISK_RETRY_MS);
+      for (const { log } of group) unwritten.delete(log);
+      this.#resume(group);
+      this.#scheduleCancel();
+    };
+    return Promise.all([...Map.groupBy(truncated, ({ log }) => log.directory)].map(resumeGroup));
   }
 
   /** Omits these partitions from the next requests, with a backoff that grows on each consecutive failure. */
@@ -477,7 +480,7 @@ export class ReplicaFetcher {
     if (this.#stopped) return;
     const wanted = group.filter((one) => this.#followed.get(one.partition) === one && !one.isFenced);
     const held = wanted.filter(({ log }) => this.#options.unwritten.has(log));
-    if (held.length > 0) void this.#checkpoint(held).then((written) => written.length > 0 && this.#resume(written));
+    if (held.length > 0) void this.#resumeAfterCheckpoint(held);
     for (const followed of wanted) if (!held.includes(followed)) this.#admit(followed);
     if (this.#session.size > 0 && this.#pause === null) this.#wake();
   }
@@ -490,10 +493,11 @@ export class ReplicaFetcher {
   #admit(followed: FollowedPartition): void {
     const { log } = followed;
     const durable = log.pending.written ?? (log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null);
-    if (durable === null) {
-      this.#session.put(followed);
-      return;
-    }
+    if (durable === null) this.#session.put(followed);
+    else this.#resumeWhenDurable(followed, durable);
+  }
+
+  #resumeWhenDurable(followed: FollowedPartition, durable: Promise<void>): void {
     this.#session.drop(followed);
     durable.then(
       () => {

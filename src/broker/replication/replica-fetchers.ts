@@ -12,7 +12,7 @@ import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { ReplicaFetcherSettings } from './fetcher-settings.ts';
 import { LeaderEndpoint } from './leader-endpoint.ts';
-import { type FollowerQuota, ReplicaFetcher } from './replica-fetcher.ts';
+import { type FollowerQuota, ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher.ts';
 
 export interface ReplicaFetchersOptions {
   readonly nodeId: number;
@@ -26,8 +26,7 @@ export interface ReplicaFetchersOptions {
   /** The broker's current settings. */
   readonly settings: () => ReplicaFetcherSettings;
   readonly quota: FollowerQuota;
-  /** Writes the recovery points of the logs. */
-  readonly checkpoint: () => Promise<ReadonlySet<string>>;
+  readonly checkpoint: ReplicaFetcherOptions['checkpoint'];
 }
 
 /** The interface through which the metadata publisher starts and stops following partitions. */

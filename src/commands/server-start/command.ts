@@ -16,6 +16,7 @@ import { defaultDataDirectory, logDirectory } from '../../console/data-directory
 import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { NODE_CLASS } from '../../console/java-classes.ts';
 import type { ToolTable } from '../../console/options/table.ts';
+import { killIfBlockedAtExit } from '../../runtime/blocked-exit.ts';
 import { LogFile } from '../../runtime/log-file.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import { type RunningNode, startNode } from '../../server/node.ts';
@@ -27,6 +28,8 @@ import { serverStartTable } from './options.ts';
 
 /** The usage message that Kafka's script prints if no file is given. */
 const USAGE = 'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*';
+
+type Served = Pick<RunningNode, 'stop' | 'isDiskBlocked'>;
 
 export default class ServerStart extends Command<void> {
   static readonly table: ToolTable = serverStartTable;
@@ -220,7 +223,7 @@ export default class ServerStart extends Command<void> {
   }
 
   /** Starts the schema registry and the dashboard if they are wanted. The result stops them and then the node. */
-  async #withServices(node: RunningNode, config: BrokerConfig): Promise<Pick<RunningNode, 'stop'>> {
+  async #withServices(node: RunningNode, config: BrokerConfig): Promise<Served> {
     const { context, options } = this;
     const hasRegistry = this.#hasRegistry(config[SCHEMA_REGISTRY_PORT]);
     const hasDashboard = config[UI_PORT] >= 0 || options.has('ui');
@@ -234,6 +237,7 @@ export default class ServerStart extends Command<void> {
       dashboard?.startNodeDashboard(context, node, config, url),
     );
     return {
+      isDiskBlocked: () => node.isDiskBlocked(),
       async stop() {
         await registry?.stop();
         await (await stopDashboard)?.();
@@ -266,7 +270,7 @@ export default class ServerStart extends Command<void> {
 
   /** Runs the node until a signal arrives, `whenOrphaned` resolves or a fatal error occurs. */
   async #serve(
-    start: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<Pick<RunningNode, 'stop'>>,
+    start: (onFatal: (cause: unknown) => void, whenAskedToStop: Promise<unknown>) => Promise<Served>,
     whenOrphaned?: Promise<void>,
   ): Promise<void> {
     const ended = Promise.withResolvers<StopReason | Error>();
@@ -287,7 +291,10 @@ export default class ServerStart extends Command<void> {
         throw error;
       });
       const why = await ended.promise;
+      const isDiskBlocked = (): boolean => node?.isDiskBlocked() === true;
+      const exitNormally = killIfBlockedAtExit(isDiskBlocked);
       await node?.stop();
+      if (!isDiskBlocked()) exitNormally();
       if (why instanceof Error) {
         throw new KtsError(`the node stopped after a fatal error: ${why.message}`, {
           hint: `see the node's log for details (${logTimestamp(this.context.runtime.clock.nowMs())})`,

@@ -24,7 +24,7 @@ export async function startSupervisedNode(
   options: DefaultNodeOptions,
   hooks: Pick<EmbeddedNodeOptions, 'logger' | 'onFatal' | 'whenAskedToStop'>,
   startupFile: StartupFile | undefined,
-): Promise<Pick<EmbeddedNode, 'config' | 'clusterId' | 'nodeId' | 'listeners' | 'stop'>> {
+): Promise<EmbeddedNode> {
   const given = options.overrides.get('log.dirs') ?? options.dataDirectory;
   const dataDirectory = given ?? makeTemporaryDataDirectory(runtime);
   const removeData = (): void => {
@@ -43,7 +43,7 @@ export async function startSupervisedNode(
     runtime: given === undefined ? { ...runtime, files: unsyncedFiles(runtime.files) } : runtime,
     hostname: nodeProcesses.hostname,
   }).catch(removeDataAndThrow);
-  const { bootstrapServers, clusterId, config, nodeId, listeners } = node;
+  const { bootstrapServers, clusterId, config } = node;
   const settings = { config, systemProperties: new Map(), mayHavePeers: false, whenAskedToStop: hooks.whenAskedToStop };
   await startupFile?.apply(node, settings).catch(removeDataAndThrow);
   const ready = { version: READY_LINE_VERSION, bootstrapServers, clusterId, dataDirectory, pid: nodeProcesses.pid };
@@ -52,7 +52,7 @@ export async function startSupervisedNode(
     output.out(`${JSON.stringify(ready)}\n`);
     output.flush();
   });
-  return { config, clusterId, nodeId, listeners, stop: () => node.stop().finally(removeData) };
+  return { ...node, stop: () => node.stop().finally(removeData) };
 }
 
 /** Resolves when standard input ends. The system closes a pipe however the process at its other end dies. */

@@ -430,6 +430,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'Whether every principal may access a resource that has no ACLs.',
   'kts.fast.failure.detection':
     'Whether a node is treated as dead as soon as its connections close and its port refuses new ones, instead of after the session or fetch timeout.',
+  'kts.log.dir.stall.timeout.ms':
+    'How long a write may wait for the disk of a log directory before its replicas give up leadership and leave the ISR, and before a stop leaves the directory to recovery. At least 1000, or -1 to wait indefinitely as Kafka does.',
   'kts.compression.threads':
     'The maximum number of threads that decompress, validate and recompress produced batches. -1 means one fewer than the number of cores, from 1 to 16. With 0, the event loop does this work.',
   'kts.metrics.port':

@@ -1,8 +1,8 @@
 /**
  * Keys that only kts defines. DescribeConfigs omits their defaults, because tools compare its response with Kafka's.
  */
-import { type ConfigKeys, configKeys, key, type ValuesOf } from '../config-key.ts';
-import { between } from '../validators.ts';
+import { type ConfigKeys, configKeys, key, type Validator, type ValuesOf } from '../config-key.ts';
+import { atLeast, between } from '../validators.ts';
 
 /**
  * Treats a node as dead as soon as its connections close and its listener refuses a new one. The node is then fenced,
@@ -52,7 +52,18 @@ export const IGNORE_DYNAMIC_ACCESS_CONFIGS = 'kts.ignore.dynamic.access.configs'
 /** The most threads that validate and recompress produced batches. -1 follows the number of cores, and 0 uses none. */
 export const COMPRESSION_THREADS = 'kts.compression.threads';
 
+/**
+ * How long a write may wait for a log directory's disk before its replicas give up leadership and leave the ISR, and
+ * before a stop leaves the directory to recovery. -1 waits indefinitely, as Kafka does.
+ */
+export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
+
+const stallTimeout: Validator = (name, value, text) => {
+  if (value !== -1) atLeast(1000)(name, value, text);
+};
+
 const ROWS = [
+  key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),
   key(COMPRESSION_THREADS, 'INT', '-1', 'LOW', { valid: between(-1, 256), effect: true, internal: true }),
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(IGNORE_DYNAMIC_ACCESS_CONFIGS, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),

@@ -50,6 +50,8 @@ export interface RequestServerOptions {
   readonly throttle?: RequestThrottle;
   /** If absent, the connection creation rate is not limited. */
   readonly connectionRates?: ConnectionRates;
+  /** Returns false if a new connection must be closed because the process is about to run out of file descriptors. */
+  readonly hasDescriptor?: (isProtected: boolean) => boolean;
   /** Called when an assertion fails in a handler. The node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
@@ -157,6 +159,11 @@ export class RequestServer {
     return this.#connections;
   }
 
+  /** The number of connections that are open, in a handshake or waiting for a slot. */
+  get socketCount(): number {
+    return this.#limits.count + this.#limits.waitingCount;
+  }
+
   /** Bytes of large responses that clients have not read yet. */
   get responseBytes(): number {
     return this.#shared.responseBytes;
@@ -234,6 +241,11 @@ export class RequestServer {
   }
 
   #arrive(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {
+    if (this.#options.hasDescriptor?.(listener.isProtected ?? false) === false) {
+      this.metrics.connectionsRefused++;
+      connection.destroy();
+      return;
+    }
     const rates = this.#options.connectionRates;
     if (rates === undefined || !rates.isSet) {
       this.#accept(connection, listener, dispatcher);

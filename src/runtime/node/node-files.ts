@@ -18,6 +18,9 @@ import type {
 } from '../runtime.ts';
 import { openSqlite, type Sqlite } from '../sqlite.ts';
 import { windowsFiles } from '../windows-files.ts';
+import { type BlockingCall, runBlockingCall, syncDirectory } from './blocking-calls.ts';
+import { addDisk, callOnDisk } from './disk-calls.ts';
+import { diskSpace } from './disk-space.ts';
 import { fileSystemOf } from './file-system-sync.ts';
 import { WriteThreads } from './write-threads.ts';
 
@@ -123,7 +126,11 @@ class NodeFileHandle implements FileHandle {
   }
 
   sync(): Promise<void> {
-    return this.#pooled<void>((end) => fs.fdatasync(this.#fd, end as (error: Error | null) => void));
+    const fd = this.#fd;
+    return this.#pooled<void>((end) => fs.fdatasync(fd, end as (error: Error | null) => void), {
+      kind: 'fdatasync',
+      fd,
+    });
   }
 
   syncSync(): void {
@@ -153,15 +160,18 @@ class NodeFileHandle implements FileHandle {
     if (this.#closing && this.#pending === 0) fs.closeSync(this.#fd);
   }
 
-  #pooled<T>(start: (end: (error: Error | null, result: T) => void) => void): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#pending++;
-      start((error, result) => {
-        this.#release();
-        if (error === null) resolve(result);
-        else reject(error);
-      });
-    });
+  async #pooled<T>(
+    start: (end: (error: Error | null, result: T) => void) => void,
+    blocking: BlockingCall | null = null,
+  ): Promise<T> {
+    const inPool = () =>
+      new Promise<T>((resolve, reject) => start((error, result) => (error === null ? resolve(result) : reject(error))));
+    this.#pending++;
+    try {
+      return await callOnDisk(this.path, inPool, blocking);
+    } finally {
+      this.#release();
+    }
   }
 }
 
@@ -174,22 +184,21 @@ function isMissing(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
-function syncDirectory(path: string): void {
-  const fd = fs.openSync(path, constants.O_RDONLY);
+async function replaceInPool(path: string, content: Uint8Array | string): Promise<void> {
+  const temporary = `${path}.tmp`;
+  const file = await fs.promises.open(temporary, 'w');
   try {
-    fs.fsyncSync(fd);
+    await file.writeFile(content);
+    await file.sync();
   } finally {
-    fs.closeSync(fd);
+    await file.close();
   }
-}
-
-function writeDurably(path: string, content: Uint8Array | string): void {
-  const fd = fs.openSync(path, 'w');
+  await fs.promises.rename(temporary, path);
+  const directory = await fs.promises.open(dirname(path), 'r');
   try {
-    fs.writeFileSync(fd, content);
-    fs.fsyncSync(fd);
+    await directory.sync();
   } finally {
-    fs.closeSync(fd);
+    await directory.close();
   }
 }
 
@@ -253,6 +262,7 @@ function reportedOpenFileLimit(): unknown {
 
 class NodeFiles implements Files {
   readonly fileSystemOf = fileSystemOf;
+  readonly addDisk = addDisk;
   #openFileLimit: number | null | undefined;
 
   openSync(path: string, mode: OpenMode): FileHandle {
@@ -292,28 +302,11 @@ class NodeFiles implements Files {
   }
 
   replaceFileSync(path: string, content: Uint8Array | string): void {
-    const temporary = `${path}.tmp`;
-    writeDurably(temporary, content);
-    fs.renameSync(temporary, path);
-    syncDirectory(dirname(path));
+    runBlockingCall({ kind: 'replace', path, content });
   }
 
-  async replaceFile(path: string, content: Uint8Array | string): Promise<void> {
-    const temporary = `${path}.tmp`;
-    const file = await fs.promises.open(temporary, 'w');
-    try {
-      await file.writeFile(content);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await fs.promises.rename(temporary, path);
-    const directory = await fs.promises.open(dirname(path), 'r');
-    try {
-      await directory.sync();
-    } finally {
-      await directory.close();
-    }
+  replaceFile(path: string, content: Uint8Array | string): Promise<void> {
+    return callOnDisk(path, () => replaceInPool(path, content), { kind: 'replace', path, content });
   }
 
   renameSync(from: string, to: string): void {
@@ -346,12 +339,13 @@ class NodeFiles implements Files {
   }
 
   removeTreeSync(path: string): void {
-    fs.rmSync(path, { recursive: true, force: true });
+    runBlockingCall({ kind: 'remove', path });
   }
 
-  async removeTree(path: string): Promise<void> {
+  removeTree(path: string): Promise<void> {
     // Most paths are files, for which `rm` would make three calls.
-    await fs.promises.unlink(path).catch(() => fs.promises.rm(path, { recursive: true, force: true }));
+    const inPool = () => fs.promises.unlink(path).catch(() => fs.promises.rm(path, { recursive: true, force: true }));
+    return callOnDisk(path, inPool, { kind: 'remove', path });
   }
 
   makeDirectorySync(path: string): void {
@@ -371,8 +365,7 @@ class NodeFiles implements Files {
   }
 
   freeBytesSync(path: string): { readonly totalBytes: number; readonly usableBytes: number } {
-    const stat = fs.statfsSync(path);
-    return { totalBytes: stat.blocks * stat.bsize, usableBytes: stat.bavail * stat.bsize };
+    return diskSpace(path);
   }
 
   lockSync(path: string): FileLock | null {

@@ -7,6 +7,7 @@ import type { Worker } from 'node:worker_threads';
 import type { ChangesOutcome } from '../file-changes.ts';
 import type { FileChange, ThreadedWrite, TimerHandle } from '../runtime.ts';
 import { startThread, systemError } from '../thread.ts';
+import { type BlockingCall, runBlockingCall } from './blocking-calls.ts';
 import { nodeClock } from './node-time.ts';
 import { nodeTimers } from './node-timers.ts';
 
@@ -18,6 +19,10 @@ interface Changes {
   readonly changes: readonly FileChange[];
 }
 
+interface Call {
+  readonly call: BlockingCall;
+}
+
 interface Target {
   readonly fd: number;
   readonly position: number;
@@ -25,7 +30,7 @@ interface Target {
 
 /** The message that starts a write. `bytes` and the arrays of `result` are in shared memory. */
 export interface WriteJob {
-  readonly work: Changes | (Target & { readonly bytes: Uint8Array });
+  readonly work: Changes | Call | (Target & { readonly bytes: Uint8Array });
   readonly result: {
     readonly isDone: Int32Array;
     readonly errno: Int32Array;
@@ -35,7 +40,7 @@ export interface WriteJob {
 }
 
 interface QueuedWrite {
-  readonly work: Changes | (Target & { readonly parts: readonly Uint8Array[] });
+  readonly work: Changes | Call | (Target & { readonly parts: readonly Uint8Array[] });
   /** Performs the work on the calling thread. */
   readonly runSync: () => ChangesOutcome;
   /** Called once the descriptor is no longer needed. */
@@ -59,7 +64,7 @@ class WriteThread {
 
   start(write: QueuedWrite): void {
     const { work } = write;
-    const shared = 'changes' in work ? work : { fd: work.fd, position: work.position, bytes: this.#share(work.parts) };
+    const shared = 'parts' in work ? { fd: work.fd, position: work.position, bytes: this.#share(work.parts) } : work;
     this.write = write;
     Atomics.store(this.result.isDone, 0, 0);
     this.worker.ref();
@@ -86,8 +91,31 @@ export class WriteThreads {
    * Lowered if a thread fails. At 0, writes run on the event loop, as they must on Deno, whose threads cannot use each
    * other's file descriptors.
    */
-  #maxThreads = process.versions['deno'] === undefined ? MAX_WRITE_THREADS : 0;
+  #maxThreads: number;
   #idleTimer: TimerHandle | null = null;
+
+  constructor(maxThreads = MAX_WRITE_THREADS) {
+    this.#maxThreads = process.versions['deno'] === undefined ? maxThreads : 0;
+  }
+
+  /** False if work would run on the event loop. */
+  get areAvailable(): boolean {
+    return this.#maxThreads > 0;
+  }
+
+  call(call: BlockingCall): Promise<void> {
+    const runSync = (): ChangesOutcome => {
+      try {
+        runBlockingCall(call);
+        return { error: null, completed: 1 };
+      } catch (error) {
+        return { error: error as Error, completed: 0 };
+      }
+    };
+    return new Promise((resolve, reject) => {
+      this.start({ work: { call }, runSync, done: ({ error }) => (error === null ? resolve() : reject(error)) });
+    });
+  }
 
   start(write: QueuedWrite): ThreadedWrite {
     this.#queue.add(write);
@@ -152,10 +180,8 @@ export class WriteThreads {
     thread.worker.unref();
     this.#dispatch();
     if (write === null) return;
-    const change = 'changes' in write.work ? write.work.changes[completed] : undefined;
-    const call = change === undefined ? 'write' : `${change.kind} '${change.path}'`;
     write.release?.();
-    write.done({ error: errno === 0 ? null : systemError(errno, call), completed }, tookMs);
+    write.done({ error: errno === 0 ? null : systemError(errno, failedCall(write, completed)), completed }, tookMs);
   }
 
   #wait(write: QueuedWrite): void {
@@ -180,6 +206,12 @@ export class WriteThreads {
     };
     this.#idleTimer ??= nodeTimers.after(IDLE_EXIT_MS, check, { unref: true });
   }
+}
+
+function failedCall({ work }: QueuedWrite, completed: number): string {
+  const call = 'changes' in work ? work.changes[completed] : 'call' in work ? work.call : undefined;
+  if (call === undefined) return 'write';
+  return 'path' in call ? `${call.kind} '${call.path}'` : call.kind;
 }
 
 function writeOnEventLoop(write: QueuedWrite): void {

@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import { constants } from 'node:os';
 import { parentPort } from 'node:worker_threads';
 import { applyChanges } from '../file-changes.ts';
+import { type BlockingCall, runBlockingCall } from './blocking-calls.ts';
 import { nodeFiles } from './node-files.ts';
 import type { WriteJob } from './write-threads.ts';
 
@@ -26,6 +27,15 @@ function write(fd: number, bytes: Uint8Array, position: number): number {
   }
 }
 
+function call(blocking: BlockingCall): number {
+  try {
+    runBlockingCall(blocking);
+    return 0;
+  } catch (error) {
+    return errnoOf(error);
+  }
+}
+
 parentPort?.on('message', ({ work, result }: WriteJob) => {
   const startMs = performance.now();
   const { isDone, errno, completed, tookMs } = result;
@@ -33,7 +43,8 @@ parentPort?.on('message', ({ work, result }: WriteJob) => {
     const outcome = applyChanges(nodeFiles, work.changes);
     errno[0] = outcome.error === null ? 0 : errnoOf(outcome.error);
     completed[0] = outcome.completed;
-  } else errno[0] = write(work.fd, work.bytes, work.position);
+  } else if ('call' in work) errno[0] = call(work.call);
+  else errno[0] = write(work.fd, work.bytes, work.position);
   tookMs[0] = performance.now() - startMs;
   Atomics.store(isDone, 0, 1);
   Atomics.notify(isDone, 0);

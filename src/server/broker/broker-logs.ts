@@ -56,6 +56,7 @@ export async function openBrokerLogs({
     // Each log gets its topic's own configuration as soon as the metadata is known.
     configOf: () => defaults,
     defersLogs: true,
+    stallTimeoutMs: config.stallTimeoutMs,
     onDirectoryFailure,
     onBug,
     intervals: {

@@ -11,11 +11,11 @@ import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session.ts';
 import { startupRows } from '../../broker/handlers/startup-apis.ts';
-import { FullDisks } from '../../broker/partition/full-disks.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
 import { absentPartitionError } from '../../broker/partition/missing-partition-errors.ts';
 import type { PartitionContext } from '../../broker/partition/partition.ts';
 import { ReplicaManager } from '../../broker/partition/replica-manager.ts';
+import { Withdrawals } from '../../broker/partition/withdrawals.ts';
 import type { PooledValidation } from '../../broker/produce/pooled-validation.ts';
 import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
@@ -117,7 +117,7 @@ export class BrokerNode {
   readonly #fetchers: ReplicaFetchers;
   readonly #moves: DirectoryMoves;
   readonly #isrExpiration: IsrExpiration;
-  readonly #fullDisks: FullDisks;
+  readonly #withdrawals: Withdrawals;
   /** Sends requests to other brokers. Null until the coordinators' code is loaded. */
   #requests: BrokerRequests | null = null;
   readonly #topicCreation: AutoTopicCreation;
@@ -154,16 +154,18 @@ export class BrokerNode {
       timers: runtime.timers,
       maxLagMs: () => this.#config['replica.lag.time.max.ms'],
     });
-    this.#fullDisks = new FullDisks({
+    this.#fetchers = this.#makeFetchers();
+    this.#withdrawals = new Withdrawals({
       nodeId: config.nodeId,
       replicas,
-      rejectedWrites: () =>
-        this.#options.logs.directories.reduce((sum, { fullDiskRejections }) => sum + fullDiskRejections, 0),
-      timers: runtime.timers,
+      directories: options.logs.directories,
+      followers: this.#fetchers,
+      runtime,
       logger: logger.named('kafka.server.ReplicaManager'),
+      stallTimeoutMs: config.stallTimeoutMs,
+      maxLagMs: () => this.#config['replica.lag.time.max.ms'],
       assignDirectory: this.#assignDirectory,
     });
-    this.#fetchers = this.#makeFetchers();
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
   }
 
@@ -252,7 +254,8 @@ export class BrokerNode {
     loader.addPublisher(this.#topicCreation);
     logs.start();
     this.#isrExpiration.start();
-    this.#fullDisks.start();
+    loader.addPublisher(this.#withdrawals);
+    this.#withdrawals.start();
     await lifecycle.unfence();
     deferred.start();
     // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
@@ -300,7 +303,7 @@ export class BrokerNode {
     this.#moves.stop();
     this.#assignmentsManager?.stop();
     this.#isrExpiration.stop();
-    this.#fullDisks.stop();
+    this.#withdrawals.stop();
     this.#alterPartitionManager?.stop();
     this.#coordinators?.shutdown();
     this.#requests?.close();
@@ -451,7 +454,7 @@ export class BrokerNode {
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       settings: () => replicaFetcherSettings(this.#config),
       quota: this.#replicationQuota('follower'),
-      checkpoint: () => logs.checkpointOffsets(),
+      checkpoint: (directory) => logs.tasks.checkpointOffsets(directory),
     });
   }
 

@@ -24,7 +24,9 @@ import { type Listener, type ListenerOptions, RequestServer } from '../../networ
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/host-names.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
+import type { FilePool } from '../../storage/file-pool.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
+import { DescriptorBudget } from './descriptor-budget.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
 
@@ -59,6 +61,10 @@ export interface NodeListenersOptions {
   readonly onBug: (failure: AssertionFailure) => void;
   /** If absent, clients have no quotas. */
   readonly quotas?: ClientQuotas;
+  /** Returns the pool of log files, with which connections share the process's descriptors. */
+  readonly filePool?: () => FilePool | undefined;
+  /** By listener name, a second address on which the listener accepts connections. */
+  readonly extraHosts?: ReadonlyMap<string, string>;
   /** Null early in start-up. */
   readonly quorum: () => QuorumNode | null;
   /** Whether the broker's clients are served yet. */
@@ -108,14 +114,20 @@ export class NodeListeners {
     const measured = this.requestMetrics === null ? {} : { requestMetrics: this.requestMetrics };
     const { quotas, runtime } = options;
     this.#connectionRates = quotas && new ConnectionRates(quotas, runtime.timers);
-    const connectionRates = this.#connectionRates;
+    const descriptors = new DescriptorBudget({
+      runtime,
+      logger: options.logger.named('kafka.network.SocketServer'),
+      connections: () => this.#broker.server.socketCount + this.#controller.server.socketCount,
+      pool: () => options.filePool?.(),
+    });
+    const parts = { ...options, ...measured, connectionRates: this.#connectionRates, descriptors };
     this.#broker = {
       table: new ApiTable([], options.isServing),
-      server: requestServer({ ...options, ...measured, connectionRates, features }),
+      server: requestServer({ ...parts, features }),
     };
     this.#controller = {
       table: this.#controllerTable(),
-      server: requestServer({ ...options, ...measured, connectionRates }),
+      server: requestServer(parts),
     };
   }
 
@@ -139,11 +151,13 @@ export class NodeListeners {
     // Bind all listeners together, after the slow preparation, so that no client of one listener waits for the next.
     for (const [endpoint, options] of prepared) {
       const { server } = this.#sideOf(options.name);
-      try {
-        this.#bound.push(await server.listen(options));
-      } catch (error) {
-        throw listenFailure(endpoint, error);
-      }
+      const listenOn = (host: string): Promise<Listener> =>
+        server.listen({ ...options, host }).catch((error: unknown) => {
+          throw listenFailure({ ...endpoint, host }, error);
+        });
+      this.#bound.push(await listenOn(options.host));
+      const extraHost = this.#options.extraHosts?.get(options.name);
+      if (extraHost !== undefined) await listenOn(extraHost);
       const host = options.host === '' ? '0.0.0.0' : options.host;
       acceptor.info(`Awaiting socket connections on ${host}:${this.#bound.at(-1)?.port}.`);
     }
@@ -334,6 +348,7 @@ export class NodeListeners {
 interface ServerParts {
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
+  readonly descriptors: DescriptorBudget;
 }
 
 function requestServer(options: NodeListenersOptions & ServerParts): RequestServer {
@@ -347,6 +362,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     queuedMaxRequestBytes: config['queued.max.request.bytes'],
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
+    hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),
     features,
     onBug,
     ...(requestMetrics === undefined ? {} : { requestMetrics }),

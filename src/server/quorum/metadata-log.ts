@@ -14,7 +14,7 @@ import type { SnapshotId } from '../../raft/raft-client.ts';
 import type { OffsetAndEpoch, RaftLog } from '../../raft/raft-log.ts';
 import { makePrivateDirectory } from '../../runtime/private-files.ts';
 import { DEFAULT_LOG_CONFIG, NEVER_MS } from '../../storage/log/log-config.ts';
-import { isOutOfSpace, type LogContext } from '../../storage/log/log-context.ts';
+import { isOutOfSpace, isShortage, type LogContext } from '../../storage/log/log-context.ts';
 import { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { LogSegment } from '../../storage/segment/log-segment.ts';
 import { MetadataTail } from './metadata-tail.ts';
@@ -141,6 +141,10 @@ export class MetadataLog implements RaftLog {
 
   #waitForSpace(): void {
     this.#waitsForThread = false;
+    this.#reportFullDisk();
+  }
+
+  #reportFullDisk(): void {
     this.#context.logger.error(
       'The disk of __cluster_metadata-0 is full. Metadata changes are paused until space is available',
     );
@@ -161,13 +165,14 @@ export class MetadataLog implements RaftLog {
           if (isFull && (this.#held.length === 0 || this.#waitsForThread)) this.#stalled = Promise.withResolvers();
           return;
         } catch (error) {
-          if (!isOutOfSpace(error) || this.#log.health.failure !== null) throw error;
+          if (!isShortage(error) || this.#log.health.failure !== null) throw error;
           // The records fit in the last block of their file, but the epoch file could not be written.
+          if (!isFull && isOutOfSpace(error)) this.#reportFullDisk();
           isFull = true;
-          this.#stalled.resolve();
         }
       }
-      await this.#pause();
+      do await this.#pause();
+      while (isFull && !this.#hasSpace(1));
     }
   }
 
@@ -241,9 +246,7 @@ export class MetadataLog implements RaftLog {
   /** Returns true if no batch is left waiting for space. If the disk is slow, the rest is left to a thread. */
   #writeHeld(): boolean {
     if (this.#held.length === 0 || this.#waitsForThread) return true;
-    // Every failed write logs an error, so retry only when the disk has free space.
-    const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
-    if (totalBytes > 0 && usableBytes < MIN_FREE_BYTES + this.#heldBytes) return false;
+    if (!this.#hasSpace(MIN_FREE_BYTES + this.#heldBytes)) return false;
     while (this.#held.length > 0 && !this.#waitsForThread) {
       if (!this.#writeFirstHeld()) return false;
       this.#waitsForThread = this.#held.length > 0 && this.#heldBytes <= MAX_SLOW_BYTES && this.#log.pending.usesThread;
@@ -251,6 +254,12 @@ export class MetadataLog implements RaftLog {
     this.#stalled = Promise.withResolvers();
     this.#context.logger.info('Disk space is available again for __cluster_metadata-0');
     return true;
+  }
+
+  /** Every failed write logs an error, so writes are retried only when the disk has free space. */
+  #hasSpace(bytes: number): boolean {
+    const { totalBytes, usableBytes } = this.#context.files.freeBytesSync(this.#log.directory);
+    return totalBytes === 0 || usableBytes >= bytes;
   }
 
   #pause(): Promise<void> {

@@ -7,10 +7,11 @@ import { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import { KRAFT_VERSION, SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { MetadataLoader } from '../../metadata/loader.ts';
 import { SnapshotGenerator } from '../../metadata/snapshot-generator.ts';
+import { unsupportedStateError } from '../../metadata/supported-state.ts';
 import { addressText } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
@@ -54,6 +55,7 @@ export class QuorumNode {
   readonly #links: RaftLinks;
   #snapshots: SnapshotGenerator | null = null;
   #leadersHighWatermark = -1;
+  #hasStalled = false;
 
   constructor(options: QuorumNodeOptions) {
     this.#options = options;
@@ -96,6 +98,7 @@ export class QuorumNode {
 
   start(): void {
     const { config, runtime, logger } = this.#options;
+    this.#stopOnUnsupportedState();
     this.raft.start();
     this.raft.register(this.loader);
     this.#snapshots = new SnapshotGenerator({
@@ -106,6 +109,20 @@ export class QuorumNode {
       maxIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
     });
     this.loader.addPublisher(this.#snapshots);
+  }
+
+  /** Earlier records may describe a state that the cluster has left, so only the current one counts. */
+  #stopOnUnsupportedState(): void {
+    let zkMigrationState: number | undefined;
+    this.loader.addPublisher({
+      onMetadataUpdate: (delta, image) => {
+        zkMigrationState = delta.zkMigrationState ?? zkMigrationState;
+        if (!this.isCaughtUp(image)) return;
+        const features = [...image.features, [KRAFT_VERSION, this.raft.kraftVersion()] as const];
+        const error = unsupportedStateError({ features, zkMigrationState });
+        if (error !== null) this.#options.onFatal(error);
+      },
+    });
   }
 
   /**
@@ -165,7 +182,7 @@ export class QuorumNode {
     if (image.offset < 0) return { supported, finalizedEpoch: -1, finalized: [] };
     const kraft = this.raft.kraftVersion();
     const finalized = [...image.features].map(([name, level]) => ({ name, level }));
-    if (kraft > 0) finalized.push({ name: 'kraft.version', level: kraft });
+    if (kraft > 0) finalized.push({ name: KRAFT_VERSION, level: kraft });
     return { supported, finalizedEpoch: image.offset, finalized };
   }
 
@@ -176,18 +193,28 @@ export class QuorumNode {
 
   /** Takes a snapshot if that would shorten the next start. Never rejects. */
   async snapshotBeforeStop(): Promise<void> {
-    await this.#snapshots?.makeBeforeStop();
+    await this.#unlessStalled(() => this.disk.watchSync(Promise.resolve(this.#snapshots?.makeBeforeStop())));
   }
 
   /** Leaves the quorum. A leader resigns first, while its listener still serves the other voters. */
   async leave(): Promise<void> {
     // Batches that are waiting for space on a full disk will not be committed, so do not wait for them.
-    await Promise.race([this.raft.close(), this.#log.whenStalled()]);
+    await this.#unlessStalled(() => Promise.race([this.raft.close(), this.#log.whenStalled()]));
   }
 
   /** Called after `leave`. */
-  close(): Promise<void> {
-    return this.#log.close();
+  async close(): Promise<void> {
+    await this.#unlessStalled(() => this.disk.whenWritten());
+    await this.#unlessStalled(() => this.#log.close());
+  }
+
+  /** Runs a step of the stop. Once the disk has stalled, the remaining steps are skipped, because they might block. */
+  async #unlessStalled(step: () => Promise<unknown>): Promise<void> {
+    const { config, runtime, logger } = this.#options;
+    if (this.#hasStalled || (await this.disk.unlessStalled(step(), runtime.timers, config.stallTimeoutMs))) return;
+    this.#hasStalled = true;
+    this.#links.close();
+    logger.error(`The disk of ${this.disk.directory} does not respond. The metadata log is not closed`);
   }
 }
 

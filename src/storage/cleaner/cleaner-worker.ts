@@ -1,6 +1,7 @@
 /** A cleaner worker thread, which cleans the logs that the main thread sends it, one at a time. */
 
 import { connectToMainThread } from '../../runtime/messaging-thread.ts';
+import { keepCallsInThisThread } from '../../runtime/node/disk-calls.ts';
 import { nodeFiles } from '../../runtime/node/node-files.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
@@ -8,6 +9,8 @@ import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, CleaningAborted } from './cleaner-job.ts';
 import type { FromCleaner, ToCleaner } from './cleaner-thread.ts';
 import { CleanerThrottle } from './cleaner-throttle.ts';
+
+keepCallsInThisThread();
 
 const throttle = new CleanerThrottle(nodeClock, nodeTimers);
 let replaced: (isDone: boolean) => void = () => {};

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
 import { inSlices } from '../../runtime/in-slices.ts';
 import type { Clock, Files, Runtime, Timers } from '../../runtime/runtime.ts';
-import { isDiskError, isOutOfSpace } from '../log/log-context.ts';
+import { isDiskError, isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { syncDirectory } from '../sync-directory.ts';
@@ -269,8 +269,8 @@ export class LogCleaner {
     // Closing or moving a log makes its files disappear for the thread, which is not a failure.
     if (error instanceof CleaningAborted || !this.#isServed(log)) return;
     const text = `Failed to clean up log for ${log.name} in dir ${log.directory}`;
-    if (isOutOfSpace(error)) {
-      this.#logger.error(`${text}: the disk is full; will retry`, error);
+    if (isShortage(error)) {
+      this.#logger.error(`${text}; will retry`, error);
       this.#postponed.set(log, this.#options.clock.monotonicMs() + this.#settings.backoffMs);
     } else if (isDiskError(error)) this.#options.onDirectoryFailure(log.directory, `${text} due to IOException`, error);
     else {

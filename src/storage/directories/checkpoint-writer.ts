@@ -26,7 +26,8 @@ interface Block<Log> {
 
 export interface CheckpointWriterOptions<Log> {
   readonly path: string;
-  readonly runtime: Pick<Runtime, 'files' | 'clock' | 'timers'>;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
+  readonly replaceFile: Runtime['files']['replaceFile'];
   readonly logs: () => readonly Log[];
   /** Returns null for a log that the file does not list. */
   readonly offsetOf: (log: Log) => number | null;
@@ -66,7 +67,7 @@ export class CheckpointWriter<Log extends NamedLog> {
     if (entries === 0 && isOptional === true && this.written === null) return;
     const content = Buffer.concat([Buffer.from(encodeOffsetHeader(entries)), ...blocks.map(({ bytes }) => bytes)]);
     if (!mayWrite() || this.written?.equals(content) === true) return;
-    await runtime.files.replaceFile(path, content);
+    await this.#options.replaceFile(path, content);
     this.written = content;
   }
 

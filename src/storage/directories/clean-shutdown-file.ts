@@ -25,8 +25,8 @@ export function readCleanShutdownFile(files: Files, directory: string): CleanShu
   }
 }
 
-export function writeCleanShutdownFile(files: Files, directory: string, brokerEpoch: number): void {
-  files.replaceFileSync(join(directory, CLEAN_SHUTDOWN_FILE), `{"version":0,"brokerEpoch":${brokerEpoch}}`);
+export function writeCleanShutdownFile(files: Files, directory: string, brokerEpoch: number): Promise<void> {
+  return files.replaceFile(join(directory, CLEAN_SHUTDOWN_FILE), `{"version":0,"brokerEpoch":${brokerEpoch}}`);
 }
 
 export function removeCleanShutdownFile(files: Files, directory: string): void {

@@ -4,21 +4,45 @@
  * runs in slices, because the node may still be serving the quorum.
  */
 
+import type { Logger } from '../../base/logger.ts';
 import { inSlices } from '../../runtime/in-slices.ts';
 import type { FileSystem, Runtime } from '../../runtime/runtime.ts';
 import type { UnsyncedLog } from '../log/log-closing.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
+import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
+import { writeCleanShutdownFile } from './clean-shutdown-file.ts';
+import type { LogDirectory } from './log-directory.ts';
 
 const CLOSE_CONCURRENCY = 16;
 
 type ClosingRuntime = Pick<Runtime, 'files' | 'clock' | 'timers'>;
 
-/** Closes all logs, then throws the first error, if any. */
-export async function closeLogs(
-  runtime: ClosingRuntime,
-  directory: string,
-  logs: readonly UnifiedLog[],
+/** The directory gets its clean shutdown marker only if all of its logs were intact and closed without error. */
+export async function closeDirectory(
+  runtime: ClosingRuntime & { readonly logger: Logger },
+  directory: LogDirectory,
+  brokerEpoch: number,
 ): Promise<void> {
+  const { files, logger } = runtime;
+  const { path, disk } = directory;
+  await disk.whenWritten();
+  if (directory.offline) return;
+  await closeLogs(runtime, path, [...directory.logs]);
+  await directory.writeOffsetCheckpoints();
+  await directory.writeHighWatermarks();
+  if (directory.offline) return;
+  const { recoveryReason } = directory;
+  if (recoveryReason !== undefined) {
+    logger.warn(`${recoveryReason}: the next start recovers ${path} again`);
+    return;
+  }
+  logger.debug(`Writing clean shutdown marker for ${path}`);
+  await disk.watchSync(writeCleanShutdownFile(files, path, brokerEpoch));
+  if (directory.hasTransactionIndexes) writeIndexMark(files, path, brokerEpoch);
+}
+
+/** Closes all logs, then throws the first error, if any. */
+async function closeLogs(runtime: ClosingRuntime, directory: string, logs: readonly UnifiedLog[]): Promise<void> {
   const errors: unknown[] = [];
   const changed: UnifiedLog[] = [];
   await inSlices(runtime, logs, (log) => {

@@ -8,7 +8,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { partitionDirectory } from '../file-names.ts';
 import type { FoundLog, LogDirectory } from './log-directory.ts';
 
-/** Opens the log, or records why it is unusable. `topicId` is null if the partition's topic id is unknown. */
+/** Opens the log, records why it is unusable, or defers it again for lack of descriptors. `topicId` is null if the partition's topic id is unknown. */
 type OpenDeferred = (directory: LogDirectory, found: FoundLog, topicId: Uuid | null) => void;
 
 export class DeferredLogs {
@@ -32,9 +32,11 @@ export class DeferredLogs {
     return this.#directories.some(({ deferred }) => deferred.has(name));
   }
 
-  /** Logs may be opened during the iteration. */
+  /** Logs may be opened during the iteration. A log that is deferred again is not visited twice. */
   *all(): Generator<FoundLog> {
-    for (const { deferred } of this.#directories) yield* deferred.values();
+    for (const { deferred } of this.#directories) {
+      for (const found of [...deferred.values()]) if (deferred.has(found.name)) yield found;
+    }
   }
 
   /** Opens the logs that were not closed cleanly, because a clean shutdown marker would vouch for them. */

@@ -1,9 +1,10 @@
 /**
- * Decides from the duration of its writes whether a log directory's disk is slow. Appends to a slow disk are written by
- * threads, so that the event loop keeps serving all other partitions.
+ * Watches the disk of one log directory. The disk is slow if its writes block the event loop for long, and appends are
+ * then written by threads, so that all other partitions are still served. It is stalled while a call in a thread does not
+ * return.
  */
 import type { Logger } from '../../base/logger.ts';
-import type { Clock } from '../../runtime/runtime.ts';
+import type { Clock, Timers } from '../../runtime/runtime.ts';
 
 /** A write to the page cache takes about 0.2 ms per megabyte. Linux pauses a throttled writer for at least 10 ms. */
 const SLOW_WRITE_MS = 10;
@@ -15,6 +16,12 @@ const FIRST_RECOVERY_MS = 2000;
 const MAX_RECOVERY_MS = 64_000;
 /** A disk that becomes slow again within this time has relapsed. */
 const RELAPSE_MS = 5 * 60_000;
+
+/** A sync of a large segment is slow on a healthy disk too, so a stop waits this many stall timeouts for one. */
+const SYNC_TIMEOUTS = 3;
+const STALL_CHECK_MS = 250;
+/** Work that cannot wait avoids a disk on which a call has been running for this long. */
+const BLOCKED_MS = 1000;
 
 /** The most bytes that may wait for the disk of one log directory. */
 export const MAX_QUEUED_BYTES = 128 * 1024 * 1024;
@@ -28,6 +35,10 @@ export class DiskMonitor {
   readonly #logger: Logger;
   /** The start times of the threaded writes in progress, oldest first. */
   readonly #running = new Map<object, number>();
+  /** The start times of the flushes and checkpoint writes in progress, oldest first. */
+  readonly #syncs = new Map<object, number>();
+  #lastSyncEndMs = Number.NEGATIVE_INFINITY;
+  #whenWritten: PromiseWithResolvers<void> | null = null;
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #stalledMs = 0;
   #lastSlowMs = Number.NEGATIVE_INFINITY;
@@ -52,6 +63,57 @@ export class DiskMonitor {
 
   threadedWriteEnded(write: object): void {
     this.#running.delete(write);
+    if (this.#running.size > 0) return;
+    this.#whenWritten?.resolve();
+    this.#whenWritten = null;
+  }
+
+  /** Resolves once no thread is writing. Unlike `PendingWrites.finish`, it does not block the event loop. */
+  async whenWritten(): Promise<void> {
+    while (this.#running.size > 0) {
+      this.#whenWritten ??= Promise.withResolvers();
+      await this.#whenWritten.promise;
+    }
+  }
+
+  /** Counts the work as a sync in progress until it settles. */
+  async watchSync<T>(sync: Promise<T>): Promise<T> {
+    this.#syncs.set(sync, this.#clock.monotonicMs());
+    try {
+      return await sync;
+    } finally {
+      this.#syncs.delete(sync);
+      this.#lastSyncEndMs = this.#clock.monotonicMs();
+    }
+  }
+
+  /** How long the oldest threaded write has been waiting. */
+  get writeStallMs(): number {
+    const [startMs] = this.#running.values();
+    return startMs === undefined ? 0 : this.#clock.monotonicMs() - startMs;
+  }
+
+  /** How long syncs have been running without any of them ending. Thousands may queue on a healthy disk. */
+  get syncStallMs(): number {
+    const [startMs] = this.#syncs.values();
+    return startMs === undefined ? 0 : this.#clock.monotonicMs() - Math.max(startMs, this.#lastSyncEndMs);
+  }
+
+  /** Whether a call on the event loop, or waiting for this disk's threads, might block indefinitely. */
+  get mayBlock(): boolean {
+    return Math.max(this.writeStallMs, this.syncStallMs) >= BLOCKED_MS;
+  }
+
+  /** Waits for work on this disk during a stop. Resolves with false if the disk stalls first. */
+  unlessStalled(work: Promise<unknown>, timers: Timers, timeoutMs: number): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        if (this.writeStallMs >= timeoutMs || this.syncStallMs >= SYNC_TIMEOUTS * timeoutMs) resolve(false);
+        else timer = timers.after(STALL_CHECK_MS, check);
+      };
+      let timer = timers.after(STALL_CHECK_MS, check);
+      work.finally(() => timer.cancel()).then(() => resolve(true), reject);
+    });
   }
 
   #recordSlowWrite(tookMs: number): void {

@@ -20,6 +20,7 @@ import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
 import { CorruptCheckpointError, type OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
+import { DiskMonitor } from './disk-monitor.ts';
 import { readMetaProperties } from './meta-properties.ts';
 
 /** The content of the checkpoint files when the directory was opened. */
@@ -50,6 +51,7 @@ export interface FoundLog extends CheckpointedLog {
 
 export class LogDirectory {
   readonly path: string;
+  readonly disk: DiskMonitor;
   readonly logs = new Set<UnifiedLog>();
   /**
    * Logs that could not be opened, by name. Their checkpoint entries are preserved, because the next start-up may
@@ -83,10 +85,12 @@ export class LogDirectory {
     this.path = path;
     this.#files = runtime.files;
     this.#logger = logger;
+    this.disk = new DiskMonitor(runtime.clock, path, logger);
     const writer = (name: string, offsetOf: (log: CheckpointedLog) => number | null) =>
       new CheckpointWriter<CheckpointedLog>({
         path: join(path, name),
         runtime,
+        replaceFile: (file, content) => this.disk.watchSync(runtime.files.replaceFile(file, content)),
         logs: () => [...this.unopened.values(), ...this.logs, ...this.deferred.values()],
         offsetOf,
         mayWrite: () => !this.offline && this.#lock !== null,
@@ -113,6 +117,8 @@ export class LogDirectory {
     // A log with a failed assertion was closed without writing its final index entries or its producer snapshot.
     const open = [...this.logs].find((log) => log.gapAt !== null || log.health.failure !== null);
     if (open !== undefined) return `${open.path} may lack records`;
+    const deferred = this.deferred.values().find((log) => log.needsRecovery);
+    if (deferred !== undefined) return `${join(this.path, deferred.name)} has not been recovered`;
     const unopened = [...this.unopened.values()].find((log) => log.needsRecovery);
     return unopened && `${join(this.path, unopened.name)} could not be opened and must be repaired or moved away`;
   }

@@ -63,6 +63,8 @@ export interface LogManagerOptions {
   readonly producerSettings?: ProducerSettings;
   /** If true, logs that are quick to open stay closed until they are needed; see DeferredLogs. */
   readonly defersLogs?: boolean;
+  /** How long a stop waits for a disk that does not respond. If absent, it waits indefinitely. */
+  readonly stallTimeoutMs?: number;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
   /** If absent, logs are cleaned on the main thread. */

@@ -1,7 +1,6 @@
 /**
- * Manages all partition logs of a node, across one or more log directories: loading at start-up, background work
- * (retention, flushing, checkpoints, producer expiry), deletion and clean shutdown. The metadata log is managed
- * separately.
+ * Manages all partition logs of a node, across one or more log directories: loading at start-up, lookup, creation and
+ * deletion. The metadata log is managed separately.
  *
  * If a disk fails, its directory and logs go offline. The owner is notified, and stops the node if no directory is
  * left.
@@ -9,18 +8,17 @@
 import { basename, join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import type { Logger } from '../../base/logger.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { inSlices } from '../../runtime/in-slices.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../cleaner/cleaner-settings.ts';
 import { LogCleaner, startCleanerThread } from '../cleaner/log-cleaner.ts';
 import { partitionDirectory } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
 import type { LogConfig } from '../log/log-config.ts';
-import { hasDiskFailed, isOutOfSpace, type LogContext } from '../log/log-context.ts';
+import { hasDiskFailed, isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
 import { indexWholeLog } from '../producers/aborted-transactions.ts';
 import {
@@ -32,19 +30,14 @@ import {
 } from '../recovery/log-directory-loader.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
 import { checkNoCaseCollision } from './case-collisions.ts';
-import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH, writeCleanShutdownFile } from './clean-shutdown-file.ts';
-import { closeLogs } from './close-logs.ts';
+import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH } from './clean-shutdown-file.ts';
+import { closeDirectory } from './close-logs.ts';
 import { ColdReads } from './cold-reads.ts';
 import { DeferredLogs } from './deferred-logs.ts';
-import { DiskMonitor } from './disk-monitor.ts';
+import { DirectoryTasks } from './directory-tasks.ts';
 import { FutureLogs } from './future-logs.ts';
 import { type FoundLog, LogDirectory } from './log-directory.ts';
-import {
-  DEFAULT_LOG_MANAGER_INTERVALS,
-  type LogManagerIntervals,
-  type LogManagerOptions,
-  type ProducerSettings,
-} from './log-manager-options.ts';
+import { DEFAULT_LOG_MANAGER_INTERVALS, type LogManagerOptions, type ProducerSettings } from './log-manager-options.ts';
 import { chooseDirectory } from './log-placement.ts';
 import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
@@ -71,9 +64,9 @@ export class LogManager {
   producerSettings: ProducerSettings;
   /** Measures the flushes of all logs. */
   readonly flushTimes = new Histogram();
+  readonly pool: FilePool;
+  readonly tasks: DirectoryTasks;
   readonly #options: LogManagerOptions;
-  readonly #intervals: LogManagerIntervals;
-  readonly #pool: FilePool;
   readonly #logger: Logger;
   readonly #logs = new Map<string, UnifiedLog>();
   /**
@@ -97,7 +90,8 @@ export class LogManager {
    */
   #closing = false;
   #isLoaded = false;
-  #nextRewrite: Promise<unknown> | null = null;
+  #firstFailure: unknown;
+  #hasLackedDescriptors = false;
 
   /** Locks the directories, loads or defers every log and removes the clean-shutdown markers. */
   static async open(options: LogManagerOptions): Promise<LogManager> {
@@ -115,14 +109,22 @@ export class LogManager {
   private constructor(options: LogManagerOptions) {
     this.#options = options;
     this.producerSettings = options.producerSettings ?? { idExpirationMs: DAY_MS, verifiesTransactions: true };
-    this.#intervals = { ...DEFAULT_LOG_MANAGER_INTERVALS, ...options.intervals };
-    this.#pool = new FilePool(options.files, options.maxOpenFiles);
+    this.pool = new FilePool(options.files, options.maxOpenFiles);
     this.#logger = options.logger.named('kafka.log.LogManager');
     this.#scheduler = new LogScheduler(options.timers);
     this.#removal = new LogRemoval(options, this.#scheduler, this.#logger);
     this.futures = new FutureLogs(this, this.#removal);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
+    this.tasks = new DirectoryTasks({
+      runtime: options,
+      logger: this.#logger,
+      directories: this.directories,
+      isInService: (log) => this.#logs.get(log.name) === log && !this.#closing && !this.#scheduler.isStopped,
+      isCleaning: (log) => this.cleaner.isCleaning(log),
+      producerIdExpirationMs: () => this.producerSettings.idExpirationMs,
+      failDirectory: (...failure) => this.failDirectory(...failure),
+    });
     this.deferred = new DeferredLogs(this.directories, (...deferred) => this.#openDeferred(...deferred));
     try {
       for (const directory of this.directories) this.#openDirectory(directory);
@@ -162,6 +164,9 @@ export class LogManager {
       }
       this.#renameToStray(existing);
     }
+    if (this.deferred.has(request.topic, request.partition)) {
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `The log for partition ${name} cannot be opened yet`);
+    }
     for (const { path } of this.liveDirectories) checkNoCaseCollision(this.#options.files, path, name);
     const unusable = this.#unusable.get(name);
     const isOfTopic = unusable !== undefined && (unusable.topicId ?? request.topicId) === request.topicId;
@@ -172,7 +177,7 @@ export class LogManager {
     // Clear the old entry first: creating the log may fail on a full disk now and succeed later.
     if (this.#unusable.delete(name)) {
       for (const { unopened } of this.directories) unopened.delete(name);
-      void this.#rewriteCheckpoints();
+      void this.tasks.rewriteCheckpoints();
     }
     if (this.#closing) {
       const text = `The log for partition ${name} cannot be created: the logs are closed`;
@@ -241,7 +246,7 @@ export class LogManager {
    * before the logs are used. The scan is skipped unless `hasTransactions` is true.
    */
   async completeTransactionIndexes(hasTransactions: boolean): Promise<void> {
-    await this.#eachDirectory(async (directory) => {
+    await this.tasks.eachDirectory(async (directory) => {
       if (!directory.hasTransactionIndexes && hasTransactions && directory.logs.size > 0) {
         this.#logger.info(
           `Scanning ${directory.path} once for aborted transactions, because an earlier version wrote no index`,
@@ -257,54 +262,8 @@ export class LogManager {
 
   /** Starts the background tasks. */
   start(): void {
-    const { initialTaskDelayMs, ...intervals } = this.#intervals;
-    const every = (periodMs: number, work: () => unknown, firstMs = initialTaskDelayMs): void =>
-      this.#scheduler.every(periodMs, firstMs, work);
-    this.#logger.info(`Starting log cleanup with a period of ${intervals.retentionCheckMs} ms.`);
-    every(intervals.retentionCheckMs, () => this.deleteOldSegments());
-    // Long.MAX_VALUE, which means never, is not exactly representable as a number.
-    const period = intervals.flushSchedulerMs < 2 ** 63 ? intervals.flushSchedulerMs : '9223372036854775807';
-    this.#logger.info(`Starting log flusher with a default period of ${period} ms.`);
-    every(intervals.flushSchedulerMs, () => this.flushDirtyLogs());
-    every(intervals.offsetCheckpointMs, () => this.checkpointOffsets());
-    every(intervals.highWatermarkCheckpointMs, () => this.checkpointHighWatermarks(), 0);
-    every(intervals.producerExpiryCheckMs, () => this.#eachLog((log) => this.#expireProducers(log)));
+    this.tasks.start(this.#scheduler, { ...DEFAULT_LOG_MANAGER_INTERVALS, ...this.#options.intervals });
     this.cleaner.start();
-  }
-
-  #expireProducers(log: UnifiedLog): void {
-    log.producers.expire(this.#options.clock.nowMs(), this.producerSettings.idExpirationMs);
-  }
-
-  /** Applies retention. Logs that are being cleaned are skipped until the next run. */
-  async deleteOldSegments(): Promise<void> {
-    await this.#eachLog((log) => void (this.cleaner.isCleaning(log) || log.deleteOldSegments()));
-  }
-
-  /** Flushes the logs whose `flush.ms` has elapsed. */
-  async flushDirtyLogs(): Promise<void> {
-    const nowMs = this.#options.clock.monotonicMs();
-    await this.#eachLog((log) => {
-      const isDue = log.recoveryPoint !== log.logEndOffset && nowMs - log.lastFlushedMs >= log.config.flushMs;
-      return isDue ? log.flush().catch(() => {}) : undefined;
-    });
-  }
-
-  /**
-   * Writes recovery points, log start offsets and changed leader epochs. Resolves with the directories whose disks were
-   * full.
-   */
-  checkpointOffsets(): Promise<ReadonlySet<string>> {
-    return this.#eachDirectory(async (directory) => {
-      await inSlices(this.#options, [...directory.logs], (log) =>
-        log.health.failure === null ? log.writeEpochs() : undefined,
-      );
-      await directory.writeOffsetCheckpoints();
-    });
-  }
-
-  async checkpointHighWatermarks(): Promise<void> {
-    await this.#eachDirectory((directory) => directory.writeHighWatermarks());
   }
 
   /**
@@ -314,6 +273,7 @@ export class LogManager {
     const directory = this.directories.find((d) => d.path === path);
     if (directory === undefined || directory.offline || this.#scheduler.isStopped) return;
     directory.failure = message;
+    this.#firstFailure ??= cause;
     this.#logger.error(message, cause);
     this.#logger.error(`Stopping serving logs in dir ${path}`);
     for (const log of directory.logs) {
@@ -327,30 +287,24 @@ export class LogManager {
     this.#options.onDirectoryFailure({ path, id: directory.id, reason: message, last });
   }
 
-  /**
-   * Shuts down cleanly; appends must already have stopped. A directory gets its clean shutdown marker only if all of
-   * its logs were intact and closed without error.
-   */
+  /** Shuts down cleanly; appends must already have stopped. A directory whose disk has stalled is left as after a crash. */
   async shutdown(brokerEpoch: number = UNKNOWN_BROKER_EPOCH): Promise<void> {
     if (this.#scheduler.isStopped) return;
+    const { timers, stallTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
     this.#closing = true;
     this.#logger.info('Shutting down.');
     this.#scheduler.clear();
-    await this.cleaner.stop();
+    await new Promise<void>((resolve) => {
+      // The cleaner may be waiting for a disk that hangs. It cannot replace segments of a closed log.
+      if (Number.isFinite(stallTimeoutMs)) this.#scheduler.after(stallTimeoutMs, resolve);
+      void this.cleaner.stop().then(resolve);
+    });
     await this.deferred.recoverAll(this.#options);
-    await this.#eachDirectory(async (directory) => {
-      await closeLogs(this.#options, directory.path, [...directory.logs]);
-      await directory.writeOffsetCheckpoints();
-      await directory.writeHighWatermarks();
-      if (directory.offline) return;
-      const { recoveryReason } = directory;
-      if (recoveryReason !== undefined) {
-        this.#logger.warn(`${recoveryReason}: the next start recovers ${directory.path} again`);
-        return;
-      }
-      this.#logger.debug(`Writing clean shutdown marker for ${directory.path}`);
-      writeCleanShutdownFile(this.#options.files, directory.path, brokerEpoch);
-      if (directory.hasTransactionIndexes) writeIndexMark(this.#options.files, directory.path, brokerEpoch);
+    await this.tasks.eachDirectory(async (directory) => {
+      const closing = closeDirectory({ ...this.#options, logger: this.#logger }, directory, brokerEpoch);
+      if (await directory.disk.unlessStalled(closing, timers, stallTimeoutMs)) return;
+      const text = `The disk of ${directory.path} does not respond. Its logs are not closed, and the next start recovers them`;
+      this.failDirectory(directory.path, text, undefined);
     });
     this.abandon();
     this.#logger.info('Shutdown complete.');
@@ -362,7 +316,9 @@ export class LogManager {
     this.cleaner?.abandon();
     for (const log of this.#logs.values()) log.abandon();
     this.futures.abandon();
-    for (const directory of this.directories ?? []) directory.unlock();
+    // A write that is still in a thread could corrupt the logs of the directory's next user.
+    for (const directory of this.directories ?? [])
+      if (!directory.offline || !directory.disk.mayBlock) directory.unlock();
   }
 
   #openDirectory(directory: LogDirectory): void {
@@ -379,14 +335,15 @@ export class LogManager {
     const { files, clock, timers, random, logger } = this.#options;
     const producerSettings = () => this.producerSettings;
     return {
+      directory: directory.path,
       files,
       clock,
       timers,
       random,
-      pool: this.#pool,
+      pool: this.pool,
       flushTimes: this.flushTimes,
       space: new SpaceGuard(files, directory.path, this.#logger),
-      disk: new DiskMonitor(clock, directory.path, this.#logger),
+      disk: directory.disk,
       coldReads: new ColdReads(clock, files),
       logger: logger.named('kafka.log.UnifiedLog'),
       get producerIdExpirationMs() {
@@ -420,10 +377,11 @@ export class LogManager {
       }
     }
     // An operator may have removed a log while the node was down.
-    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.#rewriteCheckpoints();
+    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.tasks.rewriteCheckpoints();
     if (this.liveDirectories.length === 0) {
       throw new KtsError(
         `Shutdown broker because none of the specified log dirs from ${this.#paths()} can be created or validated`,
+        { cause: this.#firstFailure },
       );
     }
     await this.#settleFutures(futures);
@@ -477,13 +435,25 @@ export class LogManager {
       else {
         const log = openDeferred(this.#loadOf(directory, []), found);
         // Recovery trusts everything below the checkpoint, so it must not stay beyond a log that has lost its end.
-        if (this.#isLoaded && log !== null && log.recoveryPoint < found.recoveryPoint) void this.#rewriteCheckpoints();
+        if (this.#isLoaded && log !== null && log.recoveryPoint < found.recoveryPoint)
+          void this.tasks.rewriteCheckpoints();
         return;
       }
     } catch (error) {
+      if (isOutOfDescriptors(error)) {
+        this.#deferAgain(directory, found, error);
+        return;
+      }
       this.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
     }
     this.#unusable.set(found.name, { reason: directory.failure ?? 'the logs are closed', topicId });
+  }
+
+  #deferAgain(directory: LogDirectory, found: FoundLog, error: unknown): void {
+    directory.deferred.set(found.name, found);
+    if (this.#hasLackedDescriptors) return;
+    this.#hasLackedDescriptors = true;
+    this.#logger.warn(`The log of ${found.name} and possibly others will be opened later: ${causeText(error)}`);
   }
 
   #add(directory: LogDirectory, log: UnifiedLog): void {
@@ -500,7 +470,7 @@ export class LogManager {
       isCurrent: (log) => this.#logs.get(log.name) === log,
       startThread: () => startCleanerThread(options),
       checkpoint: async (log) => {
-        await this.#eachDirectory(async (directory) => {
+        await this.tasks.eachDirectory(async (directory) => {
           if (directory.logs.has(log)) await directory.writeCleanerOffsets();
         });
       },
@@ -522,30 +492,13 @@ export class LogManager {
       log.abandon();
       log.rename(path);
       // During loading, the checkpoint files still list logs that are not open yet, so they must not be rewritten.
-      if (this.#isLoaded) void this.#rewriteCheckpoints();
+      if (this.#isLoaded) void this.tasks.rewriteCheckpoints();
       return path;
     } catch (error) {
       const text = `Error while renaming dir for ${basename(log.path)} in log dir ${directory.path}`;
       this.failDirectory(directory.path, text, error);
       return null;
     }
-  }
-
-  /**
-   * Rewrites the checkpoints without the offsets of removed logs. After a crash, stale offsets would apply to the next
-   * log with the same name, which would lose everything below the old log start offset. That log may be in any
-   * directory.
-   */
-  #rewriteCheckpoints(): Promise<unknown> {
-    // The removals of one slice share a rewrite.
-    this.#nextRewrite ??= Promise.resolve().then(() => {
-      this.#nextRewrite = null;
-      return this.#eachDirectory(async (directory) => {
-        await directory.writeOffsetCheckpoints();
-        await directory.writeHighWatermarks();
-      });
-    });
-    return this.#nextRewrite;
   }
 
   /** Silently deletes a partial future log, or the remains of a failed attempt to create a log. */
@@ -555,37 +508,6 @@ export class LogManager {
     } catch (error) {
       this.failDirectory(found.directory.path, `Error while renaming ${found.path}`, error);
     }
-  }
-
-  async #eachLog(work: (log: UnifiedLog) => Promise<void> | void): Promise<void> {
-    await inSlices(this.#options, [...this.#logs.values()], (log) => {
-      try {
-        // A pass that began before the shutdown must not roll or delete segments of a log that is being closed.
-        return this.#closing || this.#scheduler.isStopped ? undefined : work(log);
-      } catch (error) {
-        return this.#logger.error(`Background work on ${log.name} failed`, error);
-      }
-    });
-  }
-
-  /** Resolves with the paths of the directories that had no space. */
-  async #eachDirectory(work: (directory: LogDirectory) => Promise<void>): Promise<ReadonlySet<string>> {
-    const full = new Set<string>();
-    await Promise.all(
-      this.liveDirectories.map(async (directory) => {
-        try {
-          await work(directory);
-        } catch (error) {
-          const text = `Disk error while writing to files of log directory ${directory.path}`;
-          // A full disk is temporary; the files are written on the next attempt.
-          if (isOutOfSpace(error)) {
-            this.#logger.error(text, error);
-            full.add(directory.path);
-          } else this.failDirectory(directory.path, text, error);
-        }
-      }),
-    );
-    return full;
   }
 
   #paths(): string {

@@ -26,10 +26,14 @@ export function chooseDirectory(
   }
   const wanted = live.find((directory) => directory.id === id && id !== ZERO_UUID);
   if (wanted !== undefined) return wanted;
-  const open = live.filter((directory) => !directory.isCordoned);
-  const emptiest = (open.length > 0 ? open : live).toSorted((a, b) => logCount(a) - logCount(b))[0];
+  const emptiest = live.toSorted((a, b) => rank(a) - rank(b) || logCount(a) - logCount(b))[0];
   if (emptiest === undefined) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, 'No log directory is online');
   return emptiest;
+}
+
+/** Creating a log on a disk that hangs would block the node. */
+function rank({ isCordoned, disk }: LogDirectory): number {
+  return (isCordoned ? 2 : 0) + (disk.mayBlock ? 1 : 0);
 }
 
 function logCount({ logs, deferred }: LogDirectory): number {

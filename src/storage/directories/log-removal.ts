@@ -2,7 +2,7 @@
  * Deletes partition directories and obsolete files. A directory is renamed immediately, so that start-up recognizes it
  * as deleted, and its files are removed later, when no reader is using them.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
 import { randomUuid, type Uuid, uuidToBytes } from '../../base/uuid.ts';
 import type { Files, Random } from '../../runtime/runtime.ts';
@@ -21,8 +21,8 @@ export class LogRemoval {
   readonly #random: Random;
   readonly #scheduler: LogScheduler;
   readonly #logger: Logger;
-  /** The paths that are due, and whether each is a partition directory. The first is being removed. */
-  readonly #due = new Map<string, boolean>();
+  /** For each log directory, the paths that are due and whether each is a partition directory. The first is being removed. */
+  readonly #due = new Map<string, Map<string, boolean>>();
 
   constructor(options: { readonly files: Files; readonly random: Random }, scheduler: LogScheduler, logger: Logger) {
     this.#files = options.files;
@@ -67,20 +67,22 @@ export class LogRemoval {
   }
 
   #enqueue(path: string, isDirectory: boolean): void {
-    if (this.#due.has(path)) return;
-    this.#due.set(path, isDirectory);
-    if (this.#due.size === 1) void this.#removeDue();
+    const logDirectory = dirname(isDirectory ? path : dirname(path));
+    const due = this.#due.get(logDirectory) ?? new Map<string, boolean>();
+    if (due.has(path)) return;
+    this.#due.set(logDirectory, due.set(path, isDirectory));
+    if (due.size === 1) void this.#removeDue(due);
   }
 
-  /** Removes one path at a time, because thousands at once would flood the event loop and the thread pool. */
-  async #removeDue(): Promise<void> {
-    for (const [path, isDirectory] of this.#due) {
+  /** Removes one path per disk at a time, because thousands at once would flood the event loop and the thread pool. */
+  async #removeDue(due: Map<string, boolean>): Promise<void> {
+    for (const [path, isDirectory] of due) {
       if (this.#scheduler.isStopped) return;
       await this.#files.removeTree(path).then(
         () => isDirectory && this.#logger.info(`Deleted log for partition directory ${path}.`),
         (error: unknown) => this.#logger.error(`${path} could not be removed`, error),
       );
-      this.#due.delete(path);
+      due.delete(path);
     }
   }
 

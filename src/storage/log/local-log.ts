@@ -138,16 +138,22 @@ export class LocalLog {
   startChanges(changes: readonly FileChange[], done: ChangesRequest['done']): ThreadedWrite {
     this.#changing ??= new Set();
     const changing = this.#changing;
+    const disk = this.#context.disk as DiskMonitor;
+    const ended = (): boolean => {
+      disk.threadedWriteEnded(changes);
+      return changing.delete(write);
+    };
+    disk.threadedWriteStarted(changes);
     const write = this.#context.files.startChanges({
       changes,
-      disk: this.#context.disk as DiskMonitor,
+      disk,
       done: (error, completed) => {
-        changing.delete(write);
+        ended();
         done(error, completed);
       },
     });
     changing.add(write);
-    return { wait: () => write.wait(), cancel: () => write.cancel() && changing.delete(write) };
+    return { wait: () => write.wait(), cancel: () => write.cancel() && ended() };
   }
 
   /** Appends complete batches whose offsets are already assigned. */

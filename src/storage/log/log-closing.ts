@@ -5,6 +5,7 @@
 import type { FileSystem } from '../../runtime/runtime.ts';
 import type { EpochFile } from './epoch-file.ts';
 import type { LocalLog } from './local-log.ts';
+import { type LogContext, watchSync } from './log-context.ts';
 import type { LogFlushes } from './log-flushes.ts';
 import type { LogHealth } from './log-health.ts';
 import type { LogRolls } from './log-rolls.ts';
@@ -19,6 +20,7 @@ export interface UnsyncedLog {
 
 export interface ClosingParts {
   readonly log: { readonly name: string; readonly gapAt: number | null; abandon(): void };
+  readonly context: LogContext;
   readonly local: LocalLog;
   readonly health: LogHealth;
   readonly pending: PendingWrites;
@@ -36,15 +38,15 @@ export class LogClosing {
 
   /** Closes the log and syncs its files one by one. */
   async close(): Promise<void> {
-    const { log, local, health, pending, flushes, epochFile } = this.#parts;
+    const { log, context, local, health, pending, flushes, epochFile } = this.#parts;
     if (health.closed) return;
     pending.finish();
     if (health.failure !== null) return log.abandon();
     try {
       this.#completeFiles();
       await flushes.flush();
-      await local.syncIndexes();
-      await epochFile.write();
+      await watchSync(context, local.syncIndexes());
+      await watchSync(context, epochFile.write());
     } catch (error) {
       throw health.changeError(`closing ${log.name}`, error);
     } finally {

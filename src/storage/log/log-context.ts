@@ -9,6 +9,8 @@ import type { SpaceGuard } from '../directories/space-guard.ts';
 import type { FilePool } from '../file-pool.ts';
 
 export interface LogContext {
+  /** The log directory as `log.dirs` spells it. If absent, it is derived from each log's path. */
+  readonly directory?: string;
   readonly files: Files;
   readonly pool: FilePool;
   readonly clock: Clock;
@@ -41,10 +43,26 @@ export interface LogContext {
   onBug(failure: AssertionFailure): void;
 }
 
+/** Lets the directory's monitor, if there is one, notice that the sync does not end. */
+export function watchSync<T>({ disk }: Pick<LogContext, 'disk'>, sync: Promise<T>): Promise<T> {
+  return disk?.watchSync(sync) ?? sync;
+}
+
 /** Reports whether an error means that the disk is full. That is temporary, so the directory stays online. */
 export function isOutOfSpace(error: unknown): boolean {
   const { code, cause } = (error ?? {}) as { code?: unknown; cause?: unknown };
   return code === 'ENOSPC' || code === 'EDQUOT' || (cause !== undefined && isOutOfSpace(cause));
+}
+
+/** Reports whether the process or the system has reached its limit of open files, which says nothing about the disk. */
+export function isOutOfDescriptors(error: unknown): boolean {
+  const { code, cause } = (error ?? {}) as { code?: unknown; cause?: unknown };
+  return code === 'EMFILE' || code === 'ENFILE' || (cause !== undefined && isOutOfDescriptors(cause));
+}
+
+/** Reports whether the failed call may succeed later, because only space or descriptors were lacking. */
+export function isShortage(error: unknown): boolean {
+  return isOutOfSpace(error) || isOutOfDescriptors(error);
 }
 
 /** Returns true for system errors (with an errno code), and false for bugs (Node's `ERR_` codes) and KafkaErrors. */

@@ -9,7 +9,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { EpochFile } from './epoch-file.ts';
 import { GroupCommit } from './group-commit.ts';
 import type { LocalLog } from './local-log.ts';
-import type { LogContext } from './log-context.ts';
+import { isOutOfDescriptors, type LogContext, watchSync } from './log-context.ts';
 import type { LogHealth } from './log-health.ts';
 
 interface FlushParts {
@@ -41,7 +41,8 @@ export class LogFlushes {
 
   flush(): Promise<void> {
     if (this.#parts.local.isDurable) return ALREADY_DURABLE;
-    this.#runs ??= new GroupCommit(() => this.#parts.context.pool.runFlush(() => this.#flushNow()));
+    const { context } = this.#parts;
+    this.#runs ??= new GroupCommit(() => context.pool.runFlush(context, () => watchSync(context, this.#flushNow())));
     return this.#runs.run();
   }
 
@@ -75,7 +76,8 @@ export class LogFlushes {
     if (error instanceof AssertionFailure) throw error;
     const text = `Error while flushing log for ${log.name} in dir ${dirname(local.path)}`;
     // If the log was deleted during the flush, its files may be gone, which does not mean that the disk failed.
-    if (!health.closed) health.fail(text, error);
+    // A file that could not be opened has had no failed fsync.
+    if (!health.closed && !isOutOfDescriptors(error)) health.fail(text, error);
     throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Tracks whether a log is usable, and classifies its failures. A full disk is temporary, so only the current call
+ * Tracks whether a log is usable, and classifies its failures. A full disk and a lack of file descriptors are temporary, so only the current call
  * fails. Any other file system error takes the log and its directory offline. A failed assertion is not a disk failure:
  * the log rejects further calls, its files are left untouched, and the node stops.
  */
@@ -7,7 +7,7 @@ import { AssertionFailure } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { RollbackError } from '../segment/log-segment.ts';
-import { isDiskError, isOutOfSpace, type LogContext } from './log-context.ts';
+import { isDiskError, isOutOfSpace, isShortage, type LogContext } from './log-context.ts';
 
 export class LogHealth {
   /** The reason why the log is offline, or null. */
@@ -68,7 +68,8 @@ export class LogHealth {
       return read();
     } catch (error) {
       if (!isDiskError(error)) throw this.reportIfBug(error);
-      throw this.#failed(`Exception when reading from ${this.#name} in dir ${this.#directory()}`, error);
+      const text = `Exception when reading from ${this.#name} in dir ${this.#directory()}`;
+      throw isShortage(error) ? this.#retriable(text, error) : this.#failed(text, error);
     }
   }
 
@@ -83,13 +84,13 @@ export class LogHealth {
     }
   }
 
-  /** Runs work that can be postponed. Returns false if the disk is full. */
+  /** Runs work that can be postponed. Returns false if space or descriptors are lacking. */
   tryWithSpace(work: () => void): boolean {
     try {
       work();
       return true;
     } catch (error) {
-      if (!isOutOfSpace(error)) throw error;
+      if (!isShortage(error)) throw error;
       return false;
     }
   }
@@ -101,9 +102,7 @@ export class LogHealth {
   changeError(what: string, error: unknown): unknown {
     if (error instanceof KafkaError || error instanceof AssertionFailure) return this.reportIfBug(error);
     const text = `Error while ${what} in dir ${this.#directory()}`;
-    if (!isOutOfSpace(error)) return this.#failed(text, error);
-    this.#context.logger.error(text, error);
-    return new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause: error });
+    return isShortage(error) ? this.#retriable(text, error) : this.#failed(text, error);
   }
 
   /** Returns the error to throw for a failed append. The log end offset is unchanged. */
@@ -112,8 +111,12 @@ export class LogHealth {
     const cause = error instanceof KafkaError || error instanceof RollbackError ? error.cause : error;
     if (error instanceof RollbackError) return this.#failed(text, cause);
     if (!isDiskError(cause)) return this.reportIfBug(error);
-    if (!isOutOfSpace(cause)) return this.#failed(text, cause);
-    this.#markOutOfSpace();
+    if (!isShortage(cause)) return this.#failed(text, cause);
+    if (isOutOfSpace(cause)) this.#markOutOfSpace();
+    return this.#retriable(text, cause);
+  }
+
+  #retriable(text: string, cause: unknown): KafkaError {
     this.#context.logger.error(text, cause);
     return new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text, { cause });
   }

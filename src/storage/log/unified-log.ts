@@ -112,7 +112,11 @@ export class UnifiedLog {
 
   /** The log directory, one of `log.dirs`. */
   get directory(): string {
-    return dirname(this.path);
+    return this.#context.directory ?? dirname(this.path);
+  }
+
+  get disk(): LogContext['disk'] {
+    return this.#context.disk;
   }
 
   /** The partition directory. */
@@ -219,7 +223,13 @@ export class UnifiedLog {
   /** The ways to close the log cleanly. */
   get closing(): LogClosing {
     const files = { local: this.#local, rolls: this.#rolls, flushes: this.#flushes, epochFile: this.#epochFile };
-    return new LogClosing({ log: this, health: this.#health, pending: this.#pending, ...files });
+    return new LogClosing({
+      log: this,
+      context: this.#context,
+      health: this.#health,
+      pending: this.#pending,
+      ...files,
+    });
   }
 
   get sizeInBytes(): number {
@@ -410,8 +420,8 @@ export class UnifiedLog {
   deleteOldSegments(): number {
     this.writePending();
     if (this.#health.closed || this.#health.failure !== null || this.#local.isDeleting) return 0;
+    const plan = this.#health.reading(() => planRetention(this, this.#context.clock.nowMs()));
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
-      const plan = planRetention(this, this.#context.clock.nowMs());
       // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
       if (plan.count === this.segments.length && this.#pending.isEmpty) {
         if (this.#pending.usesThread) this.#pending.startRoll();
@@ -443,9 +453,14 @@ export class UnifiedLog {
     return this.#flushes.flush();
   }
 
+  /** Whether `flush.messages` requires a flush before the last records count as written. */
+  get isFlushDue(): boolean {
+    return this.config.flushMessages <= this.logEndOffset - this.recoveryPoint;
+  }
+
   /** Flushes if `flush.messages` requires it; otherwise returns null. */
   flushIfDue(): Promise<void> | null {
-    return this.config.flushMessages <= this.logEndOffset - this.recoveryPoint ? this.flush() : null;
+    return this.isFlushDue ? this.flush() : null;
   }
 
   /** Closes the log cleanly, making its indexes, producer snapshot and epochs complete and durable. */

@@ -5,15 +5,17 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { DeferredPartitions, MAX_OPENED_PER_TURN } from '../../../src/broker/partition/deferred-partitions.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
+import type { Files } from '../../../src/runtime/runtime.ts';
+import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { ManualTime } from '../../support/manual-time.ts';
-import { BrokerHarness, configRecord, partitionChange, removeTopic, topicId, topicRecords } from '../harness.ts';
+import { BrokerHarness, configRecord, partitionChange, removeTopic, topicId, topicRecords, turn } from '../harness.ts';
 
 const DESCRIBE_LOG_DIRS = 35;
 const TOPIC = 2;
 const INDEX = 't-1/00000000000000000000.index';
 
 /** Restarts a broker on which `t-0` has three records, of which the first is deleted. */
-async function restarted(how: 'clean' | 'killed' = 'clean', whileStopped = (_directory: string) => {}) {
+async function restarted(how: 'clean' | 'killed' = 'clean', whileStopped = (_directory: string) => {}, files?: Files) {
   const first = (await BrokerHarness.start()).withTopics({
     t: { partitions: 3 },
     replicated: { replicas: [1, 2] },
@@ -22,10 +24,10 @@ async function restarted(how: 'clean' | 'killed' = 'clean', whileStopped = (_dir
   await first.logs.completeTransactionIndexes(false);
   first.append('t', 'a', 'b', 'c');
   first.partition('t').log.deleteRecordsBefore(1);
-  await first.logs.checkpointOffsets();
+  await first.logs.tasks.checkpointOffsets();
   if (how === 'clean') await first.logs.shutdown(1);
   whileStopped(first.directories[0] as string);
-  const broker = await first.restart(how, { defersLogs: true });
+  const broker = await first.restart(how, { defersLogs: true, files });
   onTestFinished(() => broker.remove());
   return broker;
 }
@@ -40,6 +42,33 @@ it('opens replicated and internal partitions at once, and the others on first us
   broker.append('t', 'd');
   expect(offsets(broker.partition('t'))).toEqual([1, 4]);
   expect(opened(broker)).toEqual(['__consumer_offsets-0', 'replicated-0', 't-0']);
+});
+
+it('retries a log that cannot be opened for lack of file descriptors', async () => {
+  const files = new FaultyFiles();
+  const broker = await restarted('clean', undefined, files);
+  files.failWith({ operation: 'read', path: /t-\d/, code: 'EMFILE' });
+  expect(broker.replicas.get('t', 0)).toBeUndefined();
+  broker.metadataPublisher.deferred.start();
+  await turn();
+  expect([broker.logs.deferred.size, broker.logs.liveDirectories.length, broker.assigned]).toEqual([3, 1, []]);
+  files.heal();
+  broker.time.advance(500);
+  expect(broker.logs.deferred.size).toBe(0);
+  expect(offsets(broker.partition('t'))).toEqual([1, 3]);
+});
+
+it('keeps its directory online if an append or a read lacks file descriptors', async () => {
+  const files = new FaultyFiles();
+  const broker = await restarted('clean', undefined, files);
+  const { log } = broker.partition('t');
+  const read = () => log.read(1, 1000, { maxOffset: 3, minOneBatch: true }).sizeInBytes;
+  files.failWith({ operation: 'open', path: /t-0/, code: 'EMFILE' });
+  expect(() => broker.append('t', 'd')).toThrow('Error while appending records');
+  expect(read).toThrow('Exception when reading');
+  files.heal();
+  broker.append('t', 'd');
+  expect([read() > 0, log.health.lacksSpace, broker.logs.liveDirectories.length]).toEqual([true, false, 1]);
 });
 
 it('defers only empty logs after a kill, and recovers them before a clean shutdown', async () => {
@@ -68,8 +97,8 @@ it('describes the logs that were still closed', async () => {
 
 it.each(['clean', 'killed'] as const)('keeps the offsets of a closed log through a restart (%s)', async (how) => {
   const broker = await restarted();
-  await broker.logs.checkpointOffsets();
-  await broker.logs.checkpointHighWatermarks();
+  await broker.logs.tasks.checkpointOffsets();
+  await broker.logs.tasks.checkpointHighWatermarks();
   const next = await broker.restart(how, { defersLogs: true });
   onTestFinished(() => next.remove());
   expect(offsets(next.partition('t'))).toEqual([1, 3]);

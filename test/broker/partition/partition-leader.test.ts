@@ -41,6 +41,7 @@ beforeEach(() => {
       compressionLevel: undefined,
       leaderThrottled: new Set(),
       followerThrottled: new Set(),
+      isTiered: false,
     }),
     partitionContext: {
       nodeId: 1,

@@ -173,7 +173,10 @@ describe('a partition on a slow disk', () => {
   it('writes the queue before a clean shutdown', async () => {
     await start();
     broker.append('slow', 'a', 'b');
-    broker = await broker.restart('clean');
+    const restarting = broker.restart('clean');
+    await turn();
+    while (files.threadedWrites.size > 0) runNext();
+    broker = await restarting;
     expect(broker.partition('slow').log.logEndOffset).toBe(2);
   });
 });

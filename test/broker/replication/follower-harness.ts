@@ -70,10 +70,10 @@ export class FollowerWorld {
       brokerEpoch: () => 77,
       settings: () => ({ ...SETTINGS, fetchers: this.loops }),
       quota,
-      checkpoint: async () => {
+      checkpoint: async (directory) => {
         this.checkpoints++;
         await this.disk;
-        return this.full;
+        return !this.full.has(directory);
       },
     });
   }
@@ -115,6 +115,7 @@ export class FollowerWorld {
         compressionLevel: undefined,
         leaderThrottled: new Set(),
         followerThrottled: this.throttled,
+        isTiered: false,
       }),
     });
   }

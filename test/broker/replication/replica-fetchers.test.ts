@@ -238,6 +238,25 @@ describe('fetching', () => {
     expect(world.leader.fetches.flatMap(({ topics }) => topics).at(-1)?.partitions[0]?.logStartOffset).toBe(3);
   });
 
+  it('keeps fetching other partitions while the flush of one hangs', async () => {
+    const [hung, other] = [world.pair('hung'), world.pair('other')];
+    hung.own.updateConfig(logConfig({ flushMessages: 1 }));
+    const released = Promise.withResolvers<void>();
+    const flush = hung.own.flush.bind(hung.own);
+    hung.own.flush = () => released.promise.then(flush);
+    for (const { follower } of [hung, other]) world.fetchers.follow(follower, 2, 1);
+    world.leader.append(hung.led, batch());
+    await world.pass(300);
+    for (const { led } of [hung, other]) world.leader.append(led, batch());
+    await world.pass(600);
+    expect([hung.own.logEndOffset, other.own.logEndOffset]).toEqual([1, 1]);
+    released.resolve();
+    await vi.waitFor(async () => {
+      await world.pass(100);
+      expect(hung.own.logEndOffset).toBe(2);
+    }, 60_000);
+  });
+
   it('syncs records before acknowledging them when flush.messages requires it', async () => {
     const led = world.leader.lead(world.log('t'), 1);
     const own = world.ownLog('t', { config: logConfig({ flushMessages: 1 }) });

@@ -65,7 +65,7 @@ async function live(runtime: Runtime, failures: string[], begin: () => void): Pr
   for (const record of [...WRITTEN, LAST]) log.appendAsLeader(keyedBatch([record]), 1);
   log.highWatermark = log.logEndOffset;
   await log.flush();
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   begin();
   await clean(runtime, manager, log);
   await manager.shutdown();

@@ -213,7 +213,7 @@ describe('the log cleaner', () => {
     write(log, updates(100, 3));
     usableBytes = 1 << 20;
     manager.start();
-    await expect.poll(() => logger.matching(/the disk is full; will retry/).length, POLL_OPTIONS).toBeGreaterThan(1);
+    await expect.poll(() => logger.matching(/; will retry/).length, POLL_OPTIONS).toBeGreaterThan(1);
     expect(log.cleaning.checkpoint).toBeNull();
     usableBytes = 1 << 30;
     await cleaned(log);

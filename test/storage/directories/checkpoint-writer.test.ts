@@ -10,7 +10,8 @@ it('encodes many logs in slices, and writes only after a change', async () => {
   const soon = vi.fn(queueMicrotask);
   const writer = new CheckpointWriter({
     path: '/nowhere',
-    runtime: { files, clock: { nowMs: () => 0, monotonicMs: () => nowMs++ }, timers: { soon, after: vi.fn() } },
+    replaceFile: files.replaceFile,
+    runtime: { clock: { nowMs: () => 0, monotonicMs: () => nowMs++ }, timers: { soon, after: vi.fn() } },
     logs: () => [...logs],
     offsetOf: ({ offset }) => offset,
     mayWrite: () => true,

@@ -38,7 +38,7 @@ it('opens no index of an idle log, and writes nothing for it although its leader
   await (await open(0)).manager.shutdown();
   const { manager, files, opened } = await open(null);
   const writes = [vi.spyOn(files, 'replaceFile'), vi.spyOn(files, 'writeFileSync'), vi.spyOn(files, 'noteSynced')];
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   await manager.shutdown();
   expect(new Set(opened.mock.calls.map(([path]) => basename(path)))).toEqual(new Set(['00000000000000000000.log']));
   expect(writes.flatMap(({ mock }) => mock.calls.map(([path]) => path)).filter((path) => /t-\d/.test(path))).toEqual(
@@ -95,7 +95,7 @@ it('ends a retention pass that is in progress', async () => {
   const { manager, logs, context } = await open(0);
   const retained = logs.map((log) => vi.spyOn(log, 'deleteOldSegments'));
   context.clock.monotonicMs = () => context.clock.ms++;
-  await Promise.all([manager.deleteOldSegments(), manager.shutdown()]);
+  await Promise.all([manager.tasks.deleteOldSegments(), manager.shutdown()]);
   expect(retained.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 0]);
 });
 

@@ -19,7 +19,7 @@ it('checkpoints the log start offset until a slow disk has renamed the segments 
     removeDirectory(directory);
   });
   const checkpoint = async () => {
-    await manager.checkpointOffsets();
+    await manager.tasks.checkpointOffsets();
     return fs.readFileSync(join(directory, 'log-start-offset-checkpoint'), 'utf8');
   };
   const log = manager.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config: logConfig() });

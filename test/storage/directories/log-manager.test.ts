@@ -154,8 +154,8 @@ describe('LogManager', () => {
     for (let i = 0; i < 10; i++) previous.appendAsLeader(batch(), 0);
     previous.updateHighWatermark(10);
     previous.deleteRecordsBefore(8);
-    await first.manager.checkpointOffsets();
-    await first.manager.checkpointHighWatermarks();
+    await first.manager.tasks.checkpointOffsets();
+    await first.manager.tasks.checkpointHighWatermarks();
     first.manager.deleteLog(previous);
     const log = first.manager.getOrCreateLog(request('t'));
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
@@ -244,8 +244,8 @@ describe('LogManager', () => {
     const log = manager.getOrCreateLog(request('t', 0, { config: logConfig({ segmentBytes: 150 }) }));
     for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), i);
     files.failWith({ operation: 'replace', path: /checkpoint/, code: 'ENOSPC' });
-    await manager.checkpointHighWatermarks();
-    expect([...(await manager.checkpointOffsets())]).toEqual([a]);
+    await manager.tasks.checkpointHighWatermarks();
+    expect(await manager.tasks.checkpointOffsets()).toBe(false);
     await expect(log.flush()).rejects.toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(failures).toEqual([]);
     expect(log.appendAsLeader(batch(), 9).baseOffset).toBe(3);
@@ -256,7 +256,7 @@ describe('LogManager', () => {
     files.heal();
     const again = await open({ files, directories: [a] });
     expect(readAll(again.manager.getLog('t', 0) as UnifiedLog)).toHaveLength(4);
-    expect([...(await again.manager.checkpointOffsets())]).toEqual([]);
+    expect(await again.manager.tasks.checkpointOffsets()).toBe(true);
     await again.manager.shutdown(2);
   });
 
@@ -403,7 +403,7 @@ describe('LogManager', () => {
       for (let i = 0; i < 6; i++) log.appendAsLeader(batch(), 0);
       log.highWatermark = 6;
       log.deleteRecordsBefore(1);
-      await first.manager.checkpointOffsets();
+      await first.manager.tasks.checkpointOffsets();
       if (kind === 'clean') await first.manager.shutdown();
       else first.manager.abandon();
       // A power failure has lost the end of a segment.
@@ -452,8 +452,8 @@ describe('LogManager', () => {
     const second = await open({ directories: [a] });
     const next = second.manager.getOrCreateLog(request('t', 0, { topicId: 'zzzzzzzzzzzzzzzzzzzzzA' }));
     next.appendAsLeader(batch(), 0);
-    await second.manager.checkpointOffsets();
-    await second.manager.checkpointHighWatermarks();
+    await second.manager.tasks.checkpointOffsets();
+    await second.manager.tasks.checkpointHighWatermarks();
     second.manager.abandon();
     const { manager } = await open({ directories: [a] });
     expect(manager.getLog('t', 0)).toMatchObject({ logStartOffset: 0, logEndOffset: 1 });
@@ -566,10 +566,10 @@ describe('LogManager', () => {
     log.appendAsLeader(batch(), 1);
     clock.skewMs = -3_600_000;
     clock.ms += 999;
-    await manager.flushDirtyLogs();
+    await manager.tasks.flushDirtyLogs();
     expect(log.recoveryPoint).toBe(0);
     clock.ms += 1;
-    await manager.flushDirtyLogs();
+    await manager.tasks.flushDirtyLogs();
     expect(log.recoveryPoint).toBe(1);
     await manager.shutdown();
   });

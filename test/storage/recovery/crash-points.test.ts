@@ -125,13 +125,13 @@ async function runWorkload({ manager, log }: OpenLog, history: History): Promise
   };
   for (let i = 0; i < 5; i++) append(1);
   await history.flush(log);
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   for (let i = 0; i < 4; i++) append(1);
   history.change(log, history.now.slice(0, 2), () => log.truncateTo(2));
-  await manager.checkpointOffsets();
+  await manager.tasks.checkpointOffsets();
   for (let i = 0; i < 6; i++) append(2);
   log.updateHighWatermark(6);
-  await manager.checkpointHighWatermarks();
+  await manager.tasks.checkpointHighWatermarks();
   history.attempt(() => {
     log.deleteRecordsBefore(4);
     history.start = 4;

@@ -40,6 +40,8 @@ export interface ClusterPlan {
   /** The JVM settings for Kafka nodes: small and fast to start, or those of Kafka's scripts. */
   readonly java?: 'small' | 'own';
   readonly format?: readonly string[];
+  /** Further environment variables for the nodes. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export const KTS_BIN = path.resolve(import.meta.dirname, '../../../../bin/kts.js');
@@ -145,7 +147,8 @@ export class ClusterNode {
     const kept = Object.entries(process.env).filter(
       ([name]) => !/^(?:KAFKA_|KTS_(?!SOURCE)|NODE_OPTIONS$|JAVA_TOOL)/.test(name),
     );
-    const child = spawn(program, args, { stdio: ['ignore', log, log], env: Object.fromEntries(kept) });
+    const env = { ...Object.fromEntries(kept), ...this.#cluster.env };
+    const child = spawn(program, args, { stdio: ['ignore', log, log], env });
     fs.closeSync(log);
     this.#child = child;
     this.isPaused = false;
@@ -254,6 +257,7 @@ export class TestCluster {
   readonly program: string;
   readonly network: Network;
   readonly java: 'small' | 'own';
+  readonly env: ClusterPlan['env'];
   readonly nodes: ClusterNode[] = [];
   readonly probe: Probe;
   readonly #plan: ClusterPlan;
@@ -262,6 +266,7 @@ export class TestCluster {
     this.#plan = plan;
     this.network = plan.network ?? loopback();
     this.java = plan.java ?? 'small';
+    this.env = plan.env;
     this.directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-drill-'));
     this.program = path.join(this.directory, 'drilled');
     fs.symlinkSync(process.execPath, this.program);
