@@ -83,7 +83,8 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   const watch = new Watch(world);
   for (const node of nodes) {
     node.onError = (error, during) => {
-      if (!node.hadDiskErrors)
+      const hasGivenUpOnDisk = node.state === 'stopping' && /does not respond/.test(String(error));
+      if (!node.hadDiskErrors && !hasGivenUpOnDisk)
         world.fail(`${node.name} failed to ${during}: ${String((error as Error).stack ?? error)}`);
     };
   }

@@ -76,7 +76,7 @@ function findTieredLog(
     unlessUnreadable(() => readOffsetCheckpoint(files, join(directory, LOG_START_OFFSET_CHECKPOINT))) ?? new Map();
   return files.listSync(directory).find((name) => {
     const parsed = parsePartitionDirectory(name);
-    if (parsed?.kind !== 'live') return false;
+    if (parsed?.kind !== 'live' || files.statSync(join(directory, name))?.isDirectory !== true) return false;
     const overrides = topics.get(parsed.topic);
     const isOffloaded = () => startsBeforeSegments(files, join(directory, name), logStartOffsets.get(name));
     return overrides === undefined ? wasTiered && isOffloaded() : isTiered(overrides) && (wasTiered || isOffloaded());

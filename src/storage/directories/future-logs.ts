@@ -81,18 +81,18 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces `log` with its future log, which must have caught up. Returns false if the rename fails, in which case the
-   * current log gets its name back.
+   * Replaces `log` with its future log, which must have caught up. Returns false if a rename fails, in which case both
+   * logs keep their names.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
     const directory = this.#directoryOf(future);
     const source = this.#current.directories.find(({ logs }) => logs.has(log));
     if (directory === undefined || source === undefined) return false;
     const { path } = log;
-    const isRenamed = this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'));
+    if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;
     this.#logs.delete(future.name);
     if (!this.#rename(directory, future, join(directory.path, future.name))) {
-      if (isRenamed) this.#rename(source, log, path);
+      this.#rename(source, log, path);
       return false;
     }
     this.#current.deleteLog(log);

@@ -307,6 +307,23 @@ it('ends and keeps the log when the destination disk fails in the last step', as
   expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(from)]);
 });
 
+it('starts again after the source disk failed in the last step', async () => {
+  const files = new FaultyFiles();
+  broker = await BrokerHarness.start({ directories: 2, files });
+  brokers.push(broker);
+  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
+  const to = other();
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  files.failWith({ operation: 'rename', path: /t-0$/, code: 'EIO' });
+  assign(to);
+  await turns();
+  expect(namesIn(to)).toEqual([expect.stringMatching(/-future$/)]);
+  broker = await broker.restart('killed', { directories: 2 });
+  expect(log().logEndOffset).toBe(1);
+});
+
 it('keeps the copy when the source disk fails', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
