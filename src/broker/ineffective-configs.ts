@@ -6,6 +6,7 @@ import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { type ConfigKey, type ConfigKeys, parseValue } from '../config/config-key.ts';
 import { compatibleConfigs } from '../config/config-layers.ts';
+import { usesEnsemble } from '../config/keys/controller-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from '../config/keys/group-keys.ts';
 import { isIneffectiveDynamicConfig } from '../config/keys/ineffective-keys.ts';
 import { CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
@@ -13,8 +14,11 @@ import { TOPIC_KEYS } from '../config/keys/topic-keys.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import { type ConfigResource, ConfigResourceType, configResourceOf, type MetadataImage } from '../metadata/image.ts';
+import { reportOf } from '../metadata/reported-settings.ts';
 
 const { TOPIC, BROKER, GROUP, CLIENT_METRICS } = ConfigResourceType;
+
+const MIN_ISR = 'min.insync.replicas';
 
 /** For each resource type, its name in log messages and its config keys. */
 const KINDS: ReadonlyMap<number, readonly [string, ConfigKeys]> = new Map([
@@ -57,12 +61,28 @@ export class IneffectiveConfigs {
 
   /** A cluster-wide config may have been validated by another node, which does not know this node's configs. */
   #warnAboutConflicts(image: MetadataImage): void {
-    const { excluded } = compatibleConfigs(this.#config, dynamicBrokerConfigs(image, this.#config.nodeId));
+    const dynamic = dynamicBrokerConfigs(image, this.#config.nodeId);
+    // The cluster-wide value is about to follow a report that the image does not contain yet.
+    const isReporting =
+      usesEnsemble(this.#config) &&
+      reportOf(image, this.#config.nodeId).get(MIN_ISR) !== String(this.#config.minInsyncReplicas);
+    if (!isReporting) this.#warnAboutMinIsr(dynamic.cluster.get(MIN_ISR));
+    const { excluded } = compatibleConfigs(this.#config, dynamic);
     for (const [name, rejection] of excluded) {
       this.#logger.warn(
         `${name} was altered but has no effect on this node, because it conflicts with other configs: ${rejection}`,
       );
     }
+  }
+
+  /** With ELR, a new cluster stores its first controller's value, which then overrides the file of every broker. */
+  #warnAboutMinIsr(clusterWide: string | undefined): void {
+    const own = this.#config.minInsyncReplicas;
+    if (clusterWide === undefined || Number(clusterWide) >= own) return;
+    this.#logger.warn(
+      `${MIN_ISR}=${own} in this node's file has no effect, because the cluster-wide value is ${clusterWide}. ` +
+        `Change it with kts configs --alter --broker-defaults --add-config ${MIN_ISR}=${own}`,
+    );
   }
 
   #appliesToThisNode({ type, name }: ConfigResource): boolean {

@@ -84,6 +84,20 @@ export interface TopicConfigValidator {
   effectiveTopicConfigs(layers: ConfigLayers): readonly EffectiveConfig[];
 }
 
+/** The settings that the controller's operations use. */
+export interface ControllerSettings {
+  readonly config: ControllerConfig;
+  readonly configRules: TopicConfigValidator;
+}
+
+/** Applies the settings that ZooKeeper-era brokers have reported on top of the controller's own. */
+export interface SettingReports {
+  /** Throws a KafkaError if the settings are invalid together. */
+  check(reported: ReadonlyMap<string, string>): void;
+  /** Returns the same object for the same map. */
+  apply(reported: ReadonlyMap<string, string>): ControllerSettings;
+}
+
 /** The content of bootstrap.checkpoint: the initial metadata of a cluster. */
 export interface BootstrapMetadata {
   /** FeatureLevel records, metadata.version first, followed by any SCRAM credentials. */

@@ -15,6 +15,7 @@ import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts';
 import { ImageBuilder, stepAfter } from '../metadata/image-builder.ts';
 import type { MetadataLoader } from '../metadata/loader.ts';
 import { encodeRecords, type MetadataRecord } from '../metadata/records.ts';
+import { reportedSettings } from '../metadata/reported-settings.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
 import {
@@ -27,7 +28,7 @@ import {
 } from '../raft/raft-client.ts';
 import type { Clock, Random, TimerHandle, Timers } from '../runtime/runtime.ts';
 import { activationRecords } from './activation.ts';
-import type { BootstrapMetadata, ControllerConfig, TopicConfigValidator } from './controller-config.ts';
+import type { BootstrapMetadata, ControllerConfig, ControllerSettings, SettingReports } from './controller-config.ts';
 import { HeartbeatTracker } from './heartbeat-tracker.ts';
 import {
   type KraftVersionChange,
@@ -39,9 +40,9 @@ import {
 import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
 import { scramLogLines } from './users/scram-log-lines.ts';
 
-export interface ControllerOptions {
-  readonly config: ControllerConfig;
-  readonly configRules: TopicConfigValidator;
+export interface ControllerOptions extends ControllerSettings {
+  /** Absent unless this controller replaces a ZooKeeper. */
+  readonly reports?: SettingReports | undefined;
   readonly bootstrap: BootstrapMetadata;
   readonly raft: RaftClient;
   /** This node's loader, which follows the same log. The two share their work where they can. */
@@ -96,7 +97,7 @@ export class Controller implements RaftListener {
   constructor(options: ControllerOptions) {
     this.#options = options;
     this.#logger = options.logger.named('org.apache.kafka.controller.QuorumController');
-    this.#heartbeats = new HeartbeatTracker(options.config.brokerSessionTimeoutMs);
+    this.#heartbeats = new HeartbeatTracker(() => this.config.brokerSessionTimeoutMs);
   }
 
   /** Starts following the log. The controller becomes active when this node is the leader. */
@@ -119,7 +120,11 @@ export class Controller implements RaftListener {
   }
 
   get config(): ControllerConfig {
-    return this.#options.config;
+    return this.#settings.config;
+  }
+
+  get #settings(): ControllerSettings {
+    return this.#options.reports?.apply(reportedSettings(this.#image)) ?? this.#options;
   }
 
   /**
@@ -139,6 +144,7 @@ export class Controller implements RaftListener {
     if (!this.isActive) return Promise.reject(this.#notController());
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();
+    const settings = this.#settings;
     let result: ReturnType<Operation<T>>;
     try {
       result = operation(this.#context());
@@ -150,6 +156,7 @@ export class Controller implements RaftListener {
       return Promise.reject(error);
     }
     result.afterReplay?.();
+    if (this.#settings !== settings) this.#startTasks();
     this.operationTimes.record(Math.round((clock.monotonicMs() - startMs) * 1000));
     return this.#whenCommitted(this.#lastScheduledOffset, result.response);
   }
@@ -169,13 +176,15 @@ export class Controller implements RaftListener {
   }
 
   #context(): OperationContext {
-    const { config, configRules, random, raft, clock } = this.#options;
+    const { reports, random, raft, clock } = this.#options;
+    const { config, configRules } = this.#settings;
     return {
       image: this.#image,
       // Raft tracks the offsets, because it writes control records between the controller's.
       nextOffset: raft.nextOffset(),
       config,
       configRules,
+      reports,
       random,
       heartbeats: this.#heartbeats,
       monotonicMs: clock.monotonicMs(),
@@ -329,7 +338,17 @@ export class Controller implements RaftListener {
       `Becoming the active controller at epoch ${epoch}, next write offset ${raft.nextOffset()}. ${activation.reason}`,
     );
     if (activation.records.length > 0 && !this.#schedule('activation', activation)) return;
+    this.#startTasks();
+  }
+
+  #startTasks(): void {
+    this.#stopTasks();
     for (const task of PERIODIC_TASKS) this.#startTask(task);
+  }
+
+  #stopTasks(): void {
+    for (const timer of this.#timers.values()) timer.cancel();
+    this.#timers.clear();
   }
 
   /** Unfenced brokers had a session with the previous controller. Each gets a full session timeout to find this one. */
@@ -342,8 +361,7 @@ export class Controller implements RaftListener {
   }
 
   #renounce(reason: string): void {
-    for (const timer of this.#timers.values()) timer.cancel();
-    this.#timers.clear();
+    this.#stopTasks();
     if (!this.isActive) return;
     this.#logger.info(`Renouncing the leadership of epoch ${this.#claimedEpoch} because ${reason}.`);
     this.#claimedEpoch = -1;
@@ -358,7 +376,7 @@ export class Controller implements RaftListener {
   }
 
   #startTask(task: PeriodicTask): void {
-    const intervalMs = task.intervalMs(this.#options.config);
+    const intervalMs = task.intervalMs(this.config);
     if (intervalMs <= 0) return;
     const epoch = this.#claimedEpoch;
     let seenOffset = this.#lastScheduledOffset;

@@ -19,11 +19,11 @@ interface Session {
 }
 
 export class HeartbeatTracker {
-  readonly #sessionTimeoutMs: number;
+  readonly #sessionTimeoutMs: () => number;
   readonly #sessions = new Map<number, Session>();
   #lastTickMs: number | null = null;
 
-  constructor(sessionTimeoutMs: number) {
+  constructor(sessionTimeoutMs: () => number) {
     this.#sessionTimeoutMs = sessionTimeoutMs;
   }
 
@@ -54,7 +54,7 @@ export class HeartbeatTracker {
   }
 
   #isExpired(session: Session, nowMs: number): boolean {
-    return nowMs - session.lastHeardMs > this.#sessionTimeoutMs;
+    return nowMs - session.lastHeardMs > this.#sessionTimeoutMs();
   }
 
   /** Called periodically with the expected time since the last call. Extends all sessions if much more has passed. */
@@ -63,7 +63,7 @@ export class HeartbeatTracker {
     this.#lastTickMs = nowMs;
     if (before === null) return;
     const pausedMs = nowMs - before - expectedMs;
-    if (pausedMs <= this.#sessionTimeoutMs / 4) return;
+    if (pausedMs <= this.#sessionTimeoutMs() / 4) return;
     for (const session of this.#sessions.values())
       session.lastHeardMs = Math.min(nowMs, session.lastHeardMs + pausedMs);
   }

@@ -7,7 +7,7 @@
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { Random } from '../runtime/runtime.ts';
-import type { ControllerConfig, TopicConfigValidator } from './controller-config.ts';
+import type { ControllerConfig, SettingReports, TopicConfigValidator } from './controller-config.ts';
 import type { HeartbeatTracker } from './heartbeat-tracker.ts';
 
 export interface OperationContext {
@@ -17,6 +17,8 @@ export interface OperationContext {
   readonly nextOffset: number;
   readonly config: ControllerConfig;
   readonly configRules: TopicConfigValidator;
+  /** Absent unless this controller replaces a ZooKeeper. */
+  readonly reports?: SettingReports | undefined;
   readonly random: Random;
   /** Broker sessions, which are not stored in the log. */
   readonly heartbeats: HeartbeatTracker;

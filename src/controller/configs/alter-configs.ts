@@ -66,7 +66,7 @@ function newValue(
  * Clears the eligible leader replicas, which were computed with the old minimum ISR. A record with an empty name
  * applies to all topics. These records come after all config records.
  */
-function clearElrRecords(image: MetadataImage, records: readonly MetadataRecord[]): MetadataRecord[] {
+export function clearElrRecords(image: MetadataImage, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (!elrEnabled(image)) return [];
   const cleared: MetadataRecord[] = [];
   for (const record of records) {

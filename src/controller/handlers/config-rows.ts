@@ -3,6 +3,7 @@ import { alterLoggersOf } from '../../config/broker-loggers.ts';
 import { describeConfigsRow } from '../../handlers/describe-configs.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
+import { MERGED_REPORTS, REPORT_TYPE } from '../../metadata/reported-settings.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -22,6 +23,7 @@ import type { Authorization } from '../../security/authorizer/authorization.ts';
 import { configAuthorizationError } from '../../security/authorizer/config-permissions.ts';
 import { denialMessage } from '../../security/authorizer/denial-messages.ts';
 import { alterConfigs, incrementalAlterConfigs } from '../configs/alter-configs.ts';
+import { reportSettings } from '../configs/report-settings.ts';
 import { featureUpdates, updateFeatures } from '../features/update-features.ts';
 import type { ControllerDeps, OwnNode } from './deps.ts';
 import { isForwarded } from './envelope.ts';
@@ -60,11 +62,23 @@ function admitResources<Resource extends Resources['resources'][number]>(
   return { admitted, rejected };
 }
 
+/** Brokers report their settings with a request of their own, never with a client's. */
+function isReport({ resourceType, resourceName }: Resources['resources'][number], context: RequestContext): boolean {
+  return resourceType === REPORT_TYPE && resourceName.startsWith(MERGED_REPORTS) && !isForwarded(context);
+}
+
 function alterConfigsRow({ controller, authorization }: ControllerDeps): ApiRow {
   return apiRow({
     request: alterConfigsRequest,
     response: alterConfigsResponse,
     handle: async (request, requestContext) => {
+      const [first] = request.resources;
+      if (request.resources.length === 1 && first !== undefined && isReport(first, requestContext)) {
+        authorization.authorizeCluster(requestContext, Operation.CLUSTER_ACTION);
+        const settings = new Map(first.configs.map(({ name, value }) => [name, value ?? '']));
+        await controller.submit('reportSettings', (context) => reportSettings(context, first.resourceName, settings));
+        return rejectAll(request, ErrorCode.NONE, null);
+      }
       const { admitted, rejected } = admitResources(authorization, requestContext, request.resources);
       const altered = await controller.submit('legacyAlterConfigs', (context) =>
         alterConfigs(context, { ...request, resources: admitted }, isForwarded(requestContext)),

@@ -33,6 +33,7 @@ import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
 import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { withDynamicConfigs } from '../../config/config-layers.ts';
+import { usesEnsemble } from '../../config/keys/controller-keys.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
@@ -242,6 +243,10 @@ export class BrokerNode {
       logger: logger.named('kafka.server.AlterPartitionManager'),
     });
     await lifecycle.start();
+    if (usesEnsemble(config)) {
+      const { reportSettings } = await import('../ensemble/settings-report.ts');
+      await reportSettings({ config, channel: channels.forwarding, loader, logger });
+    }
     await logs.completeTransactionIndexes(loader.image.topics.byName(TRANSACTION_STATE.name) !== undefined);
     const { deferred } = this.#metadataPublisher;
     while (deferred.isOpeningRequired(loader.image)) await deferred.openRequired(loader.image);

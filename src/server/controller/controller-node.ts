@@ -9,20 +9,19 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SECURITY_PROTOCOLS } from '../../config/listeners.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import { Controller } from '../../controller/controller.ts';
-import type { ControllerConfig, TokenConfig } from '../../controller/controller-config.ts';
 import { startupRows } from '../../controller/handlers/startup-apis.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import type { VoterEndpoint } from '../../raft/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
-import { ignoresCase } from '../../storage/directories/case-collisions.ts';
 import type { ListenerDeps } from '../listeners/listener-kind.ts';
 import { readBootstrap } from '../quorum/bootstrap-metadata.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { raftRows } from '../quorum/raft-rows.ts';
 import { BrokerLiveness } from './broker-liveness.ts';
 import { ControllerRegistrationSender } from './controller-registration.ts';
+import { controllerSettingsOf } from './controller-settings.ts';
 
 export { CONTROLLER_APIS } from '../../controller/handlers/startup-apis.ts';
 
@@ -54,8 +53,7 @@ export class ControllerNode {
     this.#options = options;
     const { config, runtime, logger, quorum } = options;
     this.controller = new Controller({
-      config: controllerConfig(options),
-      configRules: options.configRules,
+      ...controllerSettingsOf(options),
       bootstrap: readBootstrap(runtime.files, config.metadataLogDir),
       raft: quorum.raft,
       loader: quorum.loader,
@@ -124,40 +122,6 @@ export class ControllerNode {
       logger: logger.named('org.apache.kafka.controller.BrokerHeartbeatManager'),
     });
   }
-}
-
-function controllerConfig(options: ControllerNodeOptions): ControllerConfig {
-  const { config, clusterId, brokerIncarnationId } = options;
-  const directories = config.isBroker ? config.logDirs : [config.metadataLogDir];
-  const rebalances = config['auto.leader.rebalance.enable'];
-  return {
-    nodeId: config.nodeId,
-    clusterId,
-    quorumNodeIds: config.quorumVoters.map((voter) => voter.nodeId),
-    brokerSessionTimeoutMs: config.brokerSessionTimeoutMs,
-    metadataMaxIdleIntervalMs: config['metadata.max.idle.interval.ms'],
-    leaderImbalanceCheckIntervalMs: rebalances ? config['leader.imbalance.check.interval.seconds'] * 1000 : 0,
-    uncleanElectionCheckIntervalMs: config['unclean.leader.election.interval.ms'],
-    defaultNumPartitions: config.numPartitions,
-    defaultReplicationFactor: config.defaultReplicationFactor,
-    hasCaseInsensitiveDisk: directories.some((directory) => ignoresCase(options.runtime.files, directory)),
-    deleteTopicEnable: config.deleteTopicEnable,
-    staticMinInsyncReplicas: config.minInsyncReplicas,
-    staticUncleanLeaderElection: config.uncleanLeaderElectionEnable,
-    localBroker: brokerIncarnationId === null ? null : { id: config.nodeId, incarnationId: brokerIncarnationId },
-    delegationTokens: tokenConfig(config),
-  };
-}
-
-function tokenConfig(config: BrokerConfig): TokenConfig | undefined {
-  const secretKey = config['delegation.token.secret.key'];
-  if (!secretKey) return undefined;
-  return {
-    secretKey,
-    maxLifetimeMs: config['delegation.token.max.lifetime.ms'],
-    expiryTimeMs: config['delegation.token.expiry.time.ms'],
-    checkIntervalMs: config['delegation.token.expiry.check.interval.ms'],
-  };
 }
 
 /** Returns the numeric id of a controller listener's security protocol. */

@@ -3,7 +3,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
+import { usesEnsemble } from '../../config/keys/controller-keys.ts';
 import { changedAcls } from '../../metadata/acls.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
@@ -44,7 +44,7 @@ function authorizerSettings({ values: { given } }: BrokerConfig): Omit<AclAuthor
 
 /** Returns the policy to forward with each request, or undefined unless the controllers replace a ZooKeeper. */
 export function brokerPolicyOf(config: BrokerConfig): ((principal: Principal) => BrokerPolicy) | undefined {
-  if (!config.controllerListenerNames[0]?.endsWith(ENSEMBLE_LISTENER)) return undefined;
+  if (!usesEnsemble(config)) return undefined;
   const { superUsers, allowIfNoAcl } = authorizerSettings(config);
   return (principal) => ({ isSuperUser: superUsers.has(principalText(principal)), allowIfNoAcl });
 }
