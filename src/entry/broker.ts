@@ -119,7 +119,8 @@ async function readApplyFile({
   const file = readClusterFile(nodeRuntime.files, apply);
   return async ({ config, listeners }) => {
     const node = { config, listeners, systemProperties: new Map<string, string>() };
-    await applyAtStart(file, node, { runtime: nodeRuntime, report: (line) => log?.(`${line}\n`) });
+    const report = (line: string) => log?.(`${line}\n`);
+    await applyAtStart(file, node, { runtime: nodeRuntime, report, warn: report });
   };
 }
 

@@ -1,4 +1,4 @@
-/** Applies a cluster file to a node that has just started. Nothing is ever deleted. */
+/** Applies a cluster file to a node that has just started. Nothing is ever deleted, and a topic that an operator has changed since does not keep the node down. */
 import { addressText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -32,6 +32,8 @@ export interface StartOptions {
   readonly runtime: Runtime;
   /** Receives the diff and notices, one line per call. */
   readonly report: (line: string) => void;
+  /** Receives the differences that cannot be applied. */
+  readonly warn: (line: string) => void;
   /** Whether other brokers may still be starting. */
   readonly mayHavePeers?: boolean;
   readonly whenAskedToStop?: Promise<unknown> | undefined;
@@ -56,16 +58,19 @@ function connectAsNode({ config, listeners, systemProperties }: StartedNode, run
 }
 
 export async function applyAtStart(file: ClusterFile, node: StartedNode, options: StartOptions): Promise<void> {
-  const { runtime, report, mayHavePeers, whenAskedToStop } = options;
+  const { runtime, report, warn, mayHavePeers, whenAskedToStop } = options;
   const cluster = connectAsNode(node, runtime);
   void whenAskedToStop?.then(() => cluster.close());
   const deadline = cluster.deadline(OTHER_BROKERS_TIMEOUT_MS);
   try {
     for (let attempt = 0; ; attempt++) {
       try {
-        const plan = await preparePlan(cluster, file);
+        const drift: KtsError[] = [];
+        const plan = await preparePlan(cluster, file, [], (one) => drift.push(one));
         await executePlan(cluster, file, plan);
         for (const { text } of diffLines(plan.changes)) report(text);
+        for (const { message, hint } of drift) warn(`${message}; ${hint}`);
+        if (drift.length > 0) return report(`applied the rest of ${file.name}`);
         return report(plan.changes.length === 0 ? `the cluster matches ${file.name}` : `applied ${file.name}`);
       } catch (error) {
         const cause = error instanceof KtsError ? error.cause : undefined;

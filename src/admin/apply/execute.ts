@@ -11,7 +11,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { readClusterState } from './cluster-state.ts';
-import { type Change, type Plan, type Prunable, planChanges } from './plan.ts';
+import { type Change, type OnDrift, type Plan, type Prunable, planChanges } from './plan.ts';
 
 /** A controller writes at most 10,000 records for one request. */
 const RECORDS_PER_REQUEST = 5_000;
@@ -157,8 +157,9 @@ export async function preparePlan(
   cluster: ClusterClient,
   file: ClusterFile,
   prune: readonly Prunable[] = [],
+  onDrift?: OnDrift,
 ): Promise<Plan> {
-  const plan = planChanges(file, await readClusterState(cluster, file), prune);
+  const plan = planChanges(file, await readClusterState(cluster, file), prune, onDrift);
   await send(cluster, plan.changes, { validateOnly: true });
   return plan;
 }
@@ -169,7 +170,7 @@ async function awaitPropagation(cluster: ClusterClient, file: ClusterFile, { cha
   const made = new Set(changes.map(keyOf));
   const deadline = cluster.deadline(PROPAGATION_TIMEOUT_MS);
   for (let attempt = 0; !deadline.passed; attempt++) {
-    const { changes: left } = planChanges(file, await readClusterState(cluster, file), prune);
+    const { changes: left } = planChanges(file, await readClusterState(cluster, file), prune, () => {});
     if (!left.some((change) => made.has(keyOf(change)))) return;
     await cluster.pause(attempt, deadline);
   }

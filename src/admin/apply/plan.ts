@@ -71,24 +71,40 @@ export function aclSubject({ resource, entry }: Acl): string {
   return `ACL ${choiceText(entry.permission)} ${entry.principal}${host}: ${choiceText(entry.operation)} on ${choiceText(resource.type)}${name}`;
 }
 
-function checkCompatible({ at, name, partitions, replicationFactor }: DesiredTopic, current: TopicState): void {
+/** Returns the differences that no request can remove. */
+function driftOf({ at, name, partitions, replicationFactor }: DesiredTopic, current: TopicState): KtsError[] {
+  const drift: KtsError[] = [];
   if (partitions !== undefined && partitions < current.partitions) {
     const message = `topic ${name} has ${current.partitions} partitions, and Kafka cannot reduce them to ${partitions}`;
-    throw fileError(at, message, 'correct the file, or move the records to a new topic with kts copy', EXIT.refused);
+    drift.push(
+      fileError(at, message, 'correct the file, or move the records to a new topic with kts copy', EXIT.refused),
+    );
   }
   if (replicationFactor !== undefined && replicationFactor !== current.replicationFactor) {
     const message = `topic ${name} has replication factor ${current.replicationFactor}, not ${replicationFactor}`;
-    throw fileError(at, message, 'correct the file, or change the replicas with kts reassign-partitions', EXIT.refused);
+    drift.push(
+      fileError(at, message, 'correct the file, or change the replicas with kts reassign-partitions', EXIT.refused),
+    );
   }
+  return drift;
+}
+
+/** Receives each difference that cannot be applied. If it returns, the rest of the file is still planned. */
+export type OnDrift = (drift: KtsError) => void;
+
+function rejectDrift(drift: KtsError): never {
+  throw drift;
 }
 
 class Planner {
   readonly changes: Change[] = [];
   readonly kept = { topics: 0, configs: 0, acls: 0, quotas: 0 };
   readonly #prune: readonly Prunable[];
+  readonly #onDrift: OnDrift;
 
-  constructor(prune: readonly Prunable[]) {
+  constructor(prune: readonly Prunable[], onDrift: OnDrift) {
     this.#prune = prune;
+    this.#onDrift = onDrift;
   }
 
   /** Returns whether an item that the file does not list is deleted, and counts it otherwise. */
@@ -137,7 +153,7 @@ class Planner {
   }
 
   #updateTopic(desired: DesiredTopic, current: TopicState): void {
-    checkCompatible(desired, current);
+    for (const drift of driftOf(desired, current)) this.#onDrift(drift);
     const { at, name: topic, partitions: count = current.partitions } = desired;
     if (count > current.partitions) {
       const settings = [{ name: 'partitions', from: String(current.partitions), to: String(count) }];
@@ -221,10 +237,15 @@ function checkPrunable(file: ClusterFile, prune: readonly Prunable[]): void {
   }
 }
 
-/** Throws if the file asks for a change that Kafka cannot make. */
-export function planChanges(file: ClusterFile, state: ClusterState, prune: readonly Prunable[] = []): Plan {
+/** By default, throws if the file asks for a change that Kafka cannot make. */
+export function planChanges(
+  file: ClusterFile,
+  state: ClusterState,
+  prune: readonly Prunable[] = [],
+  onDrift: OnDrift = rejectDrift,
+): Plan {
   checkPrunable(file, prune);
-  const planner = new Planner(prune);
+  const planner = new Planner(prune, onDrift);
   if (file.brokerDefaults) planner.configs(BROKER_DEFAULTS, state.brokerDefaults, file.brokerDefaults);
   if (file.topics) planner.topics(file.topics, state.topics);
   if (file.quotas) planner.quotas(file.quotas, state.quotas);

@@ -20,13 +20,14 @@ export function readStartupFile({ runtime, output }: CommandContext, path: strin
       output[stream](`${line}\n`);
       output.flush();
     });
+  const warn = (line: string) => ignoringErrors(() => output.err(`kts: ${line}\n`));
   return {
     async apply(node, { config, systemProperties, ...options }) {
       try {
         await applyAtStart(
           file,
           { config, systemProperties, listeners: node.listeners },
-          { runtime, report, ...options },
+          { runtime, report, warn, ...options },
         );
       } catch (error) {
         await node.stop();

@@ -100,3 +100,18 @@ it('does not start a broker that cannot enforce the ACLs of its file', async () 
     ':11: the file has ACLs, but the cluster has no authorizer',
   );
 });
+
+it('warns at start about partitions that were added since, and applies the rest', async () => {
+  const dataDirectory = path.join(directory, 'data');
+  const file = (partitions: number, more = '') =>
+    saved(`version: 1\ntopics:\n  - { name: t, partitions: ${partitions} }\n${more}`);
+  await (await startBroker({ dataDirectory, apply: file(3) })).stop();
+  const lines: string[] = [];
+  await using restarted = await startBroker({
+    dataDirectory,
+    apply: file(2, '  - name: u\n'),
+    log: (line) => lines.push(line),
+  });
+  expect(lines.join('')).toContain('topic t has 3 partitions, and Kafka cannot reduce them to 2');
+  expect((await runTool(['topics', '--list', '-b', restarted.bootstrapServers])).stdout).toBe('t\nu\n');
+});
