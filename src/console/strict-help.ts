@@ -33,7 +33,8 @@ function optionLine(row: OptionRow): readonly [string, string] {
   const value = row.arg === 'none' ? '' : row.arg === 'optional' ? ` [${row.metavar}]` : ` ${row.metavar}`;
   let words = row.help;
   if (row.replacedBy !== undefined) words += `; use ${row.replacedBy}`;
-  if (row.default !== undefined && row.replacedBy === undefined) words += ` (default: ${row.default})`;
+  if (row.default !== undefined && row.replacedBy === undefined)
+    words += ` (default: ${row.ktsDefault ?? row.default})`;
   return [names + value, words];
 }
 

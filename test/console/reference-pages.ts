@@ -45,7 +45,8 @@ function cell(text: string): string {
 function optionCells(row: OptionRow): string {
   const value = row.arg === 'none' ? '' : row.arg === 'optional' ? ` [${row.metavar}]` : ` ${row.metavar}`;
   const instead = row.replacedBy === undefined ? '' : `; use \`${row.replacedBy}\``;
-  const otherwise = !row.default || row.replacedBy !== undefined ? '' : ` (default: \`${row.default}\`)`;
+  const otherwise =
+    !row.default || row.replacedBy !== undefined ? '' : ` (default: \`${row.ktsDefault ?? row.default}\`)`;
   return `| \`${cell(defaultModeNames(row).join(', ') + value)}\` | ${cell(row.help)}${instead}${otherwise} |\n`;
 }
 

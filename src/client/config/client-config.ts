@@ -166,6 +166,17 @@ export function clientReport({ kind, values, properties }: ClientValues): string
   return [...lines, ...values.repeatedEntries()];
 }
 
+const JAVA_PLUGIN_KEY = /\.class(?:es)?$|^(?:metric\.reporters|security\.providers|ssl\.provider)$/;
+
+/** Returns a warning for each Java class that Kafka's client would run. These are given in strict mode too. */
+export function pluginReport({ kind, values, properties }: ClientValues): string[] {
+  return [...properties.keys()].sort().flatMap((name) => {
+    const row = KEYS[kind].get(name);
+    const text = row === undefined || row.effect || !JAVA_PLUGIN_KEY.test(name) ? null : values.canonical(name);
+    return !text || text === row?.default ? [] : [`${name}=${text} has no effect, because kts cannot run Java classes`];
+  });
+}
+
 /** One file often configures several kinds of clients. */
 function isOtherKind(name: string): boolean {
   return Object.values(KEYS).some((keys) => keys.has(name));

@@ -28,6 +28,8 @@ export interface ReporterOptions {
   readonly addresses?: () => readonly Address[];
   /** Called for every connection attempt. An attempt that takes longer than `slowMs` is reported as a failure. */
   readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
+  /** Called whenever a write is retried because its partition has too few in-sync replicas. */
+  readonly onTooFewReplicas?: ((partition: TopicPartition) => void) | undefined;
   /** An address that has not responded for this long is reported, while the client keeps waiting. */
   readonly slowMs?: number;
 }
@@ -180,6 +182,10 @@ export class Reporter {
   }
 
   // ---- producers ----
+
+  tooFewReplicas(partition: TopicPartition): void {
+    this.#options.onTooFewReplicas?.(partition);
+  }
 
   /** Limits how many batches that fail with this error are logged. All of them are still counted and published. */
   limitLines(error: Error, lines: number): void {

@@ -12,6 +12,7 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Link } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
@@ -481,6 +482,7 @@ export class Sender {
       return;
     }
     this.#cluster.reporter.counts.sendRetries++;
+    if ((error as KafkaError).code === ErrorCode.NOT_ENOUGH_REPLICAS) this.#cluster.reporter.tooFewReplicas(queue);
     if (verdict === 'split') out.tooLarge = true;
     queue.putBack(out);
     if (verdict === 'newEpoch') this.#identities.bump(queue.identity);

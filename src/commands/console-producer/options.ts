@@ -34,16 +34,26 @@ export const consoleProducerTable = tool({
       default: '-1',
     }),
     flag('--sync', 'wait for each record to be acknowledged before sending the next'),
-    value('--batch-size', 'BYTES', 'the maximum size of a batch (batch.size)', { type: 'int32', default: '16384' }),
-    value('--timeout', 'MS', 'how long a batch waits for more records (linger.ms)', { type: 'int64', default: '1000' }),
+    value('--batch-size', 'BYTES', 'the maximum size of a batch (batch.size)', {
+      type: 'int32',
+      default: '16384',
+      ktsDefault: '262144',
+    }),
+    value('--timeout', 'MS', 'how long a batch waits for more records (linger.ms)', {
+      type: 'int64',
+      default: '1000',
+      ktsDefault: '5',
+    }),
     value('--message-send-max-retries', 'N', 'how many times a failed batch is retried (retries)', {
       type: 'int32',
       default: '3',
+      ktsDefault: 'no limit within delivery.timeout.ms',
     }),
     value('--retry-backoff-ms', 'MS', 'the delay before a retry (retry.backoff.ms)', { type: 'int64', default: '100' }),
     value('--request-timeout-ms', 'MS', 'how long to wait for a response (request.timeout.ms)', {
       type: 'int32',
       default: '1500',
+      ktsDefault: '30000',
     }),
     value('--max-block-ms', 'MS', 'how long to wait for metadata or buffer memory (max.block.ms)', {
       type: 'int64',

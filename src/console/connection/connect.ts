@@ -26,7 +26,7 @@ export interface CheckedProperties {
 
 /**
  * Validates properties as Kafka's client of that kind does. If there are none, returns undefined without loading the
- * validation code. Default mode warns about keys that have no effect.
+ * validation code. Default mode warns about keys that have no effect, and strict mode about Java plugins.
  */
 export async function checkProperties(
   context: CommandContext,
@@ -34,7 +34,9 @@ export async function checkProperties(
   properties: ReadonlyMap<string, string>,
 ): Promise<CheckedProperties | undefined> {
   if (properties.size === 0) return undefined;
-  const { clientReport, clientSettings, clientValues } = await import('../../client/config/client-config.ts');
+  const { clientReport, clientSettings, clientValues, pluginReport } = await import(
+    '../../client/config/client-config.ts'
+  );
   const { withLibrdkafkaKeys } = await import('../../config/keys/librdkafka-keys.ts');
   const values = clientValues(
     kind,
@@ -42,8 +44,8 @@ export async function checkProperties(
   );
   const settings = clientSettings(values, context.env['KAFKA_OPTS']);
   // add-controller takes a node's server.properties as its client config, and most keys in it are not client keys.
-  const isReported = context.mode === 'default' && !properties.has('process.roles');
-  if (isReported) for (const line of clientReport(values)) context.output.err(`kts: ${line}\n`);
+  const report = context.mode === 'default' ? clientReport : pluginReport;
+  if (!properties.has('process.roles')) for (const line of report(values)) context.output.err(`kts: ${line}\n`);
   return { values, settings };
 }
 
@@ -68,6 +70,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
   const isTerminal = context.output.outIsTerminal || context.output.errIsTerminal;
   const cluster: ClusterClient = new ClusterClient({
     runtime: context.runtime,
+    onTooFewReplicas: (partition) => warnings?.onTooFewReplicas(partition),
     onAttempt: (attempt) => {
       warnings?.onAttempt(attempt);
       listenerCheck?.onAttempt(attempt);

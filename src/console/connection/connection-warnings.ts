@@ -1,8 +1,9 @@
 /**
  * Prints a line on stderr when an address becomes unreachable, and another when it recovers. Brief failures are not
- * reported.
+ * reported. It also explains why writes are waiting for replicas.
  */
 import type { Attempt } from '../../client/events/reporter.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
 import { addressText } from '../../network/address.ts';
 import { isTokenFailure, reasonOf } from '../../network/client/link.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -10,12 +11,15 @@ import type { CommandContext } from '../command.ts';
 import { lineStart } from '../output.ts';
 
 const GRACE_MS = 200;
+const REPEAT_MS = 30_000;
 
 export class ConnectionWarnings {
   readonly #context: CommandContext;
   readonly #isClosed: () => boolean;
   /** The pending warning timer of each failing address, or undefined once the warning has been printed. */
   readonly #failing = new Map<string, TimerHandle | undefined>();
+  /** The topics whose lack of replicas was reported within the last REPEAT_MS. */
+  readonly #underReplicated = new Set<string>();
 
   /** Nothing is printed once `isClosed` returns true. */
   constructor(context: CommandContext, isClosed: () => boolean) {
@@ -37,6 +41,16 @@ export class ConnectionWarnings {
       );
     };
     this.#failing.set(text, this.#context.runtime.timers.after(GRACE_MS, warn, { unref: true }));
+  }
+
+  onTooFewReplicas({ topic, partition }: TopicPartition): void {
+    if (this.#underReplicated.has(topic)) return;
+    this.#underReplicated.add(topic);
+    this.#context.runtime.timers.after(REPEAT_MS, () => this.#underReplicated.delete(topic), { unref: true });
+    this.#warn(
+      `${topic}-${partition} has fewer in-sync replicas than min.insync.replicas requires; retrying`,
+      `Got error produce response on topic-partition ${topic}-${partition}, retrying. Error: NOT_ENOUGH_REPLICAS`,
+    );
   }
 
   #recovered(text: string): void {

@@ -19,7 +19,7 @@ function shortOf(row: OptionRow): string | undefined {
 
 function describeOption(row: OptionRow): string {
   const instead = row.replacedBy === undefined ? '' : `; use ${row.replacedBy}`;
-  const otherwise = !row.default || row.replacedBy !== undefined ? '' : ` (default: ${row.default})`;
+  const otherwise = !row.default || row.replacedBy !== undefined ? '' : ` (default: ${row.ktsDefault ?? row.default})`;
   return `${row.help}${instead}${otherwise}`;
 }
 

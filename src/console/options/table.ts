@@ -17,6 +17,8 @@ export interface OptionRow {
   readonly required: boolean;
   /** The default value as text, as Kafka's tool defines it. */
   readonly default: string | undefined;
+  /** What the help shows instead of `default`, if kts behaves differently without the option. */
+  readonly ktsDefault?: string | undefined;
   /** The option that has replaced this one. */
   readonly replacedBy: string | undefined;
   readonly deprecated: boolean;
@@ -86,6 +88,7 @@ interface RowOptions {
   readonly type?: OptionType;
   readonly required?: boolean;
   readonly default?: string;
+  readonly ktsDefault?: string;
   readonly deprecated?: boolean;
   readonly replacedBy?: string;
   readonly ktsOnly?: boolean | 'wrapper';
@@ -103,6 +106,7 @@ function row(name: string, arg: OptionRow['arg'], metavar: string, help: string,
     help,
     required: options.required ?? false,
     default: options.default,
+    ktsDefault: options.ktsDefault,
     replacedBy: options.replacedBy,
     deprecated: options.deprecated ?? options.replacedBy !== undefined,
     ktsOnly: options.ktsOnly ?? false,

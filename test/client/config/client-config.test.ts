@@ -6,6 +6,7 @@ import {
   clientReport,
   clientSettings,
   clientValues,
+  pluginReport,
 } from '../../../src/client/config/client-config.ts';
 import { consumerSettings } from '../../../src/client/config/consumer-config.ts';
 import { producerSettings } from '../../../src/client/config/producer-config.ts';
@@ -148,6 +149,16 @@ describe('a report', () => {
     );
     expect(clientReport(values)).toEqual([
       'unknown configuration max.pol.records is ignored; did you mean max.poll.records?',
+    ]);
+  });
+
+  it('names the Java plugins, which strict mode reports too', () => {
+    const values = clientValues(
+      'producer',
+      properties({ 'interceptor.classes': 'com.example.Audit', 'send.buffer.bytes': '1' }),
+    );
+    expect(pluginReport(values)).toEqual([
+      'interceptor.classes=com.example.Audit has no effect, because kts cannot run Java classes',
     ]);
   });
 

@@ -55,3 +55,12 @@ it.each([
   time.advance(5_000);
   expect(output.errors).toBe('');
 });
+
+it('reports writes that wait for replicas, once per topic and half minute', () => {
+  const warnings = warningsIn('default');
+  const line = 't-0 has fewer in-sync replicas than min.insync.replicas requires; retrying';
+  for (const partition of [0, 1, 0]) warnings.onTooFewReplicas({ topic: 't', partition });
+  time.advance(30_000);
+  warnings.onTooFewReplicas({ topic: 't', partition: 0 });
+  expect(output.errors).toBe(`kts: ${line}\nkts: ${line}\n`);
+});
