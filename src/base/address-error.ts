@@ -1,12 +1,14 @@
 /** The error for an invalid broker address. */
 import { EXIT, KtsError } from './kts-error.ts';
+import { wideCharacterHint } from './wide-characters.ts';
 
 /** `strictText` is the message that Kafka's tools print. */
 export class AddressError extends KtsError {
   readonly strictText: string;
 
   constructor(message: string, strictText: string) {
-    super(message, { exitCode: EXIT.usage, hint: 'use HOST:PORT, and separate multiple addresses with commas' });
+    const hint = wideCharacterHint(message) ?? 'use HOST:PORT, and separate multiple addresses with commas';
+    super(message, { exitCode: EXIT.usage, hint });
     this.strictText = strictText;
   }
 }

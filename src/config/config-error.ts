@@ -3,6 +3,7 @@
  * `exception` is the Java class that Kafka throws, so that strict mode can print the same line.
  */
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import { wideCharacterHint } from '../base/wide-characters.ts';
 import { literalHint } from './sources/literal-values.ts';
 
 export const CONFIG_EXCEPTION = 'org.apache.kafka.common.config.ConfigException';
@@ -24,10 +25,8 @@ export class ConfigError extends KtsError {
       readonly kafkaMessage?: string;
     } = {},
   ) {
-    super(
-      message,
-      details.hint === undefined ? { exitCode: EXIT.usage } : { exitCode: EXIT.usage, hint: details.hint },
-    );
+    const hint = wideCharacterHint(message) ?? details.hint;
+    super(message, hint === undefined ? { exitCode: EXIT.usage } : { exitCode: EXIT.usage, hint });
     this.exception = details.exception ?? CONFIG_EXCEPTION;
     this.kafkaMessage = details.kafkaMessage ?? `${details.prefix ?? ''}${message}`;
   }

@@ -21,6 +21,7 @@ import { NO_FORMAT_OPTIONS } from '../server/format/format-options.ts';
 import { METADATA_TOPIC } from '../server/quorum/metadata-log.ts';
 import { type MetaProperties, readMetaProperties } from '../storage/directories/meta-properties.ts';
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
+import { discardOtherIdentity } from './changed-myid.ts';
 import { checkAccessSettings } from './config/access-settings.ts';
 import {
   brokenId,
@@ -36,6 +37,8 @@ import { type EnsembleView, ensembleView } from './ensemble-view.ts';
 
 /** Entries that do not prevent a directory from counting as empty. */
 const IGNORED_ENTRIES: ReadonlySet<string> = new Set(['lost+found', '.lock']);
+/** Text logs, such as `server.log.2026-11-21-15`, which share the folder if log.dirs is KAFKA_HOME/logs. Segments begin with a digit. */
+const TEXT_LOG = /^[a-z][\w.-]*\.(?:log|out)(?:\.[\w.-]+)?$/i;
 /** zookeeper.connection.timeout.ms. */
 const CONNECTION_TIMEOUT_MS = 18_000;
 /** Scripts start ZooKeeper and the broker at the same time. The broker waits this long for the controller to listen. */
@@ -87,9 +90,11 @@ export function brokerNote(path: string): string {
 
 /** The configuration of a controller from zoo.cfg or zookeeper.properties. A new directory is formatted. */
 export function prepareEnsembleMember(file: EnsembleFile, runtime: Runtime, logger: Logger): BrokerConfig {
-  const { properties, note, ensemble, warnings } = readZooConfig(file, runtime.files);
+  const { properties, note, ensemble, warnings, dataDir } = readZooConfig(file, runtime.files);
   for (const warning of warnings) logger.warn(warning);
-  const stored = storedIdentity(BrokerConfig.from(properties), runtime.files);
+  const config = BrokerConfig.from(properties);
+  discardOtherIdentity({ config, dataDir, stored: storedIdentity(config, runtime.files) }, runtime.files, logger);
+  const stored = storedIdentity(config, runtime.files);
   const clusterId = ensemble === null ? randomClusterId(runtime) : derivedClusterId(ensemble);
   return formatted({ properties, note }, { clusterId, stored }, runtime, logger);
 }
@@ -146,10 +151,16 @@ function storedIdentity(config: BrokerConfig, files: Files): MetaProperties | nu
 
 function assertEmpty(directory: string, files: Files): void {
   if (files.statSync(directory) === null) return;
-  if (files.listSync(directory).every((name) => IGNORED_ENTRIES.has(name))) return;
-  throw new KtsError(`No readable meta.properties files found: ${directory} already contains other files.`, {
-    hint: 'name an empty or new directory in log.dirs',
-  });
+  const isTextLog = (name: string) =>
+    TEXT_LOG.test(name) && files.statSync(join(directory, name))?.isDirectory === false;
+  const other = files.listSync(directory).find((name) => !IGNORED_ENTRIES.has(name) && !isTextLog(name));
+  if (other === undefined) return;
+  throw new KtsError(
+    `No readable meta.properties files found: ${directory} already contains other files, such as ${other}.`,
+    {
+      hint: 'name an empty or new directory in log.dirs',
+    },
+  );
 }
 
 /**

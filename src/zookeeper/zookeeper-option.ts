@@ -38,7 +38,7 @@ function hasOption(argv: readonly string[], ...names: readonly string[]): boolea
 
 /** Guesses that the brokers of `zk1:2181,zk2:2181/kafka` run on the same hosts. */
 function guessBrokers(zookeeper: string): string {
-  const hosts = zookeeper.replace(/\/.*$/, '').split(',');
+  const hosts = zookeeper.normalize('NFKC').replace(/\/.*$/, '').split(',');
   return hosts.map((host) => `${host.trim().replace(/:\d+$/, '')}:${BROKER_PORT}`).join(',');
 }
 

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
+import { startBroker } from '../../src/entry/broker.ts';
 import { embeddedProperties } from '../../src/server/embedded-default.ts';
+import { freePort } from '../support/free-port.ts';
 
 const ADDRESS = { port: 9092, controllerPort: 9093, ipv6: true };
 
@@ -31,4 +33,17 @@ describe('a node without a config file', () => {
     const properties = embeddedProperties('/data', ADDRESS, new Map(Object.entries({ listeners, ...logged })));
     expect(Object.fromEntries(properties)).toMatchObject({ listeners, ...logged });
   });
+});
+
+it('applies the SASL properties of its listener when a port is given', async () => {
+  const port = await freePort();
+  const properties = {
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'listener.name.plaintext.plain.sasl.jaas.config':
+      'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+  };
+  await using broker = await startBroker({ properties, port });
+  expect(broker.bootstrapServers).toContain(`:${port}`);
 });

@@ -136,6 +136,15 @@ describe('a ZooKeeper-era server.properties', () => {
     expect(readdirSync(data())).toEqual(['orders-0']);
   });
 
+  it('formats a directory that holds only text logs', async () => {
+    const port = await startEnsemble();
+    mkdirSync(data());
+    for (const name of ['server.log', 'server.log.2026-01-02-03', 'kafkaServer.out'])
+      writeFileSync(join(data(), name), 'text');
+    await run(await prepare({ 'broker.id': '0', 'zookeeper.connect': `127.0.0.1:${port}` }));
+    expect(readFileSync(join(data(), 'server.log'), 'utf8')).toBe('text');
+  });
+
   it('leaves the directory of a ZooKeeper-mode broker untouched', async () => {
     mkdirSync(data());
     writeFileSync(join(data(), 'meta.properties'), 'version=0\nbroker.id=0\ncluster.id=x\n');
@@ -150,6 +159,21 @@ describe('a zoo.cfg', () => {
     const { stdout, stderr } = await runTool(words, { mode: 'strict', stdin });
     expect(stdout).toBe('[]\n[config, quota]\n');
     expect(stderr.match(/no broker is running/g)).toHaveLength(3);
+  });
+
+  it('accepts a corrected myid until the member has stored metadata', () => {
+    const path = join(root, 'zoo.cfg');
+    writeFileSync(path, `dataDir=${root}\nserver.1=localhost:2887:3887\nserver.2=localhost:2888:3888\n`);
+    const prepareAs = (myid: number) => {
+      writeFileSync(join(root, 'myid'), `${myid}\n`);
+      prepareEnsembleMember({ path, hostname: 'localhost' }, nodeRuntime, logger);
+      return /node.id=(\d+)/.exec(readFileSync(join(root, 'kraft', 'meta.properties'), 'utf8'))?.[1];
+    };
+    expect([prepareAs(1), prepareAs(2)]).toEqual(['3001', '3002']);
+    const segment = join(root, 'kraft', '__cluster_metadata-0', '00000000000000000000.log');
+    writeFileSync(segment, 'records');
+    expect(() => prepareAs(1)).toThrow(`holds the metadata of member 2, but ${root}/myid`);
+    expect(readFileSync(segment, 'utf8')).toBe('records');
   });
 
   it('formats the members of one ensemble for one cluster', () => {

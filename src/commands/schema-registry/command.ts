@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { logDirectory } from '../../console/data-directory.ts';
+import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { registryConfig } from '../../registry/config.ts';
 import { startRegistry } from '../../registry/registry.ts';
@@ -12,12 +13,17 @@ import { propertiesOf } from './properties.ts';
 
 /** Confluent's registry logs this line when it is ready, and scripts wait for it. */
 const READY_LINE = 'Server started, listening for requests...';
+const NAME = 'the registry';
 
 export default class SchemaRegistry extends Command<void> {
   static readonly table = schemaRegistryTable;
   static readonly strictFailure = oneLineFailure('schema-registry-start');
 
-  async run(): Promise<void> {
+  run(): Promise<void> {
+    return reportingStart(this.context.env, NAME, (onStarted) => this.#run(onStarted));
+  }
+
+  async #run(onStarted: () => void): Promise<void> {
     const { context, options } = this;
     const [, extra] = options.words;
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'give only one properties file');
@@ -32,6 +38,7 @@ export default class SchemaRegistry extends Command<void> {
       this.print(`schema registry: ${registry.url}`);
       if (this.strict || context.env['KTS_CONTAINER']) this.print(READY_LINE);
       context.output.flush();
+      onStarted();
       await stopped;
       await registry.close();
     } catch (error) {
@@ -44,16 +51,18 @@ export default class SchemaRegistry extends Command<void> {
   /** Runs this command again as a detached process. */
   async #background(): Promise<void> {
     const { context, options } = this;
-    const { startDetached } = await import('../../runtime/node/node-children.ts');
+    const { startInBackground } = await import('../../console/nodes/background-start.ts');
     const given = options.names().flatMap((name) => options.values(name).map((value) => `--${name}=${value}`));
     const outputFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), 'schema-registry.out');
-    const pid = startDetached(['schema-registry', ...options.words, ...given], {
+    const args = ['schema-registry', ...options.words, ...given];
+    await startInBackground(context, {
+      name: NAME,
+      args,
       argv0: 'kts',
       outputFile,
+      logFile: outputFile,
       env: context.env,
     });
-    if (this.strict) return;
-    context.output.err(`kts: the registry is starting in the background (pid ${pid}); its log is ${outputFile}\n`);
   }
 
   render(): void {}

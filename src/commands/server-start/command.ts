@@ -15,6 +15,7 @@ import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory, logDirectory } from '../../console/data-directory.ts';
 import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { NODE_CLASS } from '../../console/java-classes.ts';
+import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import type { ToolTable } from '../../console/options/table.ts';
 import { killIfBlockedAtExit } from '../../runtime/blocked-exit.ts';
 import { LogFile } from '../../runtime/log-file.ts';
@@ -39,15 +40,25 @@ export default class ServerStart extends Command<void> {
   protected readonly logName: string = 'server.log';
   #log: LogOutput | undefined;
   #startupFile: StartupFile | undefined;
+  #onStarted: (() => void) | undefined;
 
   /** Kafka writes its log, including errors, to stdout. */
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage' && error.cause === undefined) return { err: `${error.strictText}\n`, exitCode: 1 };
     const text = `${error.exception ?? 'java.lang.RuntimeException'}: ${error.strictText}`;
-    return { out: `ERROR Exiting Kafka due to fatal exception\n${text}\n`, exitCode: 1 };
+    // The hint takes the place of Kafka's stack trace.
+    const hint = error.hint === undefined ? '' : `\t${error.hint}\n`;
+    return { out: `ERROR Exiting Kafka due to fatal exception\n${text}\n${hint}`, exitCode: 1 };
   }
 
-  async run(): Promise<void> {
+  run(): Promise<void> {
+    return reportingStart(this.context.env, 'the node', (onStarted) => {
+      this.#onStarted = onStarted;
+      return this.#run();
+    });
+  }
+
+  async #run(): Promise<void> {
     const { options } = this;
     const [file, extra] = options.words;
     if (extra !== undefined) {
@@ -290,6 +301,7 @@ export default class ServerStart extends Command<void> {
         if (isStopRequested) return null;
         throw error;
       });
+      if (node !== null) this.#onStarted?.();
       const why = await ended.promise;
       const isDiskBlocked = (): boolean => node?.isDiskBlocked() === true;
       const exitNormally = killIfBlockedAtExit(isDiskBlocked);
@@ -312,7 +324,7 @@ export default class ServerStart extends Command<void> {
   /** Restarts this command as a detached process that scripts can recognise as a broker. */
   async #background(file: string | undefined): Promise<void> {
     const { context, options } = this;
-    const { startDetached } = await import('../../runtime/node/node-children.ts');
+    const { startInBackground } = await import('../../console/nodes/background-start.ts');
     // In default mode, report an unreadable file now instead of only in the background node's log.
     if (!this.strict && file !== undefined) await readProperties(context, file);
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);
@@ -327,12 +339,11 @@ export default class ServerStart extends Command<void> {
       ...options.values('override').flatMap((pair) => ['--override', pair]),
     ];
     const outputFile = join(directory, this.outputName);
-    const pid = startDetached(args, { argv0: 'java', outputFile, env: { ...context.env, LOG_DIR: directory } });
     const note = file === undefined ? undefined : await this.noteOf(file).catch(() => undefined);
     if (note !== undefined) context.output.err(`kts: ${note}\n`);
-    if (this.strict) return;
-    const log = file === undefined ? outputFile : join(directory, this.logName);
-    context.output.err(`kts: the node is starting in the background (pid ${pid}); its log is ${log}\n`);
+    const logFile = file === undefined ? outputFile : join(directory, this.logName);
+    const env = { ...context.env, LOG_DIR: directory };
+    await startInBackground(context, { name: 'the node', args, argv0: 'java', outputFile, logFile, env });
   }
 
   /** Returns a notice if the background node will interpret the file in an unexpected way. */

@@ -1,16 +1,17 @@
 /** `kts shims`: writes scripts named like Kafka's that run this installation of kts on this Node. */
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { classOfTool } from '../../console/java-classes.ts';
-import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
-import { linkProgram, programPaths } from '../../runtime/node/node-children.ts';
+import { quoted, SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
+import { findProgram, linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import { ALL_TABLES } from '../all-options.ts';
 import { batchFiles } from './batch-files.ts';
 import { efakScripts } from './efak-scripts.ts';
 import { shimsTable } from './options.ts';
+import { SAMPLE_CONFIGS } from './sample-configs.ts';
 import { zookeeperScripts } from './zookeeper-scripts.ts';
 
 const EXECUTABLE = 0o755;
@@ -24,7 +25,9 @@ export default class Shims extends Command<readonly string[]> {
     const [word, extra] = this.options.words;
     if (word === undefined) throw usageError('missing directory', 'for example: kts shims /opt/kafka/bin');
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'pass exactly one directory');
-    const directory = resolve(nodeProcesses.workingDirectory, word);
+    const given = resolve(nodeProcesses.workingDirectory, word);
+    const isHome = this.options.has('home');
+    const directory = isHome ? join(given, 'bin') : given;
     const { node, args } = programPaths();
     const java = join(directory, '.kts', 'java');
     // The scripts must run the same kts that wrote them, which may be running from source.
@@ -46,7 +49,32 @@ export default class Shims extends Command<readonly string[]> {
     runtime.files.makeDirectorySync(directory);
     // On Windows, creating a symbolic link needs a privilege.
     if (!isWindows) linkProgram(java, node);
-    return files.map((file) => this.#write(join(directory, file.name), file.text));
+    const written = files.map((file) => this.#write(join(directory, file.name), file.text));
+    if (isHome) written.push(...this.#writeSamples(given));
+    if (!isWindows) this.#warnOfOtherJps(directory);
+    return written;
+  }
+
+  /** Existing files are kept, even with --force, because users edit them. */
+  #writeSamples(home: string): string[] {
+    const { files } = this.context.runtime;
+    return SAMPLE_CONFIGS.flatMap(({ name, text }) => {
+      const path = join(home, name);
+      if (files.statSync(path) !== null) return [];
+      files.makeDirectorySync(dirname(path));
+      files.writeFileSync(path, text);
+      return [path];
+    });
+  }
+
+  /** Tutorials append the directory to PATH, where a JDK's jps comes first and lists only JVMs. */
+  #warnOfOtherJps(directory: string): void {
+    const first = findProgram('jps', this.context.env['PATH'] ?? '', () => true);
+    if (first === null || findProgram('jps', dirname(first), (beginning) => beginning.includes(SHIM_MARK)) !== null)
+      return;
+    this.context.output.err(
+      `kts: ${first} does not list kts nodes. To see both them and JVMs with jps, put the scripts first: export PATH=${quoted(directory)}:"$PATH"\n`,
+    );
   }
 
   /** Refuses to overwrite other scripts, which may be those of a real Kafka. */

@@ -6,9 +6,17 @@ export const shimsTable = tool({
   parser: 'joptsimple',
   summary: "install kafka-topics.sh and Kafka's other scripts, so that existing scripts run unchanged",
   word: { name: 'DIRECTORY', help: 'the directory for the scripts; created if necessary' },
-  options: [flag('--force', 'overwrite files that kts did not write', { ktsOnly: 'wrapper' }), HELP, VERSION],
+  options: [
+    flag('--home', 'lay out DIRECTORY as a Kafka home: the scripts in bin, and sample files in config and conf', {
+      ktsOnly: 'wrapper',
+    }),
+    flag('--force', 'overwrite scripts that kts did not write', { ktsOnly: 'wrapper' }),
+    HELP,
+    VERSION,
+  ],
   examples: [
-    { what: 'install into a Kafka-style directory layout', line: 'kts shims /opt/kafka/bin' },
+    { what: 'create a Kafka home to follow a tutorial in', line: 'kts shims --home /opt/kafka' },
+    { what: 'install only the scripts', line: 'kts shims /opt/kafka/bin' },
     { what: 'install for the current user', line: 'kts shims ~/.local/bin' },
   ],
 });

@@ -9,7 +9,7 @@ import { connect } from '../../console/connection/connect.ts';
 import { inputLines } from '../../console/input-lines.ts';
 import type { Address } from '../../network/address.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { joinAddresses, parseZookeeperConnect } from '../../zookeeper/addresses.ts';
+import { joinAddresses, zookeeperServers } from '../../zookeeper/addresses.ts';
 import { type EnsembleView, ensembleView } from '../../zookeeper/ensemble-view.ts';
 import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { zkCliTable } from './options.ts';
@@ -29,7 +29,7 @@ export default class ZkCli extends Command<void> {
 
   async run(): Promise<void> {
     const { server, command } = this.#parse();
-    this.#servers = parseZookeeperConnect(server).servers;
+    this.#servers = zookeeperServers(server);
     const shell = new ZkShell({ clock: this.context.runtime.clock, connect: () => this.#connect() });
     this.context.output.err(
       `Connecting to ${server}\nkts: kts does not use ZooKeeper; this shell shows the cluster metadata as a ZooKeeper tree\n`,
@@ -56,7 +56,7 @@ export default class ZkCli extends Command<void> {
       if (value === undefined) throw usageError(`${option} needs a value`, 'for example: -server localhost:2181');
       if (option === '-server') server = value;
     }
-    if (server === undefined && /^[^/]+:\d+/.test(words[0] ?? '')) server = words.shift();
+    if (server === undefined && /^[^/]+[:\uff1a]\d+/.test(words[0] ?? '')) server = words.shift();
     return { server: server ?? DEFAULT_SERVER, command: words };
   }
 

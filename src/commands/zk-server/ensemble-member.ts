@@ -3,8 +3,10 @@
  * only while that pid belongs to a kts controller.
  */
 import { dirname, join, resolve } from 'node:path';
+import { causeWithHint } from '../../console/nodes/reporting-start.ts';
 import { Deadline, pause } from '../../runtime/deadline.ts';
-import { kill, ownProcesses, startDetached, terminate } from '../../runtime/node/node-children.ts';
+import { kill, ownProcesses, terminate } from '../../runtime/node/node-children.ts';
+import { WatchedStart } from '../../runtime/node/watched-start.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { readZooConfig } from '../../zookeeper/config/zoo-config.ts';
 import { ENSEMBLE_CLASS, ensembleMembers } from '../../zookeeper/ensemble-processes.ts';
@@ -78,12 +80,14 @@ export class EnsembleMember {
     runtime.files.makeDirectorySync(this.#dataDir);
     const environment = { ...env, LOG_DIR: logDirectory };
     const { outputFile } = this;
-    const pid = startDetached([ENSEMBLE_CLASS, config], { argv0: 'java', outputFile, env: environment });
-    runtime.files.replaceFileSync(this.pidFile, String(pid));
+    const start = new WatchedStart([ENSEMBLE_CLASS, config], { argv0: 'java', outputFile, env: environment });
+    runtime.files.replaceFileSync(this.pidFile, String(start.pid));
     const started = await this.#until(START_TIMEOUT_MS, async () => {
       if (this.pid === null) return false;
       return (await this.#listens()) ? true : null;
     });
+    const report = start.finish();
+    if (report?.state === 'failed') return causeWithHint({ hint: `see ${outputFile}`, ...report });
     return started ? null : `see ${outputFile} for the cause`;
   }
 

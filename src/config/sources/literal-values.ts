@@ -2,6 +2,7 @@
  * Java properties files do not support quotes, trailing comments or UTF-8, so these become part of the value. Like
  * Kafka, kts creates a directory named `"/data"`, including the quotes, but it also prints a warning.
  */
+import { wideCharacterHint } from '../../base/wide-characters.ts';
 import { isSecretKey } from '../keys/secret-keys.ts';
 
 const QUOTES = 'the quotes are part of the value; remove them';
@@ -10,7 +11,7 @@ const QUOTES = 'the quotes are part of the value; remove them';
 function likelyMistake(value: string): string | undefined {
   if (/^(["']).*\1$/s.test(value)) return QUOTES;
   if (/[\u00c2-\u00f4][\u0080-\u00bf]/.test(value))
-    return 'Java reads properties files as ISO-8859-1; write \\u00E4 for ä';
+    return wideCharacterHint(value) ?? 'Java reads properties files as ISO-8859-1; write \\u00E4 for ä';
   const [comment] = /\s#.*$/s.exec(value) ?? [];
   return comment === undefined ? undefined : `'${comment.trim()}' is part of the value; put comments on their own line`;
 }

@@ -1,5 +1,5 @@
 /** Other processes on this machine: starting them detached, finding them by command line, and signalling them. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { EXECUTABLE_SCRIPT, isExecutable } from '../executable.ts';
@@ -22,6 +22,15 @@ export interface DetachedOptions {
  * Returns its pid.
  */
 export function startDetached(args: readonly string[], options: DetachedOptions): number {
+  return spawnDetached(args, options, []).pid ?? -1;
+}
+
+/** Like `startDetached`. The process inherits `descriptors`, numbered from 3. */
+export function spawnDetached(
+  args: readonly string[],
+  options: DetachedOptions,
+  descriptors: readonly number[],
+): ChildProcess {
   const { argv0, outputFile, env } = options;
   makeDirectories(dirname(outputFile));
   fs.writeFileSync(outputFile, '');
@@ -30,7 +39,7 @@ export function startDetached(args: readonly string[], options: DetachedOptions)
   try {
     const program = [...process.execArgv, isExecutable() ? EXECUTABLE_SCRIPT : (process.argv[1] as string), ...args];
     const detached = { argv0, env, detached: true, windowsHide: true };
-    const child = spawn(process.execPath, program, { ...detached, stdio: ['ignore', output, output] });
+    const child = spawn(process.execPath, program, { ...detached, stdio: ['ignore', output, output, ...descriptors] });
     child.unref();
     // The child replaces the record with one in which secrets are redacted.
     if (!hasProc && child.pid !== undefined)
@@ -38,7 +47,7 @@ export function startDetached(args: readonly string[], options: DetachedOptions)
         child.pid,
         args.map((arg) => arg.replace(/=.*/s, '=')),
       );
-    return child.pid ?? -1;
+    return child;
   } finally {
     fs.closeSync(output);
   }

@@ -8,6 +8,7 @@ import type { AssertionFailure } from '../../base/assert.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
+import { usesEnsemble } from '../../config/keys/controller-keys.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import type { VersionRange } from '../../network/client/link.ts';
@@ -153,7 +154,7 @@ export class NodeListeners {
       const { server } = this.#sideOf(options.name);
       const listenOn = (host: string): Promise<Listener> =>
         server.listen({ ...options, host }).catch((error: unknown) => {
-          throw listenFailure({ ...endpoint, host }, error);
+          throw listenFailure({ ...endpoint, host }, error, !config.isBroker && usesEnsemble(config));
         });
       this.#bound.push(await listenOn(options.host));
       const extraHost = this.#options.extraHosts?.get(options.name);
@@ -369,7 +370,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
   });
 }
 
-function listenFailure(endpoint: Endpoint, error: unknown): KtsError {
+function listenFailure(endpoint: Endpoint, error: unknown, isEnsembleMember: boolean): KtsError {
   const where = `${endpoint.host === '' ? '0.0.0.0' : endpoint.host}:${endpoint.port}`;
   if ((error as { code?: string }).code === 'EADDRINUSE') {
     return new KtsError(`Socket server failed to bind to ${where}: Address already in use.`, {
@@ -377,7 +378,15 @@ function listenFailure(endpoint: Endpoint, error: unknown): KtsError {
       cause: error,
     });
   }
-  return new KtsError(`Socket server failed to bind to ${where}: ${causeText(error)}`, { cause: error });
+  const message = `Socket server failed to bind to ${where}: ${causeText(error)}`;
+  if ((error as { code?: string }).code !== 'EADDRNOTAVAIL') return new KtsError(message, { cause: error });
+  const setting = isEnsembleMember
+    ? 'myid and the server lines of zoo.cfg'
+    : 'listeners; a public address belongs in advertised.listeners';
+  return new KtsError(message, {
+    hint: `${endpoint.host} is not an address of this machine. Check ${setting}.`,
+    cause: error,
+  });
 }
 
 const isLoopback = (host: string) => /^(?:localhost$|127\.|::1$|::ffff:127\.)/i.test(host);

@@ -5,6 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { SAMPLE_CONFIGS } from '../../../src/commands/shims/sample-configs.ts';
+import { BrokerConfig } from '../../../src/config/broker-config.ts';
+import { configReport } from '../../../src/config/config-report.ts';
+import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { KTS } from '../../support/process-isolation.ts';
 
@@ -39,6 +43,32 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     const unknown = spawnSync(path.join(directory, 'kafka-run-class.sh'), ['kafka.tools.None'], { env: {} });
     expect(unknown.stderr.toString()).toContain('Could not find or load main class kafka.tools.None');
     expect(unknown.status).toBe(1);
+  });
+
+  it('lays out a Kafka home, and keeps the files that were edited', () => {
+    expect(writeShims('--home', root).status).toBe(0);
+    expect(fs.readdirSync(root)).toEqual(['bin', 'conf', 'config']);
+    const file = path.join(root, 'config', 'server.properties');
+    fs.appendFileSync(file, 'num.partitions=3\n');
+    fs.rmSync(path.join(root, 'conf', 'zoo_sample.cfg'));
+    const { stdout } = writeShims('--home', '--force', root);
+    expect(stdout.split('\n').filter((line) => line.includes('/conf'))).toEqual([`${root}/conf/zoo_sample.cfg`]);
+    expect(fs.readFileSync(file, 'utf8')).toMatch(/num.partitions=3\n$/);
+  });
+
+  it.each(SAMPLE_CONFIGS.filter(({ name }) => name.includes('kraft')))('has a valid sample $name', ({ text }) => {
+    const properties = parseProperties(Buffer.from(text));
+    expect(configReport(BrokerConfig.from(properties), properties).warnings).toEqual([]);
+  });
+
+  it("says how to get ahead of a JDK's jps", () => {
+    const [jdk, bin] = [path.join(root, 'jdk'), path.join(root, 'bin')];
+    fs.mkdirSync(jdk);
+    fs.writeFileSync(path.join(jdk, 'jps'), '#!/bin/sh\n', { mode: 0o755 });
+    const warning = (PATH: string) =>
+      spawnSync(process.execPath, [KTS, 'shims', bin], { env: { KTS_SOURCE, PATH }, encoding: 'utf8' }).stderr;
+    expect(warning(`${jdk}:${bin}`)).toContain(`export PATH='${bin}':"$PATH"`);
+    expect(warning(`${bin}:${jdk}`)).toBe('');
   });
 
   it('overwrites other scripts only with --force', () => {

@@ -27,7 +27,7 @@ step brokers
 ready 9092 9093 9094
 # Timeout warnings are filtered out, because a busy machine causes them.
 step warnings
-sed 's/^[^]]*] //; s/ (kafka.*//' /usr/local/kafka/logs/server.log | grep WARN | grep -Ev 'did not (answer|respond) in time' | cut -c1-100
+node_log /usr/local/kafka/logs/server.log | sed 's/^[^]]*] //; s/ (kafka.*//' | grep WARN | grep -Ev 'did not (answer|respond) in time' | cut -c1-100
 step create
 kafka-topics.sh --create --bootstrap-server localhost:9092 --replication-factor 3 --partitions 3 --topic topic
 in_sync 9092 0,1,2

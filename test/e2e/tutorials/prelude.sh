@@ -26,6 +26,8 @@ until_shows() {
   done
   echo "$answer"
 }
+# Prints a log, including the part that was rotated if the hour has changed.
+node_log() { cat "$1".* "$1" 2>/dev/null; }
 # Pauses until the test has inspected the running processes.
 pause() { touch "$ROOT/$1.reached"; until [ -e "$ROOT/$1.over" ]; do sleep 0.1; done; }
 # Without a PATH, no real jps adds the JVMs of the machine.

@@ -14,15 +14,9 @@ describe.skipIf(isolated === undefined)('the tutorial of one ZooKeeper and one b
     tutorial.replacePath('/tmp/kafka-logs', 'kafka-logs');
     await tutorial.replacePorts([2181, 9092]);
     tutorial.install('kafka');
-    const zoo = 'tickTime=2000\ndataDir=/tmp/zookeeper\nclientPort=2181\n';
-    tutorial.write('kafka/conf/zoo.cfg', zoo);
-    tutorial.write('kafka/config/zookeeper.properties', `${zoo}maxClientCnxns=0\nadmin.enableServer=false\n`);
-    tutorial.write(
-      'kafka/config/server.properties',
-      'broker.id=0\nlisteners=PLAINTEXT://localhost:9092\nnum.network.threads=3\nlog.dirs=/tmp/kafka-logs\n' +
-        'offsets.topic.replication.factor=1\nzookeeper.connect=localhost:2181\nzookeeper.connection.timeout.ms=18000\n' +
-        'group.initial.rebalance.delay.ms=0\n',
-    );
+    tutorial.edit('kafka/conf/zoo_sample.cfg', {}, 'kafka/conf/zoo.cfg');
+    tutorial.edit('kafka/config/zookeeper.properties', {});
+    tutorial.edit('kafka/config/server.properties', { listeners: 'PLAINTEXT://localhost:9092' });
   });
 
   afterEach(() => tutorial?.remove());

@@ -15,14 +15,14 @@ async function install(): Promise<Tutorial> {
   const voters = HOSTS.map((host, at) => `${at + 1}@${host}:9093`).join(',');
   for (const [at, host] of HOSTS.entries()) {
     const [broker, controller] = [9092, 9093].map((port) => made.address(host, port).port);
-    made.write(
-      `${host}/kafka-kraft/config/kraft/server.properties`,
-      `process.roles=broker, controller\nnode.id=${at + 1}\ncontroller.quorum.voters=${voters}\n` +
-        `listeners=PLAINTEXT://:${broker},CONTROLLER://:${controller}\ninter.broker.listener.name=PLAINTEXT\n` +
-        `advertised.listeners=PLAINTEXT://${host}:9092\ncontroller.listener.names=CONTROLLER\n` +
-        'listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL\n' +
-        `log.dirs=@ROOT@/${host}/kafka-kraft/datas\ngroup.initial.rebalance.delay.ms=0\n`,
-    );
+    made.edit(`${host}/kafka-kraft/config/kraft/server.properties`, {
+      'process.roles': 'broker, controller',
+      'node.id': at + 1,
+      'controller.quorum.voters': voters,
+      listeners: `PLAINTEXT://:${broker},CONTROLLER://:${controller}`,
+      'advertised.listeners': `PLAINTEXT://${host}:9092`,
+      'log.dirs': `@ROOT@/${host}/kafka-kraft/datas`,
+    });
   }
   return made;
 }
@@ -39,7 +39,9 @@ describe.skipIf(isolated === undefined)('the tutorial of three hosts without Zoo
         (host) => `Formatting metadata directory ${made.root}/${host}/kafka-kraft/datas with metadata.version 4.4-IV2.`,
       ),
     );
-    expect(shown['start']).toEqual([]);
+    // The first node cannot finish its start alone.
+    expect(shown['start']?.length).toBeGreaterThan(0);
+    for (const line of shown['start'] ?? []) expect(line).toMatch(/^kts: the node is still starting in the background/);
     expect(shown['use']).toEqual(['Created topic first.', 'Replicas:,,', 'hello']);
     expect(shown['stop']).toEqual(['none left']);
   });

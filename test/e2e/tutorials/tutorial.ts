@@ -84,11 +84,21 @@ export class Tutorial {
     return fs.readFileSync(path.join(this.root, name), 'utf8');
   }
 
-  /** Installs the Kafka and ZooKeeper scripts in each folder. */
+  /** Edits a sample file as a reader does: changes or uncomments the line of each key, or appends one. */
+  edit(name: string, settings: Readonly<Record<string, string | number>>, savedAs = name): void {
+    let text = this.read(name);
+    for (const [key, value] of Object.entries(settings)) {
+      const line = new RegExp(`^#?${key.replaceAll('.', '\\.')}=.*`, 'm');
+      text = line.test(text) ? text.replace(line, `${key}=${value}`) : `${text}${key}=${value}\n`;
+    }
+    this.write(savedAs, text);
+  }
+
+  /** Lays out a Kafka home in each folder. */
   install(...folders: readonly string[]): void {
-    const [first, ...others] = folders.map((folder) => path.join(this.root, folder, 'bin')) as [string, ...string[]];
+    const [first, ...others] = folders.map((folder) => path.join(this.root, folder)) as [string, ...string[]];
     const env = { ...process.env, KTS_SOURCE };
-    const written = spawnSync(process.execPath, [KTS, 'shims', first], { env, encoding: 'utf8' });
+    const written = spawnSync(process.execPath, [KTS, 'shims', '--home', first], { env, encoding: 'utf8' });
     if (written.status !== 0) throw new Error(written.stderr);
     for (const other of others) fs.cpSync(first, other, { recursive: true, verbatimSymlinks: true });
   }

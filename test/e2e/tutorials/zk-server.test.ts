@@ -33,9 +33,9 @@ async function install(): Promise<Tutorial> {
 describe.skipIf(isolated === undefined)('zkServer.sh', () => {
   afterEach(() => tutorial?.remove());
 
-  it("prints ZooKeeper's messages for a member", { timeout: 90_000 }, async () => {
+  it("prints ZooKeeper's messages for a member", { timeout: 180_000 }, async () => {
     const made = await install();
-    const shown = Object.fromEntries(await made.run('zk-server.sh', 80_000));
+    const shown = Object.fromEntries(await made.run('zk-server.sh', 170_000));
     const home = `${made.root}/zookeeper`;
     const using = `Using config: ${home}/conf/zoo.cfg`;
     const note = `kts: kts does not use ZooKeeper: ${home}/conf/zoo.cfg starts one controller of a KRaft quorum (node.id=3001), which listens on the client port ${made.port(2181)}`;

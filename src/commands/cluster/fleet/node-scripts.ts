@@ -71,7 +71,11 @@ for attempt in 1 2 3 4 5 6 7 8 9 10; do
   [ -n "$pid" ] && break
   sleep 0.3 2>/dev/null || sleep 1
 done
-if [ -n "$pid" ]; then echo "started $pid"; else echo "failed the process exited immediately; see the logs in $logs"; fi`;
+if [ -n "$pid" ]; then echo "started $pid"; exit; fi
+case $error in
+  *"did not start: "*) echo "failed \${error##*did not start: }" ;;
+  *) echo "failed the process exited immediately; see the logs in $logs" ;;
+esac`;
 }
 
 export interface StopSettings {

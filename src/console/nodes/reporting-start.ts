@@ -1,0 +1,35 @@
+/** The server's side of `-daemon`. */
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
+import { printable } from '../../base/printable.ts';
+import { StartReporter } from '../../runtime/node/start-report.ts';
+
+/** Runs a server, and reports to the command that started it in the background. `serve` calls its argument once it is up. */
+export async function reportingStart(
+  env: NodeJS.ProcessEnv,
+  name: string,
+  serve: (onStarted: () => void) => Promise<void>,
+): Promise<void> {
+  const reporter = new StartReporter(env);
+  try {
+    await serve(() => reporter.finish({ state: 'started' }));
+  } catch (error) {
+    const failure =
+      error instanceof KtsError ? { message: error.message, hint: error.hint } : { message: causeText(error) };
+    reporter.finish({ state: 'failed', ...failure }, `\n${failureLine(name, failure)}`);
+    throw error;
+  }
+}
+
+interface Failure {
+  readonly message: string;
+  readonly hint?: string | undefined;
+}
+
+export function causeWithHint({ message, hint }: Failure): string {
+  return printable(hint === undefined ? message : `${message}${message.endsWith('.') ? '' : ';'} ${hint}`);
+}
+
+export function failureLine(name: string, failure: Failure): string {
+  return `kts: ${name} did not start: ${causeWithHint(failure)}\n`;
+}

@@ -1,0 +1,59 @@
+/**
+ * Lets a detached process tell the command that started it whether it came up. The report is a temporary file, because
+ * the command may exit first. A failure after that is written to the command's terminal, if it had one.
+ */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { isatty } from 'node:tty';
+
+/** Names the directory of the report. */
+export const REPORT_VARIABLE = 'KTS_START_REPORT';
+export const REPORT_FILE = 'report';
+/** The descriptor under which the process inherits the terminal. */
+const TERMINAL = 3;
+
+export type StartReport =
+  | { readonly state: 'starting' | 'started' }
+  | { readonly state: 'failed'; readonly message: string; readonly hint?: string | undefined };
+
+/** Does nothing unless a WatchedStart started this process. */
+export class StartReporter {
+  #directory: string | undefined;
+  readonly #hasTerminal: boolean;
+
+  constructor(env: NodeJS.ProcessEnv) {
+    this.#directory = env[REPORT_VARIABLE];
+    this.#hasTerminal = this.#directory !== undefined && isatty(TERMINAL);
+    this.#write({ state: 'starting' });
+  }
+
+  /** Only the first result counts. `line` is what the terminal shows if the command has exited. */
+  finish(result: StartReport, line = ''): void {
+    if (this.#directory === undefined) return;
+    const isDelivered = this.#write(result);
+    this.#directory = undefined;
+    if (!this.#hasTerminal) return;
+    if (!isDelivered) attempt(() => fs.writeSync(TERMINAL, line));
+    attempt(() => fs.closeSync(TERMINAL));
+  }
+
+  #write(report: StartReport): boolean {
+    const directory = this.#directory;
+    if (!directory) return false;
+    const isWritten = attempt(() => {
+      fs.writeFileSync(join(directory, 'next'), JSON.stringify(report));
+      fs.renameSync(join(directory, 'next'), join(directory, REPORT_FILE));
+      return true;
+    });
+    return isWritten ?? false;
+  }
+}
+
+/** A report that cannot be passed on must not affect the start. */
+export function attempt<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
