@@ -2,13 +2,10 @@
  * A client of Confluent's schema registry REST API. It uses only the routes that compatible registries also serve, and
  * caches nothing.
  */
-import { EXIT, KtsError } from '../base/kts-error.ts';
-import { type HttpResponse, httpRequest } from '../runtime/http-client.ts';
-import type { ClientTls } from '../runtime/runtime.ts';
+import { KtsError } from '../base/kts-error.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
   isContextName,
-  REGISTRY_CONTENT_TYPE,
   RegistryError,
   RegistryErrorCode,
   type RegistrySchema,
@@ -16,69 +13,16 @@ import {
   type SubjectConfig,
   type SubjectVersion,
 } from './registry-api.ts';
+import { type Method, percentDecoded, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
 
-const DEFAULT_TIMEOUT_MS = 30_000;
-export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
-
-/** How to reach a schema registry. */
-export interface RegistryClientOptions {
-  /** One or more URLs separated by commas, which are tried in order. A URL may contain `user:password@`. */
-  readonly url: string;
-  /** `user:password` for basic authentication. */
-  readonly userInfo?: string | undefined;
-  /** A token for bearer authentication. */
-  readonly bearerToken?: string | undefined;
-  /** The CAs to trust and the client certificate. By default the CAs that Node trusts are used. */
-  readonly tls?: ClientTls | undefined;
-  /** The timeout of one request. The default is 30 seconds. */
-  readonly timeoutMs?: number | undefined;
-}
+export { MAX_RESPONSE_BYTES, type RegistryClientOptions } from './registry-transport.ts';
 
 /** A referenced version, with the name under which the referring schema knows it. */
 export interface ReferencedVersion extends SubjectVersion {
   readonly name: string;
 }
 
-interface Endpoint {
-  /** The URL without credentials or a trailing slash. */
-  readonly base: string;
-  readonly authorization: string | undefined;
-}
-
 type Query = Readonly<Record<string, string | boolean | undefined>>;
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
-
-/** Percent-decodes the credentials of a URL. A lone `%` is taken literally. */
-function decodeCredential(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
-function parseEndpoint(text: string, { userInfo, bearerToken }: RegistryClientOptions): Endpoint {
-  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-  if (
-    url === null ||
-    !/^https?:$/.test(url.protocol) ||
-    url.search !== '' ||
-    url.hash !== '' ||
-    url.pathname.includes('@')
-  ) {
-    // The text is not quoted, because it may contain a password.
-    throw new KtsError('invalid schema registry URL', {
-      hint: 'use http://HOST:PORT or https://HOST:PORT, and percent-encode special characters in a password',
-      exitCode: EXIT.usage,
-    });
-  }
-  const basic = url.username === '' ? userInfo : decodeCredential(`${url.username}:${url.password}`);
-  const bearer = bearerToken === undefined ? undefined : `Bearer ${bearerToken}`;
-  return {
-    base: `${url.origin}${url.pathname}`.replace(/\/+$/, ''),
-    authorization: basic === undefined ? bearer : `Basic ${Buffer.from(basic).toString('base64')}`,
-  };
-}
 
 /** Avro is the default type, which older registries neither send nor accept. */
 function requestBody({ schemaType, schema, references, metadata, ruleSet }: RegistrySchema): object {
@@ -107,17 +51,21 @@ export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
 
 /** Methods reject with a `RegistryError` for an error response, and with a `KtsError` if no registry responds. */
 export class RegistryClient {
-  readonly #options: RegistryClientOptions;
-  #endpoints: readonly Endpoint[];
+  readonly #transport: RegistryTransport;
 
   constructor(options: RegistryClientOptions) {
-    this.#options = options;
-    this.#endpoints = options.url.split(',').map((text) => parseEndpoint(text.trim(), options));
+    this.#transport = new RegistryTransport(options);
   }
 
   /** The URL of the registry, without credentials. */
   get url(): string {
-    return (this.#endpoints[0] as Endpoint).base;
+    return this.#transport.url;
+  }
+
+  /** The context that the URL selects with `/contexts/NAME`, or else the default context, `.`. */
+  get context(): string {
+    const name = percentDecoded(/\/contexts\/([^/]+)$/.exec(this.url)?.[1] ?? '.').replace(/^:|:$/g, '');
+    return name.startsWith('.') ? name : `.${name}`;
   }
 
   /** Lists the subjects of all contexts. With `deleted`, soft-deleted subjects are included. */
@@ -283,7 +231,7 @@ export class RegistryClient {
   async #call<T>(method: Method, path: string, query: Query, body?: object): Promise<T> {
     const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
     const target = pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs)}`;
-    const { status, text } = await this.#send(method, target, body === undefined ? '' : JSON.stringify(body));
+    const { status, text, url } = await this.#transport.send(method, target, body ? JSON.stringify(body) : '');
     const json = parseJson(text);
     if (status >= 200 && status <= 299) {
       if (json === null) throw this.#unexpectedResponse();
@@ -292,38 +240,8 @@ export class RegistryClient {
     const { error_code: code, message } = (json ?? {}) as { error_code?: unknown; message?: unknown };
     throw new RegistryError(
       typeof code === 'number' && String(code).startsWith(String(status)) ? code : status,
-      typeof message === 'string' ? message : `${this.url} responded with HTTP status ${status}`,
+      typeof message === 'string' ? message : `${url} responded with HTTP status ${status}`,
     );
-  }
-
-  /** Tries each URL in turn. The one that responds is tried first next time. */
-  async #send(method: Method, target: string, body: string): Promise<HttpResponse> {
-    const { tls, timeoutMs = DEFAULT_TIMEOUT_MS } = this.#options;
-    const endpoints = this.#endpoints;
-    let failure: unknown;
-    for (const endpoint of endpoints) {
-      const headers = {
-        accept: `${REGISTRY_CONTENT_TYPE}, application/json`,
-        ...(body === '' ? {} : { 'content-type': REGISTRY_CONTENT_TYPE }),
-        ...(endpoint.authorization === undefined ? {} : { authorization: endpoint.authorization }),
-      };
-      try {
-        const route = { url: endpoint.base + target, tls, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
-        const response = await httpRequest(route, { method, headers, body });
-        this.#endpoints = [endpoint, ...endpoints.filter((other) => other !== endpoint)];
-        return response;
-      } catch (error) {
-        failure ??= error;
-      }
-    }
-    const reason = (failure as Error).message;
-    throw new KtsError(`cannot reach the schema registry at ${this.url}: ${reason}`, {
-      hint: /certificate/.test(reason)
-        ? 'name its CA with schema.registry.ssl.truststore.location in the client properties'
-        : 'check the URL, or start a registry with kts schema-registry',
-      exitCode: EXIT.unreachable,
-      cause: failure,
-    });
   }
 
   #unexpectedResponse(): KtsError {

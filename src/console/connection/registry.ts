@@ -10,6 +10,7 @@
  *
  * The credentials in a profile's client properties are sent only to that profile's own registry.
  */
+import { printable } from '../../base/printable.ts';
 import type { RegistryClient, RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { CommandContext } from '../command.ts';
 import { type NamedProfile, selectedProfile } from './profiles.ts';
@@ -29,9 +30,24 @@ async function profileRegistry(context: CommandContext, profile: NamedProfile): 
   return { url: profile.schemaRegistry ?? (properties.get(URL_KEY)?.trim() || undefined), properties };
 }
 
-async function optionsOf(context: CommandContext, url: string, properties: Properties): Promise<RegistryClientOptions> {
+/** A command may select its registry several times, for example for keys and for values. */
+const reported = new WeakMap<CommandContext, Set<string>>();
+
+/** Prints a warning about registry settings, once per command. */
+export function warnOnce(context: CommandContext, line: string): void {
+  const lines = reported.get(context) ?? new Set();
+  if (!lines.has(line)) context.output.err(`${context.mode === 'strict' ? 'WARN' : 'kts:'} ${printable(line)}\n`);
+  reported.set(context, lines.add(line));
+}
+
+/** Returns the options for the registry at `url`, and reports the properties without effect. */
+export async function optionsOf(
+  context: CommandContext,
+  url: string,
+  properties: Properties,
+): Promise<RegistryClientOptions> {
   const { registryClientOptions } = await import('../../schemas/registry-properties.ts');
-  return registryClientOptions(url, properties, context.runtime.files);
+  return registryClientOptions(url, properties, context.runtime.files, (line) => warnOnce(context, line));
 }
 
 /** Returns the registry of a profile, or undefined if it has none. */

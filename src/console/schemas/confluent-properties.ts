@@ -1,10 +1,12 @@
 /** The properties that Confluent's formatters and readers have in common. */
 import type { RegistryClientOptions } from '../../schemas/registry-client.ts';
-import { registryClientOptions } from '../../schemas/registry-properties.ts';
 import type { CommandContext } from '../command.ts';
-import { registryOptions } from '../connection/registry.ts';
+import { optionsOf, registryOptions, warnOnce } from '../connection/registry.ts';
 
 const DEFAULT_URL = 'http://localhost:8081';
+/** The settings of Confluent's serializers that kts does not have, and that would select another schema or subject. */
+const UNSUPPORTED_KEY =
+  /^(?:normalize\.schemas|use\.schema\.(?:id|guid)|use\.latest\.with\.metadata|context\.name\.strategy|propagate\.schema\.tags|schema\.format|rule\.(?:executors|actions)(?:\..*)?)$/;
 
 /** Returns undefined if the property is not set. */
 export function booleanProperty(properties: ReadonlyMap<string, string>, name: string): boolean | undefined {
@@ -19,7 +21,10 @@ export async function confluentRegistry(
 ): Promise<RegistryClientOptions> {
   const url = properties.get('schema.registry.url')?.trim() || undefined;
   const selected = url === undefined ? await registryOptions(context) : undefined;
+  const ignored = [...properties.keys()].filter((name) => UNSUPPORTED_KEY.test(name)).sort();
+  if (ignored.length > 0) warnOnce(context, `set, but without effect in kts: ${ignored.join(', ')}`);
+  const own = await optionsOf(context, url ?? selected?.url ?? DEFAULT_URL, properties);
   const hasCredentials = [...properties.keys()].some((name) => /^(?:schema\.registry|basic|bearer)\./.test(name));
-  if (selected !== undefined && !hasCredentials) return selected;
-  return registryClientOptions(url ?? selected?.url ?? DEFAULT_URL, properties, context.runtime.files);
+  if (selected === undefined || hasCredentials) return own;
+  return { ...selected, ...Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined)) };
 }
