@@ -26,6 +26,9 @@ export class SchemaDataError extends KtsError {
   }
 }
 
+/** A Protobuf record can be read as several messages, because writers count message indexes differently. */
+export class AmbiguousMessageError extends SchemaDataError {}
+
 /** Quotes a name or value for a message, shortened if necessary. */
 export function quoted(text: string, maxLength = 100): string {
   return `'${shortened(text, maxLength)}'`;

@@ -14,6 +14,8 @@ export class PayloadReader {
   readonly bytes: Buffer;
   position = 0;
   end: number;
+  /** Whether a decoder has met a field that the schema does not declare. */
+  hasSkippedFields = false;
   #latin1: string | undefined;
   #depth = 0;
   #expansionLeft: number;

@@ -69,6 +69,8 @@ export interface Codec {
   readonly messageIndexes: readonly number[] | undefined;
   /** Decodes a payload to one line of JSON. The default style is `readable`. */
   toJson(payload: Buffer, style?: JsonStyle): string;
+  /** For Avro, whether the bytes are exactly one value of the schema. */
+  fits?(payload: Buffer): boolean;
   /** Validates JSON text and encodes it. The default style is `readable`. */
   fromJson(text: string, style?: JsonStyle): Buffer;
   /**
@@ -82,6 +84,14 @@ export interface Codec {
   sample(random: Pick<Random, 'int'>, nowMs: number): string;
 }
 
+/** How a registry compares schemas when it looks one up. */
+export interface LookupForm {
+  /** Whether the lookup has `normalize=true`. */
+  readonly isNormalized: boolean;
+  /** Whether referenced Avro types count as if they were written inline. */
+  readonly isResolved: boolean;
+}
+
 /** A valid schema with its references resolved. */
 export interface ParsedSchema {
   readonly type: SchemaType;
@@ -91,6 +101,8 @@ export interface ParsedSchema {
   text(): string;
   /** The text that Confluent's registry stores with `normalize=true`. */
   normalizedText(): string;
+  /** A text that is equal for the schemas that Confluent's registry treats as the same in a lookup. */
+  lookupText(form: LookupForm): string;
   /** The response to `format=serialized`: a FileDescriptorProto in base64 for Protobuf, otherwise `text()`. */
   serialized(): string;
   /** The response to `format=resolved`: Avro with the referenced types written inline, otherwise `text()`. */
@@ -99,9 +111,9 @@ export interface ParsedSchema {
   incompatibilities(writer: ParsedSchema, options?: CompatibilityOptions): Incompatibility[];
   /**
    * Returns the codec, which is cached. For Protobuf, `message` selects the message by name or by message indexes, and
-   * defaults to the first.
+   * defaults to the first. Writers count nested messages differently, so pass the `payload` with a record's indexes.
    */
-  codec(message?: string | readonly number[]): Codec;
+  codec(message?: string | readonly number[], payload?: Buffer): Codec;
 }
 
 /** What each format's module exports. `references` holds each name once, dependencies first. */

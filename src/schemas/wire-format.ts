@@ -2,7 +2,7 @@
  * Confluent's wire format. A record names its schema in a prefix (a zero byte and a 4-byte id), or in a header (the byte
  * 1 and a 16-byte GUID). For Protobuf, message indexes follow the id in either place.
  */
-import { SchemaDataError } from './errors.ts';
+import { AmbiguousMessageError, SchemaDataError } from './errors.ts';
 import { decodeMessageIndexes, encodeMessageIndexes } from './protobuf/message-indexes.ts';
 import type { Codec, ParsedSchema } from './schema.ts';
 
@@ -67,19 +67,27 @@ export function unframe(
   if (schema.type !== 'PROTOBUF') return { codec: schema.codec(), payload: bytes.subarray(start) };
   if (headerRest !== undefined) {
     const indexes = headerRest.length === 0 ? undefined : decodeMessageIndexes(headerRest, 0).indexes;
-    return { codec: schema.codec(message ?? indexes), payload: bytes };
+    return { codec: schema.codec(message ?? indexes, bytes), payload: bytes };
   }
-  // @kafkajs/confluent-schema-registry writes no message indexes. Its payload starts with a field tag of at least 8,
-  // which as a count would mean four or more levels of nested messages.
-  const hasIndexes = (bytes[start] ?? MIN_FIELD_TAG) < MIN_FIELD_TAG;
+  if (!hasMessageIndexes(bytes, start, schema)) return { codec: schema.codec(message), payload: bytes.subarray(start) };
+  const { indexes, end } = decodeMessageIndexes(bytes, start);
+  const payload = bytes.subarray(end);
+  return { codec: schema.codec(message ?? indexes, payload), payload };
+}
+
+/**
+ * @kafkajs/confluent-schema-registry writes no message indexes. Its payload starts with a field tag of at least 8, which
+ * as a count would mean four or more levels of nested messages.
+ */
+function hasMessageIndexes(bytes: Buffer, start: number, schema: ParsedSchema): boolean {
+  if ((bytes[start] ?? MIN_FIELD_TAG) < MIN_FIELD_TAG) return true;
   try {
     const { indexes, end } = decodeMessageIndexes(bytes, start);
-    // Throws unless the schema really has such deeply nested messages.
-    if (!hasIndexes) schema.codec(indexes);
-    return { codec: schema.codec(message ?? indexes), payload: bytes.subarray(end) };
+    schema.codec(indexes, bytes.subarray(end));
+    return true;
   } catch (error) {
-    if (hasIndexes || !(error instanceof SchemaDataError)) throw error;
-    return { codec: schema.codec(message), payload: bytes.subarray(start) };
+    if (!(error instanceof SchemaDataError)) throw error;
+    return error instanceof AmbiguousMessageError;
   }
 }
 

@@ -5,7 +5,7 @@ import { parseRecordJson } from '../json.ts';
 import { PayloadReader } from '../payload-reader.ts';
 import { PayloadWriter } from '../payload-writer.ts';
 import { Sampler } from '../sampler.ts';
-import type { Codec, CompatibilityOptions, Incompatibility, ParsedSchema } from '../schema.ts';
+import type { Codec, CompatibilityOptions, Incompatibility, LookupForm, ParsedSchema } from '../schema.ts';
 import { avroIncompatibilities } from './compatibility.ts';
 import { type Decoder, jsonDecoder, valueDecoder } from './decoder.ts';
 import { encodeAvro } from './encoder.ts';
@@ -40,11 +40,15 @@ class AvroSchema implements ParsedSchema {
   }
 
   text(): string {
-    return printAvro(this.#root, this.#referenced, false);
+    return printAvro(this.#root, this.#referenced, 'stored');
   }
 
   normalizedText(): string {
-    return printAvro(this.#root, this.#referenced, true);
+    return printAvro(this.#root, this.#referenced, 'normalized');
+  }
+
+  lookupText({ isNormalized, isResolved }: LookupForm): string {
+    return printAvro(this.#root, isResolved ? [] : this.#referenced, isNormalized ? 'lossy' : 'sorted');
   }
 
   serialized(): string {
@@ -52,7 +56,7 @@ class AvroSchema implements ParsedSchema {
   }
 
   resolvedText(): string {
-    return printAvro(this.#root, [], false);
+    return printAvro(this.#root, [], 'stored');
   }
 
   incompatibilities(writer: ParsedSchema, options: CompatibilityOptions = {}): Incompatibility[] {
@@ -71,8 +75,24 @@ function avroCodec(root: AvroType): Codec {
   const readable = jsonDecoder(root, true);
   const standard = jsonDecoder(root, false);
   const values = valueDecoder(root);
+  const readerOf = (payload: Buffer) => new PayloadReader(root.kind === 'bytes' ? withLength(payload) : payload);
+  const fits = (payload: Buffer): boolean => {
+    const reader = readerOf(payload);
+    // Failing is the usual outcome here, and a stack trace costs several times as much as decoding a record.
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, 'stackTraceLimit', 0);
+    try {
+      values(reader);
+    } catch (error) {
+      if (!(error instanceof SchemaDataError)) throw error;
+      return false;
+    } finally {
+      Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+    }
+    return reader.position === reader.end;
+  };
   const run = <T>(decode: Decoder<T>, payload: Buffer): T => {
-    const reader = new PayloadReader(root.kind === 'bytes' ? withLength(payload) : payload);
+    const reader = readerOf(payload);
     const result = decode(reader);
     const unread = reader.end - reader.position;
     if (unread === 0) return result;
@@ -83,6 +103,7 @@ function avroCodec(root: AvroType): Codec {
   return {
     name: branchName(root),
     messageIndexes: undefined,
+    fits,
     toJson: (payload, style = 'readable') => run(style === 'readable' ? readable : standard, payload),
     fromJson: (text, style = 'readable') => encodeAvro(root, parseRecordJson(text), style === 'readable'),
     decode: (payload) => run(values, payload),

@@ -6,26 +6,31 @@ import { javaDoubleText } from '../../base/java/double.ts';
 import { InvalidSchemaError } from '../errors.ts';
 import { type Json, JsonNumber, type JsonObject, printJson } from '../json.ts';
 import { Budget, MAX_TOTAL_SCHEMA_BYTES } from '../limits.ts';
+import { isLostDefault, normalizedDefault, normalizedProperties, sortedJson } from './normalize.ts';
 import { type AvroType, type Field, isNamed, isPrimitiveName, type Name, type NamedType } from './types.ts';
 
 type Entry = readonly [string, Json | undefined];
 
-/** `referenced` are the types to print by name only. `normalize` sorts properties and aliases. */
-export function printAvro(root: AvroType, referenced: Iterable<NamedType>, normalize: boolean): string {
+/**
+ * `stored` and `normalized` are the texts that a registry stores. `sorted` removes the order of properties and aliases,
+ * which Confluent's lookups ignore, and `lossy` is what a lookup with normalization compares.
+ */
+export type AvroForm = 'stored' | 'sorted' | 'normalized' | 'lossy';
+
+/** `referenced` are the types to print by name only. */
+export function printAvro(root: AvroType, referenced: Iterable<NamedType>, form: AvroForm): string {
   const printed = new Set(referenced);
   const budget = new Budget((reason) => new InvalidSchemaError(`the schema ${reason}`), MAX_TOTAL_SCHEMA_BYTES);
+  const isNormalized = form === 'normalized' || form === 'lossy';
 
-  const sorted = (json: Json): Json => {
-    if (!normalize) return json;
-    if (Array.isArray(json)) return json.map(sorted);
-    if (!(json instanceof Map)) return json;
-    return new Map([...json.keys()].sort().map((key) => [key, sorted(json.get(key) as Json)]));
+  const sorted = <T extends Json>(json: T): T => (form === 'stored' ? json : sortedJson(json));
+  const properties = (owner: AvroType): JsonObject =>
+    isNormalized ? normalizedProperties(owner) : sorted(owner.properties);
+  const aliases = (names: string[]): Entry => ['aliases', names.length === 0 ? undefined : names];
+  const defaultOf = (each: Field): Json | undefined => {
+    if (each.default === undefined || (form === 'lossy' && isLostDefault(each.type, each.default))) return undefined;
+    return isNormalized ? normalizedDefault(each.type, each.default) : sorted(each.default);
   };
-  const properties = (owner: AvroType | Field): JsonObject => sorted(owner.properties) as JsonObject;
-  const aliases = (names: readonly string[]): Entry => [
-    'aliases',
-    names.length === 0 ? undefined : normalize ? names.toSorted() : [...names],
-  ];
 
   const field = (each: Field, namespace: string): Json =>
     object(
@@ -33,11 +38,11 @@ export function printAvro(root: AvroType, referenced: Iterable<NamedType>, norma
         ['name', each.name],
         ['type', type(each.type, namespace)],
         ['doc', each.doc],
-        ['default', each.default],
+        ['default', defaultOf(each)],
         ['order', each.order === 'ascending' ? undefined : each.order],
-        aliases(each.aliases),
+        aliases(form === 'stored' ? [...each.aliases] : each.aliases.toSorted()),
       ],
-      properties(each),
+      sorted(each.properties),
     );
 
   const body = (named: NamedType): Entry[] => {
@@ -52,12 +57,13 @@ export function printAvro(root: AvroType, referenced: Iterable<NamedType>, norma
   const definition = (named: NamedType, namespace: string): Json => {
     printed.add(named);
     const head: Entry[] = [
-      ['type', named.kind === 'record' && named.isError ? 'error' : named.kind],
+      ['type', named.kind === 'record' && named.isError && !isNormalized ? 'error' : named.kind],
       ['name', named.name],
       ['namespace', named.namespace === namespace ? undefined : named.namespace],
-      ['doc', named.doc],
+      ['doc', isNormalized ? named.doc || undefined : named.doc],
     ];
-    const names = named.aliases.map((alias) =>
+    const byFullName = (a: Name, b: Name): number => (a.fullName < b.fullName ? -1 : 1);
+    const names = (form === 'stored' ? named.aliases : named.aliases.toSorted(byFullName)).map((alias) =>
       alias.namespace === '' && named.namespace !== '' ? `.${alias.name}` : relativeName(alias, named.namespace),
     );
     return object(head, body(named), properties(named), [aliases(names)]);

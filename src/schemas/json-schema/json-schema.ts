@@ -5,7 +5,7 @@ import { type FieldPath, SchemaDataError } from '../errors.ts';
 import { type Json, JsonNumber, parseRecordJson, parseSchemaJson, printJson } from '../json.ts';
 import { Budget, MAX_RECORD_STEPS } from '../limits.ts';
 import { Sampler } from '../sampler.ts';
-import type { Codec, CompatibilityOptions, Incompatibility, ParsedSchema } from '../schema.ts';
+import type { Codec, CompatibilityOptions, Incompatibility, LookupForm, ParsedSchema } from '../schema.ts';
 import { describeValue, membersOf, narrowed, setProperty } from '../values.ts';
 import { jsonIncompatibilities } from './compatibility.ts';
 import { loadSchema, type SchemaNode } from './loader.ts';
@@ -37,6 +37,10 @@ class JsonSchema implements ParsedSchema {
 
   normalizedText(): string {
     return printJson(this.#json, { number: bigDecimalText, sortKeys: true });
+  }
+
+  lookupText({ isNormalized }: LookupForm): string {
+    return isNormalized ? this.normalizedText() : this.text();
   }
 
   serialized(): string {

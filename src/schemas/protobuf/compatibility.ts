@@ -1,6 +1,7 @@
 /**
  * Decides whether a Protobuf reader schema can read a writer's data, with the verdicts and rule names of Confluent's
- * registry. Messages match by name and fields by number. Enums and field names may change freely.
+ * registry. Messages and oneofs match by name, and fields by number. Enums and field names may change freely. Like
+ * Confluent's, the check ignores groups, and does not compare the type of a field that enters or leaves a oneof.
  */
 import type { Comparison } from '../comparison.ts';
 import { listed, quoted } from '../errors.ts';
@@ -12,6 +13,9 @@ export interface ProtoFile {
   readonly package: string;
   readonly messages: readonly MessageType[];
 }
+
+/** The fields of a message by number. */
+type Fields = ReadonlyMap<number, Field>;
 
 /** The types that share an encoding with another, each with the first type of its group. */
 const SAME_ENCODING: Readonly<Record<string, string>> = {
@@ -54,8 +58,9 @@ class Checker {
     // Comparing a pair appends the pairs that it refers to.
     for (const [reader, writer] of this.#pairs) {
       this.#comparison.budget.spend(1 + reader.fields.length + writer.fields.length);
-      this.#fields(reader, writer);
-      this.#oneofs(reader, writer);
+      const [readers, writers] = [comparedFields(reader), comparedFields(writer)];
+      this.#fields(reader, readers, writers);
+      this.#oneofs(reader, readers, writers);
       this.pairMessages(reader.nested, writer.nested);
     }
     return this.#found;
@@ -71,9 +76,9 @@ class Checker {
   }
 
   pairMessages(readers: readonly MessageType[], writers: readonly MessageType[]): void {
-    const byName = new Map(readers.map((each) => [each.node.name, each]));
+    const byName = new Map(readers.filter(({ isGroup }) => !isGroup).map((each) => [each.node.name, each]));
     for (const writer of writers) {
-      if (writer.isMapEntry) continue;
+      if (writer.isMapEntry || writer.isGroup) continue;
       const reader = byName.get(writer.node.name);
       const problem = this.#comparison.readerIsNew
         ? 'was removed, so old records of that type cannot be read; keep the message'
@@ -94,23 +99,23 @@ class Checker {
     this.report(rule, path, `field ${quoted(path, 200)} (number ${field.number}) ${problem}`);
   }
 
-  #fields(reader: MessageType, writer: MessageType): void {
+  #fields(message: MessageType, readers: Fields, writers: Fields): void {
     const { readerIsNew } = this.#comparison;
     const added = 'was added as required; make it optional';
     const removed = 'is required and was removed; keep the field';
-    for (const field of reader.fields) {
-      const written = writer.byNumber.get(field.number);
-      if (written !== undefined) {
+    for (const field of readers.values()) {
+      const written = writers.get(field.number);
+      if (written !== undefined && written.oneof === field.oneof) {
         const [rule, problem] = this.#typeChange(field, written) ?? this.#labelChange(field, written) ?? [];
         const advice = 'restore it, or use a new field number';
-        if (rule !== undefined) this.#reportField(rule, reader, field, `${problem}; ${advice}`);
+        if (rule !== undefined) this.#reportField(rule, message, field, `${problem}; ${advice}`);
       } else if (field.node.label === 'required') {
-        this.#reportField('REQUIRED_FIELD_ADDED', reader, field, readerIsNew ? added : removed);
+        this.#reportField('REQUIRED_FIELD_ADDED', message, field, readerIsNew ? added : removed);
       }
     }
-    for (const field of writer.fields) {
-      if (field.node.label !== 'required' || reader.byNumber.has(field.number)) continue;
-      this.#reportField('REQUIRED_FIELD_REMOVED', writer, field, readerIsNew ? removed : added);
+    for (const field of writers.values()) {
+      if (field.node.label !== 'required' || readers.has(field.number)) continue;
+      this.#reportField('REQUIRED_FIELD_REMOVED', message, field, readerIsNew ? removed : added);
     }
   }
 
@@ -140,24 +145,24 @@ class Checker {
     return ['FIELD_NUMERIC_LABEL_CHANGED', this.change(inReader, inWriter)];
   }
 
-  #oneofs(reader: MessageType, writer: MessageType): void {
+  /** Dropping or renaming a whole oneof is compatible, and so is moving one field into a new oneof. */
+  #oneofs(message: MessageType, readers: Fields, writers: Fields): void {
     const { readerIsNew } = this.#comparison;
-    const readerOneofs = Map.groupBy(reader.fields, ({ oneof }) => oneof);
-    for (const [name, members] of Map.groupBy(writer.fields, ({ oneof }) => oneof)) {
-      const lost = members.filter(({ number }) => !reader.byNumber.has(number));
-      // Dropping a whole oneof is compatible.
-      if (name === undefined || (lost.length === members.length && !readerOneofs.has(name))) continue;
+    const names = new Set(message.node.oneofs.map(({ name }) => name));
+    for (const field of writers.values()) {
+      const name = field.oneof;
+      if (name === undefined || !names.has(name) || readers.get(field.number)?.oneof === name) continue;
       const problem = readerIsNew
-        ? `was removed from oneof ${quoted(name)}; keep the field`
+        ? `was removed from oneof ${quoted(name)}; keep the field in it`
         : `was added to oneof ${quoted(name)}, which the old schema would read as unset; add it outside the oneof`;
-      for (const field of lost) this.#reportField('ONEOF_FIELD_REMOVED', writer, field, problem);
+      this.#reportField('ONEOF_FIELD_REMOVED', message, field, problem);
     }
-    for (const [name, members] of readerOneofs) {
-      const written = members.flatMap(({ number }) => writer.byNumber.get(number) ?? []);
-      // The writer may set several of these fields together, unless they share a oneof there too.
-      if (name === undefined || new Set(written.map((field) => field.oneof ?? field)).size <= 1) continue;
-      const isSeveral = written.filter(({ oneof }) => oneof === undefined).length > 1;
-      const path = `${reader.localName}.${name}`;
+    for (const [name, members] of Map.groupBy(readers.values(), ({ oneof }) => oneof)) {
+      const written = members.flatMap(({ number }) => writers.get(number) ?? []);
+      const moved = written.filter(({ oneof }) => oneof === undefined).length;
+      if (name === undefined || moved === 0 || written.length === 1) continue;
+      const isSeveral = moved > 1;
+      const path = `${message.localName}.${name}`;
       const fields = `fields ${listed(written.map((field) => field.name))}`;
       this.report(
         isSeveral ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
@@ -168,6 +173,10 @@ class Checker {
       );
     }
   }
+}
+
+function comparedFields({ fields }: MessageType): Fields {
+  return new Map(fields.filter(({ node }) => node.group === undefined).map((field) => [field.number, field]));
 }
 
 function encodingOf({ type }: Field): string {

@@ -1,6 +1,7 @@
 /**
  * Turns parsed Protobuf messages into JSON text or JavaScript values. Fields without presence are shown with their
- * default values, as Confluent's console consumer shows them, so that a filter can match a zero.
+ * default values, as Confluent's console consumer shows them, so that a filter can match a zero. Extensions are shown
+ * only if they are set, and not in Confluent's styles, whose consumer does not know them.
  */
 import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
 import { SchemaDataError } from '../errors.ts';
@@ -8,7 +9,7 @@ import { PayloadReader } from '../payload-reader.ts';
 import { dateTimeText, decimalText, doubleJson } from '../scalars.ts';
 import type { JsonStyle } from '../schema.ts';
 import { narrowed, setProperty } from '../values.ts';
-import { type Field, isMessage, type Linker, type MessageType, mapFields } from './linker.ts';
+import { allFields, type Field, isMessage, type Linker, type MessageType, mapFields } from './linker.ts';
 import { camelCase } from './syntax.ts';
 import { anyType, DECIMAL, hasOwnJson, isWrapper } from './well-known.ts';
 import { costOf, defaultSlot, parseMessage, type Slot, unquoted } from './wire.ts';
@@ -36,10 +37,10 @@ export class JsonRenderer {
   }
 
   #object(type: MessageType): Render {
-    const fields = type.fields.map((field) => ({
+    const fields = (this.#style === 'readable' ? allFields(type) : type.fields).map((field) => ({
       prefix: `${JSON.stringify(this.#style === 'confluent' ? field.jsonName : field.name)}:`,
       render: this.#field(field),
-      fallback: this.#showsDefault(field) ? defaultSlot(field) : undefined,
+      fallback: field.index < type.fields.length && this.#showsDefault(field) ? defaultSlot(field) : undefined,
     }));
     return (slots, reader) => {
       let json = '';
@@ -210,8 +211,9 @@ export function decodeValue(root: MessageType, payload: Buffer, readable: JsonRe
       return type.builtIn === 'google.protobuf.Any' ? JSON.parse(json, keepIntegers) : JSON.parse(json);
     }
     const object = {};
-    for (const field of type.fields) {
-      const slot = slots[field.index] ?? (field.hasPresence ? undefined : defaultSlot(field));
+    for (const field of allFields(type)) {
+      const isImplicit = !field.hasPresence && field.index < type.fields.length;
+      const slot = slots[field.index] ?? (isImplicit ? defaultSlot(field) : undefined);
       if (slot !== undefined) setProperty(object, field.name, whole(field, slot));
     }
     return object;

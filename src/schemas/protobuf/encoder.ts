@@ -15,7 +15,7 @@ import {
   parseDecimal,
   rescale,
 } from '../values.ts';
-import { type EnumType, type Field, isMessage, type Linker, type MessageType, mapFields } from './linker.ts';
+import { allFields, type EnumType, type Field, isMessage, type Linker, type MessageType, mapFields } from './linker.ts';
 import type { Scalar } from './syntax.ts';
 import { anyType, DECIMAL, hasOwnJson } from './well-known.ts';
 import { WIRE, wireTypeOf } from './wire.ts';
@@ -38,8 +38,9 @@ export class Encoder {
       if (members === undefined) this.#expected(`an object (message ${shortened(type.fullName)})`, value);
       const values = this.#byField(type, members);
       const output = new PayloadWriter();
-      this.#budget.spend(type.fields.length >> 2);
-      for (const field of type.fields) {
+      const fields = allFields(type);
+      this.#budget.spend(fields.length >> 2);
+      for (const field of fields) {
         this.#path.push(field.name);
         if (values.has(field)) this.#field(field, values.get(field), type.isMapEntry, output);
         else if (field.node.label === 'required') this.#fail('missing; the field is required');

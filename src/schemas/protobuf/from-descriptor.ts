@@ -37,6 +37,7 @@ export function fromDescriptor(file: wkt.FileDescriptorProto, linker?: Linker): 
   const { syntax } = file;
   if (syntax !== '' && syntax !== 'proto2' && syntax !== 'proto3') throw new InvalidSchemaError(EDITIONS_UNSUPPORTED);
   const context = enter(file.messageType, { isProto3: syntax === 'proto3', linker, depth: 0, messages: new Map() });
+  const declarations = [...context.messages.values()];
   const [publics, weaks] = [new Set(file.publicDependency), new Set(file.weakDependency)];
   return {
     syntax: syntax || undefined,
@@ -48,6 +49,7 @@ export function fromDescriptor(file: wkt.FileDescriptorProto, linker?: Linker): 
     options: optionsOf(wkt.FileOptionsSchema, file.options, linker),
     extends: extendBlocks(file.extension, context),
     messages: [...context.messages.values()],
+    declarations,
     enums: file.enumType.map((each) => enumeration(each, linker)),
     services: file.service.map((service) => ({
       name: identifier(service.name),
@@ -75,6 +77,7 @@ function enter(nested: readonly wkt.DescriptorProto[], outer: Context): Context 
 function message(descriptor: wkt.DescriptorProto, outer: Context): MessageNode {
   const context = enter(descriptor.nestedType, outer);
   const { linker } = context;
+  const declarations = [...context.messages.values()];
   const byOneof = Map.groupBy(descriptor.field, (each) =>
     Object.hasOwn(each, 'oneofIndex') && !each.proto3Optional ? descriptor.oneofDecl[each.oneofIndex] : undefined,
   );
@@ -91,6 +94,7 @@ function message(descriptor: wkt.DescriptorProto, outer: Context): MessageNode {
       })),
     extends: extendBlocks(descriptor.extension, context),
     messages: [...context.messages.values()],
+    declarations,
     enums: descriptor.enumType.map((each) => enumeration(each, linker)),
     reserved: reserved(descriptor, 1),
     extensions: descriptor.extensionRange.map(({ start, end, options }) => ({

@@ -10,6 +10,7 @@ import {
   isScalar,
   MAX_FIELD_NUMBER,
   type MessageNode,
+  mapEntryName,
   optionText,
   qualified,
   SCALARS,
@@ -38,10 +39,15 @@ export interface MessageType {
   /** The full name, for a message of a built-in import. Some of those have a JSON form of their own. */
   readonly builtIn: string | undefined;
   readonly isMapEntry: boolean;
+  /** Whether the message is the body of a proto2 group. */
+  readonly isGroup: boolean;
   /** Declared messages first, so that message indexes mean the same in the text and in the descriptor. */
   readonly nested: MessageType[];
   /** In order of their numbers. */
   readonly fields: Field[];
+  /** The fields that extend blocks add. As in Protobuf's JSON mapping, each is named `[full.name]`. */
+  readonly extensions: Field[];
+  /** Without the extensions. */
   readonly byNumber: Map<number, Field>;
   /** By declared name and by JSON name. */
   readonly byName: Map<string, Field>;
@@ -52,7 +58,7 @@ export interface Field {
   readonly name: string;
   readonly jsonName: string;
   readonly number: number;
-  /** The position in the message's `fields`. */
+  /** The position in the message's `fields`, followed by its `extensions`. */
   readonly index: number;
   readonly type: Scalar | EnumType | MessageType;
   readonly isRepeated: boolean;
@@ -144,10 +150,12 @@ export class Linker {
           const extension = { fullName, extendee, field: this.#field(node, prefix, 0, undefined, context) };
           this.extensions.set(fullName, extension);
           this.extensionsByNumber.set(`${extendee.fullName} ${node.number}`, extension);
+          addExtension(extension);
         }
       }
     });
-    return [...scope.messages, ...implied].map((node) => this.#declareMessage(node, prefix, context));
+    const groups = new Set([...fields, ...extensionFields].map(({ group }) => group));
+    return [...scope.messages, ...implied].map((node) => this.#declareMessage(node, groups.has(node), prefix, context));
   }
 
   #fullName(prefix: string, name: string): string {
@@ -171,7 +179,7 @@ export class Linker {
     this.#register({ kind: 'enum', fullName, numbers, names, isOpen: file.syntax === 'proto3' });
   }
 
-  #declareMessage(node: MessageNode, prefix: string, context: FileContext): MessageType {
+  #declareMessage(node: MessageNode, isGroup: boolean, prefix: string, context: FileContext): MessageType {
     const fullName = this.#fullName(prefix, node.name);
     const members = [
       ...node.fields.map((field) => ({ field, oneof: undefined })),
@@ -185,8 +193,10 @@ export class Linker {
       node,
       builtIn: context.isBuiltIn ? fullName : undefined,
       isMapEntry: optionText(node.options, 'map_entry') === 'true',
+      isGroup,
       nested: this.#declareScope(node, fullName, fieldNodes, context),
       fields: [],
+      extensions: [],
       byNumber: new Map(),
       byName: new Map(),
     };
@@ -254,18 +264,29 @@ export class Linker {
   }
 }
 
-function fail(message: string): never {
-  throw new InvalidSchemaError(message);
+function addExtension({ fullName, extendee, field }: Extension): void {
+  const { node, extensions } = extendee;
+  // The extendee's own fields may not be linked yet.
+  const index = node.oneofs.reduce((sum, { fields }) => sum + fields.length, node.fields.length + extensions.length);
+  const name = `[${fullName}]`;
+  const added = { ...field, name, jsonName: name, index, hasPresence: !field.isRepeated };
+  extensions.push(added);
+  extendee.byName.set(name, added);
 }
 
-function mapEntryName(fieldName: string): string {
-  return `${camelCase(`_${fieldName}`)}Entry`;
+/** Returns everything that a payload of the message can hold, in the order of `index`. */
+export function allFields({ fields, extensions }: MessageType): readonly Field[] {
+  return extensions.length === 0 ? fields : [...fields, ...extensions];
+}
+
+function fail(message: string): never {
+  throw new InvalidSchemaError(message);
 }
 
 /** Returns the message that a map field implies. */
 function mapEntry({ name, keyType, type }: FieldNode, { file }: FileContext): MessageNode | undefined {
   if (keyType === undefined) return undefined;
-  const entry = emptyMessage(mapEntryName(name));
+  const entry: MessageNode = { ...emptyMessage(mapEntryName(name)), isImplied: true };
   const label = file.syntax === 'proto3' ? undefined : 'optional';
   entry.options.push({ name: ['map_entry'], value: 'true' });
   entry.fields.push({ label, type: keyType, name: 'key', number: 1, options: [] });

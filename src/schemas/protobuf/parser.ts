@@ -13,6 +13,7 @@ import {
   MAX_PROTO_NESTING,
   type MessageNode,
   type MethodNode,
+  mapEntryName,
   type OneofNode,
   type Option,
   type OptionValue,
@@ -38,7 +39,7 @@ class Parser {
 
   file(): FileNode {
     const tokens: Tokenizer = this.#tokens;
-    const scope = { options: [], messages: [], enums: [], extends: [] };
+    const scope = { options: [], messages: [], enums: [], extends: [], declarations: [] };
     const file: FileNode = { syntax: undefined, package: '', imports: [], services: [], ...scope };
     if (tokens.token === 'edition') tokens.fail(EDITIONS_UNSUPPORTED);
     if (tokens.accept('syntax')) {
@@ -70,11 +71,11 @@ class Parser {
   /** Parses a declaration that may appear in a file and in a message. Returns false if there is none. */
   #declaration(scope: Scope): boolean {
     const tokens = this.#tokens;
-    if (tokens.accept('message')) scope.messages.push(this.#message(tokens.identifier('a message name')));
+    if (tokens.accept('message')) scope.messages.push(this.#message(tokens.identifier('a message name'), scope));
     else if (tokens.accept('enum')) scope.enums.push(this.#enum());
     else if (tokens.accept('extend')) {
       const extend: ExtendNode = { extendee: tokens.dottedName('a message name'), fields: [] };
-      this.#block(undefined, () => extend.fields.push(this.#field()));
+      this.#block(undefined, () => extend.fields.push(this.#field(scope)));
       scope.extends.push(extend);
     } else return false;
     return true;
@@ -98,26 +99,27 @@ class Parser {
     return result;
   }
 
-  #message(name: string): MessageNode {
+  #message(name: string, scope: Scope): MessageNode {
     const tokens = this.#tokens;
     const message = emptyMessage(name);
+    scope.declarations?.push(message);
     const statement = (): void => {
       if (tokens.accept('oneof')) {
         const oneof: OneofNode = { name: tokens.identifier('a oneof name'), options: [], fields: [] };
-        this.#block(oneof.options, () => oneof.fields.push(this.#field()));
+        this.#block(oneof.options, () => oneof.fields.push(this.#field(message)));
         message.oneofs.push(oneof);
       } else if (tokens.accept('reserved')) message.reserved.push(this.#reserved(MAX_FIELD_NUMBER));
       else if (tokens.accept('extensions')) {
         const ranges = this.#commaSeparated(() => this.#range(MAX_FIELD_NUMBER));
         message.extensions.push({ ranges, options: this.#optionList() });
         tokens.expect(';');
-      } else if (!this.#declaration(message)) message.fields.push(this.#field());
+      } else if (!this.#declaration(message)) message.fields.push(this.#field(message));
     };
     this.#nested(() => this.#block(message.options, statement));
     return message;
   }
 
-  #field(): FieldNode {
+  #field(scope: Scope): FieldNode {
     const tokens = this.#tokens;
     const label = (['optional', 'required', 'repeated'] satisfies Label[]).find((word) => tokens.accept(word));
     let type = tokens.dottedName('a field type');
@@ -135,9 +137,10 @@ class Parser {
     const rank = (option: Option): number => ['default', 'json_name'].indexOf(option.name[0] as string);
     const options = this.#optionList().sort((a, b) => rank(a) - rank(b));
     if (type === 'group' && keyType === undefined && tokens.token === '{') {
-      return { label, type: name, name: name.toLowerCase(), number, options, group: this.#message(name) };
+      return { label, type: name, name: name.toLowerCase(), number, options, group: this.#message(name, scope) };
     }
     tokens.expect(';');
+    if (keyType !== undefined) scope.declarations?.push(emptyMessage(mapEntryName(name)));
     return { label, type, keyType, name, number, options };
   }
 

@@ -1,16 +1,17 @@
 /** The Protobuf format behind the common interface of schema.ts. */
 import { compareSchemas } from '../comparison.ts';
-import { InvalidSchemaError, inReference, listed, quoted, SchemaDataError, suggestion } from '../errors.ts';
+import { InvalidSchemaError, inReference, listed, quoted, suggestion } from '../errors.ts';
 import { parseRecordJson } from '../json.ts';
 import { PayloadReader } from '../payload-reader.ts';
 import { Sampler } from '../sampler.ts';
-import type { Codec, CompatibilityOptions, Incompatibility, JsonStyle, ParsedSchema } from '../schema.ts';
+import type { Codec, CompatibilityOptions, Incompatibility, JsonStyle, LookupForm, ParsedSchema } from '../schema.ts';
 import { builtInImport, isBuiltInImport, isCopyOfBuiltIn } from './built-in-imports.ts';
 import { protobufIncompatibilities } from './compatibility.ts';
 import { decodeValue, JsonRenderer } from './decoder.ts';
 import { Encoder } from './encoder.ts';
 import { fromDescriptor } from './from-descriptor.ts';
 import { isMessage, Linker, type MessageType } from './linker.ts';
+import { MessageSelector } from './message-selection.ts';
 import { normalizeProto } from './normalize.ts';
 import { parseProto } from './parser.ts';
 import { printProto } from './printer.ts';
@@ -31,11 +32,15 @@ export function parse(schema: string, references: ReadonlyMap<string, string>, i
     imports.set(path, file);
   }
   const descriptor = descriptorOf(schema);
-  if (descriptor === undefined) return new ProtobufSchema(parseProto(schema), imports, isRegistered);
+  if (descriptor === undefined) {
+    const file = parseProto(schema);
+    return new ProtobufSchema(file, isRegistered ? undefined : file, imports, isRegistered);
+  }
   // Custom options can be read only once their extensions are linked. Parsing the printed text then guarantees that the
   // stored text describes the same schema.
   const { linker } = link(fromDescriptor(descriptor), imports, isRegistered);
-  return new ProtobufSchema(parseProto(printProto(fromDescriptor(descriptor, linker))), imports, isRegistered);
+  const source = fromDescriptor(descriptor, linker);
+  return new ProtobufSchema(parseProto(printProto(source)), source, imports, isRegistered);
 }
 
 function link(file: FileNode, imports: ReadonlyMap<string, FileNode>, isRegistered: boolean) {
@@ -71,15 +76,23 @@ class ProtobufSchema implements ParsedSchema {
   readonly #file: FileNode;
   readonly #linker: Linker;
   readonly #messages: readonly MessageType[];
+  readonly #selector: MessageSelector;
   readonly #renderers: Readonly<Record<JsonStyle, JsonRenderer>>;
   readonly #codecs = new Map<MessageType, Codec>();
 
-  constructor(file: FileNode, imports: ReadonlyMap<string, FileNode>, isRegistered: boolean) {
+  /** `source` is the file with its declarations in their original order, if that is known. */
+  constructor(
+    file: FileNode,
+    source: FileNode | undefined,
+    imports: ReadonlyMap<string, FileNode>,
+    isRegistered: boolean,
+  ) {
     const { linker, messages } = link(file, imports, isRegistered);
     this.name = messages[0]?.fullName;
     this.#file = file;
     this.#linker = linker;
     this.#messages = messages;
+    this.#selector = new MessageSelector(messages, linker, source);
     this.#renderers = {
       readable: new JsonRenderer(linker, 'readable'),
       confluent: new JsonRenderer(linker, 'confluent'),
@@ -93,6 +106,10 @@ class ProtobufSchema implements ParsedSchema {
 
   normalizedText(): string {
     return printProto(normalizeProto(this.#file, this.#linker));
+  }
+
+  lookupText({ isNormalized }: LookupForm): string {
+    return isNormalized ? this.normalizedText() : this.text();
   }
 
   serialized(): string {
@@ -110,8 +127,8 @@ class ProtobufSchema implements ParsedSchema {
     );
   }
 
-  codec(message: string | readonly number[] = [0]): Codec {
-    const type = typeof message === 'string' ? this.#named(message) : this.#at(message);
+  codec(message: string | readonly number[] = [0], payload?: Buffer): Codec {
+    const type = typeof message === 'string' ? this.#named(message) : this.#selector.select(message, payload);
     const codec = this.#codecs.get(type) ?? this.#newCodec(type);
     this.#codecs.set(type, codec);
     return codec;
@@ -124,14 +141,6 @@ class ProtobufSchema implements ParsedSchema {
     const known = this.#messages.map(({ fullName }) => fullName);
     const advice = suggestion(name, known, known.length === 0 ? '' : `; it has ${listed(known)}`);
     throw new InvalidSchemaError(`the schema has no message ${quoted(name)}${advice}`);
-  }
-
-  #at(indexes: readonly number[]): MessageType {
-    let type = this.#messages[indexes[0] ?? 0];
-    for (let i = 1; i < indexes.length; i++) type = type?.nested[indexes[i] as number];
-    if (type === undefined)
-      throw new SchemaDataError(`the schema has no message at the indexes [${indexes.join(', ')}]`);
-    return type;
   }
 
   #newCodec(type: MessageType): Codec {

@@ -77,9 +77,13 @@ export interface Scope {
   readonly messages: MessageNode[];
   readonly enums: EnumNode[];
   readonly extends: ExtendNode[];
+  /** All messages in the order in which protoc numbers them, including the entries of maps and the bodies of groups. */
+  readonly declarations?: MessageNode[];
 }
 
 export interface MessageNode extends Element, Scope {
+  /** Set for the entry message of a `map<>` field, which the text does not declare. */
+  readonly isImplied?: true;
   /** The fields outside oneofs. */
   readonly fields: FieldNode[];
   readonly oneofs: OneofNode[];
@@ -110,7 +114,7 @@ export interface FileNode extends Scope {
 }
 
 export function emptyMessage(name: string): MessageNode {
-  const scope = { options: [], messages: [], enums: [], extends: [] };
+  const scope = { options: [], messages: [], enums: [], extends: [], declarations: [] };
   return { name, ...scope, fields: [], oneofs: [], reserved: [], extensions: [] };
 }
 
@@ -140,4 +144,8 @@ export function qualified(scope: string, name: string): string {
 /** Returns the JSON name that protoc derives from a field name. */
 export function camelCase(name: string): string {
   return name.replace(/_+(.?)/g, (_, next: string) => next.toUpperCase());
+}
+
+export function mapEntryName(fieldName: string): string {
+  return `${camelCase(`_${fieldName}`)}Entry`;
 }

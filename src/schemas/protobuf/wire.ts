@@ -3,10 +3,10 @@
  * the last member of a oneof, and skips unknown fields, as Protobuf specifies.
  */
 import { SchemaDataError } from '../errors.ts';
-import type { PayloadReader } from '../payload-reader.ts';
+import { PayloadReader } from '../payload-reader.ts';
 import { shortestFloat } from '../scalars.ts';
 import { narrowed } from '../values.ts';
-import { type Field, isMessage, type MessageType } from './linker.ts';
+import { allFields, type Field, isMessage, type MessageType } from './linker.ts';
 import { floatLiteral, integerLiteral, optionText, type Scalar } from './syntax.ts';
 
 /**
@@ -90,8 +90,10 @@ function planOf(type: MessageType): MessagePlan {
     const size = (field: Field): number =>
       8 + Math.max(field.name.length, field.jsonName.length) + (optionText(field.node.options, 'default')?.length ?? 0);
     plan = {
-      byNumber: new Map(type.byNumber.values().map((field) => [field.number, planField(field)])),
-      cost: type.fields.reduce((sum, field) => sum + size(field), 8),
+      byNumber: new Map(
+        [...type.extensions, ...type.byNumber.values()].map((field) => [field.number, planField(field)]),
+      ),
+      cost: allFields(type).reduce((sum, field) => sum + size(field), 8),
     };
     plans.set(type, plan);
   }
@@ -103,7 +105,7 @@ export function parseMessage(type: MessageType, reader: PayloadReader, earlier?:
   const plan = planOf(type);
   reader.enter();
   reader.charge(plan.cost);
-  const slots = earlier ?? new Array<Slot>(type.fields.length);
+  const slots = earlier ?? new Array<Slot>(type.fields.length + type.extensions.length);
   while (group !== 0 || reader.position < reader.end) {
     const tag = readTag(reader);
     const wireType = tag & 7;
@@ -114,6 +116,18 @@ export function parseMessage(type: MessageType, reader: PayloadReader, earlier?:
   }
   reader.leave();
   return slots;
+}
+
+/** Whether the payload parses as this message without an unknown field, at any depth. */
+export function declaresAllFields(type: MessageType, payload: Buffer): boolean {
+  const reader = new PayloadReader(payload);
+  try {
+    parseMessage(type, reader);
+    return !reader.hasSkippedFields;
+  } catch (error) {
+    if (!(error instanceof SchemaDataError)) throw error;
+    return false;
+  }
 }
 
 /** Parses the occurrences of an extension, whose tags have been removed. */
@@ -172,6 +186,7 @@ function readTag(reader: PayloadReader): number {
 
 function skipField(reader: PayloadReader, tag: number): void {
   const wireType = tag & 7;
+  reader.hasSkippedFields = true;
   if (wireType === WIRE.varint) reader.varint();
   else if (wireType === WIRE.fixed64) reader.skip(8);
   else if (wireType === WIRE.fixed32) reader.skip(4);

@@ -1,7 +1,7 @@
-/** The Avro format. scripts/compare-avro.ts also compares it with Apache Avro. */
+/** The Avro format. The conformance suite also compares it with Apache Avro. */
 import { expect, it } from 'vitest';
 import { parseSchema } from '../../../src/schemas/schema.ts';
-import { checkCodec, checkMutatedSchemas } from '../support/checks.ts';
+import { checkExactCodec, checkMutatedSchemas } from '../support/checks.ts';
 
 const avro = (json: unknown) => parseSchema({ type: 'AVRO', schema: JSON.stringify(json) });
 const record = (name: string, ...fields: object[]) => ({ type: 'record', name, fields });
@@ -21,7 +21,7 @@ it('keeps longs, decimals and timestamps exact', async () => {
   expect(codec.toJson(codec.fromJson(json))).toBe(json);
   expect(codec.toJson(codec.fromJson(json), 'confluent')).toContain('"price":"ÿj","at":-1,"tags":{"a":{"string":"é"}}');
   expect(() => codec.encode({ id: 1, price: 1, at: 0, next: { id: 2, price: 0.001 } })).toThrow("'next.price': 0.001");
-  checkCodec(codec);
+  checkExactCodec(codec);
 });
 
 it('stores a referenced type by name', async () => {

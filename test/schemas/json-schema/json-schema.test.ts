@@ -1,7 +1,7 @@
 /** The JSON Schema format. */
 import { expect, it } from 'vitest';
 import { parseSchema } from '../../../src/schemas/schema.ts';
-import { checkCodec, checkMutatedSchemas } from '../support/checks.ts';
+import { checkExactCodec, checkMutatedSchemas } from '../support/checks.ts';
 
 const parse = (json: unknown) => parseSchema({ type: 'JSON', schema: JSON.stringify(json) });
 const ORDER = {
@@ -17,7 +17,7 @@ const ORDER = {
 it('validates records and names the field at fault', async () => {
   const codec = (await parse(ORDER)).codec();
   expect(() => codec.encode({ sku: 'ABC-1234', parts: [{ price: 0.07 }] })).toThrow("field 'parts[0].sku': missing");
-  checkCodec(codec);
+  checkExactCodec(codec);
 });
 
 it('explains why an optional property cannot be added to an open object', async () => {

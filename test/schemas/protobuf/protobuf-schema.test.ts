@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { decodeMessageIndexes, encodeMessageIndexes } from '../../../src/schemas/protobuf/message-indexes.ts';
 import { descriptorSetSource, protoFileSource } from '../../../src/schemas/protobuf/sources.ts';
 import { parseSchema } from '../../../src/schemas/schema.ts';
-import { checkCodec, checkMutatedSchemas } from '../support/checks.ts';
+import { checkExactCodec, checkMutatedSchemas } from '../support/checks.ts';
 
 const proto = (schema: string) => parseSchema({ type: 'PROTOBUF', schema });
 const ORDER = `syntax = "proto3"; package shop; // A comment.
@@ -28,7 +28,7 @@ it('keeps integers, decimals and timestamps exact', async () => {
   expect(codec.toJson(codec.fromJson(json))).toBe(json);
   expect(codec.toJson(codec.fromJson(json), 'confluent')).toContain('"orderId":"18446744073709551615"');
   expect(() => codec.fromJson('{"lines":{"a":{"counts":[1,"x"]}}}')).toThrow("field 'lines.a.counts[1]': expected");
-  checkCodec(codec);
+  checkExactCodec(codec);
 });
 
 it('selects a message by its indexes', async () => {
@@ -55,4 +55,14 @@ it('handles corrupt text and descriptors', async () => {
   await checkMutatedSchemas('PROTOBUF', Buffer.from(ORDER), 'utf8');
   await checkMutatedSchemas('PROTOBUF', Buffer.from((await proto(ORDER)).serialized(), 'base64'), 'base64');
   await expect(proto('message A {'.repeat(1000))).rejects.toThrow('nested more than 32');
+});
+
+it('reads and writes extensions, including groups', async () => {
+  const schema = await proto(`package p; message M { optional int32 a = 1; extensions 10 to 20; }
+    extend M { optional group Extra = 10 { optional int32 n = 1; } repeated string tags = 11; optional int32 unset = 12; }`);
+  const [json, payload] = ['{"a":1,"[p.extra]":{"n":2},"[p.tags]":["x"]}', Buffer.from('0801530802545a0178', 'hex')];
+  expect(schema.codec().toJson(payload)).toBe(json);
+  expect(schema.codec().decode(payload)).toEqual(JSON.parse(json));
+  expect(schema.codec().fromJson(json)).toEqual(payload);
+  expect(schema.codec().toJson(payload, 'confluent')).toBe('{"a":1}');
 });
