@@ -1,5 +1,5 @@
 /** Finds subjects, versions and schemas in the state, and reports what is missing with Confluent's error codes. */
-import { qualifySubject, RegistryError, RegistryErrorCode, splitSubject } from '../schemas/registry-api.ts';
+import { contextOf, qualifySubject, RegistryError, RegistryErrorCode, splitSubject } from '../schemas/registry-api.ts';
 import type { StoredVersion } from './store/records.ts';
 import type { RegistryState } from './store/state.ts';
 
@@ -54,6 +54,28 @@ export function requireVersion(
   return found;
 }
 
+/**
+ * Returns the subjects that a read tries, in order. Serializers name a subject without a context, so the same name in
+ * each other context follows it.
+ */
+export function searchedSubjects(state: RegistryState, subject: string): string[] {
+  const { context, name } = splitSubject(subject);
+  if (context !== '.' || name === '') return [subject];
+  return [subject, ...[...state.contexts].sort().map((other) => qualifySubject(name, other))];
+}
+
+/** Like `requireVersion`, but also searches the other contexts. */
+export function searchVersion(
+  state: RegistryState,
+  subject: string,
+  version: VersionSpec,
+  visibility: Visibility,
+): StoredVersion {
+  const hasVersion = (each: string): boolean =>
+    visibleVersions(state, each, visibility).some((stored) => version === 'latest' || stored.version === version);
+  return requireVersion(state, searchedSubjects(state, subject).find(hasVersion) ?? subject, version, visibility);
+}
+
 /** Lists the subjects in order. A prefix without a context covers the default context, and `:*:` covers all. */
 export function listSubjects(state: RegistryState, prefix: string | undefined, visibility: Visibility): string[] {
   const isAnyContext = prefix === undefined || prefix.startsWith(ALL_CONTEXTS);
@@ -67,21 +89,23 @@ export function listSubjects(state: RegistryState, prefix: string | undefined, v
 }
 
 /**
- * Returns the versions that have an id; there is at least one. Deserializers pass a subject without a context, so an id
- * that such a subject has in another context is preferred to an unrelated schema of the default context.
+ * Returns the versions that have an id; there is at least one, and those of `subject` come first. An id that the subject
+ * has in another context is preferred to an unrelated schema of the default context.
  */
 export function requireId(state: RegistryState, id: number, subject: string): [StoredVersion, ...StoredVersion[]] {
-  const { context, name } = splitSubject(subject);
-  const candidates = context === '.' && name !== '' ? ['.', ...state.contexts] : [];
-  const hasSubject = (candidate: string): boolean =>
-    state.withId(candidate, id).some((stored) => stored.subject === qualifySubject(name, candidate));
-  const [first, ...others] = state.withId(candidates.find(hasSubject) ?? context, id);
+  const inContextOf = (each: string) => state.withId(contextOf(each), id);
+  const hasId = (each: string): boolean => inContextOf(each).some((stored) => stored.subject === each);
+  const owner = searchedSubjects(state, subject).find(hasId) ?? subject;
+  const rank = (stored: StoredVersion): number => (stored.subject === owner ? -stored.version : 0);
+  const [first, ...others] = inContextOf(owner).toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined) throw schemaNotFound(`Schema ${id} not found`);
   return [first, ...others];
 }
 
+/** Returns the versions that have a GUID, ordered by context, so that the default context comes first. */
 export function requireGuid(state: RegistryState, guid: string): [StoredVersion, ...StoredVersion[]] {
-  const [first, ...others] = state.withGuid(guid.toLowerCase());
+  const byContext = Map.groupBy(state.withGuid(guid.toLowerCase()), ({ subject }) => contextOf(subject));
+  const [first, ...others] = [...byContext.keys()].sort().flatMap((context) => byContext.get(context) ?? []);
   if (first === undefined) throw schemaNotFound(`Schema ${guid} not found`);
   return [first, ...others];
 }

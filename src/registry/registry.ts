@@ -11,6 +11,7 @@ import { LoginThrottle } from './http/login-throttle.ts';
 import type { RouteDeps } from './http/routes.ts';
 import { Registration } from './registration.ts';
 import { SchemaParser } from './schema-parser.ts';
+import { hiddenLevelWarning } from './settings.ts';
 import { SchemaLog } from './store/schema-log.ts';
 import { RegistryState } from './store/state.ts';
 import { prepareTopic } from './store/topic.ts';
@@ -88,6 +89,8 @@ export async function startRegistry(given: RegistryOptions): Promise<RunningRegi
   try {
     await prepareTopic(cluster, config);
     await log.start(cluster.deadline(initTimeoutMs));
+    const warning = hiddenLevelWarning(state, defaultLevel);
+    if (warning !== undefined) warn(warning);
     const parser = new SchemaParser(state);
     const registration = new Registration({ state, parser, defaultLevel, runtime });
     const clusterId = cluster.metadata.clusterId ?? '';

@@ -2,6 +2,7 @@
  * The configs and modes of subjects. A scope is a subject, a context such as `:.c:`, or '' for the default context.
  * As in Confluent's registry, other contexts inherit from `:.__GLOBAL:`, not from the default context.
  */
+import { listed } from '../schemas/errors.ts';
 import {
   GLOBAL_CONTEXT,
   qualifySubject,
@@ -26,9 +27,26 @@ export function notPermitted(message: string): RegistryError {
   return new RegistryError(RegistryErrorCode.OPERATION_NOT_PERMITTED, message);
 }
 
+/**
+ * As in Confluent's registry, the most specific config applies as a whole. If it has no compatibility level, the level is
+ * the server's default, not that of the next scope.
+ */
 export function effectiveConfig(state: RegistryState, scope: string, defaultLevel: string): SubjectConfig {
-  const configs = scopesOf(scope).map((each) => state.config(each));
-  return Object.assign({ compatibilityLevel: defaultLevel }, ...configs.reverse());
+  return { compatibilityLevel: defaultLevel, ...scopesOf(scope).flatMap((each) => state.config(each) ?? [])[0] };
+}
+
+/** Returns a warning if a config without a level hides another level, which is rarely intended. */
+export function hiddenLevelWarning(state: RegistryState, defaultLevel: string): string | undefined {
+  const scopes = state.configScopes.filter((scope) => {
+    const { compatibilityLevel, alias } = state.config(scope) ?? {};
+    const hidden = scopesOf(scope).flatMap((each) => state.config(each)?.compatibilityLevel ?? [])[0];
+    return compatibilityLevel === undefined && !alias && (hidden ?? defaultLevel) !== defaultLevel;
+  });
+  if (scopes.length === 0) return undefined;
+  return (
+    `the config of ${listed(scopes.sort().map((scope) => scope || 'the default context'))} has no compatibility level, ` +
+    `so ${defaultLevel} applies instead of the global or context level; set the level with PUT /config/SUBJECT`
+  );
 }
 
 export function effectiveMode(state: RegistryState, scope: string): string {
@@ -62,9 +80,11 @@ export function tombstones(state: RegistryState, versions: readonly StoredVersio
   ];
 }
 
-export function planConfigUpdate(state: RegistryState, scope: string, update: SubjectConfig): Change<void> {
+/** The result is the whole config of the scope. */
+export function planConfigUpdate(state: RegistryState, scope: string, update: SubjectConfig): Change<SubjectConfig> {
   checkWritable(state, scope);
-  return { records: settingRecords(state, 'CONFIG', scope, { ...state.config(scope), ...update }), result: undefined };
+  const config = { ...state.config(scope), ...update };
+  return { records: settingRecords(state, 'CONFIG', scope, config), result: config };
 }
 
 /** The result is the config that applied before. */

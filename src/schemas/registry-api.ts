@@ -38,6 +38,9 @@ export interface SubjectVersion extends RegistrySchema {
   readonly guid?: string;
 }
 
+/** A schema that was requested by its id. Registries since Confluent's 8.0 say for which subject they found it. */
+export type IdentifiedSchema = RegistrySchema & Partial<Pick<SubjectVersion, 'subject' | 'version' | 'guid'>>;
+
 /** The settings of a subject, a context or the registry. Keys that kts does not use are preserved. */
 export interface SubjectConfig {
   readonly alias?: string;
@@ -47,6 +50,8 @@ export interface SubjectConfig {
   readonly compatibilityGroup?: string;
   readonly defaultMetadata?: SchemaMetadata;
   readonly overrideMetadata?: SchemaMetadata;
+  readonly defaultRuleSet?: unknown;
+  readonly overrideRuleSet?: unknown;
 }
 
 export const COMPATIBILITY_LEVELS = [
@@ -81,6 +86,7 @@ export const RegistryErrorCode = {
   REFERENCE_EXISTS: 42206,
   INVALID_SUBJECT: 42208,
   SCHEMA_TOO_LARGE: 42209,
+  INVALID_RULE_SET: 42210,
   STORE_FAILED: 50001,
   TIMEOUT: 50002,
 } as const;
@@ -117,6 +123,10 @@ export function splitSubject(subject: string): { readonly context: string; reado
   return end < 0
     ? { context: subject.slice(1), name: '' }
     : { context: subject.slice(1, end), name: subject.slice(end + 1) };
+}
+
+export function contextOf(subject: string): string {
+  return splitSubject(subject).context;
 }
 
 /** Returns the canonical name of `subject`, which is placed in `context` unless it names its own. */

@@ -22,14 +22,20 @@ export async function startTestRegistry(
   const config = await registryConfig(new Map(Object.entries(all)), {}, nodeRuntime.files);
   const log: string[] = [];
   const registry = await startRegistry({ config, runtime: nodeRuntime, log: (line) => log.push(line) });
-  const call: TestRegistry['call'] = async (method, path, body) => {
+  return { ...registry, log, call: callRegistry(registry.url), [Symbol.asyncDispose]: registry.close };
+}
+
+export function callRegistry(url: string): TestRegistry['call'] {
+  return async (method, path, body) => {
     const headers = { 'content-type': 'application/json' };
-    const response = await fetch(registry.url + path, { method, headers, body: body ? JSON.stringify(body) : null });
+    const response = await fetch(url + path, { method, headers, body: body ? JSON.stringify(body) : null });
     const json = (await response.json()) as { error_code?: number };
     return response.ok ? json : json.error_code;
   };
-  return { ...registry, log, call, [Symbol.asyncDispose]: registry.close };
 }
+
+/** A rule set that encrypts the fields with the tag PII. */
+export const ENCRYPTION = { domainRules: [{ name: 'hide', type: 'ENCRYPT', tags: ['PII'] }] };
 
 /** The text of an Avro record as a registry stores it. A field is `name:type`, or `name:type=default`. */
 export function avroRecord(name: string, ...fields: readonly string[]): string {

@@ -1,4 +1,6 @@
 /** Reads and validates the path, query and body of a request. It accepts everything that Confluent's clients send. */
+
+import { mergeMetadata } from '../../schemas/metadata.ts';
 import {
   COMPATIBILITY_LEVELS,
   COMPATIBILITY_POLICIES,
@@ -11,12 +13,13 @@ import {
   type SubjectConfig,
   splitSubject,
 } from '../../schemas/registry-api.ts';
+import { mergeRuleSets } from '../../schemas/rules.ts';
 import { SCHEMA_TYPES } from '../../schemas/schema.ts';
 import type { VersionSpec, Visibility } from '../queries.ts';
 import { MAX_INT, type SchemaRequest } from '../registration.ts';
 import { MODES } from '../settings.ts';
-import { mergeMetadata } from '../store/identity.ts';
 import type { HttpRequest } from './http-request.ts';
+import { checkedRuleSet } from './rule-set.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -149,7 +152,6 @@ function oneOf<T extends string>(text: string | undefined, allowed: readonly T[]
   throw new RegistryError(code, message);
 }
 
-/** As in Confluent's community edition, `ruleSet` is ignored. */
 export async function schemaRequestOf(http: HttpRequest): Promise<SchemaRequest> {
   const body = await bodyOf(http);
   const type = stringField(body, 'schemaType') || 'AVRO';
@@ -159,6 +161,7 @@ export async function schemaRequestOf(http: HttpRequest): Promise<SchemaRequest>
     schema: stringField(body, 'schema') ?? '',
     references: referencesField(body),
     metadata: metadataField(body, 'metadata'),
+    ruleSet: checkedRuleSet(body['ruleSet'], 'ruleSet'),
     // Clients send -1 and 0 for "not set".
     id: id < 0 ? undefined : id,
     version: version < 1 ? undefined : version,
@@ -182,7 +185,11 @@ export async function configRequestOf(http: HttpRequest): Promise<SubjectConfig>
     defaultMetadata: metadataField(body, 'defaultMetadata'),
     overrideMetadata: metadataField(body, 'overrideMetadata'),
   });
-  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
+  // Null removes a rule set.
+  const ruleSets = ['defaultRuleSet', 'overrideRuleSet']
+    .filter((name) => name in body)
+    .map((name) => [name, mergeRuleSets(checkedRuleSet(body[name], name))]);
+  return Object.fromEntries([...fields.filter(([, value]) => value !== undefined), ...ruleSets]);
 }
 
 export async function modeRequestOf(http: HttpRequest): Promise<string> {

@@ -6,9 +6,9 @@ import {
   listSubjects,
   requireGuid,
   requireId,
-  requireVersion,
   requireVersions,
   schemaNotFound,
+  searchVersion,
   visibleVersions,
 } from '../queries.ts';
 import type { Registration } from '../registration.ts';
@@ -86,7 +86,7 @@ async function versionBody(http: HttpRequest, deps: RouteDeps, stored: StoredVer
 }
 
 function versionInPath(http: HttpRequest, deps: RouteDeps): StoredVersion {
-  return requireVersion(deps.state, subjectOf(http, deps), versionOf(http), flag(http, 'deleted') ? 'all' : 'live');
+  return searchVersion(deps.state, subjectOf(http, deps), versionOf(http), flag(http, 'deleted') ? 'all' : 'live');
 }
 
 function versionsWithId(http: HttpRequest, { state }: RouteDeps): ReturnType<typeof requireId> {
@@ -163,18 +163,18 @@ async function testCompatibility(http: HttpRequest, deps: RouteDeps): Promise<ob
 const CONFIG: Routes[string] = {
   GET(http, { state, defaultLevel }) {
     const scope = scopeOf(http);
-    if (scope === '' || flag(http, 'defaultToGlobal')) return effectiveConfig(state, scope, defaultLevel);
-    const config = state.config(scope);
-    const { compatibilityLevel } = effectiveConfig(state, scope, defaultLevel);
-    if (config !== undefined) return { ...config, compatibilityLevel };
+    if (scope === '' || flag(http, 'defaultToGlobal') || state.config(scope) !== undefined) {
+      return effectiveConfig(state, scope, defaultLevel);
+    }
     const message = `Subject '${scope}' does not have subject-level compatibility configured`;
     throw new RegistryError(RegistryErrorCode.SUBJECT_CONFIG_NOT_FOUND, message);
   },
   async PUT(http, { state, log }) {
     const scope = checkSubject(scopeOf(http), { isScope: true });
     const update = await configRequestOf(http);
-    await log.change(() => planConfigUpdate(state, scope, update));
-    const { compatibilityLevel: compatibility, ...others } = update;
+    const { compatibilityLevel: compatibility, ...others } = await log.change(() =>
+      planConfigUpdate(state, scope, update),
+    );
     return { compatibility, ...others };
   },
   DELETE: (http, { state, log, defaultLevel }) =>
@@ -228,7 +228,11 @@ export const ROUTES: Routes = {
     async GET(http, deps) {
       const [stored] = versionsWithId(http, deps);
       const maxId = flag(http, 'fetchMaxId') ? deps.state.maxId(splitSubject(stored.subject).context) : undefined;
-      return { ...(await schemaBody(http, deps, stored)), maxId };
+      // The subject tells a client in which context the references of the schema are.
+      const { subject, version } = stored;
+      const owner =
+        http.query('subject') === undefined && http.param('context') === undefined ? {} : { subject, version };
+      return { ...owner, ...(await schemaBody(http, deps, stored)), maxId };
     },
   },
   '/schemas/ids/:id/schema': { GET: (http, deps) => textOf(http, deps, versionsWithId(http, deps)[0]) },

@@ -1,16 +1,33 @@
 /** Decides which schemas are the same. As in Confluent's registry, the GUID is a hash of everything that counts. */
 import { createHash } from 'node:crypto';
-import type { RegistrySchema, SchemaMetadata } from '../../schemas/registry-api.ts';
+import { mergeMetadata, sortedEntries } from '../../schemas/metadata.ts';
+import type { RegistrySchema } from '../../schemas/registry-api.ts';
+import { mergeRuleSets, rulesOf } from '../../schemas/rules.ts';
 
 const guids = new WeakMap<RegistrySchema, string>();
 
 export function guidOf(source: RegistrySchema): string {
-  const guid = guids.get(source) ?? computeGuid(source);
+  const guid = guids.get(source) ?? computeGuid(source, hashedRules);
   guids.set(source, guid);
   return guid;
 }
 
-function computeGuid({ schema, references = [], metadata, ruleSet }: RegistrySchema): string {
+/** Returns every GUID under which records may name a schema. Earlier releases of kts hashed the JSON text of the rules. */
+export function guidsOf(source: RegistrySchema): string[] {
+  return source.ruleSet === undefined ? [guidOf(source)] : [guidOf(source), computeGuid(source, JSON.stringify)];
+}
+
+/** Confluent hashes the values of the fields, without names or separators. */
+function hashedRules(ruleSet: unknown): string {
+  const rules = rulesOf(ruleSet).map((rule) => [
+    [rule.name, rule.doc, rule.kind, rule.mode, rule.type, rule.tags, sortedEntries(rule.params ?? {})],
+    [rule.expr, rule.onSuccess, rule.onFailure, rule.disabled ? '\x01' : ''],
+  ]);
+  return [rules.flat(4), mergeRuleSets(ruleSet)?.enableAt].flat().join('');
+}
+
+function computeGuid(source: RegistrySchema, rulesText: (ruleSet: unknown) => string): string {
+  const { schema, references = [], metadata, ruleSet } = source;
   const hash = createHash('md5').update(schema);
   for (const { name, subject, version } of references) {
     const bytes = Buffer.alloc(4);
@@ -21,34 +38,17 @@ function computeGuid({ schema, references = [], metadata, ruleSet }: RegistrySch
     const { tags = {}, properties = {}, sensitive = [] } = metadata;
     hash.update(`\x01${[sortedEntries(tags), sortedEntries(properties), sensitive].flat(3).join('')}`);
   }
-  if (ruleSet !== undefined) hash.update(`\x01${JSON.stringify(ruleSet)}`);
+  if (ruleSet !== undefined) hash.update(`\x01${rulesText(ruleSet)}`);
   return hash.digest('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
 /** Compares the contents, because different schemas can share a GUID: it hashes their parts without separators. */
 export function isSameSchema(a: RegistrySchema, b: RegistrySchema): boolean {
   const attachments = ({ references = [], metadata, ruleSet }: RegistrySchema): string =>
-    JSON.stringify([references.map((to) => [to.name, to.subject, to.version]), mergeMetadata(metadata), ruleSet]);
+    JSON.stringify([
+      references.map((to) => [to.name, to.subject, to.version]),
+      mergeMetadata(metadata),
+      mergeRuleSets(ruleSet),
+    ]);
   return a.schemaType === b.schemaType && a.schema === b.schema && attachments(a) === attachments(b);
-}
-
-function sortedEntries<T>(object: Readonly<Record<string, T>>): [string, T][] {
-  return Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1));
-}
-
-/** Merges metadata, later entries winning, and sorts it as Confluent does. Returns undefined if none is given. */
-export function mergeMetadata(...layers: readonly (SchemaMetadata | undefined)[]): SchemaMetadata | undefined {
-  const given = layers.filter((layer) => layer !== undefined);
-  if (given.length === 0) return undefined;
-  const merged = <T>(pick: (layer: SchemaMetadata) => Readonly<Record<string, T>> | undefined): [string, T][] =>
-    sortedEntries(Object.fromEntries(given.flatMap((layer) => Object.entries(pick(layer) ?? {}))));
-  const sortedSet = (items: readonly string[]): string[] => [...new Set(items)].sort();
-  const tags = merged((layer) => layer.tags).map(([path, names]) => [path, sortedSet(names)]);
-  const properties = merged((layer) => layer.properties);
-  const sensitive = sortedSet(given.flatMap((layer) => layer.sensitive ?? []));
-  return {
-    ...(tags.length === 0 ? {} : { tags: Object.fromEntries(tags) }),
-    ...(properties.length === 0 ? {} : { properties: Object.fromEntries(properties) }),
-    ...(sensitive.length === 0 ? {} : { sensitive }),
-  };
 }

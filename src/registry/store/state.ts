@@ -3,7 +3,7 @@
  * has the same state. Replay gives the same result before and after the topic is compacted.
  */
 import { referencedSubject, type SubjectConfig, splitSubject } from '../../schemas/registry-api.ts';
-import { guidOf } from './identity.ts';
+import { guidsOf } from './identity.ts';
 import {
   decodeConfig,
   decodeKey,
@@ -87,7 +87,7 @@ export class RegistryState {
   withGuid(guid: string): readonly StoredVersion[] {
     if (this.#byGuid === undefined) {
       this.#byGuid = new VersionIndex();
-      for (const list of this.#bySubject.values()) for (const stored of list) this.#byGuid.add(guidOf(stored), stored);
+      for (const list of this.#bySubject.values()) for (const stored of list) this.#indexGuids(stored);
     }
     return this.#byGuid.get(guid) ?? [];
   }
@@ -102,6 +102,11 @@ export class RegistryState {
   /** The highest id that a context has ever assigned. */
   maxId(context: string): number {
     return this.#maxIds.get(context) ?? 0;
+  }
+
+  /** The scopes that have a config, in no particular order. */
+  get configScopes(): string[] {
+    return [...this.#configs.keys()];
   }
 
   config(scope: string): SubjectConfig | undefined {
@@ -196,7 +201,7 @@ export class RegistryState {
     if (old !== undefined) {
       this.#bySubject.remove(old.subject, old);
       this.#byId.remove(idKey(splitSubject(old.subject).context, old.id), old);
-      this.#byGuid?.remove(guidOf(old), old);
+      if (this.#byGuid !== undefined) for (const guid of guidsOf(old)) this.#byGuid.remove(guid, old);
       this.#withReferences.delete(old);
     }
     if (stored === undefined) return;
@@ -204,9 +209,13 @@ export class RegistryState {
     const list = this.#bySubject.add(stored.subject, stored);
     if ((list.at(-2)?.version ?? 0) > stored.version) list.sort((a, b) => a.version - b.version);
     this.#byId.add(idKey(context, stored.id), stored);
-    this.#byGuid?.add(guidOf(stored), stored);
+    this.#indexGuids(stored);
     if (stored.references !== undefined) this.#withReferences.add(stored);
     this.#raiseMaxId(context, stored.id);
+  }
+
+  #indexGuids(stored: StoredVersion): void {
+    if (this.#byGuid !== undefined) for (const guid of guidsOf(stored)) this.#byGuid.add(guid, stored);
   }
 
   #raiseMaxId(context: string, id: number): void {
