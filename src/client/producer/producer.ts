@@ -25,6 +25,7 @@ import { partitionForKey } from './partitioner.ts';
 import type { BulkResult, Data, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
 import { ScratchBuffers } from './scratch-buffers.ts';
 import { Sender } from './sender.ts';
+import { checkedSerializer } from './serializers.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from './settings.ts';
 import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction/transaction.ts';
 import { TransactionManager } from './transaction/transaction-manager.ts';
@@ -59,6 +60,8 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
       ...merged,
       idempotent: merged.idempotent && merged.acks === -1,
       batchBytes: Math.min(merged.batchBytes, merged.bufferBytes),
+      keySerializer: checkedSerializer('keySerializer', merged.keySerializer),
+      valueSerializer: checkedSerializer('valueSerializer', merged.valueSerializer),
     };
     const { transactionalId } = this.settings;
     const labels = { transactional_id: transactionalId };
