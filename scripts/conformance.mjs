@@ -9,7 +9,7 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { fetchApplications } from './foreign-applications.ts';
 import { fetchClients } from './foreign-clients.ts';
-import { FORMER_KAFKAS, fetchKafka, installKcat } from './foreign-programs.ts';
+import { FORMER_KAFKAS, fetchAvro, fetchKafka, fetchSchemaPython, installKcat } from './foreign-programs.ts';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const leftOut = [];
@@ -29,6 +29,16 @@ if (mayRun('clients')) {
   const found = fetchClients();
   env.KTS_TEST_CLIENTS = JSON.stringify(found.clients);
   leftOut.push(...found.leftOut);
+}
+if (mayRun('avro')) {
+  const avro = fetchAvro();
+  if (avro !== null) env.KTS_TEST_AVRO_JARS = avro;
+  else leftOut.push('Apache Avro: it needs a JDK, and mvn once for the jars');
+}
+if (mayRun('protobuf') || mayRun('json-schema')) {
+  const python = fetchSchemaPython();
+  if (python !== null) env.KTS_TEST_SCHEMA_PYTHON = python;
+  else leftOut.push("Google's protobuf and jsonschema: they need python3 with venv, and pip once");
 }
 // These run only when they are named, because their libraries are large.
 const HEAVY_APPLICATIONS = ['flink', 'spring'];

@@ -33,48 +33,70 @@ export function cacheDirectory(): string {
   return path.join(process.env['XDG_CACHE_HOME'] || path.join(os.homedir(), '.cache'), 'kts-conformance');
 }
 
-/** The directory with the jars of that Kafka, or null. */
-export function fetchKafka(version = KAFKA_VERSION): string | null {
-  if (!runs('java', '-version')) return null;
-  const home = path.join(cacheDirectory(), `kafka-${version}`);
+/** Returns the cache directory `name` after `install` has filled it once, or null if that fails. */
+function installed(name: string, install: (home: string) => boolean): string | null {
+  const home = path.join(cacheDirectory(), name);
   const complete = path.join(home, 'complete');
   if (fs.existsSync(complete)) return home;
-  if (!runs('mvn', '-v')) return null;
-  const pom = path.join(POMS, ...(Number.parseInt(version, 10) < 4 ? ['older'] : []), 'pom.xml');
-  const goal = ['dependency:copy-dependencies', '-DincludeScope=runtime', `-DoutputDirectory=${home}`];
-  goal.push(`-Dkafka.version=${version}`);
-  const options = { stdio: ['ignore', 2, 2] as ['ignore', number, number], timeout: 600_000 };
-  if (spawnSync('mvn', ['-q', '-B', '-f', pom, ...goal], options).status !== 0) return null;
+  if (!install(home)) return null;
   fs.writeFileSync(complete, '');
   return home;
+}
+
+/** Returns the directory with the jars that a POM names for this version of `project`, or null. */
+function fetchJars(project: string, version: string, pom: string, ...options: readonly string[]): string | null {
+  if (!runs('java', '-version')) return null;
+  return installed(`${project}-${version}`, (home) => {
+    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}`, `-D${project}.version=${version}`];
+    const args = ['-q', '-B', '-f', pom, ...goal, ...options];
+    return spawnSync('mvn', args, { stdio: ['ignore', 2, 2], timeout: 600_000 }).status === 0;
+  });
+}
+
+/** Returns the interpreter of a virtual environment that has these packages, or null. */
+function fetchPython(name: string, ...requirements: readonly string[]): string | null {
+  const pythonOf = (home: string): string => path.join(home, 'bin', 'python');
+  const home = installed(
+    name,
+    (target) =>
+      runs('python3', '-m', 'venv', target) && runs(pythonOf(target), '-m', 'pip', 'install', ...requirements),
+  );
+  return home && pythonOf(home);
+}
+
+/** The directory with the jars of that Kafka, or null. */
+export function fetchKafka(version = KAFKA_VERSION): string | null {
+  const pom = path.join(POMS, ...(Number.parseInt(version, 10) < 4 ? ['older'] : []), 'pom.xml');
+  return fetchJars('kafka', version, pom, '-DincludeScope=runtime');
 }
 
 const FLUME_VERSION = '1.11.0';
 
 /** Returns the directory with Apache Flume's jars. Throws if Maven cannot fetch them. */
 export function fetchFlume(): string {
-  const home = path.join(cacheDirectory(), `flume-${FLUME_VERSION}`);
-  const complete = path.join(home, 'complete');
-  if (fs.existsSync(complete)) return home;
-  const pom = path.join(POMS, '..', 'flume', 'pom.xml');
-  const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}`, `-Dflume.version=${FLUME_VERSION}`];
-  const { status } = spawnSync('mvn', ['-q', '-B', '-f', pom, ...goal], { stdio: ['ignore', 2, 2], timeout: 600_000 });
-  if (status !== 0) throw new Error(`Maven could not fetch Apache Flume ${FLUME_VERSION}`);
-  fs.writeFileSync(complete, '');
+  const home = fetchJars('flume', FLUME_VERSION, path.join(POMS, '..', 'flume', 'pom.xml'));
+  if (home === null) throw new Error(`Maven could not fetch Apache Flume ${FLUME_VERSION}`);
   return home;
 }
 
+/** Returns the directory with the jars of Apache Avro in the version that Confluent's registry 8.3 uses, or null. */
+export function fetchAvro(): string | null {
+  return fetchJars('avro', '1.12.1', path.join(POMS, '..', 'schemas', 'pom.xml'));
+}
+
 const CONFLUENT_PYTHON_VERSION = '2.16.2';
+const CONFLUENT_PYTHON = `confluent-kafka[avro,protobuf,schemaregistry]==${CONFLUENT_PYTHON_VERSION}`;
+const GRPC_TOOLS_VERSION = '1.85.1';
 
 /** Returns the interpreter of a virtual environment that has confluent-kafka with its Avro and Protobuf support. */
 export function fetchConfluentPython(): string {
-  const home = path.join(cacheDirectory(), `confluent-kafka-${CONFLUENT_PYTHON_VERSION}`);
-  const [python, complete] = [path.join(home, 'bin', 'python'), path.join(home, 'complete')];
-  if (fs.existsSync(complete)) return python;
-  const requirement = `confluent-kafka[avro,protobuf,schemaregistry]==${CONFLUENT_PYTHON_VERSION}`;
-  if (!runs('python3', '-m', 'venv', home) || !runs(python, '-m', 'pip', 'install', requirement)) {
-    throw new Error(`pip could not install ${requirement}`);
-  }
-  fs.writeFileSync(complete, '');
+  const python = fetchPython(`confluent-kafka-${CONFLUENT_PYTHON_VERSION}`, CONFLUENT_PYTHON);
+  if (python === null) throw new Error(`pip could not install ${CONFLUENT_PYTHON}`);
   return python;
+}
+
+/** Returns an interpreter that has Google's protobuf, protoc, jsonschema and Confluent's serializers, or null. */
+export function fetchSchemaPython(): string | null {
+  const name = `schema-judges-${CONFLUENT_PYTHON_VERSION}-${GRPC_TOOLS_VERSION}`;
+  return fetchPython(name, CONFLUENT_PYTHON, `grpcio-tools==${GRPC_TOOLS_VERSION}`, 'jsonschema>=4,<5');
 }
