@@ -1,7 +1,10 @@
 /** Selects or registers the schema of a key or value, and adds its id to encoded payloads. */
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import type { RegistrySchema, SchemaReference } from './registry-api.ts';
-import { ifFound, type RegistryClient } from './registry-client.ts';
+import { isFromOtherContext, schemaOfRecord } from './contexts.ts';
+import { type IdentifiedSchema, RegistryError, type RegistrySchema, type SchemaReference } from './registry-api.ts';
+import { ifFound, ifVisible, type RegistryClient } from './registry-client.ts';
+import { isTemporaryStatus } from './registry-transport.ts';
+import { checkWriteRules, mergeRuleSets } from './rules.ts';
 import { type Codec, type JsonStyle, parseSchema, type SchemaSource } from './schema.ts';
 import { registeredSource } from './schema-cache.ts';
 import { encodeFrame, ID_HEADERS, type SchemaId, type SchemaPart } from './wire-format.ts';
@@ -16,9 +19,8 @@ export interface EncoderOptions {
 }
 
 /** A schema in a registry. */
-export interface RegisteredSchema extends RegistrySchema {
+export interface RegisteredSchema extends IdentifiedSchema {
   readonly id: number;
-  readonly guid?: string;
 }
 
 export class RecordEncoder {
@@ -48,13 +50,13 @@ export class RecordEncoder {
   }
 }
 
-/** Returns the schema with this id, or the latest version of the subject. */
+/** Returns the schema that readers of the subject find under this id, or the latest version of the subject. */
 export async function findSchema(
   client: RegistryClient,
   subject: string,
   id: number | 'latest',
 ): Promise<RegisteredSchema> {
-  const found = await ifFound(id === 'latest' ? client.version(subject) : client.schemaById(id));
+  const found = await ifFound(id === 'latest' ? client.version(subject) : schemaOfRecord(client, id, subject));
   if (found !== undefined) return (id === 'latest' ? found : { ...found, id }) as RegisteredSchema;
   throw new KtsError(
     `the registry at ${client.url} has no ${id === 'latest' ? `subject ${subject}` : `schema ${id}`}`,
@@ -65,8 +67,32 @@ export async function findSchema(
   );
 }
 
-/** Returns the version of the subject that has this schema. With `registers`, a new schema is registered first. */
+/**
+ * Returns the version of the subject with which to write this schema. With `registers`, a new schema is registered first.
+ * A schema text says nothing about rules, so those of the subject's latest version and of its config count: an older
+ * version with the same text must not be a way around them.
+ */
 export async function ensureSchema(
+  client: RegistryClient,
+  subject: string,
+  schema: RegistrySchema,
+  registers: boolean,
+): Promise<RegisteredSchema & { readonly version: number }> {
+  const [latest, config] = await Promise.all([
+    ifVisible(client.version(subject)),
+    // Writing needs no permission for the config, and not every registry has that route.
+    client.config(subject, { defaultToGlobal: true }).catch((error: unknown) => {
+      if (error instanceof RegistryError && error.status < 500 && !isTemporaryStatus(error.status)) return undefined;
+      throw error;
+    }),
+  ]);
+  const isInherited = latest !== undefined && !(registers && isFromOtherContext(client, subject, latest));
+  const rules = mergeRuleSets(config?.defaultRuleSet, isInherited && latest.ruleSet, config?.overrideRuleSet);
+  checkWriteRules(rules, `subject ${subject}`);
+  return ensureVersion(client, subject, schema, registers);
+}
+
+async function ensureVersion(
   client: RegistryClient,
   subject: string,
   schema: RegistrySchema,
@@ -74,7 +100,7 @@ export async function ensureSchema(
 ): Promise<RegisteredSchema & { readonly version: number }> {
   // Looking up first needs no write permission for a schema that already exists.
   const found = await ifFound(client.lookup(subject, schema));
-  if (found !== undefined) return found;
+  if (found !== undefined && !(registers && isFromOtherContext(client, subject, found))) return found;
   if (!registers) {
     throw new KtsError(`subject ${subject} does not have this schema`, {
       exitCode: EXIT.notFound,
@@ -97,7 +123,7 @@ export async function withReferences(
     for (const reference of references) {
       const { name } = reference;
       const version =
-        versions.get(name) ?? (await ensureSchema(client, name, await convert(reference), registers)).version;
+        versions.get(name) ?? (await ensureVersion(client, name, await convert(reference), registers)).version;
       versions.set(name, version);
       converted.push({ name, subject: name, version });
     }
@@ -111,13 +137,8 @@ export async function registeredEncoder(
   found: RegisteredSchema,
   { part, subject, message, isIdInHeader }: EncoderOptions,
 ): Promise<RecordEncoder> {
-  if (/"type":"ENCRYPT/.test(JSON.stringify(found.ruleSet ?? null))) {
-    throw new KtsError(`schema ${found.id} has an encryption rule, which kts cannot apply`, {
-      exitCode: EXIT.refused,
-      hint: "produce these records with one of Confluent's serializers",
-    });
-  }
-  const codec = (await parseSchema(await registeredSource(client, found, subject))).codec(message);
+  checkWriteRules(found.ruleSet, `schema ${found.id}`);
+  const codec = (await parseSchema(await registeredSource(client, found, found.subject ?? subject))).codec(message);
   if (found.schemaType === 'PROTOBUF' && codec.messageIndexes === undefined) {
     throw new KtsError(`message ${codec.name} is imported by schema ${found.id}`, {
       exitCode: EXIT.usage,

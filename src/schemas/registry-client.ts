@@ -5,6 +5,7 @@
 import { KtsError } from '../base/kts-error.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
+  type IdentifiedSchema,
   isContextName,
   RegistryError,
   RegistryErrorCode,
@@ -49,6 +50,16 @@ export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   }
 }
 
+/** Resolves to undefined if the registry does not have what is requested, or does not show it to this user. */
+export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await ifFound(request);
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 403) return undefined;
+    throw error;
+  }
+}
+
 /** Methods reject with a `RegistryError` for an error response, and with a `KtsError` if no registry responds. */
 export class RegistryClient {
   readonly #transport: RegistryTransport;
@@ -85,7 +96,7 @@ export class RegistryClient {
     return this.#list(`${subjectPath(subject)}/versions`, { deleted });
   }
 
-  /** Returns a version of a subject. */
+  /** Returns a version of a subject. The registry may find it under the same name in another context. */
   async version(
     subject: string,
     version: number | 'latest' = 'latest',
@@ -95,7 +106,7 @@ export class RegistryClient {
   }
 
   /** Returns the schema with this id. `subject` selects the context, because each context has its own ids. */
-  schemaById(id: number, subject?: string): Promise<RegistrySchema> {
+  schemaById(id: number, subject?: string): Promise<IdentifiedSchema> {
     return this.#schema('GET', `/schemas/ids/${id}`, { subject });
   }
 
@@ -113,6 +124,11 @@ export class RegistryClient {
   /** Returns the schema with this GUID. */
   schemaByGuid(guid: string): Promise<RegistrySchema> {
     return this.#schema('GET', `/schemas/guids/${encodeURIComponent(guid)}`, {});
+  }
+
+  /** Lists the contexts that have the schema with this GUID, each with the id that it has there. */
+  idsWithGuid(guid: string): Promise<{ readonly context: string; readonly id: number }[]> {
+    return this.#list(`/schemas/guids/${encodeURIComponent(guid)}/ids`, {});
   }
 
   /** Returns every version that `source` refers to, directly or not. Each follows the versions that it refers to. */
@@ -133,7 +149,7 @@ export class RegistryClient {
         if (totalBytes > MAX_TOTAL_SCHEMA_BYTES) {
           throw new KtsError(`the references of the schema have more than ${MAX_TOTAL_SCHEMA_BYTES} bytes`);
         }
-        await visit(version, target);
+        await visit(version, version.subject ?? target);
         found.push({ ...version, name: reference.name });
       }
     };
@@ -153,7 +169,7 @@ export class RegistryClient {
     return id;
   }
 
-  /** Returns the version under which a subject has this schema. */
+  /** Returns the version under which a subject has this schema, possibly under the same name in another context. */
   async lookup(
     subject: string,
     source: RegistrySchema,
@@ -191,9 +207,15 @@ export class RegistryClient {
     return [await this.#call<number | number[]>('DELETE', path, { permanent })].flat();
   }
 
-  /** Returns the global config, or that of a subject. It is undefined if the subject has none. */
-  async config(subject?: string): Promise<SubjectConfig | undefined> {
-    return ifFound(this.#call<SubjectConfig>('GET', scopePath('/config', subject), {}));
+  /**
+   * Returns the global config, or that of a subject. If the subject has none, the result is undefined, or with
+   * `defaultToGlobal` the config that the subject inherits.
+   */
+  async config(
+    subject?: string,
+    { defaultToGlobal }: { readonly defaultToGlobal?: boolean } = {},
+  ): Promise<SubjectConfig | undefined> {
+    return ifFound(this.#call<SubjectConfig>('GET', scopePath('/config', subject), { defaultToGlobal }));
   }
 
   /** Updates the given keys in the config of a subject, or in the global config. */

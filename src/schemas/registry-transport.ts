@@ -28,7 +28,7 @@ export interface RegistryClientOptions {
   readonly tls?: ClientTls | undefined;
   /** The timeout of one attempt. The default is 30 seconds. */
   readonly timeoutMs?: number | undefined;
-  /** How often a request is repeated at each URL after status 408, 429 or 5xx, or a reset connection. The default is 3. */
+  /** How often a request is repeated at each URL after status 408, 429 or 5xx. The default is 3. */
   readonly maxRetries?: number | undefined;
   /** The wait before the first retry, which doubles with each further one. The default is 1 second. */
   readonly retriesWaitMs?: number | undefined;
@@ -154,9 +154,13 @@ export class RegistryTransport {
     const headers = { ...endpoint.headers, ...(body === '' ? {} : { 'content-type': REGISTRY_CONTENT_TYPE }) };
     for (let retries = 0; ; retries++) {
       const outcome = await httpRequest(route, { method, headers, body }).catch((error: Error) => error);
-      const isTemporary = outcome instanceof Error ? isReset(outcome) : isTemporaryStatus(outcome.status);
-      const requestedMs = outcome instanceof Error ? 0 : (outcome.retryAfterMs ?? 0);
-      if (!isTemporary || retries >= maxRetries || requestedMs > retriesMaxWaitMs) return outcome;
+      if (outcome instanceof Error) {
+        // Only one immediate retry, because a server that rejects a client certificate resets the connection too.
+        if (isReset(outcome) && retries === 0 && maxRetries > 0) continue;
+        return outcome;
+      }
+      const requestedMs = outcome.retryAfterMs ?? 0;
+      if (!isTemporaryStatus(outcome.status) || retries >= maxRetries || requestedMs > retriesMaxWaitMs) return outcome;
       const ownMs = jittered(backoffMs({ firstMs: retriesWaitMs, maxMs: retriesMaxWaitMs }, retries), nodeRandom);
       const waitMs = Math.max(requestedMs, Math.min(ownMs, retriesMaxWaitMs));
       await new Promise<void>((resolve) => this.#timers.after(waitMs, resolve));

@@ -1,6 +1,12 @@
-/** Fetches and parses the schemas of a registry by id. An id never changes its schema, so entries do not expire. */
+/**
+ * Fetches and parses the schemas that records name. Ids are per context, so an entry belongs to an id and a subject. An
+ * id never changes its schema, so entries do not expire.
+ */
+import { KtsError } from '../base/kts-error.ts';
+import { schemaOfRecord } from './contexts.ts';
 import type { RegistrySchema } from './registry-api.ts';
 import type { RegistryClient } from './registry-client.ts';
+import { payloadRuleProblem } from './rules.ts';
 import { type ParsedSchema, parseSchema, type SchemaSource } from './schema.ts';
 import type { SchemaId } from './wire-format.ts';
 
@@ -19,42 +25,62 @@ export async function registeredSource(
   return { type: found.schemaType, schema: found.schema, references, isRegistered: true };
 }
 
+interface Entry {
+  readonly subject: string;
+  readonly id: SchemaId;
+  readonly schema: ParsedSchema;
+  readonly bytes: number;
+}
+
 export class SchemaCache {
   readonly #client: RegistryClient;
-  readonly #entries = new Map<SchemaId, { readonly schema: ParsedSchema; readonly bytes: number }>();
-  readonly #inFlight = new Map<SchemaId, Promise<ParsedSchema>>();
+  /** Two levels, so that the lookup for each record builds no key. */
+  readonly #bySubject = new Map<string, Map<SchemaId, Entry>>();
+  /** From the oldest to the newest. */
+  readonly #entries = new Set<Entry>();
+  readonly #inFlight = new Map<string, Promise<ParsedSchema>>();
   #bytes = 0;
 
   constructor(client: RegistryClient) {
     this.#client = client;
   }
 
-  get(id: SchemaId): ParsedSchema | undefined {
-    return this.#entries.get(id)?.schema;
+  get(id: SchemaId, subject: string): ParsedSchema | undefined {
+    return this.#bySubject.get(subject)?.get(id)?.schema;
   }
 
-  /** Concurrent calls share one request. Failures are not cached. */
-  async load(id: SchemaId): Promise<ParsedSchema> {
-    const known = this.get(id) ?? this.#inFlight.get(id);
-    if (known !== undefined) return known;
-    const request = this.#fetch(id).finally(() => this.#inFlight.delete(id));
-    this.#inFlight.set(id, request);
+  /** `subject` is empty if it is unknown. Concurrent calls share one request. Failures are not cached. */
+  async load(id: SchemaId, subject: string): Promise<ParsedSchema> {
+    const cached = this.get(id, subject);
+    if (cached !== undefined) return cached;
+    const key = `${id} ${subject}`;
+    const request = this.#inFlight.get(key) ?? this.#fetch(id, subject).finally(() => this.#inFlight.delete(key));
+    this.#inFlight.set(key, request);
     return request;
   }
 
-  async #fetch(id: SchemaId): Promise<ParsedSchema> {
-    const client = this.#client;
-    const found = await (typeof id === 'number' ? client.schemaById(id) : client.schemaByGuid(id));
-    const source = await registeredSource(client, found);
+  async #fetch(id: SchemaId, subject: string): Promise<ParsedSchema> {
+    const found = await schemaOfRecord(this.#client, id, subject);
+    const problem = payloadRuleProblem(found.ruleSet);
+    if (problem !== undefined) throw new KtsError(problem);
+    const source = await registeredSource(this.#client, found, found.subject ?? subject);
     const schema = await parseSchema(source);
     const bytes = [source, ...(source.references ?? [])].reduce((sum, one) => sum + one.schema.length, MIN_ENTRY_BYTES);
-    this.#bytes += bytes;
-    for (const [oldest, entry] of this.#entries) {
-      if (this.#bytes <= MAX_CACHED_SCHEMA_BYTES) break;
-      this.#entries.delete(oldest);
-      this.#bytes -= entry.bytes;
-    }
-    this.#entries.set(id, { schema, bytes });
+    this.#add({ subject, id, schema, bytes });
     return schema;
+  }
+
+  #add(entry: Entry): void {
+    this.#bytes += entry.bytes;
+    for (const oldest of this.#entries) {
+      if (this.#bytes <= MAX_CACHED_SCHEMA_BYTES) break;
+      const byId = this.#bySubject.get(oldest.subject);
+      byId?.delete(oldest.id);
+      if (byId?.size === 0) this.#bySubject.delete(oldest.subject);
+      this.#entries.delete(oldest);
+      this.#bytes -= oldest.bytes;
+    }
+    this.#entries.add(entry);
+    this.#bySubject.set(entry.subject, (this.#bySubject.get(entry.subject) ?? new Map()).set(entry.id, entry));
   }
 }

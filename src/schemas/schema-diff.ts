@@ -1,6 +1,7 @@
 /** Lays schemas out for reading, and compares two of them line by line. */
 import { diffArrays } from 'diff';
 import type { RegistrySchema } from './registry-api.ts';
+import { rulesOf } from './rules.ts';
 
 /** Beyond this many changed lines, the comparison shows one schema as removed and the other as added. */
 export const MAX_CHANGED_LINES = 2_000;
@@ -35,13 +36,14 @@ export function readableSchema({ schemaType, schema }: RegistrySchema): string {
   return schemaType === 'PROTOBUF' ? schema.trimEnd() : indentJson(schema);
 }
 
-/** References and metadata are part of a schema's identity, so two versions may differ only in them. */
+/** References, metadata and rules are part of a schema's identity, so two versions may differ only in them. */
 function linesOf(schema: RegistrySchema): string[] {
-  const { references = [], metadata } = schema;
+  const { references = [], metadata, ruleSet } = schema;
   return [
     ...readableSchema(schema).split(/\r?\n/),
     ...references.map(({ name, subject, version }) => `// reference ${name}: ${subject}, version ${version}`),
     ...(metadata ? [`// metadata: ${JSON.stringify(metadata)}`] : []),
+    ...rulesOf(ruleSet).map((rule) => `// rule: ${JSON.stringify(rule)}`),
   ];
 }
 

@@ -5,6 +5,7 @@ import { ensureSchema, findSchema, registeredEncoder, withReferences } from './r
 import { RegistryClient, type RegistryClientOptions } from './registry-client.ts';
 import { parseSchema, type SchemaSource } from './schema.ts';
 import { SchemaCache } from './schema-cache.ts';
+import { describeValue } from './values.ts';
 import { ID_HEADERS, readFrame, type SchemaPart, unframe } from './wire-format.ts';
 
 /** Selects the subject and the schema of a serializer. */
@@ -31,12 +32,19 @@ export interface SchemaSerializer<T> {
   readonly id: number;
   /** The headers that each record needs. Empty unless `idLocation` is `header`. */
   readonly headers: readonly { readonly key: string; readonly value: Buffer }[];
-  /** Encodes a value, or throws a `SchemaDataError` that names the field at fault. Null stays null. */
+  /**
+   * Encodes a value, or throws a `SchemaDataError` that names the field at fault. Null stays null. Unless the id is in a
+   * header, it also works as the `keySerializer` or `valueSerializer` of a producer of `kts/client`.
+   */
   readonly serialize: (value: T | null) => Buffer | null;
 }
 
 /** Describes the bytes that are passed to `deserialize`. */
 export interface DeserializeOptions {
+  /** The topic of the record. Each context of a registry has its own ids, and the topic's subject selects the context. */
+  readonly topic?: string | undefined;
+  /** The subject, if it is not `TOPIC-value` or `TOPIC-key`. Without a topic or a subject, the URL's context is used. */
+  readonly subject?: string | undefined;
   /** The default is `value`. */
   readonly part?: SchemaPart | undefined;
   /** The headers of the record, as a list or as kafkajs's object. They may hold the schema id. */
@@ -47,6 +55,10 @@ export interface DeserializeOptions {
 }
 
 const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+function subjectOf({ subject, topic, part = 'value' }: Pick<SerializerOptions, 'subject' | 'topic' | 'part'>): string {
+  return subject ?? (topic === undefined ? '' : `${topic}-${part}`);
+}
 
 function idHeader(headers: DeserializeOptions['headers'] = [], key: string): unknown {
   if (Array.isArray(headers)) return headers.findLast((header) => header.key === key)?.value;
@@ -71,8 +83,8 @@ export class SchemaRegistry {
   /** Looks up or registers a schema. The serializer that it returns is synchronous and sends no further request. */
   async serializer<T = unknown>(options: SerializerOptions): Promise<SchemaSerializer<T>> {
     const { client } = this;
-    const { topic, part = 'value', schema = 'latest', autoRegister = true, message } = options;
-    const subject = options.subject ?? (topic === undefined ? '' : `${topic}-${part}`);
+    const { part = 'value', schema = 'latest', autoRegister = true, message } = options;
+    const subject = subjectOf(options);
     if (subject === '' && typeof schema !== 'number') throw new KtsError('a serializer needs a topic or a subject');
     if (typeof schema === 'string' && schema !== 'latest') {
       throw new KtsError("schema must be an id or an object such as { type: 'AVRO', schema: text }");
@@ -86,6 +98,8 @@ export class SchemaRegistry {
     const isIdInHeader = options.idLocation === 'header';
     const encoder = await registeredEncoder(client, found, { part, subject, message, isIdInHeader });
     const serialize = (value: T | null) => (value === null ? null : encoder.encode(value));
+    // A producer calls a serializer with the topic first, and finds this form under `withTopic`. It cannot add headers.
+    if (!isIdInHeader) Object.assign(serialize, { withTopic: (_topic: string, value: T | null) => serialize(value) });
     return { id: found.id, headers: encoder.headers, serialize };
   }
 
@@ -95,6 +109,11 @@ export class SchemaRegistry {
    */
   async deserialize<T = unknown>(data: Uint8Array | null, options: DeserializeOptions = {}): Promise<T | null> {
     if (data === null) return null;
+    if (!ArrayBuffer.isView(data)) {
+      throw new KtsError(`deserialize expects bytes or null, not ${describeValue(data)}`, {
+        hint: "it is asynchronous, so call it on each record instead of passing it as a consumer's deserializer",
+      });
+    }
     const { part = 'value' } = options;
     const [bytes, key] = [asBuffer(data), ID_HEADERS[part]];
     const header = idHeader(options.headers, key);
@@ -104,7 +123,7 @@ export class SchemaRegistry {
       part,
     );
     if (frame === undefined) throw new SchemaDataError(`the ${part} has no schema id in a prefix or a ${key} header`);
-    const { codec, payload } = unframe(bytes, frame, await this.#cache.load(frame.id));
+    const { codec, payload } = unframe(bytes, frame, await this.#cache.load(frame.id, subjectOf(options)));
     return codec.decode(payload) as T;
   }
 }

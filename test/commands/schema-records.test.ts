@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { SchemaDataError, SchemaRegistry } from '../../src/entry/schemas.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
-import { startTestRegistry, type TestRegistry } from '../support/schema-registry.ts';
+import { avroRecord, ENCRYPTION, startTestRegistry, type TestRegistry } from '../support/schema-registry.ts';
 
 const AVRO = JSON.stringify({
   type: 'record',
@@ -21,6 +21,7 @@ const FIRST = '{"id":9007199254740993,"total":12.30,"status":"open","note":"gift
 const SECOND = '{"id":2,"total":700.00,"status":"shipped","note":null}';
 const FILES = {
   'order.avsc': `\uFEFF${AVRO}\r\n`,
+  'status.avsc': avroRecord('Status', 'code:int', 'text:string'),
   'common/place.proto': 'syntax = "proto3"; package common; message Place { string city_name = 1; }',
   'order.proto':
     'syntax = "proto3"; import "common/place.proto"; message Key { int32 id = 1; } message Order { common.Place to = 1; }',
@@ -173,6 +174,45 @@ it('reads and writes bare payloads without a registry', async () => {
   expect(await output('tail', 'bare', '--values', ...schema)).toBe('{"id":7}\n');
   const run = await kts(['tail', 'bare', '--value-schema', file('escape.proto')]);
   expect(run).toMatchObject({ stderr: expect.stringContaining("without '..'"), exitCode: 2 });
+});
+
+it('needs the framing stated for an Avro record that can be read both ways', async () => {
+  const schema = ['--value-schema', file('status.avsc')];
+  const status = '{"code":0,"text":"Pump seven is running"}\n';
+  await produce('pumps', status, ...schema, '--value-framing', 'bare');
+  expect(await registry.call('GET', '/subjects/pumps-value/versions')).toBe(40401);
+  expect((await kts(['tail', 'pumps', ...schema])).stderr).toContain('pass --value-framing confluent or bare');
+  expect(await output('tail', 'pumps', '--values', ...schema, '--value-framing', 'bare')).toBe(status);
+  for (const [line, message] of [
+    ['tail pumps --value-framing bare', '--value-framing requires --value-schema'],
+    [`tail pumps ${schema.join(' ')} --value-framing none`, "invalid --value-framing 'none'"],
+    [
+      'console-producer pumps --value-schema latest --value-framing bare',
+      'cannot be combined with --value-schema latest',
+    ],
+  ] as const) {
+    expect(await kts(line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
+  }
+});
+
+it('writes nothing to a topic whose subject has a rule', async () => {
+  await registry.call('POST', '/subjects/secret-value/versions', { schema: AVRO, ruleSet: ENCRYPTION });
+  for (const schema of ['latest', file('order.avsc')]) {
+    const stderr = expect.stringContaining("the ENCRYPT rule 'hide'");
+    expect(await produce('secret', `${FIRST}\n`, '--value-schema', schema)).toMatchObject({ exitCode: 4, stderr });
+  }
+});
+
+it('names the registry properties that have no effect, once', async () => {
+  const schemas = ['--key', '{"id":1}', '--key-schema', file('order.json'), '--value-schema', file('order.json')];
+  const { stderr } = await produce(
+    'ignored',
+    '{"id":2}\n',
+    ...schemas,
+    '--command-property',
+    'schema.registry.proxy.host=p',
+  );
+  expect(stderr.match(/without effect.*/g)).toEqual([expect.stringMatching(/: schema\.registry\.proxy\.host$/)]);
 });
 
 it("runs Confluent's reader and formatter with their properties", async () => {

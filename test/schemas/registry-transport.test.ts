@@ -32,10 +32,17 @@ function transportOf(options: RegistryClientOptions) {
   return { waitsMs, send: () => transport.send('POST', '/subjects/s', '{}') };
 }
 
-it.each([408, 429, 500, 502, 503, 504, 'reset'] as const)('retries after %s', async (step) => {
+it.each([408, 429, 500, 502, 503, 504])('retries after status %i', async (step) => {
   const { url, requests } = await scripted(step, step, 200);
   expect((await transportOf({ url }).send()).status).toBe(200);
   expect(requests).toHaveLength(3);
+});
+
+it('repeats a request once and at once after a reset connection', async () => {
+  const { send, waitsMs } = transportOf({ url: (await scripted('reset', 200, 'reset', 'reset', 200)).url });
+  expect((await send()).status).toBe(200);
+  await expect(send()).rejects.toThrow('cannot reach');
+  expect(waitsMs).toEqual([]);
 });
 
 it.each([401, 403, 404, 409, 422])('neither retries nor fails over after %i', async (status) => {

@@ -5,8 +5,10 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Clock } from '../../runtime/runtime.ts';
+import { AmbiguousMessageError } from '../../schemas/errors.ts';
 import { RegistryError } from '../../schemas/registry-api.ts';
 import type { RegistryClient } from '../../schemas/registry-client.ts';
+import { isTemporaryStatus } from '../../schemas/registry-transport.ts';
 import type { Codec, JsonStyle, ParsedSchema } from '../../schemas/schema.ts';
 import { SchemaCache } from '../../schemas/schema-cache.ts';
 import { type Frame, readFrame, type SchemaId, type SchemaPart, unframe } from '../../schemas/wire-format.ts';
@@ -15,14 +17,19 @@ import type { PartDecoding, RecordDecoder, RecordView } from './record-view.ts';
 
 /** A schema that could not be fetched is requested again after this time. */
 export const SCHEMA_RETRY_MS = 30_000;
-/** Binary data can resemble a schema id, so the failed requests within SCHEMA_RETRY_MS are limited. */
+/** Binary data can resemble a schema id, so the failed lookups within SCHEMA_RETRY_MS are limited. */
 export const MAX_FAILED_SCHEMA_REQUESTS = 1_000;
+
+/** Whether records have a schema id as in Confluent's wire format, or are only the payload. */
+export type Framing = 'confluent' | 'bare';
 
 /** A schema from a file. It applies to every record, with or without a schema id. */
 export interface LocalSchema {
   readonly schema: ParsedSchema;
   /** The Protobuf message. By default the record's message indexes select it, or else it is the first. */
   readonly message: string | undefined;
+  /** By default a record is decoded if only one of the two framings fits it. */
+  readonly framing?: Framing | undefined;
 }
 
 export interface SchemaDecoderOptions {
@@ -43,10 +50,21 @@ interface DecodedPart {
   readonly decoding: PartDecoding;
 }
 
+const failed = (bytes: Buffer, error: string): DecodedPart => ({ bytes, decoding: { error } });
+
+/** Whether the other schemas would fail to load too. Status 500 may concern only one schema. */
+function isOutage(error: KtsError): boolean {
+  if (error instanceof RegistryError) return isTemporaryStatus(error.status) && error.status !== 500;
+  return error.exitCode === EXIT.unreachable;
+}
+
 export class SchemaDecoder implements RecordDecoder {
   readonly #options: SchemaDecoderOptions;
   readonly #cache: SchemaCache | undefined;
-  readonly #failures = new Map<SchemaId, string>();
+  /** The reasons by id and subject. */
+  readonly #failures = new Map<string, string>();
+  /** Consecutive records have the same topic. */
+  #subjects = { topic: '', key: '', value: '' };
   /** The reason why no schema is requested until the retry time. */
   #suspension: string | undefined;
   #retryAtMs = 0;
@@ -63,8 +81,15 @@ export class SchemaDecoder implements RecordDecoder {
     const key = this.#missingId(cache, record.key, headers, 'key', topic);
     const value = this.#missingId(cache, record.value, headers, 'value', topic);
     if (key === undefined && value === undefined) return undefined;
-    return Promise.all([key, value].map((id) => id !== undefined && this.#load(cache, id)));
+    const load = (id: SchemaId | undefined, part: SchemaPart) =>
+      id !== undefined && this.#load(cache, id, this.#subject(topic, part));
+    return Promise.all([load(key, 'key'), load(value, 'value')]);
   };
+
+  #subject(topic: string, part: SchemaPart): string {
+    if (this.#subjects.topic !== topic) this.#subjects = { topic, key: `${topic}-key`, value: `${topic}-value` };
+    return this.#subjects[part];
+  }
 
   #local(topic: string, part: SchemaPart): LocalSchema | 'raw' | undefined {
     return this.#options[part] ?? this.#options.localSchemaOf?.(topic, part);
@@ -79,24 +104,25 @@ export class SchemaDecoder implements RecordDecoder {
   ): SchemaId | undefined {
     const id =
       bytes === null || this.#local(topic, part) !== undefined ? undefined : readFrame(bytes, headers, part)?.id;
-    if (id === undefined || cache.get(id) !== undefined) return undefined;
+    const subject = this.#subject(topic, part);
+    if (id === undefined || cache.get(id, subject) !== undefined) return undefined;
     if (this.#failures.size > 0 && this.#options.clock.monotonicMs() >= this.#retryAtMs) {
       this.#failures.clear();
       this.#suspension = undefined;
     }
-    return this.#failures.has(id) || this.#suspension !== undefined ? undefined : id;
+    return this.#failures.has(`${id} ${subject}`) || this.#suspension !== undefined ? undefined : id;
   }
 
-  async #load(cache: SchemaCache, id: SchemaId): Promise<void> {
+  async #load(cache: SchemaCache, id: SchemaId, subject: string): Promise<void> {
     try {
-      await cache.load(id);
+      await cache.load(id, subject);
     } catch (error) {
       if (!(error instanceof KtsError)) throw error;
       const isUnknown = error instanceof RegistryError && error.status === 404;
       const reason = isUnknown ? `the registry has no schema ${id}` : `cannot load schema ${id}: ${error.message}`;
       if (this.#failures.size === 0) this.#retryAtMs = this.#options.clock.monotonicMs() + SCHEMA_RETRY_MS;
-      this.#failures.set(id, printable(reason));
-      if (error.exitCode === EXIT.unreachable) this.#suspension = printable(error.message);
+      this.#failures.set(`${id} ${subject}`, printable(reason));
+      if (isOutage(error)) this.#suspension = printable(error.message);
       if (this.#failures.size >= MAX_FAILED_SCHEMA_REQUESTS) this.#suspension = 'too many unknown schema ids';
     }
   }
@@ -127,30 +153,43 @@ export class SchemaDecoder implements RecordDecoder {
     if (local === 'raw' || (local === undefined && this.#cache === undefined)) return undefined;
     const frame = readFrame(bytes, headers, part);
     try {
-      if (local !== undefined) return this.#decodeLocal(bytes, frame, local);
+      if (local !== undefined) return this.#decodeLocal(bytes, frame, local, part);
       if (frame === undefined) return undefined;
       const { id } = frame;
-      const schema = this.#cache?.get(id);
+      const subject = this.#subject(topic, part);
+      const schema = this.#cache?.get(id, subject);
       if (schema !== undefined) return this.#toJson(schema, unframe(bytes, frame, schema), id);
-      const error = this.#failures.get(id) ?? this.#suspension ?? `schema ${id} is not available`;
-      return { bytes, decoding: { error } };
+      return failed(
+        bytes,
+        this.#failures.get(`${id} ${subject}`) ?? this.#suspension ?? `schema ${id} is not available`,
+      );
     } catch (error) {
       if (!(error instanceof KtsError)) throw error;
+      if (error instanceof AmbiguousMessageError) {
+        const options = local === undefined ? `--${part}-schema FILE and --${part}-message` : `--${part}-message`;
+        return failed(bytes, `${error.message}; name the message with ${options}`);
+      }
       const schema = local === undefined ? `schema ${frame?.id}` : 'the schema';
-      return { bytes, decoding: { error: `it does not fit ${schema}: ${error.message}` } };
+      return failed(bytes, `it does not fit ${schema}: ${error.message}`);
     }
   }
 
-  #decodeLocal(bytes: Buffer, frame: Frame | undefined, { schema, message }: LocalSchema): DecodedPart {
-    if (frame !== undefined) {
-      try {
-        return this.#toJson(schema, unframe(bytes, frame, schema, message), frame.id);
-      } catch (error) {
-        // A bare Avro payload can start with a zero byte too.
-        if (!(error instanceof KtsError) || schema.type !== 'AVRO') throw error;
-      }
+  #decodeLocal(bytes: Buffer, frame: Frame | undefined, local: LocalSchema, part: SchemaPart): DecodedPart {
+    const { schema, message, framing } = local;
+    const bare = () => this.#toJson(schema, { codec: schema.codec(message), payload: bytes }, undefined);
+    if (frame === undefined) {
+      return framing === 'confluent'
+        ? failed(bytes, `it has no schema id, but --${part}-framing is confluent`)
+        : bare();
     }
-    return this.#toJson(schema, { codec: schema.codec(message), payload: bytes }, undefined);
+    const isPrefix = frame.headerRest === undefined;
+    if (isPrefix && framing === 'bare') return bare();
+    const framed = () => this.#toJson(schema, unframe(bytes, frame, schema, message), frame.id);
+    // Of the three formats, only Avro has payloads that start with a zero byte.
+    if (!isPrefix || framing === 'confluent' || schema.type !== 'AVRO' || !schema.codec().fits?.(bytes))
+      return framed();
+    if (!schema.codec().fits?.(unframe(bytes, frame, schema).payload)) return bare();
+    return failed(bytes, `it fits the schema with and without a schema id; pass --${part}-framing confluent or bare`);
   }
 
   #toJson(

@@ -1,11 +1,17 @@
 /** Describes and deletes the subjects of a schema registry. */
-import { RegistryError, RegistryErrorCode, type SubjectVersion } from '../../schemas/registry-api.ts';
+import { isFromOtherContext } from '../../schemas/contexts.ts';
+import {
+  RegistryError,
+  RegistryErrorCode,
+  type SubjectConfig,
+  type SubjectVersion,
+} from '../../schemas/registry-api.ts';
 import { ifFound, type RegistryClient } from '../../schemas/registry-client.ts';
 
 const CONCURRENT_REQUESTS = 8;
 
 export interface SubjectSummary extends Pick<SubjectVersion, 'subject' | 'version' | 'id' | 'schemaType'> {
-  /** The subject's own level, or else the global level. */
+  /** The subject's own level, or else the level that it inherits. */
   readonly compatibility: string | null;
 }
 
@@ -24,6 +30,34 @@ export async function mapRequests<In, Out>(items: readonly In[], request: (item:
   return results;
 }
 
+/** Returns a version of exactly this subject. A registry also searches other contexts for a subject of the same name. */
+export async function ownVersion(
+  client: RegistryClient,
+  subject: string,
+  version: number | 'latest' = 'latest',
+  { deleted = false } = {},
+): Promise<SubjectVersion> {
+  const found = await client.version(subject, version, { deleted });
+  if (!isFromOtherContext(client, subject, found)) return found;
+  const message = `subject '${subject}' has no version ${version}; there is one in subject '${found.subject}'`;
+  throw new RegistryError(RegistryErrorCode.VERSION_NOT_FOUND, message);
+}
+
+/** Returns the config that applies to a subject: its own, that of its context, or the global one. */
+export async function effectiveConfig(client: RegistryClient, subject: string): Promise<SubjectConfig | undefined> {
+  return (await client.config(subject, { defaultToGlobal: true })) ?? client.config();
+}
+
+/**
+ * Changes settings of a subject. A subject's first config replaces the inherited one as a whole, so it starts as a copy
+ * of that. Otherwise setting a policy would silently reset the compatibility level.
+ */
+export async function updateConfig(client: RegistryClient, subject: string, update: SubjectConfig): Promise<void> {
+  const inherited = (await client.config(subject)) === undefined ? await effectiveConfig(client, subject) : undefined;
+  const { alias: _, ...settings } = inherited ?? {};
+  await client.setConfig(subject, { ...settings, ...update });
+}
+
 /** Describes the latest version of each subject. Subjects that have been deleted in the meantime are left out. */
 export async function summarizeSubjects(
   client: RegistryClient,
@@ -32,9 +66,9 @@ export async function summarizeSubjects(
 ): Promise<SubjectSummary[]> {
   const global = (await client.config())?.compatibilityLevel ?? null;
   const summaries = await mapRequests(subjects, async (subject) => {
-    const latest = await ifFound(client.version(subject, 'latest', { deleted }));
+    const latest = await ifFound(ownVersion(client, subject, 'latest', { deleted }));
     if (latest === undefined) return [];
-    const compatibility = (await client.config(subject))?.compatibilityLevel ?? global;
+    const compatibility = (await client.config(subject, { defaultToGlobal: true }))?.compatibilityLevel ?? global;
     return [{ subject, version: latest.version, id: latest.id, schemaType: latest.schemaType, compatibility }];
   });
   return summaries.flat();

@@ -1,4 +1,5 @@
 /** Reads the versions, references and schema files that the arguments of `kts schemas` name. */
+import { ownVersion } from '../../admin/schemas/subjects.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -51,7 +52,7 @@ async function parseReference(client: RegistryClient, text: string, referrer: st
     throw usageError(`invalid --reference '${text}'`, 'for example --reference com.example.Address=address:2');
   }
   const reference = { name, subject, version: -1 };
-  const found = await client.version(referencedSubject(reference, referrer), parseVersion(version));
+  const found = await ownVersion(client, referencedSubject(reference, referrer), parseVersion(version));
   return { ...reference, version: found.version };
 }
 

@@ -1,6 +1,8 @@
 /** The subcommands of `kts schemas` that write to a registry or a file: register, delete, export and import. */
-import { deleteSubject } from '../../admin/schemas/subjects.ts';
-import { exportSchemas, importSchemas, parseSchemaExport } from '../../admin/schemas/transfer.ts';
+
+import { exportSchemas, parseSchemaExport, withoutRules } from '../../admin/schemas/export.ts';
+import { importSchemas } from '../../admin/schemas/import.ts';
+import { deleteSubject, ownVersion, updateConfig } from '../../admin/schemas/subjects.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -28,7 +30,7 @@ export async function register(invocation: Invocation): Promise<Result> {
     ...(compatibilityLevel && { compatibilityLevel }),
     ...(compatibilityPolicy && { compatibilityPolicy }),
   };
-  if (Object.keys(config).length > 0) await client.setConfig(subject, config);
+  if (Object.keys(config).length > 0) await updateConfig(client, subject, config);
   const id = await client.register(subject, schema, { normalize });
   const { version } = await client.lookup(subject, schema, { normalize });
   const line = context.output.outIsTerminal ? `${subject} version ${version} has id ${id}` : String(id);
@@ -51,7 +53,7 @@ export async function remove(invocation: Invocation): Promise<Result> {
   const [permanent, isDryRun] = [options.has('permanent'), options.has('dry-run')];
   const wanted = parseVersion(word);
   const deleted = permanent && wanted !== 'latest';
-  const version = wanted === undefined ? undefined : (await client.version(subject, wanted, { deleted })).version;
+  const version = wanted === undefined ? undefined : (await ownVersion(client, subject, wanted, { deleted })).version;
   let versions = version === undefined ? await client.versions(subject, { deleted }) : [version];
   const what = (): string =>
     printable(`version${versions.length === 1 ? '' : 's'} ${versions.join(', ')} of ${subject}`);
@@ -82,7 +84,8 @@ export async function importAll({ context, options, client }: Invocation): Promi
   const [path = ''] = wordsOf(options, ['file']);
   const file = parseSchemaExport(await readText(context, path), path === '-' ? 'standard input' : path);
   const isDryRun = options.has('dry-run');
-  const result = await importSchemas(client, file, isDryRun);
+  const warn = (line: string) => context.output.err(`kts: ${printable(line)}\n`);
+  const result = await importSchemas(client, options.has('drop-rules') ? withoutRules(file) : file, { isDryRun, warn });
   const skipped = result.skipped === 0 ? '' : `; ${result.skipped} already existed`;
   return plainResult(
     [`${isDryRun ? 'Would import' : 'Imported'} ${counted(result.imported, 'version')}${skipped}.`],

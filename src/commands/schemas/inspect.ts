@@ -1,5 +1,5 @@
 /** The subcommands of `kts schemas` that change nothing: list, get, check and diff. */
-import { mapRequests, summarizeSubjects } from '../../admin/schemas/subjects.ts';
+import { mapRequests, ownVersion, summarizeSubjects } from '../../admin/schemas/subjects.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -82,7 +82,10 @@ async function fileSide(invocation: Invocation, subject: string, path: string, o
       throw error instanceof KtsError ? usageError(`${path} is not a valid schema: ${error.message}`) : error;
     },
   );
-  return { label: path, schema: { ...schema, metadata: other?.metadata, schema: parsed.text() } };
+  return {
+    label: path,
+    schema: { ...schema, metadata: other?.metadata, ruleSet: other?.ruleSet, schema: parsed.text() },
+  };
 }
 
 async function sidesOf(invocation: Invocation, subject: string, given: readonly string[]): Promise<[Side, Side]> {
@@ -95,7 +98,7 @@ async function sidesOf(invocation: Invocation, subject: string, given: readonly 
   } else if (given.length === 1) names = isVersion(given[0] as string) ? [...given, 'latest'] : ['latest', ...given];
   const stored = await mapRequests(names, async (name): Promise<Side | undefined> => {
     if (!isVersion(name)) return undefined;
-    const schema = await client.version(subject, parseVersion(name), { deleted: name !== 'latest' });
+    const schema = await ownVersion(client, subject, parseVersion(name), { deleted: name !== 'latest' });
     return { label: `${subject} version ${schema.version}`, schema };
   });
   const sideAt = async (at: number): Promise<Side> =>

@@ -116,7 +116,11 @@ export const schemasTable = tool({
       'import',
       'register the schemas of an export under the same ids and versions',
       ['FILE', 'a file from kts schemas export, or - for stdin'],
-      [DRY_RUN, OUTPUT],
+      [
+        flag('--drop-rules', 'leave out the data contract rules, for a registry that does not store them'),
+        DRY_RUN,
+        OUTPUT,
+      ],
     ),
   ],
   examples: [

@@ -15,6 +15,15 @@ const PROTOBUF: readonly OptionRow[] = [
   PROTO_PATH,
 ];
 
+export const FRAMING: readonly OptionRow[] = ['value', 'key'].map((part) =>
+  value(
+    `--${part}-framing`,
+    'FRAMING',
+    `with a schema file: confluent if the ${part}s have a schema id, or bare if they have none`,
+    { ktsOnly: true },
+  ),
+);
+
 export const SCHEMA_SOURCES: readonly OptionRow[] = [
   { ...SCHEMA_REGISTRY, help: 'decode Avro, Protobuf and JSON Schema records with this schema registry' },
   value('--value-schema', 'FILE', 'decode values with an .avsc, .proto, descriptor set or JSON Schema file', {
@@ -22,6 +31,7 @@ export const SCHEMA_SOURCES: readonly OptionRow[] = [
     ktsOnly: true,
   }),
   value('--key-schema', 'FILE', 'decode keys with a schema file', { type: 'file', ktsOnly: true }),
+  ...FRAMING,
   ...PROTOBUF,
 ];
 
@@ -43,5 +53,6 @@ export const ENCODING: readonly OptionRow[] = [
   }),
   { ...SCHEMA_REGISTRY, help: 'the schema registry; a schema file is registered in it' },
   flag('--schema-id-header', 'write the schema id to a record header instead of a prefix', { ktsOnly: true }),
+  ...FRAMING,
   ...PROTOBUF,
 ];

@@ -4,6 +4,7 @@ import { RegistryClient, type RegistryClientOptions } from '../../schemas/regist
 import type { SchemaPart } from '../../schemas/wire-format.ts';
 import type { CommandContext } from '../command.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { framingOption } from './framing.ts';
 import { readSchemaFile } from './schema-file.ts';
 
 /** No record is printed while a schema is being fetched. */
@@ -42,7 +43,9 @@ export async function optionDecoder(
 ): Promise<SchemaDecoder> {
   const local = async (part: SchemaPart) => {
     const path = options.value(`${part}-schema`);
-    return path === undefined ? undefined : readSchemaFile(context, options, path, options.value(`${part}-message`));
+    if (path === undefined) return undefined;
+    const framing = framingOption(options, part);
+    return { ...(await readSchemaFile(context, options, path, options.value(`${part}-message`))), framing };
   };
   return commandDecoder(context, registry, {
     key: hasRawKeys ? 'raw' : await local('key'),

@@ -9,6 +9,7 @@ import { registryOptions } from '../connection/registry.ts';
 import { commandLineProperties } from '../connection/target.ts';
 import type { RecordFormat } from '../consumer/record-formats.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { rejectSchemaOptions } from './framing.ts';
 
 const PARTS = ['key', 'value'] as const;
 
@@ -19,8 +20,7 @@ export async function recordDecoder(
   hasRawKeys = false,
 ): Promise<RecordDecoder | undefined> {
   if (context.mode === 'strict' || options.row('value-schema') === undefined) return undefined;
-  const orphan = PARTS.find((part) => options.has(`${part}-message`) && !options.has(`${part}-schema`));
-  if (orphan !== undefined) throw usageError(`--${orphan}-message requires --${orphan}-schema`);
+  for (const part of PARTS) if (!options.has(`${part}-schema`)) rejectSchemaOptions(options, part);
   const fileOption = PARTS.map((part) => `${part}-schema`).find((name) => options.has(name));
   if (options.has('no-decode')) {
     if (fileOption !== undefined) throw usageError(`--no-decode cannot be combined with --${fileOption}`);

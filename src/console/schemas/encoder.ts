@@ -11,6 +11,7 @@ import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { connectRegistry } from '../connection/registry.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { framingOption, rejectSchemaOptions } from './framing.ts';
 import { readSchemaFile } from './schema-file.ts';
 
 const REGISTRY_HINT = 'pass --schema-registry URL, or set it in the profile';
@@ -24,14 +25,26 @@ export async function optionEncoder(
   const given = options.value(`${part}-schema`) ?? schema;
   const message = options.value(`${part}-message`);
   if (given === undefined) {
-    if (message !== undefined) throw usageError(`--${part}-message requires --${part}-schema`);
+    rejectSchemaOptions(options, part);
     return undefined;
   }
-  const client = await connectRegistry(context);
+  const framing = framingOption(options, part);
+  const client = framing === 'bare' ? undefined : await connectRegistry(context);
   const subject = `${topic}-${part}`;
   const isIdInHeader = options.has('schema-id-header');
   const settings = { part, subject, message, isIdInHeader };
-  if (/^(?:latest|\d{1,10})$/.test(given)) {
+  const isRegistered = /^(?:latest|\d{1,10})$/.test(given);
+  if (framing === 'bare' && (isRegistered || isIdInHeader)) {
+    const other = isIdInHeader ? '--schema-id-header' : `--${part}-schema ${given}`;
+    throw usageError(
+      `--${part}-framing bare cannot be combined with ${other}`,
+      'it writes a schema file without an id',
+    );
+  }
+  if (framing === 'confluent' && client === undefined) {
+    throw usageError(`--${part}-framing confluent requires a schema registry`, REGISTRY_HINT);
+  }
+  if (isRegistered) {
     if (client === undefined) throw usageError(`--${part}-schema ${given} requires a schema registry`, REGISTRY_HINT);
     const found = await findSchema(client, subject, given === 'latest' ? given : Number(given));
     return registeredEncoder(client, found, settings);

@@ -1,9 +1,11 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RecordView } from '../../../src/admin/records/record-view.ts';
 import {
+  type Framing,
   MAX_FAILED_SCHEMA_REQUESTS,
   SCHEMA_RETRY_MS,
   SchemaDecoder,
+  type SchemaDecoderOptions,
 } from '../../../src/admin/records/schema-decoder.ts';
 import { EXIT, KtsError } from '../../../src/base/kts-error.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
@@ -11,6 +13,8 @@ import { RegistryError } from '../../../src/schemas/registry-api.ts';
 import type { RegistryClient } from '../../../src/schemas/registry-client.ts';
 import { parseSchema } from '../../../src/schemas/schema.ts';
 import { encodeFrame } from '../../../src/schemas/wire-format.ts';
+import { startMemoryRegistry } from '../../support/memory-registry.ts';
+import { avroRecord } from '../../support/schema-registry.ts';
 
 const recordOf = (value: Buffer): RecordView => ({
   offset: 0,
@@ -52,13 +56,73 @@ it('limits the requests for binary data that resembles schema ids', async () => 
   const { state, read } = setUp(new RegistryError(40403, 'Schema not found'));
   for (let id = 1; id <= MAX_FAILED_SCHEMA_REQUESTS; id++) await read(id);
   expect([await read(1), await read(1e6)]).toEqual(['the registry has no schema 1', 'too many unknown schema ids']);
-  expect(state.requests).toBe(MAX_FAILED_SCHEMA_REQUESTS);
+  // Each id is requested with and without the subject.
+  expect(state.requests).toBe(2 * MAX_FAILED_SCHEMA_REQUESTS);
 });
 
-it('decodes a bare Avro payload that starts like a prefix with a local schema', async () => {
-  const fields = [...'abcde'].map((name) => ({ name, type: 'int' }));
-  const schema = await parseSchema({ type: 'AVRO', schema: JSON.stringify({ type: 'record', name: 'R', fields }) });
-  const decoder = new SchemaDecoder({ clock: nodeRuntime.clock, value: { schema, message: undefined } });
-  const { value } = decoder.decode(recordOf(Buffer.of(0, 0, 0, 0, 2)), 0, 'orders');
-  expect(String(value)).toBe('{"a":0,"b":0,"c":0,"d":0,"e":1}');
+it('sends no further request after the retries of a rate limit have failed', async () => {
+  const { state, read } = setUp(new RegistryError(42901, 'slow down'));
+  expect([await read(1), await read(2)]).toEqual(['cannot load schema 1: slow down', 'slow down']);
+  expect(state.requests).toBe(1);
+});
+
+async function decoded(options: Omit<SchemaDecoderOptions, 'clock'> | SchemaDecoder, value: Buffer, topic = 'orders') {
+  const decoder =
+    options instanceof SchemaDecoder ? options : new SchemaDecoder({ ...options, clock: nodeRuntime.clock });
+  await decoder.prepare(recordOf(value), topic);
+  const record = decoder.decode(recordOf(value), 0, topic);
+  return record.decoding?.value?.error ?? String(record.value);
+}
+
+const framed = (id: number, payload: Buffer, indexes?: number[]) => Buffer.concat([encodeFrame(id, indexes), payload]);
+
+it("decodes the same id with the schema of each topic's context", async () => {
+  const { client } = await startMemoryRegistry();
+  await client.register('people-value', { schemaType: 'AVRO', schema: avroRecord('Person', 'age:long') });
+  await client.register(':.linked:payments-value', { schemaType: 'AVRO', schema: avroRecord('Payment', 'cents:long') });
+  const decoder = new SchemaDecoder({ registry: client, clock: nodeRuntime.clock });
+  const results: string[] = [];
+  for (const topic of ['people', 'payments', 'people', 'copy'])
+    results.push(await decoded(decoder, framed(1, Buffer.of(8)), topic));
+  expect(results).toEqual(['{"age":4}', '{"cents":4}', '{"age":4}', '{"age":4}']);
+});
+
+it('does not parse a payload that a rule has encrypted', async () => {
+  const { client } = await startMemoryRegistry();
+  const ruleSet = { encodingRules: [{ name: 'seal', type: 'ENCRYPT_PAYLOAD' }] };
+  await client.register('orders-value', { schemaType: 'AVRO', schema: '"int"', ruleSet });
+  expect(await decoded({ registry: client }, framed(1, Buffer.of(8)))).toContain("ENCRYPT_PAYLOAD rule 'seal'");
+});
+
+describe('with an Avro file', async () => {
+  const schema = await parseSchema({ type: 'AVRO', schema: avroRecord('Status', 'code:int', 'text:string') });
+  const read = (bytes: Buffer, framing?: Framing) => decoded({ value: { schema, message: undefined, framing } }, bytes);
+  const payloadOf = (code: number, text: string) => schema.codec().encode({ code, text });
+
+  it('uses the only framing that fits', async () => {
+    expect(await read(payloadOf(0, 'stopped'))).toBe('{"code":0,"text":"stopped"}');
+    expect(await read(framed(1, payloadOf(0, 'stopped')))).toBe('{"code":0,"text":"stopped"}');
+  });
+
+  it('reports a record that fits both framings, unless one is stated', async () => {
+    const bytes = payloadOf(0, 'Pump seven is running');
+    expect(await read(bytes)).toContain('pass --value-framing confluent or bare');
+    expect(await read(bytes, 'bare')).toBe('{"code":0,"text":"Pump seven is running"}');
+    expect(await read(bytes, 'confluent')).toBe('{"code":56,"text":"seven is running"}');
+  });
+
+  it('does not fall back from the stated framing', async () => {
+    expect(await read(payloadOf(1, 'a'), 'confluent')).toContain('has no schema id');
+    expect(await read(payloadOf(0, 'stopped'), 'confluent')).toContain('does not fit');
+    expect(await read(framed(1, payloadOf(1, 'a')), 'bare')).toContain('does not fit');
+  });
+});
+
+it('asks for the message if the indexes of a Protobuf record are ambiguous', async () => {
+  const text =
+    'message M { map<int32, int32> m = 1; message A { optional int32 a = 1; } message B { optional int32 b = 1; } }';
+  const schema = await parseSchema({ type: 'PROTOBUF', schema: text });
+  const bytes = framed(1, Buffer.of(8, 7), [0, 1]);
+  expect(await decoded({ value: { schema, message: undefined } }, bytes)).toMatch(/M\.B, M\.A; .*--value-message$/);
+  expect(await decoded({ value: { schema, message: 'M.A' } }, bytes)).toBe('{"a":7}');
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { freePort } from '../../support/free-port.ts';
 import { runTool } from '../../support/run-tool.ts';
-import { avroRecord, startTestRegistry, type TestRegistry } from '../../support/schema-registry.ts';
+import { avroRecord, ENCRYPTION, startTestRegistry, type TestRegistry } from '../../support/schema-registry.ts';
 
 const V1 = avroRecord('Order', 'id:long');
 const V2 = avroRecord('Order', 'id:long', 'note:string=""');
@@ -129,4 +129,17 @@ it('adds an optional JSON property with the lenient policy', async () => {
   const added = '{"type":"object","properties":{"age":{"type":"integer"}}}';
   expect((await schemas(registry, 'register user -', added)).stderr).toContain('LENIENT');
   expect((await schemas(registry, 'register user - --compatibility-policy lenient', added)).stdout).toBe('2\n');
+});
+
+it('imports rules unless it is told to drop them, and shows them in a diff', async () => {
+  await using source = await start();
+  await source.call('POST', '/subjects/s/versions', { schema: V1 });
+  await source.call('POST', '/subjects/s/versions', { schema: V1, ruleSet: ENCRYPTION });
+  const file = (await schemas(source, 'export')).stdout;
+  for (const dropsRules of [false, true]) {
+    await using target = await start();
+    const { stderr } = await schemas(target, dropsRules ? 'import - --drop-rules' : 'import -', file);
+    expect(stderr.includes('GUID has changed')).toBe(dropsRules);
+    expect((await schemas(target, 'diff s')).stdout.includes('+// rule: {"name":"hide"')).toBe(!dropsRules);
+  }
 });

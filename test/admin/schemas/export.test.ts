@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { exportSchemas, parseSchemaExport } from '../../../src/admin/schemas/transfer.ts';
+import { exportSchemas, parseSchemaExport } from '../../../src/admin/schemas/export.ts';
 import { serveHttp } from '../../../src/runtime/http-server.ts';
 import { RegistryClient } from '../../../src/schemas/registry-client.ts';
 
