@@ -2,13 +2,11 @@
  * A client of Confluent's schema registry REST API. It uses only the routes that compatible registries also serve, and
  * caches nothing.
  */
-import { EXIT, KtsError } from '../base/kts-error.ts';
-import { type HttpResponse, httpRequest } from '../runtime/http-client.ts';
-import type { ClientTls } from '../runtime/runtime.ts';
+import { KtsError } from '../base/kts-error.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
+  type IdentifiedSchema,
   isContextName,
-  REGISTRY_CONTENT_TYPE,
   RegistryError,
   RegistryErrorCode,
   type RegistrySchema,
@@ -16,69 +14,16 @@ import {
   type SubjectConfig,
   type SubjectVersion,
 } from './registry-api.ts';
+import { type Method, percentDecoded, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
 
-const DEFAULT_TIMEOUT_MS = 30_000;
-export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
-
-/** How to reach a schema registry. */
-export interface RegistryClientOptions {
-  /** One or more URLs separated by commas, which are tried in order. A URL may contain `user:password@`. */
-  readonly url: string;
-  /** `user:password` for basic authentication. */
-  readonly userInfo?: string | undefined;
-  /** A token for bearer authentication. */
-  readonly bearerToken?: string | undefined;
-  /** The CAs to trust and the client certificate. By default the CAs that Node trusts are used. */
-  readonly tls?: ClientTls | undefined;
-  /** The timeout of one request. The default is 30 seconds. */
-  readonly timeoutMs?: number | undefined;
-}
+export { MAX_RESPONSE_BYTES, type RegistryClientOptions } from './registry-transport.ts';
 
 /** A referenced version, with the name under which the referring schema knows it. */
 export interface ReferencedVersion extends SubjectVersion {
   readonly name: string;
 }
 
-interface Endpoint {
-  /** The URL without credentials or a trailing slash. */
-  readonly base: string;
-  readonly authorization: string | undefined;
-}
-
 type Query = Readonly<Record<string, string | boolean | undefined>>;
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
-
-/** Percent-decodes the credentials of a URL. A lone `%` is taken literally. */
-function decodeCredential(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
-function parseEndpoint(text: string, { userInfo, bearerToken }: RegistryClientOptions): Endpoint {
-  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-  if (
-    url === null ||
-    !/^https?:$/.test(url.protocol) ||
-    url.search !== '' ||
-    url.hash !== '' ||
-    url.pathname.includes('@')
-  ) {
-    // The text is not quoted, because it may contain a password.
-    throw new KtsError('invalid schema registry URL', {
-      hint: 'use http://HOST:PORT or https://HOST:PORT, and percent-encode special characters in a password',
-      exitCode: EXIT.usage,
-    });
-  }
-  const basic = url.username === '' ? userInfo : decodeCredential(`${url.username}:${url.password}`);
-  const bearer = bearerToken === undefined ? undefined : `Bearer ${bearerToken}`;
-  return {
-    base: `${url.origin}${url.pathname}`.replace(/\/+$/, ''),
-    authorization: basic === undefined ? bearer : `Basic ${Buffer.from(basic).toString('base64')}`,
-  };
-}
 
 /** Avro is the default type, which older registries neither send nor accept. */
 function requestBody({ schemaType, schema, references, metadata, ruleSet }: RegistrySchema): object {
@@ -105,19 +50,33 @@ export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   }
 }
 
+/** Resolves to undefined if the registry does not have what is requested, or does not show it to this user. */
+export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await ifFound(request);
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 403) return undefined;
+    throw error;
+  }
+}
+
 /** Methods reject with a `RegistryError` for an error response, and with a `KtsError` if no registry responds. */
 export class RegistryClient {
-  readonly #options: RegistryClientOptions;
-  #endpoints: readonly Endpoint[];
+  readonly #transport: RegistryTransport;
 
   constructor(options: RegistryClientOptions) {
-    this.#options = options;
-    this.#endpoints = options.url.split(',').map((text) => parseEndpoint(text.trim(), options));
+    this.#transport = new RegistryTransport(options);
   }
 
   /** The URL of the registry, without credentials. */
   get url(): string {
-    return (this.#endpoints[0] as Endpoint).base;
+    return this.#transport.url;
+  }
+
+  /** The context that the URL selects with `/contexts/NAME`, or else the default context, `.`. */
+  get context(): string {
+    const name = percentDecoded(/\/contexts\/([^/]+)$/.exec(this.url)?.[1] ?? '.').replace(/^:|:$/g, '');
+    return name.startsWith('.') ? name : `.${name}`;
   }
 
   /** Lists the subjects of all contexts. With `deleted`, soft-deleted subjects are included. */
@@ -137,7 +96,7 @@ export class RegistryClient {
     return this.#list(`${subjectPath(subject)}/versions`, { deleted });
   }
 
-  /** Returns a version of a subject. */
+  /** Returns a version of a subject. The registry may find it under the same name in another context. */
   async version(
     subject: string,
     version: number | 'latest' = 'latest',
@@ -147,7 +106,7 @@ export class RegistryClient {
   }
 
   /** Returns the schema with this id. `subject` selects the context, because each context has its own ids. */
-  schemaById(id: number, subject?: string): Promise<RegistrySchema> {
+  schemaById(id: number, subject?: string): Promise<IdentifiedSchema> {
     return this.#schema('GET', `/schemas/ids/${id}`, { subject });
   }
 
@@ -165,6 +124,11 @@ export class RegistryClient {
   /** Returns the schema with this GUID. */
   schemaByGuid(guid: string): Promise<RegistrySchema> {
     return this.#schema('GET', `/schemas/guids/${encodeURIComponent(guid)}`, {});
+  }
+
+  /** Lists the contexts that have the schema with this GUID, each with the id that it has there. */
+  idsWithGuid(guid: string): Promise<{ readonly context: string; readonly id: number }[]> {
+    return this.#list(`/schemas/guids/${encodeURIComponent(guid)}/ids`, {});
   }
 
   /** Returns every version that `source` refers to, directly or not. Each follows the versions that it refers to. */
@@ -185,7 +149,7 @@ export class RegistryClient {
         if (totalBytes > MAX_TOTAL_SCHEMA_BYTES) {
           throw new KtsError(`the references of the schema have more than ${MAX_TOTAL_SCHEMA_BYTES} bytes`);
         }
-        await visit(version, target);
+        await visit(version, version.subject ?? target);
         found.push({ ...version, name: reference.name });
       }
     };
@@ -205,7 +169,7 @@ export class RegistryClient {
     return id;
   }
 
-  /** Returns the version under which a subject has this schema. */
+  /** Returns the version under which a subject has this schema, possibly under the same name in another context. */
   async lookup(
     subject: string,
     source: RegistrySchema,
@@ -243,9 +207,15 @@ export class RegistryClient {
     return [await this.#call<number | number[]>('DELETE', path, { permanent })].flat();
   }
 
-  /** Returns the global config, or that of a subject. It is undefined if the subject has none. */
-  async config(subject?: string): Promise<SubjectConfig | undefined> {
-    return ifFound(this.#call<SubjectConfig>('GET', scopePath('/config', subject), {}));
+  /**
+   * Returns the global config, or that of a subject. If the subject has none, the result is undefined, or with
+   * `defaultToGlobal` the config that the subject inherits.
+   */
+  async config(
+    subject?: string,
+    { defaultToGlobal }: { readonly defaultToGlobal?: boolean } = {},
+  ): Promise<SubjectConfig | undefined> {
+    return ifFound(this.#call<SubjectConfig>('GET', scopePath('/config', subject), { defaultToGlobal }));
   }
 
   /** Updates the given keys in the config of a subject, or in the global config. */
@@ -283,7 +253,7 @@ export class RegistryClient {
   async #call<T>(method: Method, path: string, query: Query, body?: object): Promise<T> {
     const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
     const target = pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs)}`;
-    const { status, text } = await this.#send(method, target, body === undefined ? '' : JSON.stringify(body));
+    const { status, text, url } = await this.#transport.send(method, target, body ? JSON.stringify(body) : '');
     const json = parseJson(text);
     if (status >= 200 && status <= 299) {
       if (json === null) throw this.#unexpectedResponse();
@@ -292,38 +262,8 @@ export class RegistryClient {
     const { error_code: code, message } = (json ?? {}) as { error_code?: unknown; message?: unknown };
     throw new RegistryError(
       typeof code === 'number' && String(code).startsWith(String(status)) ? code : status,
-      typeof message === 'string' ? message : `${this.url} responded with HTTP status ${status}`,
+      typeof message === 'string' ? message : `${url} responded with HTTP status ${status}`,
     );
-  }
-
-  /** Tries each URL in turn. The one that responds is tried first next time. */
-  async #send(method: Method, target: string, body: string): Promise<HttpResponse> {
-    const { tls, timeoutMs = DEFAULT_TIMEOUT_MS } = this.#options;
-    const endpoints = this.#endpoints;
-    let failure: unknown;
-    for (const endpoint of endpoints) {
-      const headers = {
-        accept: `${REGISTRY_CONTENT_TYPE}, application/json`,
-        ...(body === '' ? {} : { 'content-type': REGISTRY_CONTENT_TYPE }),
-        ...(endpoint.authorization === undefined ? {} : { authorization: endpoint.authorization }),
-      };
-      try {
-        const route = { url: endpoint.base + target, tls, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
-        const response = await httpRequest(route, { method, headers, body });
-        this.#endpoints = [endpoint, ...endpoints.filter((other) => other !== endpoint)];
-        return response;
-      } catch (error) {
-        failure ??= error;
-      }
-    }
-    const reason = (failure as Error).message;
-    throw new KtsError(`cannot reach the schema registry at ${this.url}: ${reason}`, {
-      hint: /certificate/.test(reason)
-        ? 'name its CA with schema.registry.ssl.truststore.location in the client properties'
-        : 'check the URL, or start a registry with kts schema-registry',
-      exitCode: EXIT.unreachable,
-      cause: failure,
-    });
   }
 
   #unexpectedResponse(): KtsError {
