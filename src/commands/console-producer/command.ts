@@ -26,7 +26,7 @@ import { LineParser, lineParserSettings, type RecordParser } from './line-parser
 import { consoleProducerTable } from './options.ts';
 
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
-const SCHEMA_OPTIONS = ['value-schema', 'key-schema', 'value-message', 'key-message'];
+const SCHEMA_OPTIONS = ['value-schema', 'key-schema', 'value-message', 'key-message', 'value-framing', 'key-framing'];
 
 export default class ConsoleProducer extends Command<Delivery | undefined> {
   static readonly table = consoleProducerTable;

@@ -108,7 +108,9 @@ async function schemaEncoder(
   const id = properties.get(`${part}.schema.id`)?.trim();
   if (id !== undefined) {
     if (!/^\d{1,10}$/.test(id)) throw usageError(`invalid ${part}.schema.id ${quoted(id)}`, 'use a number');
-    return registeredEncoder(client, await findSchema(client, '', Number(id)), { ...settings, subject: '' });
+    // Readers resolve the id in the context of this subject.
+    const subject = `${options.topic}-${part}`;
+    return registeredEncoder(client, await findSchema(client, subject, Number(id)), { ...settings, subject });
   }
   const given = await givenSchema(context, options, part);
   const source = given && { ...(await registeredSource(client, given)), isRegistered: false };

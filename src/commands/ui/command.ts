@@ -141,7 +141,7 @@ export default class Ui extends Command<void> {
     return {
       ...cluster,
       policy,
-      schemaRegistry: registry && (await registryClientOptions(registry.url, registry.properties, runtime.files)),
+      schemaRegistry: registry && (await registryClientOptions(registry.url, registry.properties, runtime.files, log)),
       findInitialServers: zookeeper && brokerFinder(imported, zookeeper.remedy, runtime, log),
     };
   }

@@ -1,5 +1,5 @@
 /** The options of `kts ui`. */
-import { PROTO_PATH } from '../../console/options/schemas.ts';
+import { FRAMING, PROTO_PATH } from '../../console/options/schemas.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -57,6 +57,7 @@ export const uiTable = tool({
         many: true,
       },
     ),
+    ...FRAMING,
     PROTO_PATH,
     flag('--read-only', 'reject every request that would change a cluster', { ktsOnly: true }),
     value('--public-url', 'URL', 'the address of the dashboard behind a reverse proxy, with any path prefix', {

@@ -3,6 +3,7 @@ import type { LocalSchema } from '../../admin/records/schema-decoder.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { framingOption, rejectSchemaOptions } from '../../console/schemas/framing.ts';
 import { readSchemaFile } from '../../console/schemas/schema-file.ts';
 import type { SchemaPart } from '../../schemas/wire-format.ts';
 import type { ClusterOptions } from '../../web/server/cluster.ts';
@@ -14,6 +15,7 @@ type Lookup = (topic: string) => LocalSchema | undefined;
 async function lookupOf(context: CommandContext, options: ParsedOptions, part: SchemaPart): Promise<Lookup> {
   const option = `--${part}-schema`;
   const example = `for example ${option} 'orders-*=order.proto#shop.Order'`;
+  const framing = framingOption(options, part);
   const rules: { readonly appliesTo: (topic: string) => boolean; readonly schema: LocalSchema }[] = [];
   for (const text of options.values(`${part}-schema`)) {
     const [, topics, path, message] = /^([^=]+)=(.+?)(?:#([\w.]+))?$/s.exec(text) ?? [];
@@ -21,7 +23,7 @@ async function lookupOf(context: CommandContext, options: ParsedOptions, part: S
       throw usageError(`invalid ${option} '${text}': name the topic and the file`, example);
     }
     const appliesTo = topicMatcher(topics.trim(), option, example);
-    rules.push({ appliesTo, schema: await readSchemaFile(context, options, path, message) });
+    rules.push({ appliesTo, schema: { ...(await readSchemaFile(context, options, path, message)), framing } });
   }
   // The lookup runs for every record, and consecutive records have the same topic.
   let last: { readonly topic: string; readonly schema: LocalSchema | undefined } | undefined;
@@ -35,6 +37,7 @@ export async function readLocalSchemas(
   context: CommandContext,
   options: ParsedOptions,
 ): Promise<ClusterOptions['localSchemaOf']> {
+  for (const part of ['key', 'value'] as const) if (!options.has(`${part}-schema`)) rejectSchemaOptions(options, part);
   if (!options.has('key-schema') && !options.has('value-schema')) return undefined;
   const lookups = { key: await lookupOf(context, options, 'key'), value: await lookupOf(context, options, 'value') };
   return (topic, part) => lookups[part](topic);

@@ -28,7 +28,7 @@ runService<DashboardThreadOptions>(
       clientProperties.get('schema.registry.url')?.trim() ||
       schemaRegistryUrl?.replaceAll('//0.0.0.0:', '//localhost:');
     const schemaRegistry =
-      url === undefined ? url : await registryClientOptions(url, clientProperties, nodeRuntime.files);
+      url === undefined ? url : await registryClientOptions(url, clientProperties, nodeRuntime.files, log);
     const clusters = [{ name: 'local', settings, commandArguments, schemaRegistry }];
     return startDashboard({ ...options, runtime: nodeRuntime, clusters, log });
   },

@@ -1,6 +1,6 @@
 /** The routes that show the subjects of a cluster's schema registry. */
 import { z } from 'zod';
-import { summarizeSubjects } from '../../../admin/schemas/subjects.ts';
+import { effectiveConfig, ownVersion, summarizeSubjects } from '../../../admin/schemas/subjects.ts';
 import { referencedSubject, splitSubject } from '../../../schemas/registry-api.ts';
 import { diffSchemas, readableSchema } from '../../../schemas/schema-diff.ts';
 import type { Access } from '../access.ts';
@@ -74,8 +74,8 @@ export const schemaRoutes = [
       if (registry === undefined) throw new HttpError(404, `cluster '${cluster.name}' has no schema registry`);
       const [versions, shown, config] = await Promise.all([
         registry.versions(subject),
-        registry.version(subject, input.version),
-        registry.config(subject),
+        ownVersion(registry, subject, input.version),
+        effectiveConfig(registry, subject),
       ]);
       const base = input.base ?? versions.findLast((version) => version < shown.version);
       const topic = topicOf(subject);
@@ -84,14 +84,14 @@ export const schemaRoutes = [
         version: shown.version,
         id: shown.id,
         schemaType: shown.schemaType,
-        compatibility: config?.compatibilityLevel ?? (await registry.config())?.compatibilityLevel ?? null,
+        compatibility: config?.compatibilityLevel ?? null,
         registryUrl: registry.url,
         topic: topic !== undefined && cluster.client.metadata.topic(topic) !== undefined ? topic : null,
         versions,
         text: readableSchema(shown),
         references: (shown.references ?? []).map((to) => ({ ...to, subject: referencedSubject(to, subject) })),
         base: base ?? null,
-        diff: base === undefined ? [] : diffSchemas(await registry.version(subject, base), shown),
+        diff: base === undefined ? [] : diffSchemas(await ownVersion(registry, subject, base), shown),
       };
     },
   }),
