@@ -3,6 +3,7 @@
  * and changes to a directory. Methods throw Node's system errors.
  */
 import fs from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { zlibModule } from './builtin-modules.ts';
 
 export type Compression = 'gzip' | 'zstd';
@@ -30,6 +31,8 @@ export interface FollowedFile {
 export interface FollowedFiles {
   /** Follows symbolic links. Returns undefined if the path is missing or is not a regular file. */
   stat(path: string): FollowedStat | undefined;
+  /** Returns the path without symbolic links. Neither the path nor the target of a link has to exist. */
+  realPath(path: string): string;
   /** Returns the names in a directory, or undefined if there is no such directory. */
   list(directory: string): string[] | undefined;
   /** Returns the names of the subdirectories, without symbolic links. */
@@ -40,6 +43,8 @@ export interface FollowedFiles {
 }
 
 const CHUNK_BYTES = 128 * 1024;
+/** As many links as Linux follows in one path. */
+const MAX_LINKS = 40;
 
 /** The devices that record creation times. For the others, Node reports the change time in its place. */
 const devicesWithBirthTime = new Set<number>();
@@ -67,6 +72,17 @@ function unlessMissing<T>(call: () => T): T | undefined {
     if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') return undefined;
     throw error;
   }
+}
+
+function realPath(path: string, budget = { links: MAX_LINKS }): string {
+  if (dirname(path) === path) return path;
+  const real = join(realPath(dirname(path), budget), basename(path));
+  // The text of a link such as /proc/PID/root is a path in another mount namespace.
+  if (real.startsWith('/proc/') || budget.links === 0) return real;
+  if (!unlessMissing(() => fs.lstatSync(real, { throwIfNoEntry: false }))?.isSymbolicLink()) return real;
+  const target = unlessMissing(() => fs.readlinkSync(real));
+  budget.links--;
+  return target === undefined ? real : realPath(resolve(dirname(real), target), budget);
 }
 
 class NodeFollowedFile implements FollowedFile {
@@ -124,6 +140,7 @@ export const nodeFollowedFiles: FollowedFiles = {
       const stat = fs.statSync(path, { throwIfNoEntry: false });
       return stat?.isFile() ? toStat(stat, () => fs.statSync(path, { bigint: true })) : undefined;
     }),
+  realPath: (path) => realPath(path),
   list: (directory) =>
     unlessMissing(() => {
       learnBirthTime(fs.statSync(directory));

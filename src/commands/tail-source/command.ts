@@ -17,7 +17,7 @@ import { nodeFollowedFiles } from '../../runtime/followed-files.ts';
 import { nodeProcesses } from '../../runtime/processes.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import { previewFiles, startCollector } from '../../sources/tail/collector.ts';
-import { compileGroup } from '../../sources/tail/file-groups.ts';
+import { compileExclusions, compileGroup } from '../../sources/tail/file-groups.ts';
 import type { Collector, CollectorOptions, CollectorStatus, FileStatus } from '../../sources/tail/options.ts';
 import { MIN_LINE_BYTES } from '../../sources/tail/settings.ts';
 import { tailSourceTable } from './options.ts';
@@ -71,10 +71,14 @@ export default class TailSource extends Command<Preview> {
     if (topic === undefined) throw usageError('missing --topic', USAGE);
     if (options.words.length === 0) throw usageError('missing file name', USAGE);
     if (options.value('position-file') === '') throw usageError('--position-file must not be empty');
+    if (options.values('exclude').includes('')) throw usageError('--exclude must not be empty');
+    if (options.has('container-logs') && options.has('encoding'))
+      throw usageError('--container-logs cannot be combined with --encoding');
     const cluster = (bootstrap.split(',')[0] as string).trim().replace(/[^\w.-]+/g, '_');
     const stateHome = stateDirectory(context.env, nodeProcesses.homeDirectory);
     return {
       files: options.words,
+      exclude: options.values('exclude'),
       topic,
       positionFile:
         options.value('position-file') ?? join(stateHome, 'tail-source', cluster, `${topic.slice(0, 230)}.json`),
@@ -83,6 +87,7 @@ export default class TailSource extends Command<Preview> {
       multilineStart: regexOption(options, 'multiline-start'),
       multilineTimeoutMs: this.#atLeast('multiline-timeout-ms', 0),
       encoding: options.value('encoding'),
+      containerLogs: options.has('container-logs'),
       route: routeOf(options, nodeProcesses.hostname),
       spread: options.has('spread'),
       maxLineBytes: this.#atLeast('max-line-bytes', MIN_LINE_BYTES),
@@ -104,8 +109,16 @@ export default class TailSource extends Command<Preview> {
       if (word === '-' || stat?.isSpecial) {
         throw usageError(`${word} is not a regular file`, 'send a pipe or standard input with kts console-producer');
       }
-      if (!stat && !hasMatch(word)) this.#report(`warning: no file matches ${word}${this.#isFollowing ? ' yet' : ''}`);
+      if (this.#hasMatch(word)) continue;
+      const problem = hasMatch(word, () => false)
+        ? `--exclude leaves out every file that matches ${word}`
+        : `no file matches ${word}${this.#isFollowing ? ' yet' : ''}`;
+      this.#report(`warning: ${problem}`);
     }
+  }
+
+  #hasMatch(glob: string): boolean {
+    return hasMatch(glob, compileExclusions(this.options.values('exclude')));
   }
 
   get #isFollowing(): boolean {
@@ -169,13 +182,16 @@ export default class TailSource extends Command<Preview> {
     if (!once || this.exitCode !== 0) return;
     const partial = files.filter(({ path, position, size }) => position < size && !unreadable.includes(path));
     for (const { path, position } of partial.slice(0, MAX_LISTED_FILES)) {
-      this.#report(`${path}, offset ${position}: the last line has no line ending yet, so it was not sent`);
+      const problem = this.options.has('container-logs')
+        ? 'a line is incomplete'
+        : 'the last line has no line ending yet';
+      this.#report(`${path}, offset ${position}: ${problem}, so it was not sent`);
     }
     if (unreadable.length > 0) {
       const details = { stage: 'run', exitCode: EXIT.partial, hint: 'see the warnings above' } as const;
       throw new CommandError(`${counted(unreadable.length, 'path')} could not be read`, details);
     }
-    if (files.length === 0 && !this.options.words.some(hasMatch)) {
+    if (files.length === 0 && !this.options.words.some((word) => this.#hasMatch(word))) {
       const hint = 'check the paths, or leave out --once to wait for the files';
       throw new CommandError('no file was found', { stage: 'run', exitCode: EXIT.notFound, hint });
     }
@@ -209,9 +225,10 @@ function unlessFailing<T>(call: () => T): T | undefined {
   }
 }
 
-function hasMatch(glob: string): boolean {
+function hasMatch(glob: string, isExcluded: (path: string) => boolean): boolean {
   const group = compileGroup(glob, 0);
-  const isIn = (directory: string) => nodeFollowedFiles.list(directory)?.some((name) => group.matches(name));
+  const isIn = (directory: string) =>
+    nodeFollowedFiles.list(directory)?.some((name) => group.matches(name) && !isExcluded(join(directory, name)));
   return unlessFailing(() => group.directories(nodeFollowedFiles).some(isIn)) ?? true;
 }
 

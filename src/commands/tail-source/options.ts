@@ -10,6 +10,10 @@ export const tailSourceTable = tool({
   word: { name: 'FILE…', help: "files or globs; quote a glob, such as '/var/log/*.log', to follow new files too" },
   options: [
     value('--topic', 'NAME', 'the topic for the lines', { required: true, ktsOnly }),
+    value('--exclude', 'GLOB', "leave out files and their rotated files, by name ('debug-*.log') or by path", {
+      many: true,
+      ktsOnly,
+    }),
     value(
       '--position-file',
       'FILE',
@@ -27,9 +31,19 @@ export const tailSourceTable = tool({
       ktsOnly,
       onlyWith: ['multiline-start'],
     }),
-    value('--encoding', 'NAME', 'convert from this encoding, such as gbk, to UTF-8 (default: do not change bytes)', {
-      ktsOnly,
-    }),
+    flag(
+      '--container-logs',
+      "read CRI (Kubernetes) and Docker logs: send the container's lines, and join partial lines",
+      {
+        ktsOnly,
+      },
+    ),
+    value(
+      '--encoding',
+      'NAME',
+      'convert from this encoding, such as gbk, to UTF-8; auto converts only files with a UTF-16 byte order mark, and bytes converts nothing (default: auto for a new position file)',
+      { ktsOnly },
+    ),
     value(
       '--key',
       'TEXT',
@@ -87,5 +101,9 @@ export const tailSourceTable = tool({
     { what: 'follow files, including new ones', line: "kts tail-source --topic logs '/var/log/app/*.log'" },
     { what: 'send the new lines and exit', line: 'kts tail-source --topic logs --once app.log' },
     { what: 'keep stack traces together', line: "kts tail-source --topic logs --multiline-start '^\\d' app.log" },
+    {
+      what: 'follow the containers of a Kubernetes node',
+      line: "kts tail-source --topic logs --container-logs --exclude '*_kube-system_*' '/var/log/containers/*.log'",
+    },
   ],
 });

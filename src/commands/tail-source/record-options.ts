@@ -41,12 +41,15 @@ export function routeOf(options: ParsedOptions, host: string): Route | undefined
   });
   if (keyText === undefined && keyRegex === undefined && templates.length === 0) return undefined;
   const keyTemplate = keyText === undefined ? undefined : compileTemplate(keyText, host);
+  const isContainer = options.has('container-logs');
   return (line, context) => {
     const match = keyRegex?.exec(line.toString());
+    const headers = templates.map(({ key, template }) => ({ key, value: template(context) }));
+    if (isContainer) headers.unshift(...Object.entries(context.headers()).map(([key, value]) => ({ key, value })));
     return {
       key: keyTemplate?.(context) ?? match?.[1] ?? match?.[0],
       value: line,
-      headers: templates.map(({ key, template }) => ({ key, value: template(context) })),
+      headers,
     };
   };
 }

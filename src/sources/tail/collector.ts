@@ -9,6 +9,7 @@ import type { ProducerSettings } from '../../client/producer/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { FollowedFiles } from '../../runtime/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { ContainerReader } from './container-reader.ts';
 import { FileTracker } from './file-tracker.ts';
 import { LineReader } from './line-reader.ts';
 import { OpenFiles } from './open-files.ts';
@@ -64,7 +65,7 @@ class Alarm {
 
 function fileStatuses({ files }: FileTracker): FileStatus[] {
   return Array.from(files)
-    .filter(({ log }) => log.group !== undefined)
+    .filter(({ log, isExcluded }) => log.group !== undefined && !isExcluded)
     .map(({ path, name, committed: { position }, size }) => ({
       path: path || name,
       position,
@@ -80,7 +81,7 @@ export async function previewFiles(
   const settings = settingsOf({ ...options, info: undefined });
   const store = new PositionStore(runtime, settings);
   const openFiles = new OpenFiles(runtime, files, 0);
-  const tracker = new FileTracker({ runtime, files, openFiles, settings, sinceMs: store.sinceMs, onEvent: undefined });
+  const tracker = new FileTracker({ runtime, files, openFiles, settings, store, onEvent: undefined });
   const restored = store.restore([]);
   await tracker.start(restored.files, restored.start);
   openFiles.closeAll();
@@ -110,7 +111,7 @@ class RunningCollector implements Collector {
   readonly #store: PositionStore;
   readonly #openFiles: OpenFiles;
   readonly #tracker: FileTracker;
-  readonly #reader: LineReader;
+  readonly #reader: LineReader | ContainerReader;
   readonly #sender: Sender;
   readonly #alarms: Readonly<Record<'follow' | 'send' | 'save' | 'retry', Alarm>>;
   readonly #stopped = Promise.withResolvers<void>();
@@ -131,7 +132,7 @@ class RunningCollector implements Collector {
       retry: new Alarm(runtime),
     };
     const onEvent = settings.once ? undefined : () => alarms.follow.ring();
-    const tracker = new FileTracker({ runtime, files, openFiles, settings, sinceMs: store.sinceMs, onEvent });
+    const tracker = new FileTracker({ runtime, files, openFiles, settings, store, onEvent });
     const [sleep, isStopped] = [(ms: number) => alarms.retry.wait(ms), () => this.#isStopped];
     this.#settings = settings;
     this.#runtime = runtime;
@@ -139,7 +140,8 @@ class RunningCollector implements Collector {
     this.#openFiles = openFiles;
     this.#alarms = alarms;
     this.#tracker = tracker;
-    this.#reader = new LineReader({ settings, clock: runtime.clock, tracker, openFiles });
+    const Reader = settings.containerLogs ? ContainerReader : LineReader;
+    this.#reader = new Reader({ settings, formats: store.formats, clock: runtime.clock, tracker, openFiles });
     this.#sender = new Sender({ runtime, settings, store, tracker, connect, producer, beforeCommit, sleep, isStopped });
     const ready = Promise.withResolvers<void>();
     this.ready = ready.promise;
@@ -183,7 +185,7 @@ class RunningCollector implements Collector {
     await this.#sender.close(this.#sender.isConnected ? ABORT_MS : 0);
     await sending;
     const outcomes = await Promise.allSettled(this.#loops);
-    this.#tracker.directories.close();
+    this.#tracker.close();
     if (this.#isRestored) {
       if (this.#settings.once) this.#tracker.forgetMissing(0);
       await this.#save();

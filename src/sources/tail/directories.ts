@@ -5,7 +5,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
 import type { DirectoryReader, Group } from './file-groups.ts';
-import { originalNames } from './rotated-names.ts';
+import { originalNames, type Rotation, rotationOf } from './rotated-names.ts';
 
 /** A directory entry that belongs to a log. */
 export interface Entry {
@@ -14,6 +14,8 @@ export interface Entry {
   readonly log: string;
   /** Whether a group matches the entry's own name, and not only the name that it had before its rotation. */
   readonly isSelected: boolean;
+  /** Undefined if the entry has the log's own name. */
+  readonly rotation?: Rotation | undefined;
 }
 
 /** The entries of a directory, and of its directories for rotated files. */
@@ -28,6 +30,7 @@ export interface DirectoriesOptions {
   readonly groups: readonly Group[];
   readonly rotatedDirectories: readonly string[];
   /** Whether a path is one of the collector's own files. */
+  readonly isOwnFile: (path: string) => boolean;
   readonly isExcluded: (path: string) => boolean;
   /** Called when an event has arrived, so that `poll` should run soon. Undefined turns events off. */
   readonly onEvent: (() => void) | undefined;
@@ -82,6 +85,7 @@ export class Directories {
 
   /** Returns the first group that selects this path. */
   groupOf(path: string): Group | undefined {
+    if (this.#options.isExcluded(path)) return undefined;
     return this.#directories.get(dirname(path))?.groups.find((group) => group.matches(basename(path)));
   }
 
@@ -92,10 +96,16 @@ export class Directories {
     );
   }
 
-  /** Records the state in which a path was examined, and polls it from now on. */
-  observe(log: string, path: string, stat: FollowedStat): void {
+  /** Records the state in which a path was examined, and polls it from now on. A dangling link has no state. */
+  observe(log: string, path: string, stat: FollowedStat | undefined): void {
     this.#polled.set(path, { log, stat, changedAtMs: this.#polled.get(path)?.changedAtMs ?? 0 });
     this.#all.add(path);
+  }
+
+  /** Has the next poll check a path. */
+  notify(log: string, path: string): void {
+    this.#events.set(path, log);
+    this.#options.onEvent?.();
   }
 
   /** Calls `onChange` for the changes that it finds. */
@@ -126,9 +136,13 @@ export class Directories {
     }
     polled.stat = stat;
     polled.changedAtMs = nowMs;
-    if (stat === undefined) for (const paths of [this.#polled, this.#all, this.#recent]) paths.delete(path);
+    if (stat === undefined) this.#stopPolling(path);
     else this.#recent.add(path);
     this.#options.onChange(polled.log, path, stat);
+  }
+
+  #stopPolling(path: string): void {
+    for (const paths of [this.#polled, this.#all, this.#recent]) paths.delete(path);
   }
 
   #attempt<T>(path: string, call: () => T): T | undefined {
@@ -197,7 +211,11 @@ export class Directories {
         after.set(name, before.has(name) ? before.get(name) : this.#classify(path, directory, join(place, name)));
       }
       directory.places.set(place, after);
-      for (const [name, entry] of before) if (entry && !after.has(name)) onChange(entry.log, entry.path, undefined);
+      for (const [name, entry] of before) {
+        if (entry === undefined || after.has(name)) continue;
+        this.#stopPolling(entry.path);
+        onChange(entry.log, entry.path, undefined);
+      }
       for (const [name, entry] of after) if (entry && !before.has(name)) onChange(entry.log, entry.path, undefined);
     }
   }
@@ -212,23 +230,33 @@ export class Directories {
     const changed = (name: string) => {
       const names = directory.places.get(place);
       const entry = names?.has(name) ? names.get(name) : this.#classify(path, directory, join(place, name));
-      if (entry === undefined) return;
-      this.#events.set(entry.path, entry.log);
-      onEvent();
+      if (entry !== undefined) this.notify(entry.log, entry.path);
     };
     directory.watches.set(place, files.watch(place, changed));
   }
 
   #classify(directoryPath: string, { groups }: Directory, path: string): Entry | undefined {
-    if (this.#options.isExcluded(path)) return undefined;
+    const { isOwnFile, isExcluded } = this.#options;
+    if (isOwnFile(path)) return undefined;
     const name = basename(path);
-    const groupOf = (candidate: string) => groups.find((group) => group.matches(candidate));
-    const own = dirname(path) === directoryPath ? groupOf(name) : undefined;
-    for (const original of originalNames(name)) {
-      const group = groupOf(original);
-      if (group !== undefined) return { path, log: join(directoryPath, original), isSelected: own !== undefined };
+    const selects = (candidate: string) =>
+      groups.some((group) => group.matches(candidate)) && !isExcluded(join(directoryPath, candidate));
+    const isSelected = dirname(path) === directoryPath && selects(name);
+    const original = originalNames(name).find(selects);
+    // A link such as web.2.log leads to a log with its own rotated files.
+    if (original === undefined || (isSelected && this.#isLink(path)))
+      return isSelected ? { path, log: path, isSelected } : undefined;
+    return { path, log: join(directoryPath, original), isSelected, rotation: rotationOf(name, original) };
+  }
+
+  #isLink(path: string): boolean {
+    const { files } = this.#options;
+    try {
+      return files.realPath(path) !== join(files.realPath(dirname(path)), basename(path));
+    } catch {
+      // The error is reported when the log is examined.
+      return false;
     }
-    return own && { path, log: path, isSelected: true };
   }
 
   close(): void {

@@ -1,8 +1,9 @@
-/** Expands file groups to the directories that hold their files, each with a test for file names. */
-import { dirname, join, parse, resolve, sep } from 'node:path';
+/** Expands file groups to the directories that hold their files, each with a test for file names, and compiles exclusions. */
+import { basename, dirname, join, parse, resolve, sep } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { FollowedFiles } from '../../runtime/followed-files.ts';
 import type { FileGroup } from './options.ts';
+import { hasPortNumber, originalNames } from './rotated-names.ts';
 
 export interface Group {
   readonly index: number;
@@ -73,4 +74,40 @@ export function compileGroup(group: FileGroup, index: number): Group {
   if ('glob' in group) return { index, headers, ...globGroup(group.glob) };
   const key = resolve(group.directory);
   return { index, headers, key, matches: (name) => group.matches(name), directories: () => [key] };
+}
+
+/** Whether the glob matches the path or one of its directories. A glob without a separator tests only the file name. */
+function pathTest(glob: string): (path: string) => boolean {
+  const segmentsOf = (path: string) => path.split(sep).filter(Boolean);
+  const native = glob.replaceAll('/', sep);
+  if (!native.includes(sep)) {
+    const matches = nameTest(glob);
+    return (path) => matches(basename(path));
+  }
+  const segments = segmentsOf(native.startsWith(`**${sep}`) ? native : resolve(native));
+  const tests = segments.map((segment) => (segment === '**' ? undefined : nameTest(segment)));
+  return (path) => {
+    const names = segmentsOf(path);
+    /** The numbers of names that the segments so far can match, in ascending order. */
+    let ends = [0];
+    for (const test of tests) {
+      const [first] = ends;
+      if (first === undefined) return false;
+      ends = test
+        ? ends.filter((at) => at < names.length && test(names[at] as string)).map((at) => at + 1)
+        : Array.from({ length: names.length - first + 1 }, (_, skipped) => first + skipped);
+    }
+    return ends.length > 0;
+  };
+}
+
+/** Returns a test for the paths that a glob matches, and for their rotated files. */
+export function compileExclusions(globs: readonly string[]): (path: string) => boolean {
+  if (globs.length === 0) return () => false;
+  const tests = globs.map(pathTest);
+  return (path) => {
+    const name = basename(path);
+    const originals = hasPortNumber(name) ? [] : originalNames(name).map((original) => join(dirname(path), original));
+    return [path, ...originals].some((candidate) => tests.some((test) => test(candidate)));
+  };
 }

@@ -2,33 +2,29 @@
  * Keeps the tracked files in step with the file system. It runs independently of the sending, so that during an outage
  * it still follows rotations, and opens new files before they can be deleted.
  */
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { causeText } from '../../base/logger.ts';
 import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { IncompleteArchiveError } from './content.ts';
-import { Directories, type Listing } from './directories.ts';
+import { Directories } from './directories.ts';
+import { TargetWatches } from './link-targets.ts';
+import { LogRegistry } from './log-registry.ts';
 import type { OpenFiles } from './open-files.ts';
-import { compressionOf } from './rotated-names.ts';
-import {
-  type Candidate,
-  ChangedMeanwhileError,
-  type NewFile,
-  type Place,
-  planRotation,
-  type RotationPlan,
-} from './rotation-plan.ts';
+import type { PositionStore } from './position-store.ts';
+import { compressionOf, hasPortNumber } from './rotated-names.ts';
+import { ChangedMeanwhileError, type NewFile, type Place, planRotation, type RotationPlan } from './rotation-plan.ts';
 import type { Settings } from './settings.ts';
 import { StartPositions } from './start-positions.ts';
-import { type FileState, Log, resize, TrackedFile } from './tracked-file.ts';
+import { type Candidate, Survey } from './survey.ts';
+import { type FileState, type Log, resize, TrackedFile } from './tracked-file.ts';
 
 export interface TrackerOptions {
   readonly runtime: Runtime;
   readonly files: FollowedFiles;
   readonly openFiles: OpenFiles;
   readonly settings: Settings;
-  /** When each group was first followed, by its key. */
-  readonly sinceMs: Readonly<Record<string, number>>;
+  readonly store: Pick<PositionStore, 'sinceMs' | 'targetsSinceMs' | 'ignored' | 'formats'>;
   readonly onEvent: (() => void) | undefined;
 }
 
@@ -41,6 +37,19 @@ const FAILURE_RETRY_MS = 1_000;
 /** An archive that has been incomplete for this long is reported as corrupt. */
 const ARCHIVE_WRITE_MS = 10_000;
 
+function reasonOf(error: unknown): string {
+  return causeText(error).replace(/, \w+ '.*'$/, '');
+}
+
+/**
+ * Recognizes the log of another process that an earlier release took for a generation: it was found after the
+ * generation that is still the active file.
+ */
+function isStray({ name, log, path, order }: FileState, states: readonly FileState[]): boolean {
+  if (name !== log || !hasPortNumber(basename(path))) return false;
+  return states.some((other) => other.path === log && other.order < order);
+}
+
 export class FileTracker {
   readonly files = new Set<TrackedFile>();
   /** The logs that may have unread bytes. The reader removes them. */
@@ -52,7 +61,10 @@ export class FileTracker {
   readonly directories: Directories;
   readonly counts = { rotations: 0, lostBytes: 0, changes: 0 };
   readonly #options: TrackerOptions;
-  readonly #logs = new Map<string, Log>();
+  readonly #logs: LogRegistry;
+  readonly #targets: TargetWatches;
+  /** The directories of link targets that could not be listed. */
+  readonly #unlistable = new Set<string>();
   readonly #byInode = new Map<string, TrackedFile>();
   /** The paths of the logs to examine, each with the earliest time to do so. */
   readonly #changed = new Map<string, number>();
@@ -70,11 +82,22 @@ export class FileTracker {
       files,
       groups: settings.groups,
       rotatedDirectories: settings.rotatedDirectories,
-      isExcluded: (path) => ownFiles.has(path),
+      isOwnFile: (path) => ownFiles.has(path),
+      isExcluded: settings.isExcluded,
       onEvent,
       onChange: (log, path, stat) => this.#onChange(log, path, stat),
       onError: (path, error) => this.reportUnreadable(path, error),
     });
+    this.#logs = new LogRegistry(
+      (path) => files.realPath(path),
+      (log) => this.#changed.set(log, 0),
+    );
+    this.#targets = new TargetWatches(files, (log, path) => this.directories.notify(log, path));
+  }
+
+  close(): void {
+    this.directories.close();
+    this.#targets.close();
   }
 
   get #nowMs(): number {
@@ -88,22 +111,40 @@ export class FileTracker {
 
   /** Restores the saved files, and examines all logs. */
   async start(states: readonly FileState[], start: StartPositions): Promise<void> {
-    const { files, runtime } = this.#options;
+    const { ignored } = this.#options.store;
     this.directories.poll(this.#nowMs);
+    for (const log of ignored.keys()) if (!this.#changed.has(log)) ignored.delete(log);
     for (const state of states.toSorted((a, b) => a.order - b.order)) {
-      const file = this.#track(state);
-      file.log.group = this.directories.groupOf(state.log);
-      try {
-        const isUnmounted = files.stat(state.path) === undefined && files.list(dirname(state.log)) === undefined;
-        if (isUnmounted && runtime.clock.nowMs() - state.modifiedMs < UNMOUNTED_MS) file.log.group = undefined;
-        else if (file.log.group !== undefined) this.#changed.set(state.log, 0);
-        else if (files.stat(state.path) === undefined) this.#forget(file);
-      } catch (error) {
-        this.#failed(state.log, error);
-      }
+      if (!isStray(state, states)) this.#restore(state);
     }
     for (const log of this.#changed.keys()) this.#unstarted.set(log, start);
     for (let attempt = 0; attempt < START_ATTEMPTS && this.isBehind; attempt++) await this.#examine();
+  }
+
+  #restore(state: FileState): void {
+    const { files, runtime, settings } = this.#options;
+    const log = this.#logs.logAt(state.log);
+    log.group = this.directories.groupOf(log.path);
+    let isUnmounted = false;
+    let isGone = false;
+    try {
+      log.target = files.realPath(log.path);
+      isGone = files.stat(state.path) === undefined;
+      isUnmounted = isGone && files.list(dirname(log.target)) === undefined;
+      if (log.group !== undefined) this.#changed.set(log.path, 0);
+    } catch (error) {
+      this.#failed(log.path, error);
+    }
+    const file = this.#track({ ...state, target: state.target ?? log.target }, log);
+    file.isExcluded = settings.isExcluded(
+      hasPortNumber(basename(state.path)) && state.name === state.log ? state.path : state.name,
+    );
+    if (isUnmounted && runtime.clock.nowMs() - state.modifiedMs < UNMOUNTED_MS) {
+      // A dangling link is polled until its target returns.
+      if (log.group !== undefined && log.target !== log.path) this.directories.observe(log.path, log.path, undefined);
+      log.group = undefined;
+      this.#changed.delete(log.path);
+    } else if (log.group === undefined && isGone) this.#forget(file);
   }
 
   /** Looks for changes. With `once`, it only examines the logs whose files the reader could not find. */
@@ -129,11 +170,13 @@ export class FileTracker {
       if (this.#options.runtime.clock.nowMs() - modifiedMs < ARCHIVE_WRITE_MS) return;
     }
     this.unreadable.add(path);
-    this.#options.settings.warn(`cannot read ${path}: ${causeText(error).replace(/, \w+ '.*'$/, '')}`);
+    this.#options.settings.warn(`cannot read ${path}: ${reasonOf(error)}`);
   }
 
   #onChange(log: string, path: string, stat: FollowedStat | undefined): void {
     const file = stat && this.#byInode.get(stat.inode);
+    // The owner of an alias reports the same change.
+    if (file?.log.aliases.has(path)) return;
     // Growth needs no examination, because every read verifies the content.
     if (stat === undefined || file?.path !== path || stat.size <= file.size || compressionOf(path) !== undefined) {
       this.#changed.set(log, 0);
@@ -157,37 +200,78 @@ export class FileTracker {
     }
   }
 
-  /** A plan is applied only if the log has the same files afterwards, because a rotation takes several steps. */
-  async #examineDirectory(directory: string, paths: readonly string[]): Promise<void> {
-    const before = this.directories.list(directory);
-    let others: Candidate[] | undefined;
-    const listOthers = () => {
-      others ??= before.others.flatMap((path) => this.#otherCandidate(path));
-      return others;
-    };
-    const plans: [Log, Candidate[], RotationPlan][] = [];
-    for (const path of paths) {
-      this.#changed.delete(path);
-      const log = this.#logs.get(path) ?? new Log(path);
-      log.group = this.directories.groupOf(path) ?? log.group;
+  #survey(directory: string): Survey {
+    const { files, settings } = this.#options;
+    const survey = new Survey({
+      files,
+      directories: this.directories,
+      settings,
+      lastTargetOf: (log) => this.#targets.targetOf(log),
+      onUnlistable: (path, error) => {
+        if (!this.#unlistable.has(path))
+          settings.warn(`cannot list ${path}: ${reasonOf(error)}; files that are rotated there may be missed`);
+        this.#unlistable.add(path);
+      },
+    });
+    survey.listing(directory);
+    return survey;
+  }
+
+  /** Calls `step` for each log, and returns the results of those for which it does not throw. */
+  async #forEach<T>(logs: readonly Log[], step: (log: Log) => T | Promise<T>): Promise<T[]> {
+    const results: T[] = [];
+    for (const log of logs) {
       try {
-        const candidates = this.#candidates(log, before);
-        plans.push([log, candidates, await this.#plan(log, candidates, listOthers)]);
+        results.push(await step(log));
       } catch (error) {
-        this.#failed(path, error);
+        this.#failed(log.path, error);
       }
     }
-    const after = this.directories.list(directory);
+    return results;
+  }
+
+  /** A plan is applied only if the log has the same files afterwards, because a rotation takes several steps. */
+  async #examineDirectory(directory: string, paths: readonly string[]): Promise<void> {
+    const before = this.#survey(directory);
+    const due = paths.map((path) => this.#logs.logAt(path));
+    const logs = await this.#forEach(due, (log) => {
+      this.#changed.delete(log.path);
+      log.group = this.directories.groupOf(log.path) ?? log.group;
+      this.#logs.resolve(log);
+      return log;
+    });
+    const candidatesOf = (log: Log, survey: Survey) => survey.candidates(log, this.#logs.isAlias(log.path));
+    const plans = await this.#forEach(logs, async (log) => {
+      const candidates = candidatesOf(log, before);
+      return { log, candidates, plan: await this.#plan(log, candidates, () => before.others(log)) };
+    });
+    const after = this.#survey(directory);
     const identity = (list: Candidate[]) => String(list.map(({ path, stat }) => `${stat.inode} ${path}`).sort());
-    const addedInodes = new Set<string>();
-    for (const [log, candidates, plan] of plans) {
-      const isCurrent = identity(candidates) === identity(this.#candidates(log, after));
+    const taken = new Set<string>();
+    for (const { log, candidates, plan } of plans) {
+      const isCurrent =
+        identity(candidates) === identity(candidatesOf(log, after)) &&
+        this.#options.files.realPath(log.path) === log.target;
       // If the plans of two logs add links to the same file, the second is made again and then recognizes the link.
-      const isLinked = plan.added.some(({ stat }) => addedInodes.has(stat.inode));
-      for (const { stat } of plan.added) addedInodes.add(stat.inode);
-      if (isCurrent && !isLinked) this.#apply(log, candidates, plan);
-      else this.#changed.set(log.path, 0);
+      const added = plan.added.flatMap(({ stat, target = log.target }) => [stat.inode, target]);
+      const isLinked = added.some((key) => taken.has(key));
+      for (const key of added) taken.add(key);
+      if (isCurrent && !isLinked) {
+        this.#apply(log, candidates, plan);
+        this.#followLink(log, candidates, after);
+      } else this.#changed.set(log.path, 0);
     }
+  }
+
+  /** A link stays as it is while its target is rotated, so its own directory shows no change. */
+  #followLink(log: Log, candidates: readonly Candidate[], survey: Survey): void {
+    const { files, onEvent } = this.#options;
+    const isAlias = this.#logs.isAlias(log.path);
+    const isLink = survey.isLink(log);
+    if (onEvent !== undefined) this.#targets.set(log.path, isLink && !isAlias ? log.target : undefined);
+    if (isAlias) this.directories.observe(log.path, log.path, files.stat(log.path));
+    else if (isLink && !candidates.some(({ path }) => path === log.path))
+      this.directories.observe(log.path, log.path, undefined);
   }
 
   #failed(log: string, error: unknown): void {
@@ -196,45 +280,26 @@ export class FileTracker {
     this.#changed.set(log, hasChanged ? 0 : this.#nowMs + FAILURE_RETRY_MS);
   }
 
-  #otherCandidate(path: string): Candidate[] {
-    try {
-      const stat = this.#options.files.stat(path);
-      return stat === undefined ? [] : [{ path, stat, isSelected: false }];
-    } catch {
-      return [];
-    }
-  }
-
-  /** Returns the log's entries, and its files that were rotated to other names. */
-  #candidates(log: Log, listing: Listing): Candidate[] {
-    const entries = listing.byLog.get(log.path) ?? [];
-    const paths = new Set(entries.map(({ path }) => path));
-    const named = entries.flatMap(({ path, isSelected }) => {
-      const stat = this.#options.files.stat(path);
-      return stat === undefined ? [] : [{ path, stat, isSelected }];
-    });
-    const moved = log.files.filter(({ path }) => path !== '' && !paths.has(path));
-    return [...named, ...moved.flatMap(({ path }) => this.#otherCandidate(path))];
-  }
-
   #plan(log: Log, candidates: readonly Candidate[], others: () => Candidate[]): Promise<RotationPlan> {
-    const { files, settings, sinceMs } = this.#options;
+    const { files, store } = this.#options;
     return planRotation({
       files,
       log,
       candidates,
       others,
       byInode: this.#byInode,
-      sinceMs: sinceMs[log.group?.key ?? ''] ?? Number.POSITIVE_INFINITY,
-      start: this.#unstarted.get(log.path) ?? new StartPositions(settings.format),
-      unitBytes: settings.format.unitBytes,
+      sinceMs: store.sinceMs[log.group?.key ?? ''] ?? Number.POSITIVE_INFINITY,
+      targetsSinceMs: store.targetsSinceMs,
+      ignored: store.ignored.get(log.path) ?? [],
+      start: this.#unstarted.get(log.path) ?? new StartPositions(store.formats),
+      formats: store.formats,
       onUnreadable: (path, error) => this.reportUnreadable(path, error),
     });
   }
 
   #apply(log: Log, candidates: readonly Candidate[], plan: RotationPlan): void {
-    this.#logs.set(log.path, log);
     for (const { path, stat } of candidates) this.directories.observe(log.path, path, stat);
+    this.#remember(log, plan);
     for (const [file, place] of plan.places) {
       if (!this.files.has(file)) continue;
       file.isMisplaced = false;
@@ -246,10 +311,21 @@ export class FileTracker {
       file.group = this.directories.groupOf(file.name) ?? log.group;
       this.#options.openFiles.hold(file);
     }
-    if (log.files.length === 0) this.#logs.delete(log.path);
-    else this.unread.add(log);
+    if (log.files.length > 0) this.unread.add(log);
     this.#unstarted.delete(log.path);
     this.counts.changes++;
+  }
+
+  #remember(log: Log, { ignored }: RotationPlan): void {
+    const { settings, store } = this.#options;
+    for (const [path, verdict] of ignored) {
+      if (verdict === 'old' || store.ignored.get(log.path)?.includes(path)) continue;
+      if (verdict === 'unrelated') settings.info(`${path} is not read, because ${log.path} has not been rotated to it`);
+      else
+        settings.warn(`${path} is not read, because it does not fit the rotation of ${log.path}; name it to send it`);
+    }
+    if (ignored.size === 0) store.ignored.delete(log.path);
+    else store.ignored.set(log.path, [...ignored.keys()]);
   }
 
   #move(file: TrackedFile, log: Log, place: Place, isOverwritten: boolean): void {
@@ -264,10 +340,11 @@ export class FileTracker {
       }
       this.directories.observe(log.path, path, stat);
     }
-    if (file.log !== log) {
-      this.#detach(file);
-      file.log = log;
-      log.files = [...log.files, file].sort((a, b) => a.order - b.order);
+    const target = path === log.path || file.log !== log ? (place.target ?? log.target) : file.target;
+    if (file.log !== log || file.target !== target) {
+      this.#logs.detach(file);
+      file.target = target;
+      this.#logs.attach(file, log);
     }
     const isCopy = stat.inode !== file.disk.inode || isOverwritten;
     this.#setInode(file, stat.inode);
@@ -297,23 +374,21 @@ export class FileTracker {
     file.activeAtMs = this.#nowMs;
   }
 
-  #add(log: Log, { path, stat, isSelected, size, head, cursor }: NewFile): void {
+  #add(log: Log, { path, stat, isSelected, size, head, cursor, target = log.target }: NewFile): void {
     const { runtime, settings } = this.#options;
     const { inode, birthMs, modifiedMs } = stat;
     const id = Buffer.from(runtime.random.bytes(8)).toString('hex');
     const name = isSelected ? path : log.path;
-    const identity = { id, order: this.#nextOrder, log: log.path, name, path, inode, birthMs };
-    this.#track({ ...identity, modifiedMs, storedBytes: stat.size, size, head, cursor });
+    const identity = { id, order: this.#nextOrder, log: log.path, name, target, path, inode, birthMs };
+    this.#track({ ...identity, modifiedMs, storedBytes: stat.size, size, head, cursor }, log);
     this.unreadable.delete(path);
     settings.info(`reading ${path} from offset ${cursor.position}`);
   }
 
-  #track(state: FileState): TrackedFile {
-    const log = this.#logs.get(state.log) ?? new Log(state.log);
+  #track(state: FileState, log: Log): TrackedFile {
     const file = new TrackedFile(state, log, this.#nowMs);
-    this.#logs.set(log.path, log);
+    this.#logs.attach(file, log);
     this.#nextOrder = Math.max(this.#nextOrder, state.order + 1);
-    log.files = [...log.files, file];
     this.files.add(file);
     this.#setInode(file, state.inode);
     return file;
@@ -341,21 +416,15 @@ export class FileTracker {
 
   #reportLoss(file: TrackedFile, from: number, circumstance: string): boolean {
     const bytes = file.verifiedSize - from;
-    if (bytes <= 0) return false;
+    if (bytes <= 0 || file.isExcluded) return false;
     this.counts.lostBytes += bytes;
     const lost = `${bytes} bytes from offset ${from} are lost`;
     this.#options.settings.warn(`${file.name} was truncated or deleted ${circumstance}: ${lost}`);
     return true;
   }
 
-  #detach(file: TrackedFile): void {
-    const { log } = file;
-    log.files = log.files.filter((other) => other !== file);
-    if (log.files.length === 0) this.#logs.delete(log.path);
-  }
-
   #forget(file: TrackedFile): void {
-    this.#detach(file);
+    this.#logs.detach(file);
     this.#setInode(file, '');
     this.files.delete(file);
     this.#missing.delete(file);

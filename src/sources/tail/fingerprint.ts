@@ -4,8 +4,10 @@
  */
 import { zlibModule } from '../../runtime/builtin-modules.ts';
 import { type Content, readBytes } from './content.ts';
+import { type Mark, markOf } from './line-format.ts';
 
 export const FINGERPRINT_BYTES = 1_024;
+const MAX_NEXT_LINES = 5;
 
 export interface Head {
   /** The offset of the first byte. It is not 0 if the file starts with a hole: see `findOrigin`. */
@@ -15,6 +17,10 @@ export interface Head {
   readonly checksum: number;
   /** The checksum of the first line, which identifies a copy that is shorter than `length`. */
   readonly firstLine: number;
+  /** The checksums up to the ends of the next few lines, because all generations may start with the same header. */
+  readonly nextLines?: readonly number[] | undefined;
+  /** The byte order mark of the file, or of the generation that the file continues. */
+  readonly mark?: Mark | undefined;
 }
 
 export interface Cursor {
@@ -23,6 +29,8 @@ export interface Cursor {
   readonly checksum: number;
   /** Whether the position is inside a line that is larger than the read buffer. */
   readonly isInLine: boolean;
+  /** In a container log, the streams whose next partial lines continue a line that was too long to join. */
+  readonly cutStreams?: readonly string[] | undefined;
 }
 
 export interface Fingerprint {
@@ -37,9 +45,23 @@ export function crc32(data: Uint8Array | string): number {
   return zlibModule().crc32(data);
 }
 
-export function headOf(bytes: Buffer, origin: number): Head {
+/** A program writes no new mark after a truncation, so text with zero bytes keeps the `previous` UTF-16 mark. */
+export function headOf(bytes: Buffer, origin: number, previous?: Mark): Head {
   const firstLine = crc32(bytes.subarray(0, bytes.indexOf(10) + 1 || bytes.length));
-  return { origin, length: bytes.length, checksum: crc32(bytes), firstLine };
+  const mark = markOf(bytes) ?? (previous?.startsWith('utf-16') && bytes.includes(0) ? previous : undefined);
+  const nextLines: number[] = [];
+  for (let end = bytes.indexOf(10); nextLines.length < MAX_NEXT_LINES; ) {
+    end = bytes.indexOf(10, end + 1);
+    if (end < 0) break;
+    nextLines.push(crc32(bytes.subarray(0, end + 1)));
+  }
+  return { origin, length: bytes.length, checksum: crc32(bytes), firstLine, nextLines, mark };
+}
+
+/** Whether bytes that are fewer than the head has start with the same lines. */
+function startsLike(bytes: Buffer, head: Head): boolean {
+  const { firstLine, nextLines = [] } = headOf(bytes, 0);
+  return firstLine === head.firstLine && nextLines.every((line, index) => line === (head.nextLines?.[index] ?? line));
 }
 
 export function startsWithHead(bytes: Buffer, head: Head): boolean {
@@ -57,8 +79,7 @@ export async function cursorAt(content: Content, head: Head, position: number): 
 
 export async function matchContent(content: Content, { head, cursor }: Fingerprint): Promise<Match> {
   const bytes = await readBytes(content, head.origin, head.length);
-  if (bytes.length < head.length)
-    return bytes.length > 0 && headOf(bytes, 0).firstLine === head.firstLine ? 'short' : 'none';
+  if (bytes.length < head.length) return bytes.length > 0 && startsLike(bytes, head) ? 'short' : 'none';
   if (!startsWithHead(bytes, head)) return 'none';
   if ((await content.size()) < cursor.position) return 'short';
   return (await cursorAt(content, head, cursor.position)).checksum === cursor.checksum ? 'full' : 'none';
@@ -76,12 +97,16 @@ export async function isCopyOf(copy: Content, original: Content, origin: number)
 const HOLE = Buffer.alloc(64 * 1024);
 const MIN_HOLE_BYTES = 4;
 
+export function startsWithHole(bytes: Buffer): boolean {
+  return bytes.subarray(0, MIN_HOLE_BYTES).equals(HOLE.subarray(0, MIN_HOLE_BYTES));
+}
+
 /**
  * Returns the offset of the first byte that was written. A program that did not open its log for appending keeps its
  * offset after a truncation, which leaves a hole of zero bytes before its next line.
  */
 export async function findOrigin(content: Content, unitBytes: number): Promise<number> {
-  if (!(await readBytes(content, 0, MIN_HOLE_BYTES)).equals(HOLE.subarray(0, MIN_HOLE_BYTES))) return 0;
+  if (!startsWithHole(await readBytes(content, 0, MIN_HOLE_BYTES))) return 0;
   const bytes = Buffer.allocUnsafe(HOLE.length);
   for (let position = 0; ; position += HOLE.length) {
     const count = await content.read(bytes, position);

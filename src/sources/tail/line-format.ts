@@ -1,4 +1,4 @@
-/** Line endings and character boundaries in a file's encoding, and the conversion to UTF-8. */
+/** The choice of a file's encoding, line endings and character boundaries in that encoding, and the conversion to UTF-8. */
 import { TextDecoder } from 'node:util';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 
@@ -14,11 +14,43 @@ export function utf8Boundary(bytes: Buffer, start: number, end: number): number 
   return end;
 }
 
+export function endsWithinCharacter(bytes: Buffer): boolean {
+  const start = utf8Boundary(bytes, -1, bytes.length - 1);
+  const lead = bytes[start] ?? 0;
+  return lead >= 0xc0 && bytes.length - start < Math.clz32(~lead << 24);
+}
+
+const MARKS = [
+  ['utf-32le', [0xff, 0xfe, 0, 0]],
+  ['utf-32be', [0, 0, 0xfe, 0xff]],
+  ['utf-16le', [0xff, 0xfe]],
+  ['utf-16be', [0xfe, 0xff]],
+  ['utf-8', [0xef, 0xbb, 0xbf]],
+] as const;
+
+/** The encoding that a byte order mark announces. */
+export type Mark = (typeof MARKS)[number][0];
+
+export function markOf(bytes: Buffer): Mark | undefined {
+  return MARKS.find(([, mark]) => mark.every((byte, index) => bytes[index] === byte))?.[0];
+}
+
+/** Returns the character encoding that the `encoding` option names, if any. */
+function namedEncoding(option: string | undefined): string | undefined {
+  return option === 'auto' || option === 'bytes' ? undefined : option;
+}
+
+export function checkEncoding(option: string | undefined): void {
+  const encoding = namedEncoding(option);
+  if (encoding !== undefined) decoderFor(encoding);
+}
+
 function decoderFor(encoding: string): TextDecoder {
   try {
     return new TextDecoder(encoding, { ignoreBOM: true });
   } catch (cause) {
-    const hint = 'use a name such as utf-8, gbk, gb18030, big5, shift_jis, euc-kr, latin1, utf-16le or utf-16be';
+    const hint =
+      'use auto, bytes, or a name such as utf-8, gbk, gb18030, big5, shift_jis, euc-kr, latin1, utf-16le or utf-16be';
     throw new KtsError(`unknown encoding '${encoding}'`, { hint, exitCode: EXIT.usage, cause });
   }
 }
@@ -77,5 +109,40 @@ export class LineFormat {
 
   text(bytes: Buffer, start: number, end: number): string {
     return this.decoder?.decode(bytes.subarray(start, end)) ?? bytes.toString('utf8', start, end);
+  }
+}
+
+/** Chooses each file's format from the `encoding` option and the file's byte order mark. */
+export class LineFormats {
+  readonly #option: string | undefined;
+  readonly #obeysMarks: boolean;
+  readonly #default: LineFormat;
+  readonly #marked = new Map<Mark, LineFormat>();
+
+  /** `obeysMarks` is false for a set-up whose records must keep the bytes that they had before marks were detected. */
+  constructor(option: string | undefined, obeysMarks: boolean) {
+    this.#option = option;
+    this.#obeysMarks = option === 'auto' || (obeysMarks && option !== 'bytes');
+    this.#default = new LineFormat(namedEncoding(option));
+  }
+
+  /** A UTF-8 mark needs no conversion, so it stays in the first line unless an encoding is named. */
+  of(mark: Mark | undefined): LineFormat {
+    if (mark === undefined || !this.#obeysMarks || mark.startsWith('utf-32')) return this.#default;
+    if (mark === 'utf-8' && this.#default.decoder === undefined) return this.#default;
+    const format = this.#marked.get(mark) ?? new LineFormat(mark);
+    this.#marked.set(mark, format);
+    return format;
+  }
+
+  /** Explains why a file with this mark is not read in the encoding that the mark announces. */
+  conflict(mark: Mark | undefined): string | undefined {
+    const used = this.of(mark).decoder?.encoding;
+    if (mark === undefined || this.#option === 'bytes' || mark === (used ?? 'utf-8')) return undefined;
+    const outcome = used === undefined ? 'its bytes are sent unchanged' : `it is read as ${used}`;
+    const remedy = mark.startsWith('utf-32')
+      ? 'UTF-32 is not supported, so have the log written in UTF-8'
+      : `set the encoding to auto to ${used ? 'follow the mark' : 'convert it to UTF-8, or to bytes to keep it so'}`;
+    return `has a ${mark.toUpperCase()} byte order mark, but ${outcome}; ${remedy}`;
   }
 }

@@ -1,62 +1,28 @@
-/**
- * Reads logs in chunks and passes their lines to the writer. A chunk is used only if the file still has the expected
- * head, and the expected bytes before the cursor. The generations of a log are read strictly one after the other.
- */
-import { Newlines } from '../../base/newlines.ts';
-import type { Clock } from '../../runtime/runtime.ts';
-import { type Content, readBytes } from './content.ts';
-import type { FileTracker } from './file-tracker.ts';
-import { checkedBytesBefore, crc32, FINGERPRINT_BYTES, headOf, startsWithHead } from './fingerprint.ts';
-import type { OpenFiles } from './open-files.ts';
+/** Passes the lines of a log to the writer. The generations of a log are read strictly one after the other. */
+import { CHUNK_BYTES, type Chunk, ChunkReader, type ReaderOptions } from './chunk-reader.ts';
+import type { LineFormat } from './line-format.ts';
 import type { RecordWriter } from './record-writer.ts';
-import { isDenied } from './rotation-plan.ts';
-import type { Settings } from './settings.ts';
 import type { Log, TrackedFile } from './tracked-file.ts';
-
-const CHUNK_BYTES = 512 * 1024;
-/** A line that is longer than the buffer is handled in parts. The buffer holds at least two records. */
-const MIN_BUFFER_BYTES = 2 << 20;
-/** How long a rotated file must be unchanged before its last line counts as complete without a line ending. */
-const ROTATED_QUIET_MS = 1_000;
-/** How long a new generation waits for the partial line of a rotated file that is still growing. */
-const MAX_ROTATED_WAIT_MS = 3_000;
-
-export interface ReaderOptions {
-  readonly settings: Settings;
-  readonly clock: Clock;
-  readonly tracker: FileTracker;
-  readonly openFiles: OpenFiles;
-}
-
-/** The bytes of a file in the buffer. */
-interface Chunk {
-  readonly start: number;
-  readonly end: number;
-  /** The file offset of the buffer's first byte. */
-  readonly base: number;
-  readonly isAtEnd: boolean;
-  readonly isFull: boolean;
-}
 
 /** What may be sent although more could be appended to it: a multi-line record, or also a line without an ending. */
 type Flush = 'nothing' | 'record' | 'line';
 
 export class LineReader {
   readonly #options: ReaderOptions;
-  #buffer = Buffer.alloc(0);
-  #newlines = new Newlines(this.#buffer);
+  readonly #chunks: ChunkReader;
+  /** The files whose byte order mark has been reported. */
+  readonly #reported = new WeakSet<TrackedFile>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
+    this.#chunks = new ChunkReader(options);
   }
 
   /** Reads a log until the writer's turn is used up. Returns whether the log needs another turn, now or later. */
   async read(log: Log, writer: RecordWriter): Promise<boolean> {
-    const { settings, openFiles } = this.#options;
+    const { settings } = this.#options;
     const { files } = log;
-    // A writer finishes one file before it starts the next, so the size of the newer file must be taken first.
-    if (!settings.once) for (const file of files.toReversed()) openFiles.refresh(file);
-    const ends = files.map(({ size }) => size);
+    const ends = this.#chunks.ends(files);
     let isPending = false;
     for (const [index, file] of files.entries()) {
       const end = ends[index] as number;
@@ -66,9 +32,7 @@ export class LineReader {
       const next = files[index + 1];
       const waitsForTime = file.hasMoved || next !== undefined || settings.multilineStart !== undefined;
       isPending ||= file.searched.to < file.size || (waitsForTime && !settings.once);
-      if (next === undefined) continue;
-      const isRecent = this.#options.clock.monotonicMs() - next.foundAtMs < MAX_ROTATED_WAIT_MS;
-      if (file.searched.to < end || (file.hasMoved && isRecent)) return true;
+      if (next !== undefined && (file.searched.to < end || this.#chunks.holdsBack(file, next))) return true;
     }
     return isPending;
   }
@@ -77,106 +41,64 @@ export class LineReader {
     const { settings, clock } = this.#options;
     const quietMs = clock.monotonicMs() - file.activeAtMs;
     const hasSuccessor = file !== file.log.files.at(-1);
-    // Until its successor has content, a rotated file may still be the one that is written.
-    const isFinished =
-      file.content?.isCompressed ||
-      (file.hasMoved && hasSuccessor && quietMs >= ROTATED_QUIET_MS) ||
-      ((file.hasMoved || hasSuccessor) && quietMs >= Math.max(settings.idleTimeoutMs, ROTATED_QUIET_MS));
-    if (isFinished) return 'line';
+    if (this.#chunks.isFinished(file)) return 'line';
     const isDue = settings.once || quietMs >= settings.multilineTimeoutMs || (file.hasMoved && hasSuccessor);
     return settings.multilineStart !== undefined && isDue ? 'record' : 'nothing';
   }
 
   async #readFile(file: TrackedFile, end: number, writer: RecordWriter): Promise<void> {
-    const { tracker, openFiles } = this.#options;
+    const chunks = this.#chunks;
     const flush = this.#flushOf(file);
     if (file.searched.to >= end && (flush === 'nothing' || (flush === 'record' && file.searched.isOnlyPartialLine)))
       return;
     file.isBeingRead = true;
     try {
       writer.startFile(file);
-      this.#reserve(Math.max(MIN_BUFFER_BYTES, 2 * writer.maxLineBytes) + FINGERPRINT_BYTES);
+      chunks.reserve(writer.maxLineBytes);
       for (let want = CHUNK_BYTES; !writer.isTurnOver; ) {
-        const chunk = await this.#readChunk(file, end, want);
+        const chunk = await chunks.read(file, file.cursor, end, want);
         if (chunk === undefined) return;
         const hasAdvanced = await this.#send(file, chunk, writer);
         if (chunk.isAtEnd) return;
-        want = hasAdvanced ? CHUNK_BYTES : this.#buffer.length;
+        want = hasAdvanced ? CHUNK_BYTES : chunks.buffer.length;
       }
     } finally {
-      file.isBeingRead = false;
-      openFiles.release(file);
-      if (file.isMisplaced) tracker.misplaced(file);
+      chunks.release(file);
     }
   }
 
-  #reserve(bytes: number): void {
-    if (this.#buffer.length >= bytes) return;
-    this.#buffer = Buffer.allocUnsafeSlow(bytes);
-    this.#newlines = new Newlines(this.#buffer);
-  }
-
-  /** Returns undefined if the file cannot be read now. */
-  async #readChunk(file: TrackedFile, end: number, want: number): Promise<Chunk | undefined> {
-    const { tracker, openFiles } = this.#options;
-    const { position, checksum } = file.cursor;
-    const start = checkedBytesBefore(position, file.head);
-    const target = this.#buffer.subarray(0, start + Math.max(0, Math.min(want, end - position)));
-    const base = position - start;
-    try {
-      const content = openFiles.open(file);
-      const count = (await content?.read(target, base)) ?? 0;
-      const isExpected = count >= start && crc32(target.subarray(0, start)) === checksum;
-      // The head is checked after the read, because the file can be truncated at any time.
-      if (content === undefined || !isExpected || !(await this.#checkHead(file, content))) {
-        file.isMisplaced = true;
-        return undefined;
-      }
-      tracker.unreadable.delete(file.path);
-      if (count < target.length) file.size = base + count;
-      file.verifiedSize = Math.max(file.verifiedSize, count < target.length ? 0 : end);
-      const isAtEnd = count < target.length || base + count >= end;
-      return { start, end: count, base, isAtEnd, isFull: count === this.#buffer.length };
-    } catch (error) {
-      // The tracker closes a file when it has found its new place.
-      if (file.content === undefined && !isDenied(error) && (error as NodeJS.ErrnoException).syscall !== 'open')
-        return undefined;
-      tracker.reportUnreadable(file.path || file.name, error);
-      openFiles.close(file);
-      // Later generations must not wait for a file that may never be readable again.
-      if (isDenied(error) || this.#options.settings.once) file.size = position;
-      return undefined;
+  #formatOf(file: TrackedFile): LineFormat {
+    const { formats, settings } = this.#options;
+    const conflict = this.#reported.has(file) ? undefined : formats.conflict(file.head.mark);
+    if (conflict !== undefined) {
+      settings.warn(`${file.name} ${conflict}`);
+      this.#reported.add(file);
     }
-  }
-
-  async #checkHead(file: TrackedFile, content: Content): Promise<boolean> {
-    if (content.isCompressed) return true;
-    const { head } = file;
-    const bytes = await readBytes(content, head.origin, FINGERPRINT_BYTES);
-    if (!startsWithHead(bytes, head)) return false;
-    if (bytes.length > head.length) file.head = headOf(bytes, head.origin);
-    return true;
+    return formats.of(file.head.mark);
   }
 
   /** Sends the chunk's records and advances the cursor. Returns false if it holds no complete record. */
   async #send(file: TrackedFile, chunk: Chunk, writer: RecordWriter): Promise<boolean> {
-    const { format, multilineStart } = this.#options.settings;
-    const buffer = this.#buffer;
-    const { start, end, base } = chunk;
+    const { multilineStart } = this.#options.settings;
+    const { buffer, newlines } = this.#chunks;
+    const { end, base } = chunk;
+    const format = this.#formatOf(file);
+    // A file that has been read as bytes so far has its cursor in the middle of a UTF-16 line feed.
+    const start = Math.min(end, chunk.start + ((base + chunk.start - file.head.origin) % format.unitBytes));
     const flush = chunk.isAtEnd && base + end >= file.size ? this.#flushOf(file) : 'nothing';
     const linesEnd = format.endOfLastLine(buffer, start, end);
     const stop = flush === 'line' ? end : linesEnd;
     let { isInLine } = file.cursor;
     let at = start;
-    writer.startChunk();
+    writer.startChunk(format);
     while (at < stop && !writer.isFull) {
       if (multilineStart === undefined && !isInLine) {
-        at = writer.plainLines(buffer, this.#newlines, at, linesEnd);
+        at = writer.plainLines(buffer, newlines, at, linesEnd);
         if (at === stop || writer.isFull) break;
       }
-      let next = at < linesEnd ? this.#endOfLine(at) : stop;
+      let next = at < linesEnd ? this.#endOfLine(format, at) : stop;
       if (multilineStart !== undefined && !isInLine) {
-        next = this.#endOfRecord(at, next, { linesEnd, stop, maxBytes: writer.maxLineBytes });
+        next = this.#endOfRecord(format, at, next, { linesEnd, stop, maxBytes: writer.maxLineBytes });
         if (next === stop && flush === 'nothing' && !(chunk.isFull && at === start)) break;
       }
       const textEnd = format.endOfText(buffer, at, next);
@@ -195,25 +117,30 @@ export class LineReader {
     if (!writer.isFull && !chunk.isFull) file.searched.to = chunk.isAtEnd ? base + end : 0;
     file.searched.isOnlyPartialLine = at >= linesEnd;
     if (at === start) return false;
-    const checked = buffer.subarray(at - checkedBytesBefore(base + at, file.head), at);
-    file.cursor = { position: base + at, checksum: crc32(checked), isInLine };
+    file.cursor = this.#chunks.cursorAt(file, chunk, at, isInLine);
     writer.advanced(file, at - start);
     return true;
   }
 
-  #endOfLine(start: number): number {
-    const { format } = this.#options.settings;
-    return format.unitBytes === 1 ? this.#newlines.next(start) + 1 : format.endOfLine(this.#buffer, start);
+  #endOfLine(format: LineFormat, start: number): number {
+    const { buffer, newlines } = this.#chunks;
+    return format.unitBytes === 1 ? newlines.next(start) + 1 : format.endOfLine(buffer, start);
   }
 
   /** Extends the record that starts with the line [start, firstEnd) up to the next first line, or the size limit. */
-  #endOfRecord(start: number, firstEnd: number, limits: { linesEnd: number; stop: number; maxBytes: number }): number {
-    const { format, multilineStart } = this.#options.settings;
+  #endOfRecord(
+    format: LineFormat,
+    start: number,
+    firstEnd: number,
+    limits: { linesEnd: number; stop: number; maxBytes: number },
+  ): number {
+    const { multilineStart } = this.#options.settings;
+    const { buffer } = this.#chunks;
     let at = firstEnd;
     while (at < limits.stop) {
-      const next = at < limits.linesEnd ? this.#endOfLine(at) : limits.stop;
-      const textEnd = format.endOfText(this.#buffer, at, next);
-      if (textEnd - start > limits.maxBytes || multilineStart?.test(format.text(this.#buffer, at, textEnd))) break;
+      const next = at < limits.linesEnd ? this.#endOfLine(format, at) : limits.stop;
+      const textEnd = format.endOfText(buffer, at, next);
+      if (textEnd - start > limits.maxBytes || multilineStart?.test(format.text(buffer, at, textEnd))) break;
       at = next;
     }
     return at;

@@ -27,7 +27,7 @@ export interface LineContext {
   readonly offset: number;
   /** The index of the file's group in `files`. */
   readonly group: number;
-  /** Returns a new object with the group's headers, and the file and offset headers if they are enabled. */
+  /** Returns a new object with the group's headers, and the file, offset and container headers if they are enabled. */
   headers(): Record<string, string>;
 }
 
@@ -61,6 +61,11 @@ export type Delivery = 'exactly-once' | 'at-least-once';
 /** Selects files, and says how their lines become records. */
 export interface CollectorOptions {
   readonly files: readonly FileGroup[];
+  /**
+   * Globs for files to leave out, together with their rotated files. A glob without a slash, such as `debug-*.log`,
+   * matches file names. Any other glob matches paths, and may name a directory.
+   */
+  readonly exclude?: readonly string[] | undefined;
   /** The topic for all lines. With `route`, the topic for records that name none. */
   readonly topic?: string | undefined;
   /**
@@ -80,8 +85,17 @@ export interface CollectorOptions {
   readonly idleTimeoutMs?: number | undefined;
   /** The maximum number of lines per transaction. By default only its size is limited; small values are slow. */
   readonly batchSize?: number | undefined;
-  /** The encoding of the files, such as `gbk` or `utf-16le`, to convert to UTF-8. By default bytes are not changed. */
+  /**
+   * The encoding of the files, such as `gbk` or `utf-16le`, to convert to UTF-8. `auto` converts only files with a
+   * UTF-16 byte order mark, and `bytes` converts nothing. The default is `auto`, unless the position file was created
+   * by Flume or by a release that ignored the mark.
+   */
   readonly encoding?: string | undefined;
+  /**
+   * Reads the log formats of container runtimes: CRI (Kubernetes) and Docker's `json-file`. A record is one line of the
+   * container's output, joined from its partial lines, with the headers `stream` and `time`.
+   */
+  readonly containerLogs?: boolean | undefined;
   /** Joins lines into one record: a record begins at each line that matches. */
   readonly multilineStart?: { test(line: string): boolean } | undefined;
   /** How long the last multi-line record of a file waits for more lines. The default is 1,000. */

@@ -12,6 +12,7 @@ import { causeText } from '../../base/logger.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { FileLock, Runtime } from '../../runtime/runtime.ts';
 import { crc32 } from './fingerprint.ts';
+import { LineFormats } from './line-format.ts';
 import { type FlumePosition, formatPositions, parsePositions } from './position-file.ts';
 import type { Settings } from './settings.ts';
 import { StartPositions } from './start-positions.ts';
@@ -33,6 +34,10 @@ interface Snapshot {
   /** The checksums that the position file can have. There are two while it is being replaced. */
   readonly published: readonly number[];
   readonly files: readonly FileState[];
+  /** The fields below are missing in the snapshots of earlier releases, which ignore them. See PositionStore. */
+  readonly obeysMarks?: boolean;
+  readonly targetsSinceMs?: number;
+  readonly ignored?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** A file's state in the position topic. */
@@ -44,12 +49,19 @@ export interface CommittedState {
 export class PositionStore {
   readonly id: string;
   readonly sinceMs: Record<string, number>;
+  /** Rotated files behind a symbolic link are read only from this time on, because older ones were sent untracked. */
+  readonly targetsSinceMs: number;
+  /** For each log, the paths that are named like its rotated files, but were found not to be missed generations. */
+  readonly ignored: Map<string, readonly string[]>;
+  readonly formats: LineFormats;
   epoch: string;
   sequence: number;
   usesTransactions: boolean;
   readonly #runtime: Runtime;
   readonly #settings: Settings;
   readonly #stateFile: string;
+  /** Whether a byte order mark selects the encoding by default. It does only for a collector that began that way. */
+  readonly #obeysMarks: boolean;
   readonly #saved: readonly FileState[];
   /** The positions that another program wrote. */
   readonly #foreign: readonly FlumePosition[] | undefined;
@@ -84,6 +96,12 @@ export class PositionStore {
     this.#foreign = isOwn || text === undefined ? undefined : positions;
     this.#published = text === undefined ? [] : [crc32(text)];
     this.sinceMs = isOwn ? { ...resumed.sinceMs } : {};
+    this.ignored = new Map(Object.entries((isOwn && resumed.ignored) || {}));
+    this.targetsSinceMs = isOwn
+      ? (resumed.targetsSinceMs ?? (runtime.files.statSync(this.#stateFile)?.modifiedMs ?? 0) + 1)
+      : 0;
+    this.#obeysMarks = snapshot === undefined ? positions.length === 0 : (snapshot.obeysMarks ?? false);
+    this.formats = new LineFormats(settings.containerLogs ? 'bytes' : settings.encoding, this.#obeysMarks);
     // Files that were rotated after the other program's last write have not been read.
     const writtenMs = this.#foreign?.length ? runtime.files.statSync(positionFile)?.modifiedMs : undefined;
     for (const { key } of groups) {
@@ -140,7 +158,7 @@ export class PositionStore {
 
   /** Combines the snapshot, the position topic and a foreign position file. */
   restore(committed: Iterable<CommittedState>): { readonly files: FileState[]; readonly start: StartPositions } {
-    const { format, skipToEnd = false } = this.#settings;
+    const { skipToEnd = false } = this.#settings;
     const saved = new Map(this.#saved.map((file) => [file.id, file]));
     const latest = new Map(saved);
     const snapshotSequence = this.sequence;
@@ -160,7 +178,11 @@ export class PositionStore {
     }
     return {
       files,
-      start: new StartPositions(format, [...foreign.values()], ({ key }) => skipToEnd && this.#newGroups.has(key)),
+      start: new StartPositions(
+        this.formats,
+        [...foreign.values()],
+        ({ key }) => skipToEnd && this.#newGroups.has(key),
+      ),
     };
   }
 
@@ -171,8 +193,11 @@ export class PositionStore {
     );
     const text = formatPositions(positions);
     const published = [...new Set([...this.#published, crc32(text)])];
-    const { id, epoch, sequence, usesTransactions, sinceMs } = this;
-    const snapshot: Snapshot = { version: VERSION, id, epoch, sequence, usesTransactions, sinceMs, published, files };
+    const { id, epoch, sequence, usesTransactions, sinceMs, targetsSinceMs } = this;
+    const snapshot: Snapshot = {
+      ...{ version: VERSION, id, epoch, sequence, usesTransactions, sinceMs, published, files },
+      ...{ obeysMarks: this.#obeysMarks, targetsSinceMs, ignored: Object.fromEntries(this.ignored) },
+    };
     await this.#runtime.files.replaceFile(this.#stateFile, JSON.stringify(snapshot));
     this.#published = published;
     await this.#runtime.files.replaceFile(this.#settings.positionFile, text);

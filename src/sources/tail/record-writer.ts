@@ -12,7 +12,7 @@ import { encodeHeaders } from '../../client/producer/headers.ts';
 import { murmur2 } from '../../client/producer/partitioner.ts';
 import { ScratchBuffers } from '../../client/producer/scratch-buffers.ts';
 import type { Group } from './file-groups.ts';
-import { utf8Boundary } from './line-format.ts';
+import { LineFormat, utf8Boundary } from './line-format.ts';
 import type { LineContext, RoutedRecord } from './options.ts';
 import type { Destination, TopicWriter } from './session.ts';
 import { MIN_LINE_BYTES, type Settings } from './settings.ts';
@@ -24,6 +24,8 @@ const TURN_BYTES = 4 << 20;
 const RECORD_SLACK_BYTES = 24;
 /** Room for what a route adds to a line. */
 const ROUTE_SLACK_BYTES = 1_024;
+/** Room for the headers of a container's line. A record that is still too large is cut in `drain`. */
+const LINE_HEADER_BYTES = 64;
 const CR = 13;
 const OUTCOMES = { split: 'sent as several records', truncate: 'truncated', skip: 'skipped' } as const;
 
@@ -55,6 +57,8 @@ export class RecordWriter {
   readonly #value = { source: Buffer.alloc(0) as Buffer, start: 0, end: 0 };
   readonly #context = { file: '', offset: 0, group: 0, headers: () => this.#headers() } satisfies LineContext;
   #group: Group | undefined;
+  #format = new LineFormat(undefined);
+  #lineHeaders: Readonly<Record<string, string>> | undefined;
   #fixedHeaders: readonly EncodedHeader[] = [];
   /** The hash of the log's path, which selects its partition. */
   #hash = 0;
@@ -91,23 +95,31 @@ export class RecordWriter {
   }
 
   startFile(file: TrackedFile): void {
-    const { topic, route, spread, offsetHeader, maxLineBytes } = this.#settings;
+    const { topic, route, spread, offsetHeader, maxLineBytes, containerLogs } = this.#settings;
     const target = topic === undefined ? undefined : this.#session.topic(topic);
     this.#group = file.group;
+    this.#lineHeaders = undefined;
     this.#context.file = file.name;
     this.#context.group = file.group?.index ?? 0;
     this.#hash = murmur2(Buffer.from(file.log.path)) & 0x7fff_ffff;
-    const headers = encodeHeaders(Object.entries(this.#headers()).map(([key, value]) => ({ key, value })));
+    const headers = this.#encodedHeaders();
     this.#fixedHeaders = headers.filter(({ key }) => key.toString() !== offsetHeader);
     const room = (target ?? this.#session).maxRecordBytes - batchSizeBound(null, null, headers) - RECORD_SLACK_BYTES;
     const slack = route === undefined ? 0 : Math.min(ROUTE_SLACK_BYTES, room >> 2);
-    this.maxLineBytes = Math.max(MIN_LINE_BYTES, Math.min(maxLineBytes, room - slack));
-    const isPlain = route === undefined && headers.length === 0 && !spread && !this.#session.hasPartitioner;
+    this.maxLineBytes = Math.max(
+      MIN_LINE_BYTES,
+      Math.min(maxLineBytes, room - slack - (containerLogs ? LINE_HEADER_BYTES : 0)),
+    );
+    const isPlain =
+      route === undefined && headers.length === 0 && !containerLogs && !spread && !this.#session.hasPartitioner;
     this.#plain = isPlain ? target?.writer : undefined;
     this.#partition = this.#hash % (target?.writer.partitionCount() ?? 1);
   }
 
-  startChunk(): void {
+  /** `headers` are added to the records of the following lines. */
+  startChunk(format: LineFormat, headers?: Readonly<Record<string, string>>): void {
+    this.#format = format;
+    this.#lineHeaders = headers;
     this.#timestamp = this.#session.tick();
   }
 
@@ -118,10 +130,14 @@ export class RecordWriter {
 
   #headers(): Record<string, string> {
     const { fileHeader, offsetHeader } = this.#settings;
-    const headers = { ...this.#group?.headers };
+    const headers = { ...this.#lineHeaders, ...this.#group?.headers };
     if (fileHeader !== undefined) headers[fileHeader] = this.#context.file;
     if (offsetHeader !== undefined) headers[offsetHeader] = String(this.#context.offset);
     return headers;
+  }
+
+  #encodedHeaders(): readonly EncodedHeader[] {
+    return encodeHeaders(Object.entries(this.#headers()).map(([key, value]) => ({ key, value })));
   }
 
   /**
@@ -129,9 +145,9 @@ export class RecordWriter {
    * first line that must be passed to `line` instead.
    */
   plainLines(source: Buffer, newlines: Newlines, start: number, end: number): number {
-    const { format, batchSize } = this.#settings;
+    const { batchSize } = this.#settings;
     const writer = this.#plain;
-    if (writer === undefined || format.decoder !== undefined) return start;
+    if (writer === undefined || this.#format.decoder !== undefined) return start;
     const { maxLineBytes, counts } = this;
     const partition = this.#partition;
     const maxCount = Math.min(end - start, batchSize - counts.lines);
@@ -154,7 +170,7 @@ export class RecordWriter {
   line(source: Buffer, start: number, end: number, offset: number): void {
     this.counts.lines++;
     this.#context.offset = offset;
-    if (this.#settings.format.decoder === undefined && end - start <= this.maxLineBytes) {
+    if (this.#format.decoder === undefined && end - start <= this.maxLineBytes) {
       this.#emit(source, start, end);
       return;
     }
@@ -177,7 +193,7 @@ export class RecordWriter {
   }
 
   #convert(bytes: Buffer): Buffer {
-    const text = this.#settings.format.decoder?.decode(bytes);
+    const text = this.#format.decoder?.decode(bytes);
     if (text === undefined) return bytes;
     return Buffer.from(this.#context.offset === 0 ? text.replace(/^\ufeff/, '') : text);
   }
@@ -216,8 +232,10 @@ export class RecordWriter {
       this.#route(source.subarray(start, end));
       return;
     }
-    const offset = offsetHeader === undefined ? [] : [{ key: offsetHeader, value: String(this.#context.offset) }];
-    const headers = offset.length === 0 ? this.#fixedHeaders : [...this.#fixedHeaders, ...encodeHeaders(offset)];
+    let headers = this.#fixedHeaders;
+    if (this.#lineHeaders !== undefined) headers = this.#encodedHeaders();
+    else if (offsetHeader !== undefined)
+      headers = [...headers, ...encodeHeaders([{ key: offsetHeader, value: String(this.#context.offset) }])];
     this.#offer({ topic, partition: undefined, record: { timestamp: this.#timestamp, key: null, value, headers } });
   }
 

@@ -1,4 +1,5 @@
 /** Recognizes the names that logrotate, log4j, logback and Python's logging give to rotated files. */
+import { extname } from 'node:path';
 import type { Compression } from '../../runtime/followed-files.ts';
 
 const COMPRESSED = /\.(?:gz|zst)$/;
@@ -6,6 +7,23 @@ const COMPRESSED = /\.(?:gz|zst)$/;
 const SUFFIX = /^(.+?)[._-]\d[\d._:T-]*$/;
 /** `app.1.log` and `app-2026-01-31.0.log`, but not `app-1.log`, which is more often the log of another process. */
 const INFIX = /^(.+?)(?:\.\d+|[._-]\d{4}-?\d\d[\d._:T-]*)(\.[A-Za-z]+)$/;
+
+/** Six digits are more often a date, such as 260131. */
+const COUNTER = /^(?:\d{1,5}|\d{7})$/;
+/** A date that sorts by time, without the counter that may follow it. */
+const SORTABLE_DATE = /^(20\d\d-?\d\d[\d._:T-]*?)(?:\.\d{1,3}|(?<=\d{8}|-\d\d-\d\d)-\d{1,3})?$/;
+/** A number from this one on is more often a port or a process id than a count of rotations. */
+const FIRST_PORT = 100;
+
+/** How the name of a rotated file derives from the name of its log. */
+export interface Rotation {
+  /** Equal for all names that one rotation policy produces. */
+  readonly scheme: string;
+  /** Whether the counter or date precedes the extension. */
+  readonly isInfix: boolean;
+  readonly counter: number | undefined;
+  readonly date: string | undefined;
+}
 
 export function compressionOf(name: string): Compression | undefined {
   if (name.endsWith('.gz')) return 'gzip';
@@ -26,6 +44,29 @@ export function originalNames(name: string): string[] {
   if (infixed !== null) names.push(`${infixed[1]}${infixed[2]}`);
   if (plain !== name) names.push(plain);
   return names;
+}
+
+/** `original` must be one of the `originalNames` of `name`. */
+export function rotationOf(name: string, original: string): Rotation {
+  const plain = withoutCompression(name);
+  const isInfix = !plain.startsWith(original);
+  const extension = isInfix ? extname(original).length : 0;
+  const added = plain.slice(original.length - extension, plain.length - extension);
+  const stamp = added.slice(1);
+  const counter = COUNTER.test(stamp) ? Number(stamp) : undefined;
+  const scheme = `${isInfix ? 'infix' : 'suffix'} ${added.charAt(0)} ${counter === undefined ? 'date' : 'counter'}`;
+  return { scheme, isInfix, counter, date: counter === undefined ? SORTABLE_DATE.exec(stamp)?.[1] : undefined };
+}
+
+/** Whether a name such as `gate.8443.log` more likely belongs to another process than to a rotation. */
+export function hasPortNumber(name: string): boolean {
+  return originalNames(name).some((original) => (rotationOf(name, original).counter ?? 0) >= FIRST_PORT);
+}
+
+/** Returns 0 unless both names have dates of the same scheme. */
+export function compareDates(one: Rotation | undefined, other: Rotation | undefined): number {
+  if (one?.date === undefined || other?.date === undefined || one.scheme !== other.scheme) return 0;
+  return one.date.localeCompare(other.date, 'en', { numeric: true });
 }
 
 /** Orders rotated files of the same age, the oldest first: counters descend, and dates ascend. */

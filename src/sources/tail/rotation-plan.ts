@@ -3,10 +3,11 @@
  * It only reads, so the caller can discard the plan if the directory has changed in the meantime.
  *
  * A generation is looked for by inode first, and then by content, which finds the copy after copytruncate and the
- * archive after compression. A remaining file is new, unless it is a copy of a generation that still exists.
+ * archive after compression. A remaining file is new, unless it is a copy of a generation that still exists, or
+ * only has the name of a rotated file.
  */
 import { basename } from 'node:path';
-import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/followed-files.ts';
 import { type Content, IncompleteArchiveError, openContent, readBytes } from './content.ts';
 import {
   type Cursor,
@@ -19,16 +20,14 @@ import {
   type Match,
   matchContent,
   startsWithHead,
+  startsWithHole,
 } from './fingerprint.ts';
-import { compareRotatedNames, compressionOf, withoutCompression } from './rotated-names.ts';
+import type { LineFormats } from './line-format.ts';
+import { type Evidence, judge, type Verdict } from './missed-generations.ts';
+import { compareDates, compareRotatedNames, compressionOf, withoutCompression } from './rotated-names.ts';
 import type { StartPositions } from './start-positions.ts';
+import type { Candidate } from './survey.ts';
 import type { Log, TrackedFile } from './tracked-file.ts';
-
-export interface Candidate {
-  readonly path: string;
-  readonly stat: FollowedStat;
-  readonly isSelected: boolean;
-}
 
 /** A file on disk, with the size of its content. */
 export interface Place extends Candidate {
@@ -47,6 +46,8 @@ export interface RotationPlan {
   readonly overwritten: ReadonlySet<TrackedFile>;
   /** The oldest first. */
   readonly added: readonly NewFile[];
+  /** The files that are not missed generations despite their names and times, by path. */
+  readonly ignored: ReadonlyMap<string, Verdict>;
 }
 
 export interface PlanInput {
@@ -58,8 +59,12 @@ export interface PlanInput {
   readonly byInode: ReadonlyMap<string, TrackedFile>;
   /** Rotated files from before this time are not read, unless a group selects them. */
   readonly sinceMs: number;
+  /** Nor are rotated files at a link's target from before this time. */
+  readonly targetsSinceMs: number;
+  /** The paths that the previous plan ignored. */
+  readonly ignored: readonly string[];
   readonly start: StartPositions;
-  readonly unitBytes: number;
+  readonly formats: LineFormats;
   readonly onUnreadable: (path: string, error: unknown) => void;
 }
 
@@ -89,6 +94,8 @@ class Planner {
   readonly #places = new Map<TrackedFile, Place | undefined>();
   readonly #overwritten = new Set<TrackedFile>();
   readonly #added: NewFile[] = [];
+  readonly #ignored = new Map<string, Verdict>();
+  #evidence: Omit<Evidence, 'wasIgnored'> | undefined;
   /** The candidates that no generation has claimed, the oldest first. */
   #free: Candidate[];
 
@@ -103,7 +110,9 @@ class Planner {
 
   #compareAge(a: Candidate, b: Candidate): number {
     const byRole = Number(this.#isActive(a)) - Number(this.#isActive(b));
-    return byRole || a.stat.modifiedMs - b.stat.modifiedMs || compareRotatedNames(a.path, b.path);
+    // The time of an archive may be that of its compression.
+    const byDate = compressionOf(a.path) || compressionOf(b.path) ? compareDates(a.rotation, b.rotation) : 0;
+    return byRole || byDate || a.stat.modifiedMs - b.stat.modifiedMs || compareRotatedNames(a.path, b.path);
   }
 
   async plan(): Promise<RotationPlan> {
@@ -120,8 +129,21 @@ class Planner {
     for (const candidate of this.#free.toReversed())
       await this.#unlessUnreadable(candidate, () => this.#add(candidate));
     await this.#checkActiveFile();
-    const added = this.#added.sort((a, b) => this.#compareAge(a, b));
-    return { places: this.#places, overwritten: this.#overwritten, added: await this.#withStartPositions(added) };
+    // The newest old file may still be compressed, and its archive would look new.
+    const old = this.#free.findLast((one) => one.rotation?.date && !compressionOf(one.path) && this.#isOld(one));
+    if (old?.stat.size) this.#ignored.set(`${old.path}.gz`, 'old');
+    const added = await this.#withStartPositions(this.#added.sort((a, b) => this.#compareAge(a, b)));
+    return { places: this.#places, overwritten: this.#overwritten, added, ignored: this.#ignored };
+  }
+
+  #isOld({ stat, isSelected, target }: Candidate): boolean {
+    const { sinceMs, targetsSinceMs, start } = this.#input;
+    return !isSelected && stat.modifiedMs < Math.max(sinceMs, target ? targetsSinceMs : 0) && !start.has(stat.inode);
+  }
+
+  /** Whether a file at this path is written in place, and is not a rotated copy. */
+  #isOriginal(file: TrackedFile, candidate: Candidate): boolean {
+    return this.#isActive(candidate) || candidate.path === file.name || candidate.path === file.target;
   }
 
   #open({ path, stat }: Candidate): Content {
@@ -149,9 +171,9 @@ class Planner {
   }
 
   /** A copy may lack the lines that were read after it was made. The original never does. */
-  #mayBeShortCopy(file: TrackedFile, { path }: Candidate, size: number): boolean {
-    if (path === file.name || path === this.#input.log.path) return false;
-    return !file.hasMoved || withoutCompression(path) === file.path || size === file.verifiedSize;
+  #mayBeShortCopy(file: TrackedFile, candidate: Candidate, size: number): boolean {
+    if (this.#isOriginal(file, candidate)) return false;
+    return !file.hasMoved || withoutCompression(candidate.path) === file.path || size === file.verifiedSize;
   }
 
   #claim(file: TrackedFile, candidate: Candidate, size: number): void {
@@ -161,7 +183,8 @@ class Planner {
 
   async #findByInode(file: TrackedFile, among: readonly Candidate[]): Promise<boolean> {
     const links = among.filter(({ stat }) => stat.inode === file.disk.inode);
-    const candidate = links.find(({ path }) => path === file.path) ?? links[0];
+    const at = (wanted: string) => links.find(({ path }) => path === wanted);
+    const candidate = at(file.name) ?? at(file.path) ?? links[0];
     this.#places.set(file, undefined);
     if (candidate === undefined) return false;
     const size = await this.#sizeIfSame(file, candidate);
@@ -192,8 +215,8 @@ class Planner {
     const others = this.#input.others();
     if (!this.#overwritten.has(file) && (await this.#findByInode(file, others))) return;
     // An unrelated file may start with the same text, so its name must be related too.
-    const stem = basename(this.#input.log.path).replace(/(?<=.)\.[^.]*$/, '');
-    const related = others.filter(({ path }) => basename(path).startsWith(stem));
+    const stems = [this.#input.log.path, file.target].map((path) => basename(path).replace(/(?<=.)\.[^.]*$/, ''));
+    const related = others.filter(({ path }) => stems.some((stem) => basename(path).startsWith(stem)));
     await this.#findByContent(
       file,
       related.sort((a, b) => this.#compareAge(a, b)),
@@ -207,7 +230,7 @@ class Planner {
     const mayBeReplaced = file.path !== '' && !this.#overwritten.has(file) && file.head.length === FINGERPRINT_BYTES;
     let best: Candidate | undefined;
     for (const candidate of among) {
-      const isOriginal = this.#isActive(candidate) || candidate.path === file.name;
+      const isOriginal = this.#isOriginal(file, candidate);
       if (isOriginal ? !mayBeReplaced : candidate.stat.modifiedMs < notBeforeMs) continue;
       if ((await this.#match(file, candidate)) !== wanted) continue;
       const size = await this.#unlessUnreadable(candidate, () => this.#open(candidate).size());
@@ -223,16 +246,53 @@ class Planner {
   }
 
   async #add(candidate: Candidate): Promise<void> {
-    const { stat, isSelected } = candidate;
-    const { sinceMs, start, unitBytes } = this.#input;
-    if (stat.size === 0 || !(isSelected || stat.modifiedMs >= sinceMs || start.has(stat.inode))) return;
+    const { stat } = candidate;
+    const { log, formats } = this.#input;
+    if (stat.size === 0 || candidate.isClosed || this.#isOld(candidate)) return;
     if (this.#added.some((other) => other.stat.inode === stat.inode) || (await this.#isFromOtherLog(candidate))) return;
+    const verdict = await this.#judge(candidate);
+    if (verdict !== 'missed') {
+      this.#ignored.set(candidate.path, verdict);
+      return;
+    }
     const content = this.#open(candidate);
-    const origin = await findOrigin(content, unitBytes);
-    const head = headOf(await readBytes(content, origin, FINGERPRINT_BYTES), origin);
+    const mark = log.files.at(-1)?.head.mark;
+    const origin = await findOrigin(content, formats.of(mark).unitBytes);
+    const bytes = await readBytes(content, origin, FINGERPRINT_BYTES);
+    if (startsWithHole(bytes)) throw new ChangedMeanwhileError();
+    // The kubelet writes an archive under a temporary name, which a glob such as *.log* selects.
+    if (candidate.path.endsWith('.tmp') && bytes[0] === 0x1f && bytes[1] === 0x8b) return;
+    const head = headOf(bytes, origin, mark);
     if (head.length === 0 || (!this.#isActive(candidate) && (await this.#isCopy(candidate, head)))) return;
     const cursor = await cursorAt(content, head, origin);
     this.#added.push({ ...candidate, size: await content.size(), head, cursor });
+  }
+
+  /** Returns `missed` also for a file that is new for another reason than its name. */
+  async #judge(candidate: Candidate): Promise<Verdict> {
+    const { rotation, isSelected, stat, path } = candidate;
+    const { start, ignored, candidates } = this.#input;
+    if (rotation === undefined || isSelected || start.has(stat.inode)) return 'missed';
+    const active = candidates.find((other) => this.#isActive(other));
+    const [current] = this.#places.entries().find(([, place]) => place && this.#isActive(place)) ?? [];
+    this.#evidence ??= {
+      rotations: [...this.#places.values()].flatMap((place) => place?.rotation ?? []),
+      unknown: this.#free.flatMap((other) => other.rotation ?? []),
+      isUnrotated: current !== undefined,
+      emptySinceMs: active?.stat.size === 0 ? active.stat.modifiedMs : undefined,
+    };
+    const evidence = {
+      ...this.#evidence,
+      wasIgnored: ignored.includes(path) || ignored.includes(withoutCompression(path)),
+    };
+    const verdict = judge(candidate, rotation, evidence);
+    if (verdict !== 'unrelated' || current === undefined || rotation.isInfix) return verdict;
+    if (judge(candidate, rotation, { ...evidence, isUnrotated: false, wasIgnored: false }) !== 'missed') return verdict;
+    // The log also looks unrotated during copytruncate, and afterwards if it repeats the header that has been read.
+    const match = await this.#match(current, candidate);
+    return match === 'full' || (match === 'short' && (await this.#isCopy(candidate, current.head)))
+      ? 'missed'
+      : verdict;
   }
 
   /** Recognizes a file that was renamed from another log, and a second link to a file. */

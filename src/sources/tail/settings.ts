@@ -3,15 +3,15 @@ import { resolve } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { describeValue } from '../../client/describe-value.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
-import { compileGroup, type Group } from './file-groups.ts';
-import { LineFormat } from './line-format.ts';
+import { compileExclusions, compileGroup, type Group } from './file-groups.ts';
+import { checkEncoding } from './line-format.ts';
 import type { CollectorOptions, LongLinePolicy } from './options.ts';
 
 export const MIN_LINE_BYTES = 16;
 
 export interface Settings extends CollectorOptions {
   readonly groups: readonly Group[];
-  readonly format: LineFormat;
+  readonly isExcluded: (path: string) => boolean;
   readonly idleTimeoutMs: number;
   readonly batchSize: number;
   readonly multilineTimeoutMs: number;
@@ -44,16 +44,21 @@ function topicName(name: string, value: unknown): string {
 }
 
 export function settingsOf(options: CollectorOptions): Settings {
-  const { files, positionFile, topic, route } = options;
+  const { files, positionFile, topic, route, exclude = [], encoding } = options;
   if (!Array.isArray(files) || files.length === 0) throw invalid('files', files, 'a list of paths or globs');
   if (typeof positionFile !== 'string' || positionFile === '') throw invalid('positionFile', positionFile, 'a path');
+  if (!Array.isArray(exclude) || !exclude.every((glob) => typeof glob === 'string' && glob !== ''))
+    throw invalid('exclude', exclude, 'a list of globs');
+  if (options.containerLogs && encoding !== undefined)
+    throw new KtsError('container logs cannot be combined with an encoding', { exitCode: EXIT.usage });
+  checkEncoding(encoding);
   return {
     ...options,
     topic: topic === undefined && route !== undefined ? undefined : topicName('topic', topic),
     positionFile: resolve(positionFile),
     positionTopic: topicName('positionTopic', options.positionTopic ?? '_kts-tail-positions'),
     groups: files.map(compileGroup),
-    format: new LineFormat(options.encoding),
+    isExcluded: compileExclusions(exclude),
     idleTimeoutMs: atLeast('idleTimeoutMs', options.idleTimeoutMs, 0) ?? 120_000,
     batchSize: atLeast('batchSize', options.batchSize, 1) ?? Number.POSITIVE_INFINITY,
     multilineTimeoutMs: atLeast('multilineTimeoutMs', options.multilineTimeoutMs, 0) ?? 1_000,

@@ -4,7 +4,7 @@
  */
 import { type Content, readBytes } from './content.ts';
 import type { Group } from './file-groups.ts';
-import type { LineFormat } from './line-format.ts';
+import type { LineFormats } from './line-format.ts';
 import type { FlumePosition } from './position-file.ts';
 import type { NewFile } from './rotation-plan.ts';
 import type { Log } from './tracked-file.ts';
@@ -12,13 +12,13 @@ import type { Log } from './tracked-file.ts';
 const SEARCH_BYTES = 64 * 1024;
 
 export class StartPositions {
-  readonly #format: LineFormat;
+  readonly #formats: LineFormats;
   readonly #byInode: ReadonlyMap<string, FlumePosition>;
   readonly #byPath: ReadonlyMap<string, FlumePosition>;
   readonly #skipsToEnd: (group: Group) => boolean;
 
-  constructor(format: LineFormat, positions: readonly FlumePosition[] = [], skipsToEnd = (_: Group) => false) {
-    this.#format = format;
+  constructor(formats: LineFormats, positions: readonly FlumePosition[] = [], skipsToEnd = (_: Group) => false) {
+    this.#formats = formats;
     this.#byInode = new Map(positions.map((position) => [position.inode, position]));
     this.#byPath = new Map(positions.map((position) => [position.file, position]));
     this.#skipsToEnd = skipsToEnd;
@@ -36,13 +36,13 @@ export class StartPositions {
       const given = this.#byInode.get(file.stat.inode);
       if (given === undefined || given.pos > file.size) continue;
       // Flume sends a partial line after its idle timeout. Under another name, the inode may have been reused.
-      if (given.file !== file.path && !(await this.#startsLine(open(file), given.pos))) continue;
+      if (given.file !== file.path && !(await this.#startsLine(open(file), file, given.pos))) continue;
       found.set(file, given.pos);
       if (given === active && file.path !== log.path) active = undefined;
     }
     // If the active file has been copied or compressed since, its position belongs to the oldest new rotated file.
     const copy = files.find((file) => file.path !== log.path && !found.has(file));
-    if (active && copy && active.pos <= copy.size && (await this.#startsLine(open(copy), active.pos))) {
+    if (active && copy && active.pos <= copy.size && (await this.#startsLine(open(copy), copy, active.pos))) {
       const original = files.find((file) => file.stat.inode === active.inode && file !== copy);
       if (original === undefined || !copy.isSelected || !found.has(original)) {
         found.set(copy, active.pos);
@@ -54,18 +54,19 @@ export class StartPositions {
     return found;
   }
 
-  async #startsLine(content: Content, position: number): Promise<boolean> {
-    const { unitBytes } = this.#format;
+  async #startsLine(content: Content, { head }: NewFile, position: number): Promise<boolean> {
+    const format = this.#formats.of(head.mark);
+    const { unitBytes } = format;
     if (position < unitBytes) return position === 0;
     const bytes = await readBytes(content, position - unitBytes, unitBytes);
-    return this.#format.endOfLastLine(bytes, 0, bytes.length) === unitBytes;
+    return format.endOfLastLine(bytes, 0, bytes.length) === unitBytes;
   }
 
-  async #endOfLastLine(content: Content, { size }: NewFile): Promise<number> {
+  async #endOfLastLine(content: Content, { size, head }: NewFile): Promise<number> {
     if (content.isCompressed) return size;
     for (let start = size - (size % SEARCH_BYTES); start >= 0; start -= SEARCH_BYTES) {
       const bytes = await readBytes(content, start, Math.min(SEARCH_BYTES, size - start));
-      const end = this.#format.endOfLastLine(bytes, 0, bytes.length);
+      const end = this.#formats.of(head.mark).endOfLastLine(bytes, 0, bytes.length);
       if (end > 0) return start + end;
     }
     return 0;

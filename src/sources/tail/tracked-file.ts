@@ -15,6 +15,8 @@ export interface FileState {
   readonly log: string;
   /** The path under which the file was written. */
   readonly name: string;
+  /** The real path of the log when the file was written. Omitted if it equals `log`. */
+  readonly target?: string | undefined;
   /** The present path, or an empty string if the file is gone. */
   readonly path: string;
   readonly inode: string;
@@ -33,6 +35,7 @@ export class TrackedFile {
   readonly order: number;
   readonly name: string;
   log: Log;
+  target: string;
   path: string;
   /** What the file system last reported for the path. */
   readonly disk: { inode: string; birthMs: number; modifiedMs: number; storedBytes: number };
@@ -52,6 +55,8 @@ export class TrackedFile {
   /** Set when the content is not where it was, until the directory has been examined again. */
   isMisplaced = false;
   isBeingRead = false;
+  /** An excluded file keeps its position, but is not read. */
+  isExcluded = false;
   /** In monotonic time: when the file was found, and when it last grew or moved. */
   readonly foundAtMs: number;
   activeAtMs: number;
@@ -61,6 +66,7 @@ export class TrackedFile {
     this.order = state.order;
     this.name = state.name;
     this.log = log;
+    this.target = state.target ?? state.log;
     this.path = state.path;
     const { inode, birthMs, modifiedMs, storedBytes } = state;
     this.disk = { inode, birthMs, modifiedMs, storedBytes };
@@ -74,7 +80,7 @@ export class TrackedFile {
   }
 
   get hasUnreadBytes(): boolean {
-    return this.cursor.position < this.size && (this.path !== '' || this.content !== undefined);
+    return !this.isExcluded && this.cursor.position < this.size && (this.path !== '' || this.content !== undefined);
   }
 
   /** Whether the file has been rotated or deleted. */
@@ -90,7 +96,8 @@ export function resize(file: TrackedFile, size: number, nowMs: number): void {
 
 export function stateAt(file: TrackedFile, cursor: Cursor): FileState {
   const { id, order, log, name, path, disk, verifiedSize, head } = file;
-  return { id, order, log: log.path, name, path, ...disk, size: verifiedSize, head, cursor };
+  const target = file.target === log.path ? undefined : file.target;
+  return { id, order, log: log.path, name, target, path, ...disk, size: verifiedSize, head, cursor };
 }
 
 export class Log {
@@ -99,8 +106,13 @@ export class Log {
   group: Group | undefined;
   /** The generations, the oldest first. */
   files: TrackedFile[] = [];
+  /** The path without symbolic links, as of the last examination. */
+  target: string;
+  /** The paths of other logs with the same target. Their files are read as part of this log. */
+  readonly aliases = new Set<string>();
 
   constructor(path: string) {
     this.path = path;
+    this.target = path;
   }
 }

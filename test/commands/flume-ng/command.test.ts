@@ -1,4 +1,4 @@
-/** Runs agents against a broker in this process. scripts/compare-flume.ts compares the records with Flume's. */
+/** Runs agents against a broker in this process. test/e2e/conformance/flume.test.ts compares them with Flume. */
 import { execFileSync, spawn } from 'node:child_process';
 import dgram from 'node:dgram';
 import { once } from 'node:events';

@@ -150,6 +150,24 @@ it.each([
   ]);
 });
 
+it("reads container logs with the runtime's headers, and leaves out excluded files", async () => {
+  const { log, append, once, records } = await setUp();
+  const time = '2026-01-31T10:00:00Z';
+  fs.writeFileSync(log.replace('app.log', 'debug.log'), `${time} stdout F excluded\n`);
+  for (const more of [[], ['--header', 'from={file}']]) {
+    append(`${time} stderr P a\n${time} stderr F b\n`);
+    await once('--container-logs', '--exclude', 'debug.*', ...more);
+  }
+  expect((await records()).map(({ value, headers }) => `${value} ${headers.map((header) => header.value)}`)).toEqual([
+    `ab stderr,${time}`,
+    `ab stderr,${time},app.log`,
+  ]);
+  expect(await once('--exclude', '*')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining('--exclude leaves'),
+  });
+});
+
 it('follows a file through its deletion, and locks the position file', async () => {
   const { log, append, once, lines, options } = await setUp();
   append('1\n');
@@ -213,6 +231,8 @@ it.each([
   [['--encoding', 'klingon'], 2, "unknown encoding 'klingon'"],
   [['--multiline-start', '('], 2, "invalid regex '('"],
   [['--long-lines', 'drop'], 2, 'use split, truncate or skip'],
+  [['--exclude', '[9-0]'], 2, "invalid glob '[9-0]'"],
+  [['--container-logs', '--encoding', 'gbk'], 2, 'cannot be combined'],
   [[root], 2, 'is a directory'],
   [[], 3, 'no file was found'],
 ])('rejects %j', async (argv, exitCode, message) => {

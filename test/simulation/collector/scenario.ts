@@ -1,5 +1,5 @@
 /**
- * Runs one seed of the file collector: logs are written and rotated while the collector and the brokers crash, the
+ * Runs one seed of the file collector: logs are written and rotated, also behind symbolic links, while the collector and the brokers crash, the
  * network fails and the disk fills up. Afterwards the topic must hold each log's lines exactly once and in order.
  */
 import { gunzipSync } from 'node:zlib';
@@ -14,7 +14,7 @@ import { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { type Trace, WORLD_OWNER, World } from '../../support/sim/world.ts';
 import { buildCluster, type Cluster } from '../shapes.ts';
-import { Application } from './application.ts';
+import { Application, LAYOUTS } from './application.ts';
 
 const TOPIC = 'logs';
 const PARTITIONS = 2;
@@ -38,7 +38,8 @@ class Scenario {
   readonly #logs: SimLogs;
   readonly #applications: Application[];
   readonly #received = new Map<string, number>();
-  readonly #glob: string;
+  readonly #globs: readonly string[];
+  readonly #isContainer: boolean;
   readonly #delivery: Delivery | undefined;
   #collector: Collector | undefined;
   #hasFaults = false;
@@ -54,10 +55,14 @@ class Scenario {
     this.#host.disk.mount('/state');
     this.#logs = new SimLogs(this.#host);
     this.#logs.hasEvents = random.chance(0.7);
-    this.#applications = ['/logs/a.log', '/logs/b.log'].map(
-      (path) => new Application(this.#logs, path, random.fork(path)),
+    this.#isContainer = random.chance(0.3);
+    const paths = ['/logs/a.log', '/logs/b.log'];
+    this.#applications = paths.map(
+      (path) => new Application(this.#logs, path, random.fork(path), random.pick(LAYOUTS), this.#isContainer),
     );
-    this.#glob = random.pick(['/logs/*.log', '/logs/*.log', '/logs/*']);
+    // The last choice reaches the targets of the links a second time.
+    this.#globs = random.pick([paths, ['/logs/*.log'], ['/logs/*'], ['/logs/*.log', '/data/a/0.log*', '/pods/*']]);
+    world.say(WORLD_OWNER, () => `following ${this.#globs}; links: ${[...this.#logs.links]}`);
   }
 
   #connect({ runtime }: SimProcess): ClusterClient {
@@ -76,13 +81,13 @@ class Scenario {
     const say = (message: string) => world.say(process, () => message);
     const files = this.#logs.filesOf(process);
     const producer = { requestTimeoutMs: 2_000, deliveryTimeoutMs: world.random.pick([3_000, 30_000]) };
-    const options = { files: [this.#glob], topic: TOPIC, positionFile: '/state/positions.json', warn: say, info: say };
+    const options = { files: this.#globs, topic: TOPIC, positionFile: '/state/positions.json', warn: say, info: say };
     const tuning = {
       batchSize: world.random.pick([7, undefined]),
       idleTimeoutMs: world.random.pick([60_000, 120_000]),
     };
     this.#collector = startCollector(
-      { ...options, ...tuning, delivery: this.#delivery },
+      { ...options, ...tuning, delivery: this.#delivery, containerLogs: this.#isContainer },
       { runtime: process.runtime, files, connect: () => this.#connect(process), producer },
     );
     this.#starts++;
@@ -126,6 +131,14 @@ class Scenario {
     this.#network.heal(0.5);
     this.#host.disk.capacity = Number.POSITIVE_INFINITY;
     for (const node of this.#cluster.nodes) node.start();
+  }
+
+  /** Writes the log of another process, which is named like a rotated file, unless a glob would select it. */
+  #writeSibling(): void {
+    if (this.#globs[0]?.includes('*')) return;
+    const path = this.world.random.pick(['/logs/a.8443.log', '/logs/b.log.4711', '/data/a/0.8443.log']);
+    const inode = this.#logs.names.get(path) ?? this.#logs.create(path);
+    this.#logs.write(inode, Buffer.concat([inode.bytes, Buffer.from(`${path}: another process\n`)]));
   }
 
   /** Deletes an archive whose lines have all arrived, so that its inode is reused. */
@@ -184,6 +197,7 @@ class Scenario {
     this.#every(2_500, 'fault', () => this.#fault());
     this.#every(random.pick([1_000, 8_000]), 'heal', () => this.#heal());
     this.#every(random.pick([500, 4_000]), 'restart', () => this.#startCollector());
+    this.#every(2_000, 'sibling', () => this.#writeSibling());
     this.#every(2_000, 'expire', () => this.#expireArchive());
     world.run(world.nowMs + FAULTS_MS);
     this.#hasFaults = false;

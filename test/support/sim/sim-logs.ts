@@ -1,5 +1,5 @@
 /**
- * A simulated directory of log files. As on ext4, a deleted file stays readable while it is open, and its inode is
+ * Simulated directories of log files. As on ext4, a deleted file stays readable while it is open, and its inode is
  * reused as soon as it is closed. There are no creation times, so a reader cannot tell a reused inode by its age.
  */
 import { basename, dirname } from 'node:path';
@@ -21,14 +21,22 @@ function statOf({ number, bytes, modifiedMs, changes }: Inode): FollowedStat {
   return { inode: String(number), birthMs: 0, size: bytes.length, modifiedMs, changedMs: changes };
 }
 
+interface Watcher {
+  readonly process: SimProcess;
+  readonly directory: string;
+  readonly changed: (name: string) => void;
+}
+
 export class SimLogs {
   readonly names = new Map<string, Inode>();
+  /** The target of each symbolic link. As with inotify, a change to a target is no event in the link's directory. */
+  readonly links = new Map<string, string>();
   /** Runs before each system call of the collector, so that other programs can act between two calls. */
   beforeCall: () => void = () => undefined;
   hasEvents = true;
   readonly #host: SimHost;
   readonly #inodes: Inode[] = [];
-  readonly #watchers = new Set<{ readonly process: SimProcess; readonly changed: (name: string) => void }>();
+  readonly #watchers = new Set<Watcher>();
   #changes = 0;
 
   constructor(host: SimHost) {
@@ -59,14 +67,28 @@ export class SimLogs {
     this.#notify(to);
   }
 
+  /** Creates a symbolic link, or replaces it atomically. */
+  link(path: string, target: string): void {
+    this.links.set(path, target);
+    this.#notify(path);
+  }
+
+  #realPath(path: string): string {
+    const target = this.links.get(path);
+    return target === undefined ? path : this.#realPath(target);
+  }
+
   remove(path: string): void {
     this.names.delete(path);
+    this.links.delete(path);
     this.#notify(path);
   }
 
   #notify(path: string): void {
     if (!this.hasEvents) return;
-    for (const { process, changed } of this.#watchers) process.after(0, 'watch', () => changed(basename(path)));
+    for (const { process, directory, changed } of this.#watchers) {
+      if (directory === dirname(path)) process.after(0, 'watch', () => changed(basename(path)));
+    }
   }
 
   #call<T>(run: () => T): T {
@@ -76,15 +98,22 @@ export class SimLogs {
 
   filesOf(process: SimProcess): FollowedFiles {
     return {
-      stat: (path) => this.#call(() => (this.names.has(path) ? statOf(this.names.get(path) as Inode) : undefined)),
+      stat: (path) =>
+        this.#call(() => {
+          const inode = this.names.get(this.#realPath(path));
+          return inode && statOf(inode);
+        }),
+      realPath: (path) => this.#call(() => this.#realPath(path)),
       list: (directory) =>
         this.#call(() =>
-          [...this.names.keys()].filter((path) => dirname(path) === directory).map((path) => basename(path)),
+          [...this.names.keys(), ...this.links.keys()]
+            .filter((path) => dirname(path) === directory)
+            .map((path) => basename(path)),
         ),
       subdirectories: () => [],
       open: (path) => this.#call(() => this.#open(path, process)),
-      watch: (_, changed) => {
-        const watcher = { process, changed };
+      watch: (directory, changed) => {
+        const watcher = { process, directory, changed };
         this.#watchers.add(watcher);
         return () => void this.#watchers.delete(watcher);
       },
@@ -92,7 +121,7 @@ export class SimLogs {
   }
 
   #open(path: string, process: SimProcess): FollowedFile {
-    const inode = this.names.get(path);
+    const inode = this.names.get(this.#realPath(path));
     if (inode === undefined) throw Object.assign(new Error(`ENOENT: ${path}`), { code: 'ENOENT', syscall: 'open' });
     const handle = { process };
     inode.handles.add(handle);

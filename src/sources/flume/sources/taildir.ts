@@ -103,7 +103,9 @@ function routeTo(sinks: readonly Sink[], pipeline: Pipeline, report: (problem: s
 function extensions(section: Section) {
   return {
     spread: section.boolean('spread', false),
+    exclude: section.list('exclude'),
     encoding: section.text('encoding'),
+    containerLogs: section.boolean('containerLogs', false),
     multilineStart:
       section.text('multilineStart') === undefined ? undefined : section.regex('multilineStart', 'search'),
     longLines: section.choice('longLines', ['split', 'truncate', 'skip']),
@@ -141,7 +143,10 @@ export function planTaildir(section: Section, host: AgentHost, pipeline: Pipelin
   // An agent with only local sinks still needs one collector.
   const groups: readonly (readonly KafkaSink[])[] = clusters.length === 0 ? [[]] : clusters;
   const hasHeaders =
-    options.fileHeader || options.offsetHeader || files.some(({ headers = {} }) => Object.keys(headers).length > 0);
+    options.containerLogs ||
+    options.fileHeader ||
+    options.offsetHeader ||
+    files.some(({ headers = {} }) => Object.keys(headers).length > 0);
   const topic = hasHeaders ? undefined : plainTopic(pipeline);
 
   /** A transaction cannot span clusters, so each further cluster has a position file that starts as a copy. */

@@ -1,4 +1,4 @@
-<!-- The jars of Apache Flume that scripts/compare-flume.ts runs. -->
+<!-- The jars of Apache Flume that flume.test.ts runs. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>kts</groupId>

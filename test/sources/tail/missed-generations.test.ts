@@ -1,0 +1,75 @@
+import fs from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { LogDirectory } from './log-directory.ts';
+
+async function started(glob = 'gate.log', content = '1\n'): Promise<LogDirectory> {
+  const logs = new LogDirectory(glob);
+  logs.append('gate.log', content);
+  await logs.collect();
+  return logs;
+}
+
+it.each(['gate.8443.log', 'gate.1.log', 'gate.log.4711', 'gate.log-2', 'gate-2026-01-31.log'])(
+  'does not send the sibling %s, before or after a rotation',
+  async (sibling) => {
+    const logs = await started();
+    logs.append(sibling, 'private\n');
+    await logs.collect();
+    logs.rename('gate.log', 'gate.log.2');
+    logs.append('gate.log.1', '2\n');
+    logs.append('gate.log', '3\n');
+    logs.append(sibling, 'private\n');
+    await logs.collect();
+    expect([logs.lines, logs.warnings]).toEqual([['1', '2', '3'], []]);
+  },
+);
+
+it.each([
+  ['gate.log.1', 'gate.1.log'],
+  ['gate.1.log', 'gate.8443.log'],
+])('warns once of a sibling that appears together with a rotation to %s', async (rotated, sibling) => {
+  const logs = await started();
+  logs.rename('gate.log', rotated);
+  logs.append('gate.log', '2\n');
+  logs.append(sibling, 'private\n');
+  expect([await logs.collect(), await logs.collect()]).toEqual([['2'], []]);
+  expect(logs.warnings).toEqual([expect.stringContaining(`${sibling} is not read`)]);
+});
+
+it('does not send a sibling of a log that is still empty', async () => {
+  const logs = await started('gate.log', '');
+  logs.append('gate.1.log', 'private\n');
+  expect(await logs.collect()).toEqual([]);
+});
+
+it('sends a sibling that the glob selects', async () => {
+  const logs = await started('*.log');
+  logs.append('gate.8443.log', 'selected\n');
+  expect(await logs.collect()).toEqual(['selected']);
+});
+
+it.each([
+  ['gate.3.log', 'gate.2.log', 'gate.1.log'],
+  ['gate.157.log', 'gate.158.log', 'gate.159.log'],
+  ['gate-2026-01-31.0.log', 'gate-2026-01-31.1.log', 'gate-2026-02-01.0.log'],
+])('sends the generations that follow %s', async (first, ...missed) => {
+  const logs = await started();
+  logs.rename('gate.log', first);
+  for (const name of [...missed, 'gate.log']) logs.append(name, `${name}\n`);
+  expect(await logs.collect()).toEqual([...missed, 'gate.log']);
+});
+
+it('sends the copy of a truncated file that has the same header again', async () => {
+  const logs = await started('gate.log', 'header\n');
+  logs.append('gate.log.1', 'header\n1\n');
+  logs.append('gate.log', '2\n');
+  expect(await logs.collect()).toEqual(expect.arrayContaining(['1', '2']));
+});
+
+it('does not take a short generation with the same header for a copy of a deleted one', async () => {
+  const logs = await started('gate.log', `header\n${'long'.repeat(20)}\n`);
+  logs.append('gate.log.1.gz', gzipSync('header\n2\n'));
+  fs.truncateSync(logs.at('gate.log'));
+  expect(await logs.collect()).toEqual(['header', '2']);
+});
