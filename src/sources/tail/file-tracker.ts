@@ -50,6 +50,11 @@ function isStray({ name, log, path, order }: FileState, states: readonly FileSta
   return states.some((other) => other.path === log && other.order < order);
 }
 
+/** A plan skips an empty file, which copytruncate may have filled before the plan read the truncated log. */
+function identityOf(candidates: readonly Candidate[]): string {
+  return String(candidates.map(({ path, stat, rotation }) => `${stat.inode} ${path} ${rotation && stat.size > 0}`).sort());
+}
+
 export class FileTracker {
   readonly files = new Set<TrackedFile>();
   /** The logs that may have unread bytes. The reader removes them. */
@@ -246,11 +251,10 @@ export class FileTracker {
       return { log, candidates, plan: await this.#plan(log, candidates, () => before.others(log)) };
     });
     const after = this.#survey(directory);
-    const identity = (list: Candidate[]) => String(list.map(({ path, stat }) => `${stat.inode} ${path}`).sort());
     const taken = new Set<string>();
     for (const { log, candidates, plan } of plans) {
       const isCurrent =
-        identity(candidates) === identity(candidatesOf(log, after)) &&
+        identityOf(candidates) === identityOf(candidatesOf(log, after)) &&
         this.#options.files.realPath(log.path) === log.target;
       // If the plans of two logs add links to the same file, the second is made again and then recognizes the link.
       const added = plan.added.flatMap(({ stat, target = log.target }) => [stat.inode, target]);
