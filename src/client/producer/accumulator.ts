@@ -26,6 +26,11 @@ const LONGEST_TOPIC = 'x'.repeat(MAX_TOPIC_NAME_LENGTH);
 
 /** Receives the outcome of a record. `timestamp` is -1 unless the broker set it. */
 export interface Waiter {
+  /**
+   * Whether its records must not fail because the broker rejects a record of another waiter in the same batch. By
+   * default the whole batch fails, as in Java's producer.
+   */
+  readonly isIndependent?: boolean;
   ended(
     error: Error | null,
     where: { readonly topic: string; readonly partition: number },
@@ -241,6 +246,7 @@ export class Accumulator {
     { buffer, start, end, count }: Pick<SealedBatch, 'buffer' | 'start' | 'end' | 'count'>,
     waiter?: Waiter,
   ): void {
+    const waiters = waiter === undefined ? [] : new Array<Waiter>(count).fill(waiter);
     this.sealFull(topic, partition);
     this.#sender.enqueue(this.#slot(topic, partition).queue, {
       buffer,
@@ -249,10 +255,11 @@ export class Accumulator {
       first: 0,
       count,
       createdAtMs: this.#cluster.runtime.clock.monotonicMs(),
+      owners: waiter?.isIndependent ? waiters : undefined,
       settle: (settled) => {
         const { count: records, bytes, error } = settled;
         this.#cluster.reporter.batchEnded({ topic: topic.name, partition, records, bytes, error });
-        settle(topic, partition, waiter === undefined ? [] : new Array<Waiter>(count).fill(waiter), settled);
+        settle(topic, partition, waiters, settled);
       },
       release: () => this.pool.give(buffer),
     });
@@ -323,6 +330,7 @@ export class Accumulator {
       first: 0,
       count: writer.count,
       createdAtMs,
+      owners: waiters[0]?.isIndependent ? waiters : undefined,
       settle: (settled) => {
         const { count: records, bytes, error } = settled;
         this.#cluster.reporter.batchEnded({ topic: topic.name, partition, records, bytes, error });
@@ -375,12 +383,14 @@ function settle(
     return;
   }
   const where = { topic: topic.name, partition };
+  // The valid records of an independent send fail only because of its own invalid one.
+  const sendError = waiters[first]?.isIndependent ? recordErrors?.values().next().value : undefined;
   for (let i = 0; i < count; i++) {
     const waiter = waiters[first + i];
     if (waiter === undefined) continue;
     if (error !== null)
       waiter.ended(
-        recordErrors === undefined ? error : (recordErrors.get(i) ?? validRecordError(error)),
+        recordErrors === undefined ? error : (recordErrors.get(i) ?? sendError ?? validRecordError(error)),
         where,
         -1,
         -1,

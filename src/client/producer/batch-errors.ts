@@ -4,6 +4,7 @@
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { isRetriable } from '../unreachable-error.ts';
+import type { RecordErrors } from './produce-request.ts';
 
 /**
  * `newEpoch` and `newId` retry the batch under a new identity. `newEpoch`: the broker has lost the producer's sequence
@@ -35,6 +36,30 @@ export function decideRetry(error: Error, attempt: Attempt): Verdict {
     return attempt.isTransactional ? 'giveUp' : isLost ? 'newEpoch' : 'newId';
   }
   return isRetriable(error) && attempt.attempts <= attempt.retries ? 'repeat' : 'giveUp';
+}
+
+/**
+ * Returns the indexes of the records that are known to cause the error, or undefined if the error is not about the
+ * content of the batch.
+ */
+export function invalidRecords(error: Error, faulty: RecordErrors): number[] | undefined {
+  if (!(error instanceof KafkaError && INVALID_CONTENT_CODES.has(error.code))) return undefined;
+  // A response has one error code, but lists the records with invalid timestamps together with those with other faults.
+  const isAboutTime = error.code === ErrorCode.INVALID_TIMESTAMP;
+  return faulty
+    .filter(({ batchIndexErrorMessage }) => /^timestamp/i.test(batchIndexErrorMessage ?? '') === isAboutTime)
+    .map(({ batchIndex }) => batchIndex);
+}
+
+const INVALID_CONTENT_CODES: ReadonlySet<number> = new Set([
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.INVALID_TIMESTAMP,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.POLICY_VIOLATION,
+]);
+
+export function isSequenceGap(error: Error): boolean {
+  return error instanceof KafkaError && error.code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
 }
 
 function isSequenceLost(code: number): boolean {

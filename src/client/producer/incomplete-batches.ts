@@ -56,9 +56,10 @@ export class IncompleteBatches {
     const more = batches.length - 1;
     this.#outstanding += more;
     for (const flush of this.#flushes) if (whole.order < flush.before) flush.left += more;
-    const width = whole.width / batches.length;
-    return batches.map((batch, i) => {
-      const order = whole.order + i * width;
+    // Dividing the range by records keeps it above the precision of a number, however often a part is split again.
+    const perRecord = whole.width / whole.batch.count;
+    return batches.map((batch) => {
+      const [order, width] = [whole.order + (batch.first - whole.batch.first) * perRecord, batch.count * perRecord];
       return { ...whole, batch, order, width, tooLarge: false, lastError: null };
     });
   }

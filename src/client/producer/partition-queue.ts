@@ -5,8 +5,11 @@
 import { markTransactional, stampProducer } from './batch-writer.ts';
 import type { ProduceFrame } from './produce-frame.ts';
 import type { ProducerIdentity } from './producer-ids.ts';
+import type { ProducerSettings } from './settings.ts';
 
 const SEQUENCES = 0x8000_0000;
+/** The number of batches per producer and partition that a broker remembers for deduplication. */
+const REMEMBERED_BATCHES = 5;
 
 export interface Delivery {
   /**
@@ -41,6 +44,8 @@ export interface SealedBatch {
   readonly createdAtMs: number;
   /** Set if the batch could not be sealed. Its records fail with this error, and it is never sent. */
   readonly fault?: Error;
+  /** The independent sends that the records belong to, by their index within the original batch. */
+  readonly owners?: readonly unknown[] | undefined;
   /** Called once for each part of the batch. */
   readonly settle: (settled: Settled) => void;
   /** Returns the buffer to its owner. Called once, when no connection uses it any more. */
@@ -129,6 +134,16 @@ export class PartitionQueue {
    */
   get span(): number {
     return this.inFlight.length + this.#ahead.length;
+  }
+
+  /** `current` is the identity that the producer gives to new batches. */
+  maySend({ idempotent, maxInFlight }: ProducerSettings, current: ProducerIdentity | undefined): boolean {
+    if (this.backingOff || this.draining) return false;
+    const isLeftOver = idempotent && (this.inDoubt || this.identity !== current);
+    if (isLeftOver) return this.inFlight.length === 0 && (this.ready[0]?.sequence ?? -1) >= 0;
+    if (this.inFlight.length === 0) return true;
+    if (!this.confirmed) return false;
+    return this.span < (idempotent ? Math.min(maxInFlight, REMEMBERED_BATCHES) : maxInFlight);
   }
 
   took(out: Outgoing): void {

@@ -16,7 +16,7 @@ import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
-import { decideRetry, expired, isOutcomeUnknown } from './batch-errors.ts';
+import { decideRetry, expired, invalidRecords, isOutcomeUnknown, isSequenceGap } from './batch-errors.ts';
 import { stampProducer } from './batch-writer.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
 import { LeaderConnection } from './leader-connection.ts';
@@ -36,11 +36,8 @@ import {
 } from './produce-request.ts';
 import { type IdentitySource, ProducerIds } from './producer-ids.ts';
 import type { ProducerSettings } from './settings.ts';
-import { splitBatch } from './split-batch.ts';
+import { middleOf, planIsolation, splitBatch } from './split-batch.ts';
 import type { TransactionManager } from './transaction/transaction-manager.ts';
-
-/** The number of batches per producer and partition that a broker remembers for deduplication. */
-const REMEMBERED_BATCHES = 5;
 
 export class Sender {
   readonly #cluster: ClusterClient;
@@ -316,7 +313,7 @@ export class Sender {
         elsewhere.push(queue);
         continue;
       }
-      const out = this.#maySend(queue) ? this.#next(queue) : undefined;
+      const out = queue.maySend(this.#settings, this.#identities.current) ? this.#next(queue) : undefined;
       if (out === undefined) {
         connection.waiting.delete(queue);
         continue;
@@ -340,16 +337,6 @@ export class Sender {
     return !this.#settings.idempotent || queue.hasUncertainBatch || queue.identity === this.#identities.current;
   }
 
-  #maySend(queue: PartitionQueue): boolean {
-    if (queue.backingOff || queue.draining) return false;
-    const isLeftOver = this.#settings.idempotent && (queue.inDoubt || queue.identity !== this.#identities.current);
-    if (isLeftOver) return queue.inFlight.length === 0 && (queue.ready[0]?.sequence ?? -1) >= 0;
-    if (queue.inFlight.length === 0) return true;
-    if (!queue.confirmed) return false;
-    const { idempotent, maxInFlight } = this.#settings;
-    return queue.span < (idempotent ? Math.min(maxInFlight, REMEMBERED_BATCHES) : maxInFlight);
-  }
-
   /** Returns the queue's first batch, after splitting it if it was too large or sealing it if it was still open. */
   #next(queue: PartitionQueue): Outgoing | undefined {
     if (queue.ready.length === 0 && queue.due !== undefined) {
@@ -357,7 +344,10 @@ export class Sender {
       queue.due = undefined;
       this.#push(queue, due.seal());
     }
-    while (queue.ready[0]?.tooLarge) this.#split(queue, queue.ready[0]);
+    while (queue.ready[0]?.tooLarge) {
+      const out = queue.ready.shift() as Outgoing;
+      for (const part of this.#split(queue, out, [0, middleOf(out.batch)])) queue.putBack(part);
+    }
     return queue.ready[0];
   }
 
@@ -477,16 +467,30 @@ export class Sender {
         this.#ageMs(out.batch.createdAtMs) >= this.#settings.deliveryTimeoutMs,
     });
     if (verdict === 'giveUp') {
-      this.#giveUp(queue, out, error, faulty);
+      if (!this.#isolate(queue, out, error, faulty)) this.#giveUp(queue, out, error, faulty);
       return;
     }
     this.#cluster.reporter.counts.sendRetries++;
     if (verdict === 'split') out.tooLarge = true;
+    // The failure of another send has left the gap in the sequence, so this send need not back off.
+    if (out.batch.owners && isSequenceGap(error) && queue.identity !== this.#identities.current) out.lastError = null;
     queue.putBack(out);
     if (verdict === 'newEpoch') this.#identities.bump(queue.identity);
     if (verdict === 'newId') this.#identities.forget(queue.identity);
     // After a gap in the sequence, no later batch can be in the log.
     if (verdict === 'newEpoch' || verdict === 'newId') queue.markNotInLog();
+  }
+
+  /** Fails only the independent sends that have invalid records. Returns false if the whole batch must fail. */
+  #isolate(queue: PartitionQueue, out: Outgoing, error: Error, faulty: RecordErrors): boolean {
+    const invalid = out.mayBeInLog || out.settled || this.#transaction ? undefined : invalidRecords(error, faulty);
+    const plan = invalid && planIsolation(out.batch, invalid);
+    if (plan === undefined) return false;
+    for (const [index, part] of this.#split(queue, out, plan.starts).entries()) {
+      if (plan.isInvalid[index]) this.#giveUp(queue, part, error);
+      else queue.putBack(part);
+    }
+    return true;
   }
 
   /** Fails a batch permanently. Later batches need a new epoch, either now or once their own outcome is known. */
@@ -519,19 +523,18 @@ export class Sender {
     if (due !== undefined) this.#incomplete.end(this.#incomplete.open(due.seal()), error, NO_DELIVERY);
   }
 
-  /** Replaces a batch that the broker rejected as too large with two halves, which keep its sequence numbers. */
-  #split(queue: PartitionQueue, out: Outgoing): void {
-    queue.ready.shift();
-    let halves: readonly SealedBatch[];
+  /** Replaces a rejected batch with its parts, which keep its sequence numbers. */
+  #split(queue: PartitionQueue, out: Outgoing, starts: readonly number[]): Outgoing[] {
+    let batches: readonly SealedBatch[];
     try {
-      halves = splitBatch(out.batch);
+      batches = splitBatch(out.batch, starts);
     } catch (error) {
       this.#giveUp(queue, out, asError(error));
-      return;
+      return [];
     }
-    const parts = this.#incomplete.split(out, halves);
+    const parts = this.#incomplete.split(out, batches);
     queue.numberParts(parts, this.#transaction !== undefined);
-    for (const part of parts) queue.putBack(part);
+    return parts;
   }
 
   // ---- expiry ----

@@ -1,8 +1,8 @@
-/** Splits a batch that a broker rejected as too large into two halves. */
+/** Splits a batch that a broker has rejected, so that the records that are not at fault can still be delivered. */
 import { attributesAt, CODEC_MASK } from '../../protocol/batch/batch.ts';
 import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
 import { compress } from '../../protocol/compression/compression.ts';
-import { BatchWriter, type Bytes, batchSizeBound, writeHeader } from './batch-writer.ts';
+import { BatchWriter, type Bytes, batchSizeBound, stampProducer, writeHeader } from './batch-writer.ts';
 import type { SealedBatch } from './partition-queue.ts';
 import { TAIL_ROOM } from './produce-frame.ts';
 
@@ -10,8 +10,8 @@ function wholeBytes(buffer: Buffer | null): Bytes | null {
   return buffer === null ? null : { source: buffer, start: 0, end: buffer.length };
 }
 
-/** Builds the half whose first record has the index `first` in the whole batch. */
-function buildHalf(whole: SealedBatch, first: number, records: readonly RecordData[]): SealedBatch {
+/** Builds the part whose first record has the index `first` in the whole batch. */
+function buildPart(whole: SealedBatch, first: number, records: readonly RecordData[]): SealedBatch {
   const codec = attributesAt(whole.buffer, whole.start) & CODEC_MASK;
   const head = whole.start;
   const encoded = records.map((record) => ({
@@ -25,12 +25,15 @@ function buildHalf(whole: SealedBatch, first: number, records: readonly RecordDa
   const writer = new BatchWriter(Buffer.allocUnsafe(head + 61 + bound + TAIL_ROOM), head, head + 61 + bound);
   for (const record of encoded) writer.append(record.timestamp, record.key, record.value, record.headers);
   const sealed = sealInto(writer, codec, undefined);
-  const { createdAtMs, settle } = whole;
+  // This also writes the checksum, which the sender does again only for an idempotent producer.
+  stampProducer(sealed.buffer, sealed.start, -1, -1, -1);
+  const { createdAtMs, settle, owners } = whole;
   return {
     ...sealed,
     first: whole.first + first,
     count: records.length,
     createdAtMs,
+    owners,
     settle,
     release: () => undefined,
   };
@@ -53,14 +56,47 @@ export function sealInto(
   return { buffer: target, start, end: start + 61 + packed.length };
 }
 
-/** The halves are copies, so the original batch is released. */
-export function splitBatch(whole: SealedBatch): readonly [SealedBatch, SealedBatch] {
+/** Returns the indexes at which a new independent send starts, other than 0. */
+function ownerChanges({ owners, first, count }: SealedBatch): number[] {
+  const changes: number[] = [];
+  for (let at = 1; owners !== undefined && at < count; at++) {
+    if (owners[first + at] !== owners[first + at - 1]) changes.push(at);
+  }
+  return changes;
+}
+
+/** Returns the index at which to halve a batch. Independent sends stay whole while the batch has several. */
+export function middleOf(batch: SealedBatch): number {
+  const changes = ownerChanges(batch);
+  return changes[changes.length >> 1] ?? Math.ceil(batch.count / 2);
+}
+
+export interface Isolation {
+  /** The index of each part's first record. */
+  readonly starts: readonly number[];
+  /** For each part, whether all its sends are known to have an invalid record. */
+  readonly isInvalid: readonly boolean[];
+}
+
+/**
+ * Plans how to separate the sends with invalid records from the others. Returns undefined if all must fail. If the
+ * broker has not named the records, the batch is halved.
+ */
+export function planIsolation(batch: SealedBatch, invalid: readonly number[]): Isolation | undefined {
+  const { owners = [], first } = batch;
+  const changes = ownerChanges(batch);
+  if (changes.length === 0) return undefined;
+  if (invalid.length === 0) return { starts: [0, middleOf(batch)], isInvalid: [false, false] };
+  const failing = new Set(invalid.map((at) => owners[first + at]));
+  const isFailing = (at: number) => failing.has(owners[first + at]);
+  const starts = [0, ...changes.filter((at) => isFailing(at) !== isFailing(at - 1))];
+  return starts.length === 1 ? undefined : { starts, isInvalid: starts.map(isFailing) };
+}
+
+/** `starts` begins with 0. The parts are copies, so the original batch is released. */
+export function splitBatch(whole: SealedBatch, starts: readonly number[]): SealedBatch[] {
   const records = readRecords(whole.buffer, whole.start);
-  const middle = Math.ceil(records.length / 2);
-  const halves = [
-    buildHalf(whole, 0, records.slice(0, middle)),
-    buildHalf(whole, middle, records.slice(middle)),
-  ] as const;
+  const parts = starts.map((start, index) => buildPart(whole, start, records.slice(start, starts[index + 1])));
   whole.release();
-  return halves;
+  return parts;
 }

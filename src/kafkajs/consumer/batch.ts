@@ -84,6 +84,19 @@ export async function decodeBatch(chunk: FetchedPartition): Promise<Batch> {
   return new FetchedBatch(chunk, messages);
 }
 
+/**
+ * Returns the records from an offset on for another delivery, in memory that no handler has seen. Returns undefined if
+ * a handler has overwritten a key, a value or a header, so that they must be fetched again.
+ */
+export function remainderOf(chunk: FetchedPartition, offset: number): FetchedPartition | undefined {
+  const records = Buffer.from(chunk.records);
+  let isIntact = true;
+  header.forEachBatch(records, (bytes, at) => {
+    isIntact &&= header.crcMatches(bytes, at);
+  });
+  return isIntact ? { ...chunk, records, offset } : undefined;
+}
+
 class FetchedBatch implements Batch {
   readonly topic: string;
   readonly partition: number;

@@ -11,6 +11,7 @@ import { retriesExceeded } from '../convert-error.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { RetryPolicy } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
+import { remainderOf } from './batch.ts';
 import { isRebalanceError } from './committer.ts';
 import { Delivery, type DeliveryContext, nextTurn } from './delivery.ts';
 import type { OwnedPartition } from './partitions.ts';
@@ -102,7 +103,8 @@ export class Workers {
       // A handler that returns without resolving anything may be waiting for a larger batch, which needs a new fetch.
       const isRemainder =
         next < chunk.nextOffset && (next > chunk.offset || (next === chunk.offset && failure !== undefined));
-      if (isRemainder) owned.queue.unshift({ ...chunk, offset: next });
+      const remainder = isRemainder ? remainderOf(chunk, next) : undefined;
+      if (remainder !== undefined) owned.queue.unshift(remainder);
       else partitions.refetch(owned, next);
       partitions.updateHold(owned);
       partitions.keepStart(owned, next);

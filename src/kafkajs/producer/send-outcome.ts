@@ -3,6 +3,8 @@ import type { Waiter } from '../../client/producer/accumulator.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 
 export class SendOutcome implements Waiter {
+  /** kafkajs gives each send its own request. */
+  readonly isIndependent = true;
   readonly #done = Promise.withResolvers<RecordMetadata[]>();
   /** Indexed by partition. */
   readonly #results = new Map<string, RecordMetadata[]>();
