@@ -1,6 +1,12 @@
 /** The JVM's default stores (`-Djavax.net.ssl.trustStore` in KAFKA_OPTS), which apply where the `ssl.*` keys name no store. */
 import type { SslValue } from './tls-settings.ts';
 
+/** The keys that give a store's content. A client's configuration rejects a key that Kafka does not define. */
+const CONTENT_KEYS = {
+  trustStore: ['ssl.truststore.location', 'ssl.truststore.certificates'],
+  keyStore: ['ssl.keystore.location', 'ssl.keystore.key'],
+};
+
 /** Returns `value` itself if the system properties name no such store. */
 export function withDefaultStore(
   store: 'trustStore' | 'keyStore',
@@ -15,8 +21,8 @@ export function withDefaultStore(
   const defaults = new Map([
     [`${prefix}location`, location],
     [`${prefix}password`, property('Password')],
-    [`${prefix}type`, property('Type') ?? 'JKS'],
+    [`${prefix}type`, property('Type')?.toUpperCase() ?? 'JKS'],
   ]);
-  const isConfigured = (): boolean => ['location', 'certificates', 'key'].some((name) => value(prefix + name) !== null);
+  const isConfigured = (): boolean => CONTENT_KEYS[store].some((name) => value(name) !== null);
   return (name) => (defaults.has(name) && !isConfigured() ? (defaults.get(name) ?? null) : value(name));
 }

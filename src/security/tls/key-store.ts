@@ -65,8 +65,15 @@ function formatHint(bytes: Buffer): string | undefined {
   return 'the file is JCEKS: convert it to PKCS12 with keytool -importkeystore';
 }
 
-function wrongPassword(failed: string, { what }: WrongPasswordError, { keyPassword }: StoreFile): ConfigError {
-  if (what === 'store') return new ConfigError(`${failed}: keystore password was incorrect`);
+function wrongPassword(
+  failed: string,
+  { what }: WrongPasswordError,
+  { password, keyPassword }: StoreFile,
+): ConfigError {
+  if (what === 'store') {
+    const hint = 'set ssl.truststore.password, or -Djavax.net.ssl.trustStorePassword for the store of KAFKA_OPTS';
+    return new ConfigError(`${failed}: keystore password was incorrect`, password === null ? { hint } : {});
+  }
   const hint = 'set ssl.key.password to the password of the private key';
   if (keyPassword === null)
     return new ConfigError(`${failed}: the store password does not decrypt the private key`, { hint });

@@ -4,7 +4,7 @@ import { clientValues } from '../../../src/client/config/client-config.ts';
 import { javaSecurity } from '../../../src/client/config/client-security.ts';
 import { ADMIN_KEYS } from '../../../src/config/keys/client-keys.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { certificatePath } from '../../support/certificates/certificates.ts';
+import { certificatePath, PASSWORD } from '../../support/certificates/certificates.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
@@ -62,4 +62,11 @@ it('reads credentials from the JAAS file named in KAFKA_OPTS', async () => {
   };
   await expect(secured(rest, options, holding('KafkaClient')).made).resolves.toBeDefined();
   await expect(secured(rest, options, holding('KafkaServer')).made).rejects.toThrow('is /etc/jaas.conf');
+});
+
+it.each(['trust.p12', 'trust.jks'])('reads the trust store %s that KAFKA_OPTS names', async (name) => {
+  const entries = { 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': `${PLAIN} username="a" password="b";` };
+  const store = `-Djavax.net.ssl.trustStore=${certificatePath(name)} -Djavax.net.ssl.trustStorePassword=`;
+  await expect(secured(entries, store + PASSWORD).made).resolves.toBeDefined();
+  await expect(secured(entries, `${store}wrong`).made).rejects.toThrow(`${name} of type JKS: keystore password was`);
 });
