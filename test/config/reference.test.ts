@@ -66,7 +66,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_UI_ADMIN_PASSWORD', 'Turns on accounts in the dashboard, and sets the first password of `admin`.'],
   ['KTS_UI_OIDC_CLIENT_SECRET', 'The client secret for `kts ui --oidc-config`.'],
   ['KTS_UI_ALLOWED_HOSTS', 'Further host names under which the dashboard may be reached.'],
-  ['KTS_UI_TRUSTED_PROXIES', 'The IP addresses whose `X-Forwarded-For` header the dashboard trusts.'],
+  ['KTS_UI_TRUSTED_PROXIES', 'The IP addresses and CIDR ranges whose `X-Forwarded-For` header the dashboard trusts.'],
   ['KTS_STRICT', "Selects strict mode, which reproduces the output of Kafka's tools. The `kafka-*.sh` scripts set it."],
   ['KTS_CLUSTER_FILE', 'The file that describes the cluster for `kts cluster`.'],
   [

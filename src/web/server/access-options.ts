@@ -34,7 +34,7 @@ export interface AccessOptions {
   readonly tls?: { readonly cert: string; readonly key: string } | undefined;
   /** Further names that the `Host` header may have. `*` matches any text. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /** The IP addresses of the reverse proxies whose `X-Forwarded-For` header is believed. */
+  /** The IP addresses or CIDR ranges of the reverse proxies whose `X-Forwarded-For` header is believed. */
   readonly trustedProxies?: readonly string[] | undefined;
 }
 

@@ -136,7 +136,7 @@ export class Authenticator {
   async finishSso(sender: Sender, attempt: string, query: string, audit: AuditTrail): Promise<NewSession> {
     const oidc = this.#oidc();
     const refund = this.#throttle.attempt(sender.address);
-    const { name, subject, roles } = await oidc.finish(
+    const { name, subject, roles, missingClaim } = await oidc.finish(
       attempt,
       Object.assign(new URL(`${sender.baseUrl}/sso`), { search: query }),
     );
@@ -144,7 +144,11 @@ export class Authenticator {
     // Users can often choose their name at the provider, but not their subject.
     audit.set({ user: `sso:${name}`, details: `roles=${granted} sub=${subject}` });
     if (granted.length === 0) {
-      throw new HttpError(403, `user '${name}' has no role in this dashboard`, 'ask an administrator for access');
+      const hint =
+        missingClaim === undefined
+          ? 'ask an administrator for access'
+          : `the provider sent no usable claim '${missingClaim}'; ask an administrator for access, or to add it to the ID token`;
+      throw new HttpError(403, `user '${name}' has no role in this dashboard`, hint);
     }
     refund();
     return this.#startSession(`sso:${name}`, granted);

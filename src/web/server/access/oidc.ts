@@ -5,22 +5,40 @@
  */
 import { createHmac } from 'node:crypto';
 import * as openid from 'openid-client';
-import { httpRequest } from '../../../runtime/http-client.ts';
+import { type HttpResponse, httpRequest } from '../../../runtime/http-client.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { OidcOptions } from '../access-options.ts';
 import { HttpError } from '../http-error.ts';
+import { ClientSecret, type TokenRequest } from './client-secret.ts';
 import { randomSecret } from './credentials.ts';
 
 const TIMEOUT_MS = 10_000;
 const ATTEMPT_LIFETIME_MS = 600_000;
 
 type Claims = Readonly<Record<string, unknown>>;
+type Authenticate = (
+  request: TokenRequest,
+  send: (request: TokenRequest) => Promise<HttpResponse>,
+) => Promise<HttpResponse>;
 
-const fetchThroughRuntime: openid.CustomFetch = async (url, { method, headers, body }) => {
-  const request = { method: method as 'GET' | 'POST', headers, body: String(body ?? '') };
-  const { status, text } = await httpRequest({ url, timeoutMs: TIMEOUT_MS }, request);
-  return new Response(text || null, { status, headers: { 'content-type': 'application/json' } });
-};
+export interface SignedInUser {
+  readonly name: string;
+  readonly subject: string;
+  readonly roles: readonly string[];
+  /** The name of the claim for roles, if the provider has not sent it. */
+  readonly missingClaim: string | undefined;
+}
+
+/** The only POST is the token request, which `authenticate` sends if the client has a secret. */
+function fetchThroughRuntime(authenticate: Authenticate | undefined): openid.CustomFetch {
+  return async (url, { method, headers, body }) => {
+    const send = (request: TokenRequest) =>
+      httpRequest({ url, timeoutMs: TIMEOUT_MS }, { ...request, method: method as 'GET' | 'POST' });
+    const request = { headers, body: String(body ?? '') };
+    const { status, text } = await (method === 'POST' && authenticate ? authenticate(request, send) : send(request));
+    return new Response(text || null, { status, headers: { 'content-type': 'application/json' } });
+  };
+}
 
 /** Some providers use URLs as claim names, so the whole name is tried before it is split at dots. */
 function claimValues(claims: Claims, name: string): string[] | undefined {
@@ -40,31 +58,36 @@ export class Oidc {
   readonly #runtime: Pick<Runtime, 'clock' | 'random'>;
   readonly #options: OidcOptions;
   readonly #secret: string;
+  readonly #clientSecret: ClientSecret | undefined;
   #configuration: Promise<openid.Configuration> | undefined;
 
   constructor(runtime: Pick<Runtime, 'clock' | 'random'>, options: OidcOptions) {
     this.#runtime = runtime;
     this.#options = options;
     this.#secret = randomSecret(runtime.random);
+    this.#clientSecret = options.clientSecret ? new ClientSecret(options.clientId, options.clientSecret) : undefined;
   }
 
   /** The provider is first contacted when a user signs in, so its outage does not keep the dashboard from starting. */
   #discover(): Promise<openid.Configuration> {
-    const { issuer, clientId, clientSecret } = this.#options;
+    const { issuer, clientId } = this.#options;
     const url = new URL(issuer);
-    const authenticate: openid.ClientAuth = (server, ...rest) => {
-      const methods = server.token_endpoint_auth_methods_supported ?? [];
-      const usesPost = methods.includes('client_secret_post') && !methods.includes('client_secret_basic');
-      const method = usesPost ? openid.ClientSecretPost : openid.ClientSecretBasic;
-      return (clientSecret ? method(clientSecret) : openid.None())(server, ...rest);
+    const secret = this.#clientSecret;
+    let methods: readonly string[] = [];
+    const prepare: openid.ClientAuth = (server) => {
+      methods = server.token_endpoint_auth_methods_supported ?? [];
     };
+    const customFetch = fetchThroughRuntime(secret && ((request, send) => secret.send(request, methods, send)));
     // The options allow HTTP only for an issuer on loopback.
     const execute = [
       openid.enableNonRepudiationChecks,
       ...(url.protocol === 'http:' ? [openid.allowInsecureRequests] : []),
     ];
     this.#configuration ??= openid
-      .discovery(url, clientId, undefined, authenticate, { execute, [openid.customFetch]: fetchThroughRuntime })
+      .discovery(url, clientId, undefined, secret ? prepare : openid.None(), {
+        execute,
+        [openid.customFetch]: customFetch,
+      })
       .catch((error) => {
         this.#configuration = undefined;
         throw new HttpError(502, `cannot read the configuration of the OIDC provider: ${reasonOf(error)}`);
@@ -90,8 +113,8 @@ export class Oidc {
     return { url: url.href, attempt };
   }
 
-  /** `callback` is the URL to which the provider sent the browser. Returns the user's name, id and role names. */
-  async finish(attempt: string, callback: URL): Promise<{ name: string; subject: string; roles: string[] }> {
+  /** `callback` is the URL to which the provider sent the browser. */
+  async finish(attempt: string, callback: URL): Promise<SignedInUser> {
     if (!(Number.parseInt(attempt, 10) > this.#runtime.clock.nowMs())) {
       throw new HttpError(401, 'the sign-in has expired', 'start it again');
     }
@@ -102,11 +125,13 @@ export class Oidc {
     const names = (nameClaim ? [nameClaim] : ['preferred_username', 'email']).map(
       (one) => claimValues(claims, one)?.[0],
     );
-    const values = ['*', ...(claimValues(claims, rolesClaim) ?? [])];
+    const claimed = claimValues(claims, rolesClaim);
+    const values = ['*', ...(claimed ?? [])];
     return {
       name: (names.find(Boolean) ?? String(claims['sub'])).slice(0, 255),
       subject: String(claims['sub']),
       roles: Object.keys(roles).filter((role) => roles[role]?.some((value) => values.includes(value))),
+      missingClaim: claimed === undefined ? rolesClaim : undefined,
     };
   }
 

@@ -4,6 +4,7 @@ import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
 import { addressBytes, hostAddress, isAddress } from '../../../base/ip-address.ts';
 import type { SessionSecrets } from './credentials.ts';
+import { clientAddress } from './trusted-proxies.ts';
 
 const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
@@ -38,16 +39,6 @@ export function isLoopback(host: string): boolean {
   if (!isAddress(host)) return host === 'localhost';
   const bytes = addressBytes(host);
   return bytes.length === 4 ? bytes[0] === 127 : hostAddress(host) === hostAddress('::1');
-}
-
-/** Each proxy appends the address of its client, so the entries before the first untrusted one could be forged. */
-function clientAddress(peer: string, forwardedFor: string, trustedProxies: readonly string[]): string {
-  const hops = forwardedFor.split(',').map((hop) => hop.trim());
-  let address = hostAddress(peer);
-  while (trustedProxies.some((proxy) => hostAddress(proxy) === address) && isAddress(hops.at(-1) ?? '')) {
-    address = hostAddress(hops.pop() as string);
-  }
-  return address;
 }
 
 export function senderOf(context: Context, { publicUrl, prefix, isHttps, trustedProxies }: SenderOptions): Sender {

@@ -1,6 +1,5 @@
 /** Checks the access options and opens the accounts. An unsafe combination stops the start. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { isAddress } from '../../../base/ip-address.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { AccessOptions } from '../access-options.ts';
@@ -10,6 +9,7 @@ import { setUpAdministrator } from './administrator.ts';
 import { Authenticator, INITIAL_ACCOUNT, INITIAL_PASSWORD } from './authenticator.ts';
 import { checkNewPassword } from './passwords.ts';
 import { hostName, isLoopback } from './sender.ts';
+import { isValidProxy } from './trusted-proxies.ts';
 
 const DEFAULT_SESSION_HOURS = 12;
 const MAX_SESSION_HOURS = 8_760;
@@ -79,8 +79,9 @@ export function checkAccessOptions(options: SetupOptions): void {
     throw invalid(`invalid --session-hours ${sessionHours}`, `use a number from 1 to ${MAX_SESSION_HOURS}`);
   }
   if (adminPassword !== undefined) checkNewPassword(adminPassword, 'KTS_UI_ADMIN_PASSWORD');
-  const proxy = trustedProxies.find((address) => !isAddress(address));
-  if (proxy !== undefined) throw invalid(`invalid trusted proxy '${proxy}'`, 'give an IP address');
+  const proxy = trustedProxies.find((text) => !isValidProxy(text));
+  if (proxy !== undefined)
+    throw invalid(`invalid trusted proxy '${proxy}'`, 'give an IP address or a range such as 10.0.0.0/8');
   const name = allowedHosts.find((pattern) => !/^[\w.*-]+$/.test(pattern));
   if (name !== undefined) throw invalid(`invalid allowed host '${name}'`, 'give a host name without a port');
   if (tls !== undefined) checkCertificate(tls);

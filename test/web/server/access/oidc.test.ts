@@ -68,6 +68,11 @@ it('rejects a sign-in that was started long ago', async () => {
   expect((await finish(visit)).json.error).toBe('the sign-in has expired');
 });
 
+it('names a claim that the provider has not sent', async () => {
+  provider.next.claims = {};
+  expect((await finish(await visitProvider())).text).toContain("sent no usable claim 'realm.roles'");
+});
+
 it('has no initial account', async () => {
   expect((await site.caller().signIn('admin', '123456', 'a new password')).status).toBe(404);
 });

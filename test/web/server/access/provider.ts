@@ -5,7 +5,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
-const CLIENT = { clientId: 'kts', clientSecret: 'clientsecret' };
+/** Like Google, this provider does not percent-decode them. */
+const CLIENT = { clientId: 'kts-1.example.com', clientSecret: 'client+secret_1' };
 const newKeys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url');
 
@@ -22,9 +23,9 @@ export async function startProvider() {
   };
   const exchange = (form: URLSearchParams, authorization = ''): [number, object] => {
     const asked = codes.get(form.get('code') ?? '');
-    codes.delete(form.get('code') ?? '');
     if (authorization !== `Basic ${btoa(`${CLIENT.clientId}:${CLIENT.clientSecret}`)}`)
       return [401, { error: 'invalid_client' }];
+    codes.delete(form.get('code') ?? '');
     const challenge = createHash('sha256')
       .update(form.get('code_verifier') ?? '')
       .digest('base64url');

@@ -75,9 +75,11 @@ it('ends a session on signing out, on a password change, on expiry and with its 
 });
 
 it('limits failed sign-ins by the address that a trusted proxy reports', async () => {
-  await using site = await startSite({ adminPassword: PASSWORD, trustedProxies: ['127.0.0.1'] });
+  await using site = await startSite({ adminPassword: PASSWORD, trustedProxies: ['127.0.0.0/8'] });
   const from = (address: string) => site.caller({ 'x-forwarded-for': address });
-  const attempts = [1, 2, 3, 4, 5, 6, 7].map((n) => from(`198.51.100.${n}, 192.0.2.1`).signIn('admin', 'wrong'));
+  const attempts = [1, 2, 3, 4, 5, 6, 7].map((n) =>
+    from(`198.51.100.${n}, 192.0.2.1:5000${n}`).signIn('admin', 'wrong'),
+  );
   expect((await Promise.all(attempts)).map(({ status }) => status).sort()).toEqual([401, 401, 401, 401, 401, 429, 429]);
   expect((await from('192.0.2.1').signIn('admin', PASSWORD)).status).toBe(429);
   expect((await from('192.0.2.2').signIn('admin', PASSWORD)).status).toBe(200);
