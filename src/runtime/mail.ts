@@ -16,8 +16,33 @@ export interface Mail {
   readonly text: string;
 }
 
-/** Resolves to the recipients that the server rejected. An error has the SMTP status in `responseCode`, if any. */
-export async function sendMail(server: MailServer, mail: Mail, timeoutMs: number): Promise<string[]> {
+export interface RejectedRecipient {
+  /** One of the addresses in `to`. */
+  readonly address: string;
+  readonly status: number | undefined;
+}
+
+interface Rejections {
+  readonly rejectedErrors?: readonly { readonly recipient?: string; readonly responseCode?: number }[];
+}
+
+/** The library reports a recipient with its domain in lower case, and may convert the domain to or from Punycode. */
+function normalized(address: string): string {
+  return address.replace(/(?<=@)[^@]*$/, (domain) => URL.parse(`http://${domain}`)?.hostname ?? domain).toLowerCase();
+}
+
+function rejectedOf({ rejectedErrors = [] }: Rejections, to: readonly string[]): RejectedRecipient[] {
+  return rejectedErrors.map(({ recipient = '', responseCode }) => ({
+    address: to.find((address) => normalized(address) === normalized(recipient)) ?? recipient,
+    status: responseCode,
+  }));
+}
+
+/**
+ * Resolves to the recipients that the server rejected, even if it rejected all. An error has the SMTP status in
+ * `responseCode`, if any.
+ */
+export async function sendMail(server: MailServer, mail: Mail, timeoutMs: number): Promise<RejectedRecipient[]> {
   const { createTransport } = await import('nodemailer');
   const { host, port, security, username, password } = server;
   const transport = createTransport({
@@ -33,8 +58,11 @@ export async function sendMail(server: MailServer, mail: Mail, timeoutMs: number
     socketTimeout: timeoutMs,
   });
   try {
-    const { rejected } = await transport.sendMail({ ...mail, to: [...mail.to] });
-    return rejected.map(String);
+    return rejectedOf((await transport.sendMail({ ...mail, to: [...mail.to] })) as Rejections, mail.to);
+  } catch (error) {
+    const { command, rejectedErrors } = error as Rejections & { command?: string };
+    if (command !== 'RCPT TO' || !rejectedErrors?.length) throw error;
+    return rejectedOf({ rejectedErrors }, mail.to);
   } finally {
     transport.close();
   }

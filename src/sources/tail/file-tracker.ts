@@ -52,7 +52,9 @@ function isStray({ name, log, path, order }: FileState, states: readonly FileSta
 
 /** A plan skips an empty file, which copytruncate may have filled before the plan read the truncated log. */
 function identityOf(candidates: readonly Candidate[]): string {
-  return String(candidates.map(({ path, stat, rotation }) => `${stat.inode} ${path} ${rotation && stat.size > 0}`).sort());
+  return String(
+    candidates.map(({ path, stat, rotation }) => `${stat.inode} ${path} ${rotation && stat.size > 0}`).sort(),
+  );
 }
 
 export class FileTracker {

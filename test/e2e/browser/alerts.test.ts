@@ -10,7 +10,7 @@ it('sets up a channel and a rule, silences the alert, and deletes both', { timeo
   const clusters = [{ name: 'local', settings: { bootstrapServers: broker.bootstrapServers } }];
   const dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
   onTestFinished(() => dashboard.close());
-  const receiver = await startReceiver([404, 'no_service'], [200, 'ok']);
+  const receiver = await startReceiver([404, 'no_service'], [200, 'ok'], [410, 'channel_is_archived']);
   await using browser = await openDashboard(`${dashboard.url}/alerts?tab=channels`);
   const { page } = browser;
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
@@ -42,7 +42,11 @@ it('sets up a channel and a rule, silences the alert, and deletes both', { timeo
   await open('Overview');
   await page.getByLabel('Time range').selectOption('7d');
   expect(page.url()).toContain('range=7d');
-  await open('Alerts →');
+  await open('Undelivered notifications →');
+  await page.getByText('HTTP status 410: channel_is_archived').waitFor();
+  await expectAccessible(page);
+  await click('Clear failed');
+  await page.getByText('Undelivered notifications').waitFor({ state: 'detached' });
   await click('Silence');
   await submit();
   await page.getByText('Silenced').waitFor();

@@ -1,10 +1,11 @@
 /**
  * Sends a notification to a channel in its provider's format. Names of topics and groups come from any client of the
  * cluster, so every provider gets plain text in which they cannot mention users or add markup.
+ * A failure is permanent only if it is known to be, because providers add error codes without notice.
  */
 import { createHmac } from 'node:crypto';
 import { type HttpResponse, httpPostJson } from '../../../runtime/http-client.ts';
-import { sendMail } from '../../../runtime/mail.ts';
+import { type RejectedRecipient, sendMail } from '../../../runtime/mail.ts';
 import { type Notification, renderNotification } from './notification.ts';
 import type { Channel, WebhookChannel } from './schemas.ts';
 
@@ -17,9 +18,14 @@ const SLACK_ERRORS = [
   ...['no_active_hooks', 'no_service', 'no_team', 'posting_to_general_channel_denied', 'team_disabled'],
 ];
 
+/** These statuses reject the request itself. 401, 403 and 404 also come from a gateway whose service is restarting. */
+const PERMANENT_STATUSES = [301, 308, 400, 405, 410, 413, 414, 415, 422];
+
 export interface Failure {
   readonly reason: string;
   readonly isRetriable: boolean;
+  /** If an e-mail has failed for single recipients, the failure of each. The others have received it. */
+  readonly recipients?: ReadonlyMap<string, Failure>;
   readonly retryAfterMs?: number | undefined;
 }
 
@@ -37,8 +43,9 @@ interface Provider {
   /** These providers report errors in a JSON body, usually with HTTP status 200. */
   readonly reply?: {
     readonly code: string;
-    readonly retriableCodes: readonly number[];
-    readonly explanations: Readonly<Record<number, string>>;
+    readonly rateLimitCodes: readonly number[];
+    /** The explanation of each error that no retry resolves. */
+    readonly permanentCodes: Readonly<Record<number, string>>;
   };
 }
 
@@ -64,16 +71,16 @@ const PROVIDERS: Readonly<Record<WebhookChannel['type'], Provider>> = {
     },
     reply: {
       code: 'errcode',
-      retriableCodes: [-1, 130101, 410100],
-      explanations: { 310000: "check the bot's keywords, signing secret and allowed addresses" },
+      rateLimitCodes: [-1, 130101, 410100, 660026],
+      permanentCodes: { 310000: "check the bot's keywords, signing secret and allowed addresses" },
     },
   },
   wecom: {
     body: ({ text }) => ({ msgtype: 'text', text: { content: withoutTags(text) } }),
     reply: {
       code: 'errcode',
-      retriableCodes: [-1, 45009, 45033],
-      explanations: { 93000: 'the webhook URL is invalid' },
+      rateLimitCodes: [-1, 45009, 45033],
+      permanentCodes: { 93000: 'the webhook URL is invalid' },
     },
   },
   feishu: {
@@ -86,8 +93,9 @@ const PROVIDERS: Readonly<Record<WebhookChannel['type'], Provider>> = {
     },
     reply: {
       code: 'code',
-      retriableCodes: [11232],
-      explanations: {
+      rateLimitCodes: [9499, 11232],
+      permanentCodes: {
+        19001: 'the webhook URL is invalid',
         19021: 'check the signing secret and the clock',
         19024: "the message has none of the bot's keywords",
       },
@@ -107,33 +115,48 @@ function jsonObject(text: string): Record<string, unknown> {
 /** No text of a response is reported, only known error codes, so that a channel cannot be used to read other servers. */
 function failureOf(type: WebhookChannel['type'], { status, text, retryAfterMs }: HttpResponse): Failure | undefined {
   const { reply } = PROVIDERS[type];
-  const isRetriable = status === 408 || status === 429 || status >= 500;
   const fields = reply === undefined ? {} : jsonObject(text);
-  const code = reply && fields[reply.code];
+  // Older versions of Feishu confirm a message only with `StatusCode`.
+  const code = reply && (fields[reply.code] ?? (type === 'feishu' ? fields['StatusCode'] : undefined));
   if (reply !== undefined && typeof code === 'number' && code !== 0) {
-    const reason = `error ${code}: ${reply.explanations[code] ?? "see the provider's list of error codes"}`;
-    if (!reply.retriableCodes.includes(code)) return { reason, isRetriable, retryAfterMs };
-    return {
-      reason: `error ${code}: the provider is busy or limits the rate`,
-      isRetriable: true,
-      retryAfterMs: RATE_LIMIT_WAIT_MS,
-    };
+    if (reply.rateLimitCodes.includes(code)) {
+      const reason = `error ${code}: the provider is busy or limits the rate`;
+      return { reason, isRetriable: true, retryAfterMs: Math.max(retryAfterMs ?? 0, RATE_LIMIT_WAIT_MS) };
+    }
+    const explanation = reply.permanentCodes[code];
+    const reason = `error ${code}: ${explanation ?? "see the provider's list of error codes"}`;
+    return { reason, isRetriable: explanation === undefined, retryAfterMs };
   }
   if (status < 200 || status > 299) {
     const detail = type === 'slack' && SLACK_ERRORS.includes(text) ? `: ${text}` : '';
-    return { reason: `HTTP status ${status}${detail}`, isRetriable, retryAfterMs };
+    // Feishu also uses status 400 for its rate limit.
+    const isPermanent = detail !== '' || (reply === undefined && PERMANENT_STATUSES.includes(status));
+    return { reason: `HTTP status ${status}${detail}`, isRetriable: !isPermanent, retryAfterMs };
   }
   if (reply === undefined || code === 0) return undefined;
-  return { reason: `the response has no '${reply.code}' field; check the webhook URL`, isRetriable: false };
+  return { reason: `the response has no '${reply.code}' field; check the webhook URL`, isRetriable: true };
+}
+
+function mailFailureOf(rejected: readonly RejectedRecipient[]): Failure | undefined {
+  if (rejected.length === 0) return undefined;
+  const failures = rejected.map(({ address, status = 0 }) => {
+    // RFC 5321 asks clients to treat 552 for a recipient as 452, too many recipients.
+    const isRetriable = status < 500 || status === 552;
+    const reason = `the server ${isRetriable ? 'deferred' : 'rejected'} ${address} with status ${status}`;
+    return [address, { reason, isRetriable }] as const;
+  });
+  return {
+    reason: failures.map(([, { reason }]) => reason).join('; '),
+    isRetriable: failures.some(([, { isRetriable }]) => isRetriable),
+    recipients: new Map(failures),
+  };
 }
 
 async function deliver(channel: Channel, notification: Notification, nowMs: number, signal: AbortSignal) {
   const { title, text } = renderNotification(notification, channel.language);
   if (channel.type === 'email') {
     const { from, to, password = '' } = channel;
-    const rejected = await sendMail({ ...channel, password }, { from, to, subject: title, text }, TIMEOUT_MS);
-    if (rejected.length === 0) return undefined;
-    return { reason: `the server rejected ${rejected.join(', ')}`, isRetriable: false };
+    return mailFailureOf(await sendMail({ ...channel, password }, { from, to, subject: title, text }, TIMEOUT_MS));
   }
   const [url, secret] = [new URL(channel.url ?? ''), channel.secret ?? ''];
   const json = JSON.stringify(PROVIDERS[channel.type].body({ url, secret, text, notification, nowMs }));

@@ -29,9 +29,10 @@ function destinationOf(channel: Channel): string {
   return channel.type === 'email' ? channel.to.join(', ') : new URL(channel.url ?? '').host;
 }
 
-function save({ alerts }: Storage, audit: AuditTrail, channel: Channel, id?: number): { id: number } {
+function save({ alerts, outbox }: Storage, audit: AuditTrail, channel: Channel, id?: number): { id: number } {
   const savedId = alerts.saveChannel(channel, id);
   audit.set({ details: `type=${channel.type} destination=${destinationOf(alerts.channel(savedId))}` });
+  outbox.retryNow(savedId);
   return { id: savedId };
 }
 
@@ -111,6 +112,7 @@ export const alertChannelRoutes = [
     async handle({ storage, runtime, input: { id } }) {
       const failure = await storage.outbox.send(id, { status: 'test', atMs: runtime.clock.nowMs() });
       if (failure !== undefined) throw new HttpError(502, `the test message was not delivered: ${failure.reason}`);
+      storage.outbox.retryNow(id);
       return { id };
     },
   }),

@@ -1,11 +1,11 @@
-/** The alerts of a cluster, with its rules and silences. */
+/** The alerts of a cluster, with its rules, silences and undelivered notifications. */
 
 import { z } from 'zod';
 import type { Access } from '../access.ts';
 import { isSilenced } from '../alerts/monitor.ts';
 import { RULE_KINDS, type RuleKind } from '../alerts/rule-kinds.ts';
 import { type Rule, ruleKindSchema, ruleSchema, silenceSchema } from '../alerts/schemas.ts';
-import { type Resource, WHOLE_CLUSTER } from '../permissions.ts';
+import { EVERYTHING, type Resource, WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import type { Storage } from '../storage.ts';
 
@@ -21,6 +21,14 @@ const canChange = z.boolean().describe("Whether the sender's roles allow changin
 function resourceOf(kind: RuleKind, name: string): Resource {
   const { selects } = RULE_KINDS[kind];
   return selects === undefined ? WHOLE_CLUSTER : { [selects]: name || '*' };
+}
+
+/** Everyone sees the brokers, and a rule for all topics or groups names none of them. */
+function viewerOf(access: Access): (kind: RuleKind, subject: string) => boolean {
+  return (kind, subject) =>
+    RULE_KINDS[kind].selects === undefined ||
+    ['', '*'].includes(subject) ||
+    access.can('view', resourceOf(kind, subject));
 }
 
 function silencedResource(rules: readonly Rule[], ruleId: number | null, subject: string | null): Resource {
@@ -78,11 +86,7 @@ export const alertRoutes = [
     handle({ cluster: { name }, storage, access, runtime }) {
       const rules = storage.alerts.rules(name);
       const silences = storage.alerts.silences(name, runtime.clock.nowMs());
-      // Everyone sees the brokers, and a rule for all topics or groups names none of them.
-      const canView = (kind: RuleKind, subject: string) =>
-        RULE_KINDS[kind].selects === undefined ||
-        ['', '*'].includes(subject) ||
-        access.can('view', resourceOf(kind, subject));
+      const canView = viewerOf(access);
       const alerts = rules
         .flatMap(({ id, name: ruleName, kind }) =>
           storage.monitor.alertsOf(id).map(({ subject, value, sinceMs, isFiring }) => {
@@ -116,6 +120,49 @@ export const alertRoutes = [
         events: storage.monitor.events(name, MAX_LISTED).filter(({ kind, subject }) => canView(kind, subject)),
       };
     },
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/alerts/undelivered',
+    summary: 'List the notifications that have failed or are being retried, the newest first',
+    action: 'view',
+    isScopedByHandler: true,
+    output: z.object({
+      hasMore: z.boolean(),
+      notifications: z.array(
+        z.object({
+          ...measurement,
+          state: z.enum(['retrying', 'waiting', 'failed']),
+          status: z.enum(['firing', 'resolved']),
+          atMs: z.number(),
+          otherAlerts: z.number().describe('How many further alerts the notification lists'),
+          channelName: z.string(),
+          reason: z.string().nullable().describe('Only for administrators, because it may name a destination'),
+        }),
+      ),
+    }),
+    handle({ cluster, storage, access }) {
+      const [canView, isAdministrator] = [viewerOf(access), access.can('admin', EVERYTHING)];
+      const found = storage.outbox.deliveries.undelivered(cluster.name, MAX_LISTED + 1);
+      const notifications = found.slice(0, MAX_LISTED).flatMap(({ state, channelName, notification, reason }) => {
+        const { status, atMs, rule } = notification;
+        const [first, ...others] = notification.alerts.filter(({ subject }) => canView(rule.kind, subject));
+        if (first === undefined) return [];
+        const alert = { ruleName: rule.name, kind: rule.kind, subject: first.subject, value: first.value };
+        const delivery = { state, channelName, reason: isAdministrator ? reason : null };
+        return [{ ...alert, ...delivery, status, atMs, otherAlerts: others.length }];
+      });
+      return { hasMore: found.length > MAX_LISTED, notifications };
+    },
+  }),
+  defineRoute({
+    method: 'delete',
+    path: '/clusters/:cluster/alerts/undelivered',
+    summary: 'Clear the list of failed notifications',
+    action: 'change',
+    auditAs: 'clear-undelivered-alerts',
+    output: z.object({ cleared: z.number() }),
+    handle: ({ cluster, storage }) => ({ cleared: storage.outbox.deliveries.clearFailed(cluster.name) }),
   }),
   defineRoute({
     method: 'post',

@@ -4,6 +4,7 @@ import { type Broker, startBroker } from '../../../../src/entry/broker.ts';
 import { connect } from '../../../../src/entry/client.ts';
 import { ROUTES } from '../../../../src/web/server/features.ts';
 import type { Route } from '../../../../src/web/server/route.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { type Caller, type Site, startSite } from './support.ts';
 
 const routes = ROUTES as readonly unknown[] as readonly Route[];
@@ -45,23 +46,25 @@ beforeAll(async () => {
   );
   await site.command('set-role one-cluster --allow admin --clusters test');
   [admin, shop, viewer] = [await callerWith('admin'), await callerWith('shop'), await callerWith('viewer')];
-  const rule = { name: 'Lag', kind: 'lag-records', forSeconds: 0 };
-  hiddenRule = (await admin.call(`POST ${C}/alerts/rules`, { ...rule, pattern: 'hidden' })).json.id;
-  const ruleId = (await admin.call(`POST ${C}/alerts/rules`, rule)).json.id;
-  hiddenSilence = (await admin.call(`POST ${C}/alerts/silences`, { ruleId, subject: 'hidden', minutes: 60 })).json.id;
   const channel = {
     type: 'email',
     name: 'Mail',
     host: '127.0.0.1',
+    port: await freePort(),
     from: 'hidden@example.com',
     to: ['hidden@example.com'],
   };
-  await admin.call('POST /alert-channels', channel);
+  const channelIds = [(await admin.call('POST /alert-channels', channel)).json.id];
+  const rule = { name: 'Lag', kind: 'lag-records', forSeconds: 0, channelIds };
+  hiddenRule = (await admin.call(`POST ${C}/alerts/rules`, { ...rule, pattern: 'hidden' })).json.id;
+  const ruleId = (await admin.call(`POST ${C}/alerts/rules`, rule)).json.id;
+  hiddenSilence = (await admin.call(`POST ${C}/alerts/silences`, { ruleId, subject: 'hidden', minutes: 60 })).json.id;
   await vi.waitUntil(
     async () => {
       // Reading the groups takes a new sample, which the rules are checked against.
       await admin.call(`GET ${C}/groups`);
-      return (await admin.call(`GET ${C}/alerts`)).json.firing === 3;
+      const { notifications } = (await admin.call(`GET ${C}/alerts/undelivered`)).json;
+      return (await admin.call(`GET ${C}/alerts`)).json.firing === 3 && notifications.length === 2;
     },
     { timeout: 90_000, interval: 200 },
   );
@@ -103,6 +106,9 @@ it('names no hidden cluster, topic or group in any response', async () => {
   expect(revealing).toBeGreaterThanOrEqual(10);
   expect((await shop.call(`GET ${C}/groups/shop`)).json).toMatchObject({ lag: 1, lagHistory: [] });
   expect((await shop.call(`GET ${C}/alerts`)).json).toMatchObject({ firing: 1, rules: [{ canChange: false }] });
+  expect((await shop.call(`GET ${C}/alerts/undelivered`)).json.notifications).toMatchObject([
+    { subject: 'shop', otherAlerts: 0, reason: null },
+  ]);
   for (const change of ['delete-topic', 'delete-group']) {
     const { text } = await shop.call(`POST ${C}/changes/${change}?dryRun=true`, { [change.slice(7)]: 'shop' });
     expect(text).not.toContain('hidden');

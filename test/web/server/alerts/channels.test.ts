@@ -1,11 +1,10 @@
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
 import { sendNotification } from '../../../../src/web/server/alerts/channels.ts';
 import { channelSchema } from '../../../../src/web/server/alerts/schemas.ts';
-import { startReceiver } from './receiver.ts';
+import { startMailServer, startReceiver } from './receiver.ts';
 
 const NOW_MS = 1_700_000_000_500;
 
@@ -56,6 +55,11 @@ it('signs a Feishu message in the body, with a timestamp in seconds', async () =
   });
 });
 
+it("accepts Feishu's older confirmation", async () => {
+  const { url } = await startReceiver([200, '{"StatusCode":0,"StatusMessage":"success"}']);
+  expect(await send({ type: 'feishu', url })).toBeUndefined();
+});
+
 it("stays within WeCom's 2,048 bytes", async () => {
   const { url, json } = await startReceiver([200, '{"errcode":0}']);
   await send({ type: 'wecom', url }, Array(500).fill('组'.repeat(1000)));
@@ -97,12 +101,15 @@ it.each([
     'error 93000: the webhook URL is invalid',
     false,
   ],
-  ['feishu', 200, '{"code":7,"msg":"private"}', "error 7: see the provider's list of error codes", false],
-  ['slack', 404, 'private_word', 'HTTP status 404', false],
+  ['feishu', 200, '{"code":7,"msg":"private"}', "error 7: see the provider's list of error codes", true],
+  ['feishu', 400, '{"code":9499}', 'error 9499: the provider is busy or limits the rate', true],
+  ['dingtalk', 200, '{"errcode":660026}', 'error 660026: the provider is busy or limits the rate', true],
+  ['slack', 404, 'private_word', 'HTTP status 404', true],
   ['feishu', 200, '{"code":11232,"msg":"limited"}', 'error 11232: the provider is busy or limits the rate', true],
-  ['feishu', 200, '<html>', "the response has no 'code' field; check the webhook URL", false],
+  ['feishu', 200, '<html>', "the response has no 'code' field; check the webhook URL", true],
   ['webhook', 500, 'private page', 'HTTP status 500', true],
-  ['webhook', 302, '', 'HTTP status 302', false],
+  ['webhook', 301, '', 'HTTP status 301', false],
+  ['webhook', 400, '', 'HTTP status 400', false],
 ])('reports a failure of %s with status %i and body %s', async (type, status, body, reason, isRetriable) => {
   const { url, requests } = await startReceiver([status, body, { location: '/other' }]);
   expect(await send({ type, url })).toMatchObject({ reason, isRetriable });
@@ -110,30 +117,7 @@ it.each([
 });
 
 it('sends e-mail, and never falls back from STARTTLS to plain text', async () => {
-  const lines: string[] = [];
-  const replies: Record<string, string> = {
-    EHLO: '250-mock\r\n250 AUTH PLAIN',
-    AUTH: '235 ok',
-    DATA: '354 go',
-    STARTTLS: '502 no',
-  };
-  const server = createServer((socket) => {
-    let isData = false;
-    socket.write('220 mock\r\n');
-    createInterface(socket)
-      .on('error', () => {})
-      .on('line', (line) => {
-        lines.push(line);
-        if (isData && line !== '.') return;
-        isData = line === 'DATA';
-        socket.write(
-          `${line.includes('nobody') ? '550 unknown' : (replies[line.split(' ')[0] ?? ''] ?? '250 ok')}\r\n`,
-        );
-      });
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
-  const { port } = server.address() as AddressInfo;
+  const { port, lines } = await startMailServer((address) => (address.startsWith('nobody') ? '550 unknown' : '250 ok'));
   const settings = {
     type: 'email',
     host: '127.0.0.1',
@@ -154,7 +138,7 @@ it('sends e-mail, and never falls back from STARTTLS to plain text', async () =>
     ]),
   );
   const partial = await send({ ...settings, security: 'none', to: ['ops@example.com', 'nobody@example.com'] });
-  expect(partial?.reason).toBe('the server rejected nobody@example.com');
+  expect(partial?.reason).toBe('the server rejected nobody@example.com with status 550');
 });
 
 it('does not report the greeting of a server that does not speak SMTP', async () => {

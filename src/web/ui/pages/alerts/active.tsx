@@ -1,4 +1,4 @@
-/** The active alerts, the silences and the recent events. */
+/** The active alerts, the undelivered notifications, the silences and the recent events. */
 import { useState } from 'preact/hooks';
 import { describeMeasurement, type Measurement, RULE_KINDS, type RuleKind } from '../../../server/alerts/rule-kinds.ts';
 import { send } from '../../api.ts';
@@ -11,6 +11,7 @@ import { href } from '../../router.ts';
 import { FormDialog, useActionColumn, useRequest } from './form.tsx';
 import { NoRules, type TabProps } from './rules.tsx';
 import { text } from './strings.ts';
+import { Undelivered } from './undelivered.tsx';
 
 type Alert = TabProps['data']['alerts'][number];
 type Silence = TabProps['data']['silences'][number];
@@ -135,6 +136,7 @@ export function ActiveTab(props: TabProps) {
   return (
     <>
       {rules.length + props.data.active === 0 ? <NoRules {...props} /> : <Alerts {...props} />}
+      <Undelivered />
       {silences.length > 0 && <Silences {...props} />}
       {events.length > 0 && (
         <Card title={text.events}>

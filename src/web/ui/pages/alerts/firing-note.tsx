@@ -1,4 +1,4 @@
-/** Shows firing alerts outside their page: by name on the overview, and as a count in the navigation. */
+/** Shows firing and undelivered alerts outside their page: on the overview, and as a count in the navigation. */
 import { useData } from '../../api.ts';
 import { Note, Tag } from '../../components/layout.tsx';
 import { formatCount } from '../../format.ts';
@@ -12,7 +12,26 @@ export function FiringCount() {
   return firing === 0 ? null : <Tag tone="bad">{formatCount(firing)}</Tag>;
 }
 
+function UndeliveredNote() {
+  const { notifications = [], hasMore = false } = useData('/clusters/:cluster/alerts/undelivered').data ?? {};
+  if (notifications.length === 0) return null;
+  return (
+    <Note tone="warn" link={{ label: text.undelivered, href: href(['alerts']) }}>
+      {text.undeliveredCount(notifications.length, hasMore)}
+    </Note>
+  );
+}
+
 export function FiringNote() {
+  return (
+    <>
+      <FiringNames />
+      <UndeliveredNote />
+    </>
+  );
+}
+
+function FiringNames() {
   const { alerts = [] } = useData('/clusters/:cluster/alerts').data ?? {};
   const names = [
     ...new Set(alerts.filter(({ isFiring, isSilenced }) => isFiring && !isSilenced).map(({ ruleName }) => ruleName)),
