@@ -132,7 +132,7 @@ export class PartitionQueue {
    * The number of batches from the oldest incomplete one to the newest one sent. A broker deduplicates only the last
    * five, so a batch that a hung previous leader still holds must not be pushed out by later ones.
    */
-  get span(): number {
+  get #span(): number {
     return this.inFlight.length + this.#ahead.length;
   }
 
@@ -143,7 +143,7 @@ export class PartitionQueue {
     if (isLeftOver) return this.inFlight.length === 0 && (this.ready[0]?.sequence ?? -1) >= 0;
     if (this.inFlight.length === 0) return true;
     if (!this.confirmed) return false;
-    return this.span < (idempotent ? Math.min(maxInFlight, REMEMBERED_BATCHES) : maxInFlight);
+    return this.#span < (idempotent ? Math.min(maxInFlight, REMEMBERED_BATCHES) : maxInFlight);
   }
 
   took(out: Outgoing): void {

@@ -65,7 +65,7 @@ class Alarm {
 
 function fileStatuses({ files }: FileTracker): FileStatus[] {
   return Array.from(files)
-    .filter(({ log, isExcluded }) => log.group !== undefined && !isExcluded)
+    .filter(({ log, reading }) => log.group !== undefined && !reading.isExcluded)
     .map(({ path, name, committed: { position }, size }) => ({
       path: path || name,
       position,

@@ -143,9 +143,9 @@ export class FileTracker {
       this.#failed(log.path, error);
     }
     const file = this.#track({ ...state, target: state.target ?? log.target }, log);
-    file.isExcluded = settings.isExcluded(
-      hasPortNumber(basename(state.path)) && state.name === state.log ? state.path : state.name,
-    );
+    // An earlier release may have tracked the log of another process under this log's name.
+    const mayBeStray = state.name === state.log && hasPortNumber(basename(state.path));
+    file.reading.isExcluded = settings.isExcluded(mayBeStray ? state.path : state.name);
     if (isUnmounted && runtime.clock.nowMs() - state.modifiedMs < UNMOUNTED_MS) {
       // A dangling link is polled until its target returns.
       if (log.group !== undefined && log.target !== log.path) this.directories.observe(log.path, log.path, undefined);
@@ -165,7 +165,7 @@ export class FileTracker {
 
   /** Called by the reader if a file's content is not where it was. */
   misplaced(file: TrackedFile): void {
-    file.isMisplaced = true;
+    file.reading.isMisplaced = true;
     this.#options.openFiles.close(file);
     this.#changed.set(file.log.path, 0);
   }
@@ -308,7 +308,7 @@ export class FileTracker {
     this.#remember(log, plan);
     for (const [file, place] of plan.places) {
       if (!this.files.has(file)) continue;
-      file.isMisplaced = false;
+      file.reading.isMisplaced = false;
       if (place !== undefined) this.#move(file, log, place, plan.overwritten.has(file));
       else if (file.log === log) this.#lose(file, plan.overwritten.has(file));
     }
@@ -409,7 +409,7 @@ export class FileTracker {
   /** Stops tracking the files that have been gone for this long, and reports what was lost with them. */
   forgetMissing(ms: number): void {
     for (const [file, mayHaveGrown] of this.#missing) {
-      const isInUse = file.content !== undefined || file.isBeingRead || file.cursor !== file.committed;
+      const isInUse = file.content !== undefined || file.reading.isBeingRead || file.cursor !== file.committed;
       if (isInUse || this.#nowMs - file.activeAtMs < ms) continue;
       const { position } = file.committed;
       if (!this.#reportLoss(file, position, 'without a copy') && mayHaveGrown) {
@@ -422,7 +422,7 @@ export class FileTracker {
 
   #reportLoss(file: TrackedFile, from: number, circumstance: string): boolean {
     const bytes = file.verifiedSize - from;
-    if (bytes <= 0 || file.isExcluded) return false;
+    if (bytes <= 0 || file.reading.isExcluded) return false;
     this.counts.lostBytes += bytes;
     const lost = `${bytes} bytes from offset ${from} are lost`;
     this.#options.settings.warn(`${file.name} was truncated or deleted ${circumstance}: ${lost}`);

@@ -26,8 +26,8 @@ export class LineReader {
     let isPending = false;
     for (const [index, file] of files.entries()) {
       const end = ends[index] as number;
-      if (file.hasUnreadBytes && !file.isMisplaced) await this.#readFile(file, end, writer);
-      if (file.isMisplaced || writer.isTurnOver) return true;
+      if (file.hasUnreadBytes && !file.reading.isMisplaced) await this.#readFile(file, end, writer);
+      if (file.reading.isMisplaced || writer.isTurnOver) return true;
       if (!file.hasUnreadBytes) continue;
       const next = files[index + 1];
       const waitsForTime = file.hasMoved || next !== undefined || settings.multilineStart !== undefined;
@@ -51,7 +51,7 @@ export class LineReader {
     const flush = this.#flushOf(file);
     if (file.searched.to >= end && (flush === 'nothing' || (flush === 'record' && file.searched.isOnlyPartialLine)))
       return;
-    file.isBeingRead = true;
+    file.reading.isBeingRead = true;
     try {
       writer.startFile(file);
       chunks.reserve(writer.maxLineBytes);

@@ -76,7 +76,8 @@ export class OpenFiles {
       const isDetached = this.isDetached(file);
       if (isDetached && this.refresh(file)) grown.push(file);
       const isReplaced = file.content?.isCompressed || (isDetached && file !== file.log.files.at(-1));
-      if (nowMs - file.activeAtMs < (isReplaced ? REPLACED_MS : this.#idleTimeoutMs) || file.isBeingRead) continue;
+      if (nowMs - file.activeAtMs < (isReplaced ? REPLACED_MS : this.#idleTimeoutMs) || file.reading.isBeingRead)
+        continue;
       const hasOnlyPartialLine = !file.hasMoved && file.searched.to >= file.size && file.cursor === file.committed;
       if (file.committed.position >= file.size || hasOnlyPartialLine) this.close(file);
     }

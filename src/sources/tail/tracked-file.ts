@@ -52,11 +52,13 @@ export class TrackedFile {
   group: Group | undefined;
   /** The open file. It keeps the content readable after a deletion. */
   content: Content | undefined;
-  /** Set when the content is not where it was, until the directory has been examined again. */
-  isMisplaced = false;
-  isBeingRead = false;
-  /** An excluded file keeps its position, but is not read. */
-  isExcluded = false;
+  readonly reading = {
+    /** Set when the content is not where it was, until the directory has been examined again. */
+    isMisplaced: false,
+    isBeingRead: false,
+    /** An excluded file keeps its position, but is not read. */
+    isExcluded: false,
+  };
   /** In monotonic time: when the file was found, and when it last grew or moved. */
   readonly foundAtMs: number;
   activeAtMs: number;
@@ -80,7 +82,9 @@ export class TrackedFile {
   }
 
   get hasUnreadBytes(): boolean {
-    return !this.isExcluded && this.cursor.position < this.size && (this.path !== '' || this.content !== undefined);
+    return (
+      !this.reading.isExcluded && this.cursor.position < this.size && (this.path !== '' || this.content !== undefined)
+    );
   }
 
   /** Whether the file has been rotated or deleted. */
