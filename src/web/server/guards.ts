@@ -7,6 +7,7 @@ import type { Context, MiddlewareHandler } from 'hono';
 import { isAddress } from '../../base/ip-address.ts';
 import { hostName, isLoopback } from './access/sender.ts';
 import type { AccessOptions } from './access-options.ts';
+import { hostRefusalPage } from './host-refusal-page.ts';
 import { HttpError } from './http-error.ts';
 import { matchesPattern } from './name-pattern.ts';
 
@@ -24,12 +25,14 @@ const SECURITY_HEADERS = {
   'referrer-policy': 'same-origin',
   'cross-origin-resource-policy': 'same-origin',
   'cross-origin-opener-policy': 'same-origin',
+  'cache-control': 'no-store',
 };
 
 export const securityHeaders: MiddlewareHandler = async (context, next) => {
   await next();
-  for (const [name, value] of Object.entries(SECURITY_HEADERS)) context.header(name, value);
-  if (!context.res.headers.has('cache-control')) context.header('cache-control', 'no-store');
+  for (const [name, value] of Object.entries(SECURITY_HEADERS)) {
+    if (!context.res.headers.has(name)) context.header(name, value);
+  }
 };
 
 function isCrossOrigin({ req }: Context, { publicUrl, isHttps }: OriginOptions): boolean {
@@ -55,9 +58,10 @@ export function expectedHosts(options: AccessOptions, machineName: string): Orig
 }
 
 export function originGuard(options: OriginOptions): MiddlewareHandler {
-  return (context, next) => {
+  return async (context, next) => {
     const host = context.req.header('host') ?? '';
     if (!options.isExpectedHost(hostName(host)) && host.toLowerCase() !== options.publicUrl?.host) {
+      if (context.req.header('accept')?.includes('text/html')) return hostRefusalPage(context, hostName(host));
       const hint = 'add the name to KTS_UI_ALLOWED_HOSTS, or behind a proxy start the dashboard with --public-url';
       throw new HttpError(403, `unexpected Host '${host}'`, hint);
     }

@@ -7,9 +7,11 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 export class HttpError extends Error {
   readonly status: number;
   readonly hint: string | undefined;
+  readonly code: string | undefined;
 
-  constructor(status: number, message: string, hint?: string) {
+  constructor(status: number, message: string, hint?: string, code?: string) {
     super(message);
+    this.code = code;
     this.status = status;
     this.hint = hint;
   }
@@ -18,8 +20,8 @@ export class HttpError extends Error {
 export interface ErrorBody {
   readonly error: string;
   readonly hint?: string | undefined;
-  /** Kafka's name for the error, if a broker reported it. */
-  readonly code?: string;
+  /** Kafka's name for the error, if a broker reported it, or the name of an error that the pages explain in their own language. */
+  readonly code?: string | undefined;
 }
 
 const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
@@ -38,7 +40,8 @@ function kafkaStatus({ errorName, retriable }: KafkaError): number {
 
 /** Returns undefined for an unexpected error, which is a bug. */
 export function describeError(error: unknown): { readonly status: number; readonly body: ErrorBody } | undefined {
-  if (error instanceof HttpError) return { status: error.status, body: { error: error.message, hint: error.hint } };
+  if (error instanceof HttpError)
+    return { status: error.status, body: { error: error.message, hint: error.hint, code: error.code } };
   if (error instanceof KafkaError) {
     return { status: kafkaStatus(error), body: { error: error.message, code: error.errorName } };
   }

@@ -24,9 +24,11 @@ export class ApiError extends Error {
   /** 0 if the dashboard's server did not respond. */
   readonly status: number;
   readonly hint: string | undefined;
+  readonly code: string | undefined;
 
-  constructor(status: number, { error, hint }: ErrorBody) {
+  constructor(status: number, { error, hint, code }: ErrorBody) {
     super(error);
+    this.code = code;
     this.status = status;
     this.hint = hint;
   }

@@ -169,3 +169,21 @@ it('exchanges the printed link for a session', async () => {
   await link('Audit log').waitFor();
   expect(page.url()).not.toContain('token');
 });
+
+it('explains how to get a first password where the default one is rejected', async () => {
+  const dashboard = await startDashboard({
+    runtime: nodeRuntime,
+    clusters: clusters(),
+    port: 0,
+    accounts: true,
+    trustedProxies: ['127.0.0.1'],
+    log: () => {},
+  });
+  onTestFinished(() => dashboard.close());
+  await page.goto(dashboard.url);
+  await field('username').fill('admin');
+  await field('password').fill('123456');
+  await page.keyboard.press('Enter');
+  await page.getByRole('alert').getByText('export KTS_UI_ADMIN_PASSWORD').waitFor();
+  await expectAccessible(page);
+});

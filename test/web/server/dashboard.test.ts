@@ -1,5 +1,5 @@
 /** The dashboard's HTTP API against a real node: the guards, validation and the cluster's state. */
-import { get } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
@@ -54,6 +54,18 @@ it('rejects another origin and an unexpected Host', async () => {
     get(urlOf('/'), { headers: { host: 'other.example.com' } }, (response) => resolve(response.resume().statusCode));
   });
   expect(status).toBe(403);
+});
+
+it.each([
+  ['en-GB,zh;q=0.5', 'hadoop102:8048', 'does not know this host name', 'hadoop102'],
+  ['zh-CN,zh;q=0.9', 'hadoop102:8048', '无法识别此主机名', 'hadoop102'],
+  ['en', '$(reboot)', 'does not know this host name', 'NAME'],
+])('explains an unexpected Host to a browser: %s %s', async (language, host, title, name) => {
+  const headers = { host, accept: 'text/html', 'accept-language': language };
+  const response = await new Promise<IncomingMessage>((resolve) => get(urlOf('/'), { headers }, resolve));
+  const page = Buffer.concat(await response.toArray()).toString();
+  expect([response.statusCode, page]).toEqual([403, expect.stringContaining(title)]);
+  expect(page).toContain(`<pre>export KTS_UI_ALLOWED_HOSTS=${name}</pre>`);
 });
 
 it('serves the page below the prefix with a strict policy', async () => {

@@ -120,7 +120,12 @@ export class Authenticator {
     if (account !== undefined) audit.set({ user: name });
     if (account?.passwordState === 'initial' && !sender.isLocal) {
       const hint = `set KTS_UI_ADMIN_PASSWORD, or run kts ui-access reset-password ${name} as the dashboard's log shows it`;
-      throw new HttpError(403, "the initial password works only on the dashboard's machine, without a proxy", hint);
+      throw new HttpError(
+        403,
+        "the initial password works only on the dashboard's machine, without a proxy",
+        hint,
+        'INITIAL_PASSWORD_NOT_LOCAL',
+      );
     }
     if (!(await this.store.passwords.verify(password, account?.hash)) || account === undefined) {
       throw new HttpError(401, 'wrong user name or password');

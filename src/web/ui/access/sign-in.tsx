@@ -62,9 +62,22 @@ export function newPasswordOf(form: FormData): string {
   return String(form.get('newPassword'));
 }
 
+/** Shown if the initial password is used from another machine. */
+function FirstPasswordHelp() {
+  return (
+    <div role="alert" class="first-password">
+      <Note tone="warn">{text.firstPassword.why}</Note>
+      <p>{text.firstPassword.how}</p>
+      <pre>export KTS_UI_ADMIN_PASSWORD='…'</pre>
+      <p class="dim">{text.firstPassword.other}</p>
+    </div>
+  );
+}
+
 function PasswordForm() {
   const { isBusy, run, failure } = useRequest();
   const [mustChange, setMustChange] = useState(false);
+  const [needsFirstPassword, setNeedsFirstPassword] = useState(false);
   const element = useRef<HTMLFormElement>(null);
   useEffect(() => {
     element.current?.querySelector<HTMLElement>(mustChange ? '[name=newPassword]' : 'input')?.focus();
@@ -72,9 +85,12 @@ function PasswordForm() {
   const signIn = async (form: FormData) => {
     const [username, password] = [String(form.get('username')), String(form.get('password'))];
     const body = { username, password, ...(mustChange && { newPassword: newPasswordOf(form) }) };
+    setNeedsFirstPassword(false);
     const { key } = await send('post', '/sign-in/password', {}, body).catch((error: ApiError) => {
+      if (error.code === 'INITIAL_PASSWORD_NOT_LOCAL') return { key: undefined };
       throw error.status === 401 ? new ApiError(401, { error: text.wrongPassword }) : error;
     });
+    if (key === undefined) return setNeedsFirstPassword(true);
     if (key === null) return setMustChange(true);
     storeSessionKey(key);
     location.reload();
@@ -108,6 +124,7 @@ function PasswordForm() {
           <NewPasswordFields />
         </>
       )}
+      {needsFirstPassword && <FirstPasswordHelp />}
       {failure}
       <button type="submit" class="button primary" disabled={isBusy}>
         {mustChange ? text.saveAndSignIn : text.signIn}

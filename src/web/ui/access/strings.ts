@@ -10,6 +10,12 @@ export const text = defineStrings({
     username: 'User name',
     password: 'Password',
     wrongPassword: 'the user name or password is wrong',
+    firstPassword: {
+      why: "The default password works only in a browser on the dashboard's own machine, because everyone knows it.",
+      how: 'On that machine, stop the dashboard, choose a password of at least 8 characters, and start it again from the same shell:',
+      other:
+        'To avoid the restart, run the kts ui-access reset-password command that the dashboard printed when it started.',
+    },
     mustChange: 'This password works only once. Choose your own to continue.',
     newPassword: 'New password',
     repeatPassword: 'Repeat the password',
@@ -136,6 +142,11 @@ export const text = defineStrings({
     username: '用户名',
     password: '密码',
     wrongPassword: '用户名或密码错误',
+    firstPassword: {
+      why: '默认密码众所周知，因此只能在仪表板所在机器的浏览器中使用。',
+      how: '请在该机器上停止仪表板，设置至少 8 个字符的密码，然后在同一终端中重新启动：',
+      other: '如果不想重启，可以执行仪表板启动时输出的 kts ui-access reset-password 命令。',
+    },
     mustChange: '此密码仅可使用一次，请设置新密码后继续。',
     newPassword: '新密码',
     repeatPassword: '确认密码',
