@@ -22,7 +22,8 @@ EXPOSE 9092
 # Makes the node listen on all interfaces and advertise localhost:9092 by default.
 ENV KTS_CONTAINER=1 \
     PATH=/opt/kafka/bin:$PATH
-HEALTHCHECK --interval=10s --timeout=6s --start-period=10s --retries=3 CMD ["kts", "ready", "--timeout", "5s"]
+# Recovering large logs can take hours, and Swarm restarts an unhealthy container. The first success ends the start period.
+HEALTHCHECK --interval=10s --timeout=6s --start-period=6h --retries=3 CMD ["kts", "ready", "--timeout", "5s"]
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["kts"]
 CMD ["server-start"]

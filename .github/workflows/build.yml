@@ -48,7 +48,7 @@ jobs:
       - name: The tour, with the package
         run: node test/e2e/platforms/tour.mjs
       - name: The tour on Node 22 and with the executable, and the wheel
-        run: npm run test:platforms node22 executable wheel
+        run: npm run test:platforms -- --required node22 executable wheel
       # An artifact loses its files' permissions, and an archive keeps them.
       - name: Archive the executable
         run: tar -czf release/kts-${{ matrix.target }}.tar.gz -C release/${{ matrix.target }} .
@@ -67,7 +67,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24 }
-      - run: npm run test:platforms bun deno image
+      - run: npm run test:platforms -- --required bun deno image
       - name: Build the npm package, the image and the chart
         run: |
           mkdir -p release

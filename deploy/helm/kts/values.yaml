@@ -68,7 +68,12 @@ resources:
 
 # How long a starting node may take to recover its logs and catch up, before Kubernetes restarts it.
 startupTimeoutSeconds: 21600
+# How long a deleted pod keeps running while stopping it would cost the quorum, or take a partition below its minimum ISR.
+safeStopTimeoutSeconds: 3600
+# How long the node may then take to shut down.
 terminationGracePeriodSeconds: 120
+# Allows `helm upgrade` while a pod is not ready, for example to repair that pod.
+upgradeWhileNodesAreDown: false
 
 # On OpenShift, which assigns the ids itself, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:

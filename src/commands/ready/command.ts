@@ -4,6 +4,7 @@
  */
 import { parsePeriod } from '../../admin/records/time.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
@@ -16,6 +17,7 @@ import { Deadline, pause } from '../../runtime/deadline.ts';
 import { readyTable } from './options.ts';
 
 const POLL_MS = 100;
+const RISK_POLL_MS = 1_000;
 /** A timeout without a unit that is below this value was most likely meant as seconds. */
 const SHORT_MS = 100;
 
@@ -55,6 +57,10 @@ export default class Ready extends Command<void> {
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
       context.output.err(`kts: --timeout ${text} means ${text} ms; write ${text}s for seconds\n`);
     }
+    const stoppingId = options.integer('to-stop');
+    const other = ['in-sync', 'brokers'].find((name) => stoppingId !== undefined && options.has(name));
+    if (other !== undefined)
+      throw usageError(`--to-stop cannot be combined with --${other}`, 'run the two checks one after the other');
     const local = options.has('bootstrap-server') ? undefined : context.localNode;
     if (local !== undefined && (await this.#isServiceReady(timeoutMs))) return;
     const properties = await clientProperties(context, options.value('command-config'));
@@ -63,6 +69,7 @@ export default class Ready extends Command<void> {
     const own = local !== undefined && checked === undefined ? await this.#ownListener() : undefined;
     const security = own?.security ?? checked?.settings.security;
     if (local?.isController) {
+      if (stoppingId !== undefined) throw usageError('--to-stop needs a broker', 'name one with --bootstrap-server');
       return this.#untilQuorum(local.address, timeoutMs, await security?.(context.runtime));
     }
     const bootstrap = own?.address ?? (await bootstrapOf(context, options, '--bootstrap-server must be specified'));
@@ -84,6 +91,7 @@ export default class Ready extends Command<void> {
     let lag = brokerId === undefined ? undefined : `broker ${brokerId} was not ready`;
     const spinner = startProgress(context, () => `waiting up to ${text} for a broker`);
     try {
+      if (stoppingId !== undefined) return await this.#untilDispensable(cluster, stoppingId, timeoutMs);
       const deadline = cluster.deadline(timeoutMs);
       for (let attempt = 0; ; attempt++) {
         // If brokers have already responded, report how many there are instead of the timeout of the last request.
@@ -105,6 +113,24 @@ export default class Ready extends Command<void> {
     } finally {
       spinner.stop();
       cluster.close();
+    }
+  }
+
+  async #untilDispensable(cluster: ClusterClient, nodeId: number, timeoutMs: number): Promise<void> {
+    const { runtime } = this.context;
+    const { stopRisks } = await import('./stop-risks.ts');
+    const deadline = new Deadline(runtime, timeoutMs);
+    for (;;) {
+      const risks = await stopRisks(cluster, nodeId, runtime.clock.nowMs());
+      if (risks.length === 0) return;
+      if (deadline.passed) {
+        throw new CommandError(`node ${nodeId} cannot stop now: ${risks.join('; ')}`, {
+          stage: 'run',
+          exitCode: EXIT.refused,
+          hint: 'bring the other nodes back first',
+        });
+      }
+      await pause(runtime, RISK_POLL_MS);
     }
   }
 

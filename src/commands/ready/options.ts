@@ -16,10 +16,17 @@ export const readyTable = tool({
       type: 'int32',
       ktsOnly: true,
     }),
+    value('--to-stop', 'NODE_ID', 'wait instead until this node can stop without an outage; exit with 4 if it cannot', {
+      type: 'int32',
+      ktsOnly: true,
+    }),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,
     VERSION,
   ],
-  examples: [{ what: 'check that the local broker is healthy', line: 'kts ready --timeout 5s' }],
+  examples: [
+    { what: 'check that the local broker is healthy', line: 'kts ready --timeout 5s' },
+    { what: 'wait before restarting node 2', line: 'kts ready --to-stop 2 --timeout 10m' },
+  ],
 });

@@ -175,7 +175,7 @@ it('explains how to get a first password where the default one is rejected', asy
     runtime: nodeRuntime,
     clusters: clusters(),
     port: 0,
-    accounts: true,
+    hasAccounts: true,
     trustedProxies: ['127.0.0.1'],
     log: () => {},
   });

@@ -68,7 +68,10 @@ export class Container {
     const script = `for path in /mnt /var/lib; do mount -t tmpfs -o mode=755 kts $path; done
       ${binds.join(' ')} mount -o remount,bind,ro /; echo >&3; exec "$@" 3>&-`;
     const unshare = ['unshare', '--mount', '--pid', '--fork', '--mount-proc', 'sh', '-ec', script, 'sh'];
-    const log = fs.openSync(this.#log, 'w');
+    // As in a real container, every process can append to the output of the first.
+    fs.writeFileSync(this.#log, '');
+    fs.chmodSync(this.#log, 0o666);
+    const log = fs.openSync(this.#log, 'a');
     const args = [`--net=/run/netns/c${index}`, ...unshare, ...this.#asUser, ...command];
     this.#child = spawn('nsenter', args, { stdio: ['ignore', log, log, 'pipe'] });
     fs.closeSync(log);

@@ -102,6 +102,12 @@ function install(): void {
   }
   const withoutClientAuth = helm(`template kts --set=${SECURED},tls.clientAuth=none,dashboard.tlsSecretName=`);
   assert.match(withoutClientAuth, /secretName: "tls"\s+items: \[\{ key: ca.crt, path: ca.crt \}\]/);
+  const withNumber = (text: string) => {
+    fs.writeFileSync('numbers.yaml', `config: { log.roll.ms: ${text} }`);
+    return /log.roll.ms=(.*)/.exec(helm('template kts --values=numbers.yaml'))?.[1];
+  };
+  for (const text of ['9223372036854775807', '9007199254740991', '-1', '0.5']) assert.equal(withNumber(text), text);
+  assert.throws(() => withNumber('9007199254740993'), /log.roll.ms in config exactly/);
   helm('install plain --set=replicas=1,controllers=1,metrics.enabled=false');
   helm(`install kts --set=${SECURED},replicas=4,config.log\\.retention\\.ms=604800000`);
   assert.throws(() => helm(`upgrade kts --set=${SECURED},replicas=5,controllers=5`), /cannot be changed/);
@@ -114,6 +120,23 @@ function install(): void {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: item.metadata.name }, spec: { ...spec, volumes } };
     kubectl('create -f -', JSON.stringify(pod));
   }
+}
+
+/** Tries upgrades while some of the four pods are not ready. */
+function checkUpgrades(): void {
+  const { spec } = JSON.parse(kubectl('get pod kts -o json'));
+  const upgrade = (notReady: readonly number[], more = '') => {
+    for (const ordinal of [0, 1, 2, 3]) {
+      const name = `kts-${ordinal}`;
+      const status = { conditions: [{ type: 'Ready', status: notReady.includes(ordinal) ? 'False' : 'True' }] };
+      kubectl('apply -f -', JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec }));
+      kubectl(`patch pod ${name} --subresource=status --type=merge --patch=${JSON.stringify({ status })}`);
+    }
+    helm(`upgrade kts --reuse-values --dry-run=server${more}`);
+  };
+  assert.throws(() => upgrade([0]), /kts-0 is not ready/);
+  upgrade([0], ' --set=upgradeWhileNodesAreDown=true');
+  for (const notReady of [[], [3], [0, 1]]) upgrade(notReady);
 }
 
 function filesOf({ configMap, secret }: Partial<Volume> = {}): Record<string, string> {
@@ -151,12 +174,23 @@ function untilStarted(pod: Container): Promise<void> {
   return until('the startup probe', () => pod.exec(command).status === 0);
 }
 
-// The bootstrap service leads to the first pod.
-const nodeHosts = [0, 1, 2, 3].map((id) => `kts-${id}.kts-nodes.${DOMAIN}${id === 0 ? ` kts.${DOMAIN}` : ''}`);
+/** Starts the preStop hook, and returns a function that reports whether it has ended. */
+function startPreStop(pod: Container): () => boolean {
+  const { command } = resource('StatefulSet/kts').spec.template.spec.containers[0].lifecycle.preStop.exec;
+  const detached = 'rm -f /tmp/hook-ended; ("$@"; touch /tmp/hook-ended) >/dev/null 2>&1 &';
+  pod.exec(['sh', '-c', detached, 'sh', ...command]);
+  return () => pod.exec(['test', '-e', '/tmp/hook-ended']).status === 0;
+}
+
+// Both services lead to the first pod.
+const nodeHosts = [0, 1, 2, 3].map(
+  (id) => `kts-${id}.kts-nodes.${DOMAIN}${id === 0 ? ` kts.${DOMAIN} kts-nodes.${DOMAIN}` : ''}`,
+);
 createNetwork([...nodeHosts, 'kts-dashboard']);
 process.chdir(WORK);
 const stopApiServer = await startApiServer();
 install();
+checkUpgrades();
 stopApiServer();
 console.log('passed: helm install, with the restricted security profile');
 
@@ -172,6 +206,7 @@ assert.match(denied?.stderr ?? '', /authoriz|permission|denied/i);
 console.log('passed: three nodes with TLS, SASL, ACLs and metrics');
 
 for (const ordinal of [2, 1, 0]) {
+  await until('the preStop hook', startPreStop(pods[ordinal] as Container));
   await pods[ordinal]?.stop();
   if (ordinal === 2) {
     kts(['console-producer', '--topic', 'orders'], 'meanwhile\n');
@@ -184,6 +219,16 @@ for (const ordinal of [2, 1, 0]) {
 }
 assert.match(kts(['tail', 'orders']), /before\n.*meanwhile\n$/);
 console.log('passed: a rolling update');
+
+await pods[0]?.stop();
+const last = pods[2] as Container;
+const hasHookEnded = startPreStop(last);
+await until('the reason to wait', () => /node 2 cannot stop now: the quorum would lose/.test(last.log));
+assert.equal(hasHookEnded(), false);
+pods[0] = await startPod('kts', 0);
+await until('the preStop hook', hasHookEnded);
+assert.match(kts(['topics', '--describe', '--topic', 'orders']), /Isr: \d,\d,\d/);
+console.log('passed: a deleted pod keeps running while another is down');
 
 await untilStarted(await startPod('kts', 3));
 console.log('passed: a fourth node, which is only a broker');

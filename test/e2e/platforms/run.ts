@@ -24,7 +24,7 @@ import { checkCloneUnderWine } from './wine-clone.ts';
 
 const { platform, arch, execPath } = process;
 const HOST = `${platform.replace('win32', 'win')}-${arch}`;
-const FLAGS = ['--quick', '--no-pull'];
+const FLAGS = ['--quick', '--no-pull', '--required'];
 const args = process.argv.slice(2);
 const quick = args.includes('--quick') ? ['--quick'] : [];
 
@@ -124,10 +124,11 @@ const CHECKS: Readonly<Record<string, () => unknown>> = {
 
 const given = args.filter((arg) => !FLAGS.includes(arg));
 if (given.some((name) => !Object.hasOwn(CHECKS, name))) {
-  console.error(`usage: npm run test:platforms -- [--quick] [--no-pull] [NAME…]
-  NAME       ${Object.keys(CHECKS).join(', ')}
-  --quick    run only the first steps of the tour
-  --no-pull  contact no image registry: build the base image with debootstrap, and use buildah`);
+  console.error(`usage: npm run test:platforms -- [--quick] [--no-pull] [--required] [NAME…]
+  NAME        ${Object.keys(CHECKS).join(', ')}
+  --quick     run only the first steps of the tour
+  --no-pull   contact no image registry: build the base image with debootstrap, and use buildah
+  --required  fail a check that this machine cannot run, instead of leaving it out`);
   process.exit(2);
 }
 process.chdir(ROOT);
@@ -140,7 +141,7 @@ for (const name of given.length > 0 ? given : Object.keys(CHECKS)) {
     await CHECKS[name]?.();
     counts.passed++;
   } catch (error) {
-    const isLeftOut = error instanceof LeftOut;
+    const isLeftOut = error instanceof LeftOut && !args.includes('--required');
     notes.push(isLeftOut ? `left out: ${name}, because ${error.message}` : `failed: ${name}: ${error}`);
     if (!isLeftOut) counts.failed++;
   }

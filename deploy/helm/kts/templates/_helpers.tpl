@@ -32,11 +32,20 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 21 | printf "%sA") }}
 {{- end }}
 
-{{/* Helm reads numbers as floats, and would print 604800000 as 6.048e+08. */}}
+{{/*
+Prints `value`, which belongs to `key`. Helm reads numbers as floats, and would print 604800000 as 6.048e+08. A float
+keeps only 53 bits, so Long.MAX_VALUE arrives as 2^63, and other large numbers cannot be recovered.
+*/}}
 {{- define "kts.value" -}}
-{{- if kindIs "slice" . }}{{ join "," . }}
-{{- else if and (kindIs "float64" .) (eq (toString (floor .)) (toString .)) }}{{ int64 . }}
-{{- else }}{{ toString . | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{- $key := .key }}
+{{- $value := .value }}
+{{- if kindIs "slice" $value }}
+{{- range $index, $item := $value }}{{ if $index }},{{ end }}{{ include "kts.value" (dict "key" $key "value" $item) }}{{ end }}
+{{- else if and (kindIs "float64" $value) (eq $value 9223372036854775808.0) }}9223372036854775807
+{{- else if and (kindIs "float64" $value) (or (ge $value 9007199254740992.0) (le $value -9007199254740992.0)) }}
+{{- fail (printf "Helm cannot read the value of %s in config exactly; put it in quotes" $key) }}
+{{- else if and (kindIs "float64" $value) (eq (floor $value) $value) }}{{ int64 $value }}
+{{- else }}{{ toString $value | replace "\\" "\\\\" | replace "\n" "\\n" }}
 {{- end }}
 {{- end }}
 
@@ -126,7 +135,7 @@ authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:node;User:admin
 {{- end }}
 {{- range $key, $value := .Values.config }}
-{{ $key }}={{ include "kts.value" $value }}
+{{ $key }}={{ include "kts.value" (dict "key" $key "value" $value) }}
 {{- end }}
 {{- end }}
 

@@ -1,5 +1,7 @@
 {{- $ports := .Values.ports }}
 {{- $host := printf "$(POD_NAME).%s" (include "kts.domain" .) }}
+{{- /* The values of a release that was installed by an earlier chart lack this key. */}}
+{{- $stopWait := ternary .Values.safeStopTimeoutSeconds 3600 (hasKey .Values "safeStopTimeoutSeconds") | int }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -8,7 +10,8 @@ metadata:
 spec:
   serviceName: {{ include "kts.name" . }}-nodes
   replicas: {{ .Values.replicas }}
-  # No node is ready before a majority of the controllers runs. Updates still replace one pod at a time.
+  # No node is ready before a majority of the controllers runs. With this policy, an update deletes a pod without
+  # checking those with lower ordinals, so the preStop hook does that.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -29,7 +32,7 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "kts.pod" . | nindent 6 }}
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      terminationGracePeriodSeconds: {{ add .Values.terminationGracePeriodSeconds $stopWait }}
       topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
       affinity:
         {{- if .Values.affinity }}{{ toYaml .Values.affinity | nindent 8 }}{{ else }}
@@ -82,6 +85,26 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 20
             failureThreshold: {{ max 1 (div .Values.startupTimeoutSeconds 10) }}
+          {{- if $stopWait }}
+          # Exit code 4 means that stopping would cause an outage. After any other result, waiting does not help. If the
+          # nodes' service is gone, the release is being uninstalled.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - |
+                    end=$(($(date +%s) + {{ $stopWait }}))
+                    misses=0
+                    while left=$((end - $(date +%s))); [ "$left" -gt 0 ] && [ "$misses" -lt 3 ]; do
+                      reason=$(kts ready --to-stop "$KAFKA_NODE_ID" --timeout $((left < 20 ? left : 20))s 2>&1)
+                      [ $? = 4 ] || break
+                      echo "$reason" >>/proc/1/fd/1
+                      if getent hosts {{ include "kts.domain" . }} >/dev/null; then misses=0; else misses=$((misses + 1)); fi
+                    done
+                    exit 0
+          {{- end }}
           readinessProbe:
             tcpSocket: { port: client }
             periodSeconds: 5

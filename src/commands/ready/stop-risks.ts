@@ -1,0 +1,58 @@
+/**
+ * Finds out what stopping a node would take down. Only harm that comes from other nodes being down or behind counts: a
+ * topic with one replica, or a quorum of one, never prevents a stop.
+ */
+import { caughtUpVoters } from '../../admin/quorum-progress.ts';
+import { describeQuorum } from '../../client/admin/cluster.ts';
+import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+
+interface Replicas {
+  readonly replicaNodes: readonly number[];
+  readonly isrNodes: readonly number[];
+}
+
+export function quorumRisk(
+  nodeId: number,
+  voters: readonly number[],
+  caughtUp: ReadonlySet<number>,
+): string | undefined {
+  const missing = voters.filter((id) => id !== nodeId && !caughtUp.has(id));
+  if (!voters.includes(nodeId) || missing.length === 0) return undefined;
+  if (voters.length - 1 - missing.length > voters.length / 2) return undefined;
+  return `the quorum would lose its majority, because controller ${missing.join(', ')} is down or behind`;
+}
+
+/** Reports whether the partition is short of replicas, and would fall below the minimum without this one. */
+export function dependsOn(nodeId: number, { replicaNodes, isrNodes }: Replicas, minIsr: number): boolean {
+  return isrNodes.includes(nodeId) && isrNodes.length < replicaNodes.length && isrNodes.length <= minIsr;
+}
+
+/** Returns one reason for each kind of harm. Throws if the cluster cannot be described. */
+export async function stopRisks(cluster: ClusterClient, nodeId: number, nowMs: number): Promise<string[]> {
+  const quorum = await describeQuorum(cluster);
+  const voters = quorum.voters.map(({ replicaId }) => replicaId);
+  const ofQuorum = quorumRisk(nodeId, voters, caughtUpVoters(quorum, nowMs));
+  const { topics } = await cluster.refresh(null);
+  const short = topics.filter(({ partitions }) =>
+    partitions.some((one) => dependsOn(nodeId, one, Number.POSITIVE_INFINITY)),
+  );
+  const resources = short.map(({ name }) => ({ type: ResourceType.topic, name: name ?? '' }));
+  const minIsrs = new Map(
+    (await describeConfigs(cluster, resources)).map(({ resource, entries }) => [
+      resource.name,
+      entries.find((entry) => entry.name === 'min.insync.replicas')?.value,
+    ]),
+  );
+  // If the minimum is unknown, no replica can be spared.
+  const minIsrOf = (name: string | null) => Number(minIsrs.get(name ?? '') ?? Number.POSITIVE_INFINITY);
+  const { length } = short.flatMap(({ name, partitions }) =>
+    partitions.filter((one) => dependsOn(nodeId, one, minIsrOf(name))),
+  );
+  return [
+    ...(ofQuorum === undefined ? [] : [ofQuorum]),
+    ...(length === 0
+      ? []
+      : [`${length === 1 ? '1 partition' : `${length} partitions`} would have too few in-sync replicas`]),
+  ];
+}
