@@ -18,6 +18,7 @@ import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts
 import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
+import { KTS_BROKER_KEYS, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
 import { MAX_JSON_DEPTH } from '../../src/console/files/json-scanner.ts';
 import { MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
 import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
@@ -72,6 +73,8 @@ import {
   MAX_SOURCE_PENDING_BYTES,
   MAX_SOURCE_REQUEST_BYTES,
 } from '../../src/sources/flume/sources/network.ts';
+import { PARTIAL_LINE_TIMEOUT_MS } from '../../src/sources/tail/container-lines.ts';
+import { MAX_JOINED_BYTES } from '../../src/sources/tail/container-reader.ts';
 import { MAX_OPEN_FILES } from '../../src/sources/tail/open-files.ts';
 import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads.ts';
 import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
@@ -83,6 +86,7 @@ import { MAX_API_TOKENS, MAX_SESSIONS_PER_USER } from '../../src/web/server/acce
 import { MAX_PASSWORD_LENGTH, MAX_WAITING_HASHES } from '../../src/web/server/access/passwords.ts';
 import { MAX_FAILURES } from '../../src/web/server/access/throttle.ts';
 import { TIMEOUT_MS as CHANNEL_TIMEOUT_MS } from '../../src/web/server/alerts/channels.ts';
+import { MAX_UNDELIVERED } from '../../src/web/server/alerts/delivery-store.ts';
 import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/web/server/alerts/monitor.ts';
 import { MAX_LIST_BYTES } from '../../src/web/server/alerts/notification.ts';
 import { MAX_QUEUED } from '../../src/web/server/alerts/outbox.ts';
@@ -195,6 +199,12 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Response of an identity provider': HTTP_CLIENT_MAX_BYTES,
   'Redirects from an identity provider': MAX_REDIRECTS,
   'Files that a collector keeps open': MAX_OPEN_FILES,
+  'Container log held while a line waits for its last part': MAX_JOINED_BYTES,
+  "Wait for the last part of a container's line": PARTIAL_LINE_TIMEOUT_MS,
+  'Stored failed notifications': MAX_UNDELIVERED,
+  'Wait for a write to a hung disk (`kts.log.dir.stall.timeout.ms`)': Number(
+    KTS_BROKER_KEYS.get(STALL_TIMEOUT)?.default,
+  ),
   'Files with their own lag metric': MAX_FILE_SERIES,
   'Pushed metrics after decompression': MAX_DECOMPRESSED_BYTES,
   'Clients whose metrics a broker keeps': MAX_INSTANCES,

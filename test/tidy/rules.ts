@@ -93,6 +93,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   diff: ['schemas'],
   hono: ['web'],
   'hono/cookie': ['web'],
+  'hono/html': ['web'],
   '@hono/node-server': ['web'],
   '@hono/zod-openapi': ['web'],
   zod: ['web'],

@@ -4,7 +4,6 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { isatty } from 'node:tty';
 
 /** Names the directory of the report. */
 export const REPORT_VARIABLE = 'KTS_START_REPORT';
@@ -23,7 +22,7 @@ export class StartReporter {
 
   constructor(env: NodeJS.ProcessEnv) {
     this.#directory = env[REPORT_VARIABLE];
-    this.#hasTerminal = this.#directory !== undefined && isatty(TERMINAL);
+    this.#hasTerminal = this.#directory !== undefined && process.getBuiltinModule('node:tty').isatty(TERMINAL);
     this.#write({ state: 'starting' });
   }
 

@@ -16,7 +16,6 @@ import {
 import { ManualTime } from '../../support/manual-time.ts';
 
 const MAX_LAG_MS = 30_000;
-
 const time = new ManualTime();
 let directory: string;
 let partition: Partition;
