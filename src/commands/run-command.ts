@@ -5,6 +5,7 @@
 
 import { EXIT } from '../base/kts-error.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
+import { wideCharacterHint } from '../base/wide-characters.ts';
 import type { CommandClass, CommandContext } from '../console/command.ts';
 import { CommandError } from '../console/command-error.ts';
 import { defaultModeNames, type OptionRow, type ToolTable } from '../console/options/table.ts';
@@ -94,6 +95,10 @@ function reportStrictFailure(
   if (failure.out !== undefined) context.output.out(failure.out);
   context.output.flush();
   if (failure.err !== undefined) context.output.err(failure.err);
+  // Kafka's message gives no clue, because the character looks right.
+  const wide = wideCharacterHint(error.message);
+  if (wide !== undefined && wide === error.hint && !`${failure.out}${failure.err}`.includes(wide))
+    context.output.err(`kts: ${wide}\n`);
   return failure.exitCode;
 }
 

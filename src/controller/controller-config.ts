@@ -92,8 +92,7 @@ export interface ControllerSettings {
 
 /** Applies the settings that ZooKeeper-era brokers have reported on top of the controller's own. */
 export interface SettingReports {
-  /** Throws a KafkaError if the settings are invalid together. */
-  check(reported: ReadonlyMap<string, string>): void;
+  isValid(reported: ReadonlyMap<string, string>): boolean;
   /** Returns the same object for the same map. */
   apply(reported: ReadonlyMap<string, string>): ControllerSettings;
 }

@@ -1,12 +1,16 @@
 /**
  * The controller settings that ZooKeeper-era brokers have reported. They are stored as configs of the resource type
- * UNKNOWN, which every version of kts and Apache Kafka preserves and none describes. The names carry the format version.
+ * UNKNOWN, which no API describes. Earlier versions of kts preserve them, and Apache Kafka ignores them. The names carry the
+ * format version.
  */
 import { type ConfigMap, ConfigResourceType, configsOf, type MetadataImage } from './image.ts';
 
 export const REPORT_TYPE = ConfigResourceType.UNKNOWN;
 /** The resource that holds the settings in effect. */
 export const MERGED_REPORTS = 'kts-settings-1';
+/** Holds each cluster-wide config that was copied from the reports, or SET_BY_OPERATOR once a client has altered it. */
+export const FOLLOWED_VALUES = `${MERGED_REPORTS}/followed`;
+export const SET_BY_OPERATOR = 'operator';
 
 /** Returns the resource that holds one broker's report. */
 export function reportName(brokerId: number): string {

@@ -10,6 +10,14 @@ it('names a full-width colon in an address on the command line', async () => {
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(HINT)]);
 });
 
+it.each(['topics --list', 'consumer-groups --list', 'console-producer --topic t', 'console-consumer --topic t'])(
+  'names it in strict mode too: %s',
+  async (line) => {
+    const { stderr } = await runTool([...line.split(' '), '--bootstrap-server', 'localhost：9092'], { mode: 'strict' });
+    expect(stderr).toContain(HINT);
+  },
+);
+
 it.each(['listeners=PLAINTEXT://localhost：9092', 'controller.quorum.voters=1@localhost：9093', 'num.io.threads=8：'])(
   'names it in a file that was saved as UTF-8: %s',
   (line) => {

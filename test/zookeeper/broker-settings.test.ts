@@ -144,7 +144,7 @@ describe('a cluster whose controller has only a zoo.cfg', () => {
     expect(await created('first')).toMatch(/PartitionCount: 3\s+ReplicationFactor: 2/);
     expect(await minIsr()).toBe('2');
     expect(await run('topics --delete --topic first')).toMatch(/deletion is disabled/);
-    expect(lines.filter((line) => line.includes('no effect'))).toEqual([]);
+    expect(lines.filter((line) => /no effect|ignore/.test(line))).toEqual([]);
   });
 
   it('keeps the settings when the controller restarts', async () => {
@@ -157,10 +157,8 @@ describe('a cluster whose controller has only a zoo.cfg', () => {
     expect(await created('third')).toMatch(/PartitionCount: 5/);
     expect(await minIsr()).toBe('2');
     expect(await run('topics --delete --topic first')).toMatch(/deletion is disabled/);
-    expect(lines.join('')).toContain('num.partitions has no effect: the cluster uses 5, from the file of broker 1');
-    expect(lines.join('')).toContain(
-      'min.insync.replicas has no effect: the cluster uses 2, from the file of broker 0',
-    );
+    expect(lines.join('')).toContain('s num.partitions. They use 5, from the file of broker 1');
+    expect(lines.join('')).toContain('s min.insync.replicas. They use 2, from the file of broker 0');
   });
 
   it('returns to the defaults once no file has the keys', async () => {
@@ -170,10 +168,28 @@ describe('a cluster whose controller has only a zoo.cfg', () => {
     expect(await minIsr()).toBe('1');
   });
 
-  it("keeps an operator's cluster-wide minimum ISR", async () => {
-    await run('configs --alter --broker-defaults --add-config min.insync.replicas=3');
+  it('keeps the cluster-wide keys of files whose other keys contradict each other', async () => {
+    const timeouts = { min: '10000', max: '30000' };
+    const bounds = Object.entries(timeouts).map(([end, ms]) => [`group.consumer.${end}.session.timeout.ms`, ms]);
+    await startBroker(0, { ...Object.fromEntries(bounds), 'group.consumer.session.timeout.ms': '20000' });
+    await startBroker(2, { ...FILE, 'group.consumer.session.timeout.ms': '50000' });
+    expect(await created('fifth')).toMatch(/PartitionCount: 3/);
+    expect(await minIsr()).toBe('2');
+  });
+
+  it('forgets the file of an unregistered broker', async () => {
+    await nodes.get('broker 2')?.stop();
+    nodes.delete('broker 2');
+    await run('cluster unregister --id 2');
+    expect(await created('sixth')).toMatch(/PartitionCount: 1/);
+    expect(await minIsr()).toBe('1');
+  });
+
+  it("keeps an operator's cluster-wide minimum ISR, also if it equals that of the files", async () => {
     await startBroker(1, FILE);
-    await created('fifth');
-    expect(await minIsr()).toBe('3');
+    await run('configs --alter --broker-defaults --add-config min.insync.replicas=2');
+    await startBroker(1, {});
+    await created('seventh');
+    expect(await minIsr()).toBe('2');
   });
 });

@@ -70,7 +70,7 @@ resources:
 startupTimeoutSeconds: 21600
 # How long a deleted pod keeps running while stopping it would cost the quorum, or take a partition below its minimum ISR.
 safeStopTimeoutSeconds: 3600
-# How long the node may then take to shut down.
+# The time for the shutdown itself. Kubernetes kills a pod after the sum of the two.
 terminationGracePeriodSeconds: 120
 # Allows `helm upgrade` while a pod is not ready, for example to repair that pod.
 upgradeWhileNodesAreDown: false

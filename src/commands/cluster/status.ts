@@ -1,6 +1,4 @@
 /** The status of a cluster: its processes, and the state that its brokers and controllers report. */
-
-import { caughtUpVoters, recentSince } from '../../admin/quorum-progress.ts';
 import {
   type ClusterDescription,
   describeCluster,
@@ -15,6 +13,8 @@ import { hasBroker, hasController, type LocalNode } from './layout.ts';
 import { runningNodes } from './local/node-processes.ts';
 
 const REQUEST_TIMEOUT_MS = 1_500;
+/** A controller that has not fetched for this long is not considered to be following the leader. */
+const MAX_FETCH_AGE_MS = 5_000;
 
 export type NodeState = 'stopped' | 'starting' | 'fenced' | 'ready' | 'unreached';
 
@@ -101,15 +101,30 @@ async function queryCluster(
   }
 }
 
+/** Returns the current time on the quorum leader's clock if it is known, because the clocks of the hosts may differ. */
+function leaderTime({ leaderId, voters }: QuorumDescription, nowMs: number): number {
+  const leaderMs = Number(voters.find(({ replicaId }) => replicaId === leaderId)?.lastFetchTimestamp ?? -1);
+  return leaderMs > 0 ? leaderMs : nowMs;
+}
+
 function followsQuorum({ id }: LocalNode, { quorum }: ClusterReport, nowMs: number): boolean {
   if (quorum === undefined || quorum.leaderId < 0) return false;
   if (quorum.leaderId === id) return true;
   // A controller follows as an observer if it is not a voter, and also if it has a new directory id while its previous
   // one is still in the voter set.
-  const since = recentSince(quorum, nowMs);
+  const since = leaderTime(quorum, nowMs) - MAX_FETCH_AGE_MS;
   return [...quorum.voters, ...quorum.observers].some(
     ({ replicaId, lastFetchTimestamp }) => replicaId === id && Number(lastFetchTimestamp) > since,
   );
+}
+
+function caughtUpVoters(quorum: QuorumDescription | undefined, nowMs: number): Set<number> {
+  if (quorum === undefined || quorum.leaderId < 0) return new Set();
+  const since = leaderTime(quorum, nowMs) - MAX_FETCH_AGE_MS;
+  const caughtUp = quorum.voters.filter(
+    ({ replicaId, lastCaughtUpTimestamp }) => replicaId === quorum.leaderId || Number(lastCaughtUpTimestamp) > since,
+  );
+  return new Set(caughtUp.map(({ replicaId }) => replicaId));
 }
 
 export function stateOf(node: LocalNode, pid: number | undefined, report: ClusterReport, nowMs: number): NodeState {

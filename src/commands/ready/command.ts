@@ -121,7 +121,7 @@ export default class Ready extends Command<void> {
     const { stopRisks } = await import('./stop-risks.ts');
     const deadline = new Deadline(runtime, timeoutMs);
     for (;;) {
-      const risks = await stopRisks(cluster, nodeId, runtime.clock.nowMs());
+      const risks = await stopRisks(cluster, nodeId, runtime);
       if (risks.length === 0) return;
       if (deadline.passed) {
         throw new CommandError(`node ${nodeId} cannot stop now: ${risks.join('; ')}`, {

@@ -2,10 +2,15 @@
  * Finds out what stopping a node would take down. Only harm that comes from other nodes being down or behind counts: a
  * topic with one replica, or a quorum of one, never prevents a stop.
  */
-import { caughtUpVoters } from '../../admin/quorum-progress.ts';
-import { describeQuorum } from '../../client/admin/cluster.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { describeQuorum, type QuorumDescription } from '../../client/admin/cluster.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { pause } from '../../runtime/deadline.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+
+/** An idle controller fetches every 500 ms. */
+const SAMPLE_MS = 1_200;
 
 interface Replicas {
   readonly replicaNodes: readonly number[];
@@ -28,12 +33,38 @@ export function dependsOn(nodeId: number, { replicaNodes, isrNodes }: Replicas, 
   return isrNodes.includes(nodeId) && isrNodes.length < replicaNodes.length && isrNodes.length <= minIsr;
 }
 
-/** Returns one reason for each kind of harm. Throws if the cluster cannot be described. */
-export async function stopRisks(cluster: ClusterClient, nodeId: number, nowMs: number): Promise<string[]> {
+/** Returns the voters that have caught up since the call. One that has just died still looks recent in a single sample. */
+async function liveVoters(cluster: ClusterClient, before: QuorumDescription, runtime: Runtime): Promise<Set<number>> {
+  if (before.voters.length === 1) return new Set([before.leaderId]);
+  await pause(runtime, SAMPLE_MS);
+  const { voters, leaderId } = await describeQuorum(cluster);
+  const earlier = new Map(before.voters.map((voter) => [voter.replicaId, voter.lastCaughtUpTimestamp]));
+  const live = voters.filter(
+    ({ replicaId, lastCaughtUpTimestamp }) =>
+      replicaId === leaderId || lastCaughtUpTimestamp > (earlier.get(replicaId) ?? -1),
+  );
+  return new Set(live.map(({ replicaId }) => replicaId));
+}
+
+/** Returns one reason for each kind of harm. Throws if the cluster cannot be described, or has no such node. */
+export async function stopRisks(cluster: ClusterClient, nodeId: number, runtime: Runtime): Promise<string[]> {
   const quorum = await describeQuorum(cluster);
   const voters = quorum.voters.map(({ replicaId }) => replicaId);
-  const ofQuorum = quorumRisk(nodeId, voters, caughtUpVoters(quorum, nowMs));
-  const { topics } = await cluster.refresh(null);
+  const { topics, brokers } = await cluster.refresh(null);
+  const known = [
+    ...voters,
+    ...quorum.observers.map(({ replicaId }) => replicaId),
+    ...brokers.map((broker) => broker.nodeId),
+  ];
+  if (!known.includes(nodeId)) {
+    throw new KtsError(`no node with the id ${nodeId} is running`, {
+      exitCode: EXIT.notFound,
+      hint: 'kts cluster list-endpoints lists the brokers',
+    });
+  }
+  const ofQuorum = voters.includes(nodeId)
+    ? quorumRisk(nodeId, voters, await liveVoters(cluster, quorum, runtime))
+    : undefined;
   const short = topics.filter(({ partitions }) =>
     partitions.some((one) => dependsOn(nodeId, one, Number.POSITIVE_INFINITY)),
   );

@@ -7,6 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { BrokerRegistrationRequest } from '../../protocol/messages/broker-registration.ts';
 import type { ControllerRegistrationRequest } from '../../protocol/messages/controller-registration.ts';
+import { withdrawReport } from '../configs/report-settings.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
 import { cleanShutdownRecords, uncleanShutdownRecords, unregisterRecords } from './fencing.ts';
 
@@ -174,7 +175,7 @@ export function unregisterBroker(context: OperationContext, brokerId: number): O
     throw new KafkaError(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ID ${brokerId} is not currently registered`);
   }
   return {
-    records: unregisterRecords(image, config, broker),
+    records: [...unregisterRecords(image, config, broker), ...withdrawReport(context, brokerId)],
     response: undefined,
     isDivisible: true,
     afterReplay: () => heartbeats.remove(brokerId),

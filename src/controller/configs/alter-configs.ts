@@ -5,6 +5,7 @@
 import { inMapOrder } from '../../base/java/order.ts';
 import { type ConfigMap, ConfigResourceType, configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
+import { FOLLOWED_VALUES, REPORT_TYPE, SET_BY_OPERATOR } from '../../metadata/reported-settings.ts';
 import { configRecord } from '../../metadata/snapshot-records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -104,6 +105,10 @@ function alterResource(
   checkContent(context, resource, after);
   if (resourceType === ConfigResourceType.TOPIC) checkRemoteRecordsAreKept(current, after);
   checkExists(context, resource);
+  const isClusterWide = resourceType === ConfigResourceType.BROKER && resourceName === '';
+  if (context.reports !== undefined && isClusterWide && changes.has(MIN_INSYNC_REPLICAS)) {
+    records.push(configRecord(REPORT_TYPE, FOLLOWED_VALUES, MIN_INSYNC_REPLICAS, SET_BY_OPERATOR));
+  }
   return records;
 }
 

@@ -7,8 +7,6 @@ import { usesEnsemble } from '../../config/keys/controller-keys.ts';
 import { ConfigRules } from '../../config/rules/config-rules.ts';
 import type { ControllerOptions } from '../../controller/controller.ts';
 import type { ControllerConfig, ControllerSettings, TokenConfig } from '../../controller/controller-config.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { ignoresCase } from '../../storage/directories/case-collisions.ts';
 
@@ -53,11 +51,8 @@ export function controllerSettingsOf(
     }
     return settings;
   };
-  const check = (reported: Properties): void => {
-    const merged = merge(reported);
-    if (merged instanceof ConfigError) throw new KafkaError(ErrorCode.INVALID_CONFIG, merged.message);
-  };
-  return { ...own, reports: { apply, check } };
+  const isValid = (reported: Properties): boolean => !(merge(reported) instanceof ConfigError);
+  return { ...own, reports: { apply, isValid } };
 }
 
 /** Each key that is read here must be in CLUSTER_KEYS, unless it describes this node. */

@@ -13,6 +13,8 @@ import { REPORT_TYPE, reportedSettings, reportName, reportOf } from '../../metad
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../protocol/messages/alter-configs.ts';
 
+const TOKEN_SECRET = 'delegation.token.secret.key';
+
 export interface SettingsReportOptions {
   readonly config: BrokerConfig;
   readonly channel: ControllerChannel;
@@ -22,7 +24,13 @@ export interface SettingsReportOptions {
 
 /** Call this after the broker has registered and before it is unfenced, so that it never serves with other settings. */
 export async function reportSettings({ config, channel, loader, logger }: SettingsReportOptions): Promise<void> {
-  const settings = controllerSettings(config);
+  const settings = new Map(controllerSettings(config));
+  if (config.isController) settings.delete(TOKEN_SECRET);
+  if (settings.has(TOKEN_SECRET)) {
+    logger.warn(
+      `${TOKEN_SECRET} is stored in the cluster metadata, which anyone who reaches the controllers' ports can read`,
+    );
+  }
   const unreported = CONTROLLER_START_KEYS.filter((name) => !config.isController && !config.values.isDefault(name));
   if (unreported.length > 0) logger.warn(`Set, but without effect on a broker: ${unreported.join(', ')}`);
   if (settings.size === 0 && reportOf(loader.image, config.nodeId).size === 0) return;
@@ -64,7 +72,7 @@ function warnOfOverrides({ nodeId }: BrokerConfig, own: Properties, loader: Meta
         const ids = [...image.brokers.keys()].filter((id) => reportOf(image, id).get(name) === other);
         const what = isSecretKey(name) ? 'another value' : other;
         logger.warn(
-          `This broker's ${name} has no effect: the cluster uses ${what}, from the file of broker ${ids.join(', ')}`,
+          `The controllers ignore this broker's ${name}. They use ${what}, from the file of broker ${ids.join(', ')}`,
         );
       }
     },
