@@ -47,7 +47,8 @@ export async function describeScramCredentials(
   cluster: ClusterClient,
   users: readonly string[],
 ): Promise<UserScramCredentials[]> {
-  const asked = users.length === 0 ? null : users.map((name) => ({ name }));
+  // Null also selects all users, but Apache Kafka throws while it builds an error response for null, and never responds.
+  const asked = users.map((name) => ({ name }));
   const response = await cluster.call(DESCRIBE, { users: asked }, { operation: 'describeUserScramCredentials' });
   if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
   return response.results
