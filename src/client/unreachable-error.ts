@@ -20,6 +20,21 @@ export class UnreachableError extends KtsError {
   }
 }
 
+/** A node responds, but a request that only the active controller can serve got no result. */
+export class NoControllerError extends UnreachableError {
+  /** `detail` says what the responding node did. */
+  constructor(detail: string, operation: string, cause?: unknown) {
+    const hint = 'check that a majority of the controllers is running and that they can reach each other';
+    super(`no active controller responds: ${detail}`, hint, operation, cause);
+  }
+}
+
+/** Returns the error or its cause if it shows that no active controller responds. */
+export function noControllerCause(error: unknown): NoControllerError | undefined {
+  const cause = error instanceof KafkaError ? error.cause : error;
+  return cause instanceof NoControllerError ? cause : undefined;
+}
+
 /** The cause of UNSUPPORTED_VERSION when a request for brokers was sent to a controller listener. */
 export class ControllerListenerError extends KtsError {
   constructor(address: Address) {

@@ -1,0 +1,79 @@
+/** Condenses gaps for display. An outage can affect thousands of partitions, and still takes one line. */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { compareNames } from '../partition-list.ts';
+import type { Gap, GapPlace } from './gap.ts';
+
+/** The number of places that a summary names. */
+const MAX_PLACES = 10;
+
+/** The gaps that have the same subject and reason. */
+export interface GapSummary extends Pick<Gap, 'what' | 'reason' | 'errorName'> {
+  /** The number of places. */
+  readonly count: number;
+  /** The first ten places. */
+  readonly places: GapPlace[];
+  /** One line in English. */
+  readonly message: string;
+}
+
+const SUBJECTS: Readonly<Record<Gap['what'], (places: string) => string>> = {
+  records: (places) => `records of ${places} were not read`,
+  offsets: (places) => `the offsets of ${places} are unknown`,
+  lag: (places) => `the lag of ${places} is unknown`,
+  'lag-age': (places) => `the age of the unread records of ${places} is unknown`,
+  size: (places) => `the log sizes of ${places} are unknown`,
+  groups: (places) => `the groups of ${places} are not listed`,
+  transactions: (places) => `the transactions of ${places} are not listed`,
+  quorum: () => 'the state of the metadata quorum is unknown',
+  reassignments: () => 'ongoing reassignments are unknown',
+};
+
+const REASONS: Readonly<Record<Gap['reason'], string>> = {
+  'no-leader': 'the partition has no leader',
+  unreachable: 'the broker does not respond',
+  offline: 'the broker or its log directory is offline',
+  'no-coordinator': 'the coordinator is not available',
+  'no-controller': 'no active controller responds, so leaders and ISRs may be outdated',
+  pending: 'the response is overdue',
+  denied: 'permission denied',
+  'open-transaction': 'an open transaction holds back the committed records after it',
+  'no-committed-offset': 'a member holds the partition but has not committed an offset',
+  'no-timestamp': 'the record has no timestamp',
+  deleted: 'the topic was deleted',
+  error: 'the broker returned',
+};
+
+function placeText({ topic, partition, group, broker, fromOffset, toOffset }: GapPlace): string {
+  const log = partition === undefined ? topic : `${topic}-${partition}`;
+  const node = broker === undefined ? undefined : `broker ${broker}`;
+  const where = [log, node].filter(Boolean).join(' on ');
+  const name = [group === undefined ? '' : `group ${group}`, where].filter(Boolean).join(' in ');
+  if (fromOffset === undefined || toOffset === undefined) return name || 'the cluster';
+  return `${name} (offsets ${fromOffset} to ${toOffset - 1})`;
+}
+
+function inPlaceOrder(a: GapPlace, b: GapPlace): number {
+  const byName = compareNames(a.group ?? '', b.group ?? '') || compareNames(a.topic ?? '', b.topic ?? '');
+  return byName || (a.partition ?? 0) - (b.partition ?? 0) || (a.broker ?? 0) - (b.broker ?? 0);
+}
+
+/** Groups gaps by subject and reason, and describes each group in one line. */
+export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
+  const kinds = Map.groupBy(gaps, ({ what, reason, errorName }) => `${what} ${reason} ${errorName}`);
+  return [...kinds.values()].map((list) => {
+    const { what, reason, errorName } = list[0] as Gap;
+    const distinct = [...new Map(list.map((gap) => [placeText(gap), gap])).values()].sort(inPlaceOrder);
+    const places = distinct.slice(0, MAX_PLACES).map(({ what: _, reason: __, errorName: ___, ...place }) => place);
+    const others = distinct.length - places.length;
+    const names = `${places.map(placeText).join(', ')}${others === 0 ? '' : ` and ${others.toLocaleString('en-US')} more`}`;
+    const message = `${SUBJECTS[what](names)}: ${REASONS[reason]}${errorName === undefined ? '' : ` ${errorName}`}`;
+    return { what, reason, ...(errorName && { errorName }), count: distinct.length, places, message };
+  });
+}
+
+/** The error for a gap that leaves no useful result. */
+export function gapError(gap: Gap): KtsError {
+  const isRejected = gap.reason === 'denied' || gap.reason === 'error';
+  const exitCode = isRejected ? EXIT.refused : gap.reason === 'deleted' ? EXIT.notFound : EXIT.unreachable;
+  return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode });
+}
