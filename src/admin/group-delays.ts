@@ -2,194 +2,220 @@
  * Measures the lag of consumer, streams and share groups: in records, in time (the age of the next unread record) and,
  * from the second sample on, as a growth rate. A sample costs a few requests per broker, however many groups there are.
  */
-import type { AllBrokersOptions } from '../client/admin/all-brokers.ts';
+import type { ListedGroup } from '../client/admin/groups.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../client/group-offsets.ts';
-import { listOffsets, type OffsetResult, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
-import { placeKey, type RecordRange, timesOfRecords } from '../client/record-times.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { placeKey, type RecordRange, type RecordTimes, timesOfRecords } from '../client/record-times.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
+import { type ListingOptions, listFromCoordinators } from './completeness/coordinator-listing.ts';
+import { causeOfCode, type Gap, type Listing, numberOf } from './completeness/gap.ts';
+import { exact, exactValue, gapsOf, type Measured, maxOf, rankOf, sumOf, unknown } from './completeness/measured.ts';
+import {
+  BRIEF_WAITS,
+  ELECTION_MS,
+  type FoundOffsets,
+  lookUpOffsets,
+  type Waits,
+} from './completeness/offset-lookup.ts';
+import { partitionLag } from './partition-lag.ts';
 
-const ELECTION_MS = 3_000;
-/** Other brokers take over the groups of a hung broker after 10 s, or after 15 s if it was also the active controller. */
-const FAILOVER_MS = 16_000;
-
-export interface SampleOptions {
+export interface SampleOptions extends Omit<ListingOptions, 'isStrict'> {
   /** Selects the groups to measure. By default all groups are measured. */
   readonly filter?: ((group: string) => boolean) | undefined;
-  /** Called for each broker that does not respond. Without this callback, such a broker fails the sample. */
-  readonly leaveOut?: AllBrokersOptions['leaveOut'];
-  /** Waits long enough for other brokers to take over from one that does not respond. */
-  readonly waitsForFailover?: boolean | undefined;
 }
 
-export interface PartitionDelay extends TopicPartition {
-  /** The committed offset, or the start offset of a share group. */
-  readonly committed: number;
-  /** The log end offset. Undefined if the partition has no leader or was deleted. */
-  readonly end: number | undefined;
+export interface Delay {
   /** Zero if no record is left to read, even if transaction markers follow the committed offset. */
-  readonly lag: number | undefined;
-  /** The age of the next unread record, if there is one. */
-  readonly behindMs: number | undefined;
-  /** The change of the lag in records per second. Undefined in the first sample. */
+  readonly lag: Measured;
+  /** The age of the next unread record, or zero if there is none. */
+  readonly behindMs: Measured;
+  /** The change of the lag in records per second. Undefined unless the lag is exact in this and the previous sample. */
   readonly growth: number | undefined;
 }
 
-export interface GroupDelay {
-  readonly group: string;
-  readonly state: string;
-  readonly lag: number;
-  /** Some offsets were unavailable, so the real lag may be higher. */
-  readonly isUncertain: boolean;
-  readonly behindMs: number | undefined;
-  readonly growth: number | undefined;
+export interface PartitionDelay extends TopicPartition, Delay {
+  /** The committed offset, or the start offset of a share group. Undefined if the group has none here. */
+  readonly committed: number | undefined;
+  /** The log end offset. Undefined if the partition is unavailable or was deleted. */
+  readonly end: number | undefined;
+}
+
+export interface GroupDelay extends ListedGroup, Delay {
   /** Sorted so that the partition that is furthest behind comes first. */
   readonly partitions: readonly PartitionDelay[];
+  /** Why partitions may be missing from `partitions`. */
+  readonly positionGaps: readonly Gap[];
 }
 
-interface Sample {
+interface Sample extends RecordTimes {
   /** Monotonic time. */
   readonly atMs: number;
   /** Wall-clock time, to compare with record timestamps. */
   readonly nowMs: number;
-  /** Log end offsets by `partitionKey`. */
-  readonly ends: ReadonlyMap<string, number>;
-  /** Partitions that exist but did not report their log end offset. */
-  readonly unavailable: ReadonlySet<string>;
-  /** The timestamp of the next record by `placeKey`, or null if no record is left to read. */
-  readonly times: ReadonlyMap<string, number | null>;
-  /** The lag by group and partition, from which the next sample computes the growth. */
-  readonly lags: Map<string, number>;
+  /** Only for the partitions in which a group has no offset. */
+  readonly starts: FoundOffsets;
+  readonly ends: FoundOffsets;
 }
 
-type Delay = Pick<GroupDelay, 'lag' | 'behindMs'> | Pick<PartitionDelay, 'lag' | 'behindMs'>;
+const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition);
 
 /** Sorts by lag in time, then by lag in records. */
 function furthestFirst(a: Delay, b: Delay): number {
-  return (b.behindMs ?? -1) - (a.behindMs ?? -1) || (b.lag ?? -1) - (a.lag ?? -1);
+  return rankOf(b.behindMs) - rankOf(a.behindMs) || rankOf(b.lag) - rankOf(a.lag);
 }
 
-function sumOf(numbers: readonly (number | undefined)[]): number | undefined {
-  const known = numbers.filter((number) => number !== undefined);
-  return known.length === 0 ? undefined : known.reduce((sum, number) => sum + number, 0);
+function hasGap({ lag }: Delay, reason: Gap['reason']): boolean {
+  return lag.state !== 'exact' && lag.gaps.some((gap) => gap.reason === reason);
 }
 
-/** Partitions without a leader, or whose leader is unresponsive, get a shorter timeout than the others. */
-async function fetchEndOffsets(
+/** The coordinator has listed the group, so a timeout does not mean that it is down. */
+function positionGap(group: string, errorCode: number): Gap {
+  const cause = errorCode === ErrorCode.REQUEST_TIMED_OUT ? ({ reason: 'pending' } as const) : causeOfCode(errorCode);
+  return { what: 'lag', group, ...cause };
+}
+
+/** Adds up partitions of a group. Offsets that remain from a deleted topic do not count. */
+export function totalDelay(partitions: readonly PartitionDelay[], positionGaps: readonly Gap[]): Delay {
+  const terms: Delay[] = partitions.filter((partition) => !hasGap(partition, 'deleted'));
+  const missing = unknown(positionGaps);
+  if (positionGaps.length > 0) terms.push({ lag: missing, behindMs: missing, growth: undefined });
+  const growths = terms.flatMap(({ growth }) => growth ?? []);
+  const isGrowthKnown = growths.length > 0 && growths.length === terms.length;
+  return {
+    lag: sumOf(terms.map(({ lag }) => lag)),
+    behindMs: maxOf(terms.map(({ behindMs }) => behindMs)),
+    growth: isGrowthKnown ? growths.reduce((sum, growth) => sum + growth) : undefined,
+  };
+}
+
+/** Leaders that have already failed to respond in this sample get a short timeout. */
+async function logOffsets(
   cluster: ClusterClient,
-  partitions: readonly TopicPartition[],
-  unresponsive: ReadonlySet<number>,
-): Promise<ReadonlyMap<string, OffsetResult>> {
+  positions: readonly TopicPartition[],
+  timestamp: number,
+  { waits, gaps }: { readonly waits: Waits | undefined; readonly gaps: readonly Gap[] },
+): Promise<FoundOffsets> {
+  const partitions = [...new Map(positions.map((one) => [keyOf(one), one])).values()];
   const viewOf = ({ topic, partition }: TopicPartition) => cluster.metadata.partition(topic, partition);
   if (partitions.some((one) => viewOf(one) === undefined)) {
     await cluster.refresh([...new Set(partitions.map(({ topic }) => topic))]);
   }
-  const queries = partitions.map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
-  const hasLeader = (one: TopicPartition) => {
-    const leader = viewOf(one)?.leader ?? 0;
-    return leader >= 0 && !unresponsive.has(leader);
-  };
-  const [online, offline] = [queries.filter(hasLeader), queries.filter((one) => !hasLeader(one))];
-  const responses = await Promise.all([
-    listOffsets(cluster, online, { failFast: true }),
-    listOffsets(cluster, offline, { failFast: true, deadline: cluster.deadline(ELECTION_MS) }),
+  const silent = new Set(gaps.flatMap(({ reason, broker }) => (reason === 'unreachable' ? [broker] : [])));
+  const { doubtful = [], usual = [] } = Object.groupBy(partitions, (one) =>
+    silent.has(viewOf(one)?.leader) ? 'doubtful' : 'usual',
+  );
+  const found = await Promise.all([
+    lookUpOffsets(cluster, usual, timestamp, { what: 'lag', waits }),
+    lookUpOffsets(cluster, doubtful, timestamp, { what: 'lag', waits: BRIEF_WAITS, timeoutMs: ELECTION_MS }),
   ]);
-  return new Map(responses.flatMap((response) => [...response]));
+  return new Map(found.flatMap((offsets) => [...offsets]));
 }
 
-function isDeleted({ errorCode }: OffsetResult): boolean {
-  return errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
+function ageOf(group: string, place: TopicPartition & { readonly offset: number }, sample: Sample): Measured {
+  const time = sample.times.get(placeKey(place));
+  if (typeof time === 'number' && time >= 0) return exact(Math.max(0, sample.nowMs - time));
+  const code = sample.errors.get(keyOf(place)) ?? ErrorCode.OFFSET_NOT_AVAILABLE;
+  const cause = time === undefined ? causeOfCode(code) : ({ reason: 'no-timestamp' } as const);
+  return unknown([{ what: 'lag-age', group, topic: place.topic, partition: place.partition, ...cause }]);
 }
 
-function lagOf(position: GroupPosition, { ends, times }: Sample): number | undefined {
-  const end = ends.get(partitionKey(position.topic, position.partition));
-  if (end === undefined) return undefined;
+function partitionDelay(group: string, position: GroupPosition, sample: Sample): PartitionDelay {
+  const { topic, partition, offset } = position;
+  const end = sample.ends.get(keyOf(position)) as number | Gap;
+  const place = offset === undefined ? undefined : { topic, partition, offset };
   // A consumer that commits "last record + 1" stays before the commit marker of the last transaction forever.
-  if (times.get(placeKey(position)) === null) return 0;
-  return position.lag ?? Math.max(0, end - position.offset);
-}
-
-function groupDelay({ group, offsets, isIncomplete }: GroupOffsets, sample: Sample, previous?: Sample): GroupDelay {
-  const seconds = (sample.atMs - (previous?.atMs ?? 0)) / 1000;
-  const partitions = offsets.map((position): PartitionDelay => {
-    const { topic, partition, offset } = position;
-    const lag = lagOf(position, sample);
-    const key = `${group.id} ${partitionKey(topic, partition)}`;
-    if (lag !== undefined) sample.lags.set(key, lag);
-    const previousLag = previous?.lags.get(key);
-    const time = lag ? sample.times.get(placeKey(position)) : undefined;
-    return {
-      topic,
-      partition,
-      committed: offset,
-      end: sample.ends.get(partitionKey(topic, partition)),
-      lag,
-      behindMs: typeof time === 'number' && time >= 0 ? Math.max(0, sample.nowMs - time) : undefined,
-      growth: previousLag === undefined || lag === undefined ? undefined : (lag - previousLag) / seconds,
-    };
-  });
-  const ages = partitions.flatMap(({ behindMs }) => (behindMs === undefined ? [] : [behindMs]));
-  const isOffline = offsets.some(({ topic, partition }) => sample.unavailable.has(partitionKey(topic, partition)));
+  const isAtEnd = place !== undefined && sample.times.get(placeKey(place)) === null;
+  const lag = isAtEnd ? exact(0) : partitionLag(group, position, sample.starts.get(keyOf(position)), end);
+  const behindMs = place !== undefined && exactValue(lag) ? ageOf(group, place, sample) : undefined;
   return {
-    group: group.id,
-    state: group.state,
-    lag: sumOf(partitions.map(({ lag }) => lag)) ?? 0,
-    isUncertain: isIncomplete === true || isOffline,
-    behindMs: ages.length === 0 ? undefined : ages.reduce((oldest, age) => Math.max(oldest, age)),
-    growth: sumOf(partitions.map(({ growth }) => growth)),
-    partitions: partitions.sort(furthestFirst),
+    topic,
+    partition,
+    committed: offset,
+    end: numberOf(end),
+    lag,
+    behindMs: behindMs ?? (lag.state === 'exact' ? lag : unknown(gapsOf(lag))),
+    growth: undefined,
   };
 }
 
 export class GroupDelays {
-  #previous: Sample | undefined;
+  #previous: (Sample & { readonly groups: ReadonlyMap<string, GroupDelay> }) | undefined;
 
   /** Takes a sample and returns the groups, with the one that is furthest behind first. */
-  async sample(
-    cluster: ClusterClient,
-    { filter, leaveOut, waitsForFailover }: SampleOptions = {},
-  ): Promise<GroupDelay[]> {
-    const unresponsive = new Set<number>();
-    const groups = await offsetsOfGroups(cluster, ({ id }) => filter?.(id) ?? true, {
-      retryUntil: waitsForFailover ? cluster.deadline(FAILOVER_MS) : undefined,
-      leaveOut:
-        leaveOut &&
-        ((node, error) => {
-          unresponsive.add(node);
-          leaveOut(node, error);
-        }),
-    });
-    const positions = groups.flatMap(({ offsets }) => offsets);
-    const partitions = new Map(
-      positions.map(({ topic, partition }) => [partitionKey(topic, partition), { topic, partition }]),
+  async sample(cluster: ClusterClient, options: SampleOptions = {}): Promise<Listing<GroupDelay>> {
+    const { filter, waits } = options;
+    const { found, gaps } = await listFromCoordinators(cluster, 'groups', options, (silence) =>
+      offsetsOfGroups(cluster, ({ id }) => filter?.(id) ?? true, silence),
     );
-    const ends = new Map<string, number>();
-    const unavailable = new Set<string>();
-    for (const [key, result] of await fetchEndOffsets(cluster, [...partitions.values()], unresponsive)) {
-      if (result.errorCode === 0) ends.set(key, result.offset);
-      else if (!isDeleted(result)) unavailable.add(key);
-    }
+    const groups = found.map((group) => ({ ...group, vanished: this.#vanishedPositions(group) }));
+    const positions = groups.flatMap(({ offsets, vanished }) => [...offsets, ...vanished]);
+    const uncommitted = positions.filter(({ offset }) => offset === undefined);
+    const [starts, ends] = await Promise.all([
+      logOffsets(cluster, uncommitted, OffsetSpec.earliest, { waits, gaps }),
+      logOffsets(cluster, positions, OffsetSpec.latest, { waits, gaps }),
+    ]);
     const { clock } = cluster.runtime;
     const atMs = clock.monotonicMs();
     const unread = positions.flatMap(({ topic, partition, offset }) => {
-      const end = ends.get(partitionKey(topic, partition)) ?? 0;
-      return offset < end ? [{ topic, partition, offset, end }] : [];
+      const end = numberOf(ends.get(partitionKey(topic, partition)));
+      return offset !== undefined && end !== undefined && offset < end ? [{ topic, partition, offset, end }] : [];
     });
-    const times = await this.#nextRecordTimes(cluster, unread);
-    const sample: Sample = { atMs, nowMs: clock.nowMs(), ends, unavailable, times, lags: new Map() };
-    const delays = groups.map((group) => groupDelay(group, sample, this.#previous));
-    this.#previous = sample;
-    return delays.sort(furthestFirst);
+    const sample = { ...(await this.#nextRecordTimes(cluster, unread)), atMs, nowMs: clock.nowMs(), starts, ends };
+    const delays = groups.map((group) => this.#groupDelay(group, group.vanished, sample));
+    this.#previous = { ...sample, groups: new Map(delays.map((delay) => [delay.id, delay])) };
+    return { found: delays.sort(furthestFirst), gaps };
+  }
+
+  /** The partitions of the previous sample that the coordinator no longer reports. */
+  #vanishedPositions({ group, offsets }: GroupOffsets): GroupPosition[] {
+    const current = new Set(offsets.map(keyOf));
+    const previous = this.#previous?.groups.get(group.id)?.partitions ?? [];
+    return previous
+      .filter((one) => !current.has(keyOf(one)))
+      .map(({ topic, partition }) => ({ topic, partition, offset: undefined }));
+  }
+
+  #groupDelay(
+    { group, offsets, errorCode }: GroupOffsets,
+    vanished: readonly GroupPosition[],
+    sample: Sample,
+  ): GroupDelay {
+    const previous = this.#previous;
+    const lags = new Map(previous?.groups.get(group.id)?.partitions.map((one) => [keyOf(one), exactValue(one.lag)]));
+    const withGrowth = (delay: PartitionDelay): PartitionDelay => {
+      const [now, before = null] = [exactValue(delay.lag), lags.get(keyOf(delay))];
+      if (previous === undefined || now === null || before === null) return delay;
+      return { ...delay, growth: ((now - before) * 1000) / (sample.atMs - previous.atMs) };
+    };
+    // A coordinator omits the topics that the user may not describe, and the assignment during a rebalance. Neither
+    // means that the lag is gone.
+    const isRebalancing = /Rebalance$|^Assigning$|^Reconciling$/.test(group.state);
+    const hidden = vanished
+      .map((position) => partitionDelay(group.id, position, sample))
+      .filter((delay) => hasGap(delay, 'denied') || (isRebalancing && hasGap(delay, 'no-committed-offset')));
+    const partitions = [
+      ...offsets.map((position) => withGrowth(partitionDelay(group.id, position, sample))),
+      ...hidden,
+    ];
+    const positionGaps = errorCode === undefined ? [] : [positionGap(group.id, errorCode)];
+    return {
+      ...group,
+      ...totalDelay(partitions, positionGaps),
+      partitions: partitions.sort(furthestFirst),
+      positionGaps,
+    };
   }
 
   /** A record's timestamp never changes, so it is fetched only once while a group stays at the same offset. */
-  async #nextRecordTimes(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<Sample['times']> {
+  async #nextRecordTimes(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<RecordTimes> {
     const cached = new Map<string, number>();
     for (const range of ranges) {
       const time = this.#previous?.times.get(placeKey(range));
       if (typeof time === 'number') cached.set(placeKey(range), time);
     }
     const missing = ranges.filter((range) => !cached.has(placeKey(range)));
-    return new Map([...cached, ...(await timesOfRecords(cluster, missing))]);
+    const { times, errors } = await timesOfRecords(cluster, missing);
+    return { times: new Map([...cached, ...times]), errors };
   }
 }

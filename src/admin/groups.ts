@@ -1,4 +1,5 @@
 /** Lists consumer groups, computes their lag, and deletes groups or their offsets. */
+
 import { inSlices } from '../base/in-slices.ts';
 import {
   deleteGroup,
@@ -14,9 +15,14 @@ import {
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { Coordinators } from '../client/cluster/coordinator.ts';
 import { toKafkaError } from '../client/error-text.ts';
-import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
+import { type ListingOptions, listFromCoordinators } from './completeness/coordinator-listing.ts';
+import { type Gap, isDeleted, type Listing, numberOf } from './completeness/gap.ts';
+import { type Measured, sumOf } from './completeness/measured.ts';
+import { lookUpOffsets } from './completeness/offset-lookup.ts';
+import { partitionLag } from './partition-lag.ts';
 import { inOrder } from './partition-list.ts';
 
 /** The connection that the group functions use. Pass `client.admin`. */
@@ -31,15 +37,18 @@ export interface GroupsClient {
 export async function listConsumerGroups(
   { cluster }: Pick<GroupsClient, 'cluster'>,
   filter: { readonly states?: readonly string[]; readonly types?: readonly string[] } = {},
-): Promise<ListedGroup[]> {
+  options: ListingOptions = {},
+): Promise<Listing<ListedGroup>> {
   const { states, types = [] } = filter;
   const wanted = types.map((type) => type.toLowerCase());
-  const groups = await listGroups(cluster, states === undefined ? {} : { states });
-  return groups.filter((group) => {
+  const isConsumerGroup = (group: ListedGroup) => {
     const type = group.type.toLowerCase();
     const isSelected = wanted.length === 0 || wanted.includes(type);
     return isSelected && isOfConsumers(group) && (type === '' || type === 'classic' || type === 'consumer');
-  });
+  };
+  return listFromCoordinators(cluster, 'groups', options, async (silence) =>
+    (await listGroups(cluster, states === undefined ? {} : { states }, silence)).filter(isConsumerGroup),
+  );
 }
 
 /** A consumer group's position in one partition. */
@@ -58,8 +67,10 @@ export interface PartitionLag extends TopicPartition {
 /** The result of `groupLag`. */
 export interface GroupLag {
   readonly group: GroupDescription;
-  /** The sum over all partitions. */
+  /** The sum over the partitions whose lag is known. It is a lower bound unless `total` is exact. */
   readonly lag: number;
+  /** The lag of the group, with the partitions in which it is unknown and why. */
+  readonly total: Measured;
   readonly partitions: readonly PartitionLag[];
 }
 
@@ -67,10 +78,9 @@ function lagOf(currentOffset: number | undefined, logEndOffset: number | undefin
   return currentOffset === undefined || logEndOffset === undefined ? undefined : logEndOffset - currentOffset;
 }
 
-async function partitionLags(client: GroupsClient, group: GroupDescription): Promise<PartitionLag[]> {
+async function partitionLags(client: GroupsClient, group: GroupDescription): Promise<Omit<GroupLag, 'group' | 'lag'>> {
   const { cluster, coordinators } = client;
-  const deadline = cluster.deadline();
-  const committed = await fetchOffsets(cluster, coordinators, group.id, { deadline });
+  const committed = await fetchOffsets(cluster, coordinators, group.id);
   const partitions = new Map<string, TopicPartition>();
   const members = new Map<string, GroupMember>();
   for (const member of group.members) {
@@ -80,23 +90,21 @@ async function partitionLags(client: GroupsClient, group: GroupDescription): Pro
     }
   }
   for (const [key, { topic, partition }] of committed) partitions.set(key, { topic, partition });
-  const queries = [...partitions.values()].map((one) => ({ ...one, timestamp: OffsetSpec.latest }));
-  const ends = await listOffsets(cluster, queries, { deadline, failFast: true });
-  return inOrder(
-    [...partitions].map(([key, one]) => {
-      const end = ends.get(key);
-      const currentOffset = committed.get(key)?.offset;
-      const logEndOffset = end === undefined || end.errorCode !== 0 ? undefined : end.offset;
-      return {
-        ...one,
-        currentOffset,
-        logEndOffset,
-        lag: lagOf(currentOffset, logEndOffset),
-        leaderEpoch: committed.get(key)?.leaderEpoch,
-        member: members.get(key),
-      };
-    }),
-  );
+  const uncommitted = [...partitions].flatMap(([key, one]) => (committed.has(key) ? [] : [one]));
+  const [ends, starts] = await Promise.all([
+    lookUpOffsets(cluster, [...partitions.values()], OffsetSpec.latest, { what: 'lag' }),
+    lookUpOffsets(cluster, uncommitted, OffsetSpec.earliest, { what: 'lag' }),
+  ]);
+  const lags: Measured[] = [];
+  const rows = [...partitions].map(([key, one]) => {
+    const { offset: currentOffset, leaderEpoch } = committed.get(key) ?? {};
+    const end = ends.get(key) as number | Gap;
+    if (!isDeleted(end)) lags.push(partitionLag(group.id, { ...one, offset: currentOffset }, starts.get(key), end));
+    const logEndOffset = numberOf(end);
+    const lag = lagOf(currentOffset, logEndOffset);
+    return { ...one, currentOffset, logEndOffset, lag, leaderEpoch, member: members.get(key) };
+  });
+  return { total: sumOf(lags), partitions: inOrder(rows) };
 }
 
 /**
@@ -105,8 +113,8 @@ async function partitionLags(client: GroupsClient, group: GroupDescription): Pro
  */
 export async function groupLag(client: GroupsClient, group: string): Promise<GroupLag> {
   const described = await describeGroup(client.cluster, client.coordinators, group);
-  const partitions = await partitionLags(client, described);
-  return { group: described, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), partitions };
+  const { total, partitions } = await partitionLags(client, described);
+  return { group: described, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), total, partitions };
 }
 
 export interface DeletedGroups {

@@ -141,6 +141,8 @@ async function offsetsAt(
   if (silent !== undefined) {
     throw toKafkaError(silent.errorCode, `${partitionKey(silent.topic, silent.partition)} has no responding leader`);
   }
+  const denied = missing.find(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  if (denied !== undefined) throw toKafkaError(denied.errorCode, null, { topic: denied.topic });
   if (missing.length > 0) throw new PlanRejected({ outcome: 'unknown partitions', partitions: missing });
   return new Map([...results].map(([key, { offset }]) => [key, offset]));
 }

@@ -39,7 +39,8 @@ export async function compileRecordFilter(text: string): Promise<RecordPredicate
 
 /**
  * Runs a SELECT statement over the committed records of topics, as `kts sql` does. If a limit makes the result
- * incomplete, `isTruncated` or the `stoppedBy` of a topic is set.
+ * incomplete, `isTruncated` or the `stoppedBy` of a topic is set. The `gaps` of a topic list the records that could not
+ * be read, such as those of an offline partition or behind an open transaction.
  */
 export async function queryTopics(
   { cluster }: AdminClient,

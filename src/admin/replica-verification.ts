@@ -4,6 +4,8 @@ import { fetchReplicas, type ReplicaFetchOptions, type ReplicaRecords } from '..
 import { listTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { causeOfCode, type Gap } from './completeness/gap.ts';
 import { type Comparison, compareReplicas, type Mismatch } from './replica-comparison.ts';
 
 interface Verified extends TopicPartition {
@@ -22,6 +24,8 @@ export interface Round {
   readonly mismatches: readonly (TopicPartition & Mismatch)[];
   /** The partition that is furthest behind. */
   readonly behind: Lag;
+  /** The replicas that returned an error. Their partitions were not compared in this round. */
+  readonly gaps: readonly Gap[];
 }
 
 export type FetchLimits = Pick<ReplicaFetchOptions, 'maxBytes' | 'maxWaitMs'>;
@@ -76,16 +80,25 @@ export class ReplicaVerification {
 
   async round(limits: FetchLimits): Promise<Round> {
     const brokers = [...new Set(this.#partitions.flatMap(({ replicas }) => replicas))];
+    const gaps: Gap[] = [];
     const fetched = await Promise.all(
       brokers.map(async (node) => {
         const wanted = this.#partitions.filter(({ replicas }) => replicas.includes(node));
-        return [node, await fetchReplicas(this.#cluster, wanted, { node, ...limits })] as const;
+        const errors = new Map<string, number>();
+        const records = await fetchReplicas(this.#cluster, wanted, { node, errors, ...limits });
+        for (const { topic, partition } of wanted) {
+          const code = errors.get(partitionKey(topic, partition));
+          // A follower that has yet to catch up, or retention, puts the offset out of range.
+          if (code === undefined || code === ErrorCode.OFFSET_OUT_OF_RANGE) continue;
+          gaps.push({ what: 'records', topic, partition, broker: node, ...causeOfCode(code) });
+        }
+        return [node, records] as const;
       }),
     );
     const rounds = this.#partitions.map((one) => this.#compare(one, new Map(fetched)));
     await this.#skipDeleted(rounds.flatMap(({ one, isWhole }) => (isWhole ? [] : [one])));
     const behind = rounds.map(({ lag }) => lag).reduce((a, b) => (b.lag > a.lag ? b : a));
-    return { behind, mismatches: rounds.flatMap(({ mismatches }) => mismatches) };
+    return { behind, gaps, mismatches: rounds.flatMap(({ mismatches }) => mismatches) };
   }
 
   /** Skips records that retention has deleted since the last round, because fetching them fails. */

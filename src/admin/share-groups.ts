@@ -1,4 +1,5 @@
 /** Describes, resets and deletes share groups. */
+
 import { deleteGroup, type ListedGroup } from '../client/admin/groups.ts';
 import {
   alterShareGroupOffsets,
@@ -7,10 +8,15 @@ import {
   type ShareGroupOffset,
   shareGroupOffsets,
 } from '../client/admin/share-groups.ts';
-import { partitionKey } from '../client/offsets.ts';
+import { partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { isUnreachable } from '../client/unreachable-error.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
-import { listAllGroups } from './all-groups.ts';
+import { requireGroups } from './all-groups.ts';
+import type { ListingOptions } from './completeness/coordinator-listing.ts';
+import { type Gap, isDeleted } from './completeness/gap.ts';
+import { gapError } from './completeness/gap-summary.ts';
+import { partitionGap } from './completeness/offset-lookup.ts';
 import type { DeletedGroups, GroupsClient } from './groups.ts';
 import type { GroupOffsetStore, PartitionOffset } from './offset-reset.ts';
 import { inOrder } from './partition-list.ts';
@@ -20,9 +26,24 @@ export interface ShareGroup extends ShareGroupDescription {
   readonly offsets: readonly ShareGroupOffset[] | undefined;
 }
 
-export async function shareGroup(client: GroupsClient, id: string, withOffsets: boolean): Promise<ShareGroup> {
-  const described = await describeShareGroup(client.cluster, client.coordinators, id);
-  return { ...described, offsets: withOffsets ? inOrder(await shareGroupOffsets(client.coordinators, id)) : undefined };
+/** A partition whose lag the broker cannot compute becomes a gap. With `isStrict` it is an error, as in Kafka's tool. */
+export async function shareGroup(
+  { cluster, coordinators }: GroupsClient,
+  id: string,
+  { withOffsets, isStrict }: { readonly withOffsets: boolean; readonly isStrict: boolean },
+): Promise<{ readonly group: ShareGroup; readonly gaps: readonly Gap[] }> {
+  const described = await describeShareGroup(cluster, coordinators, id);
+  const failed: [TopicPartition, number][] = [];
+  const onError = (partition: TopicPartition, errorCode: number) => void failed.push([partition, errorCode]);
+  if (!withOffsets) return { group: { ...described, offsets: undefined }, gaps: [] };
+  const offsets = await shareGroupOffsets(coordinators, id, isStrict ? undefined : onError).catch((error: unknown) => {
+    // The coordinator has just responded. Apache Kafka holds this request while the leader of a partition does not.
+    throw isStrict || !isUnreachable(error) ? error : gapError({ what: 'lag', group: id, reason: 'pending' });
+  });
+  // The leaders explain the errors.
+  if (failed.length > 0) await cluster.refresh([...new Set(failed.map(([{ topic }]) => topic))]);
+  const gaps = failed.map(([partition, code]) => ({ ...partitionGap(cluster, partition, 'lag', code), group: id }));
+  return { group: { ...described, offsets: inOrder(offsets) }, gaps: gaps.filter((gap) => !isDeleted(gap)) };
 }
 
 /** Does not delete a group of another type that has the same name. */
@@ -42,8 +63,10 @@ async function deleteShareGroup(
 export async function deleteShareGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
+  options: ListingOptions = {},
 ): Promise<DeletedGroups> {
-  const listed = new Map((await listAllGroups(client.cluster, { type: 'Share' })).map((group) => [group.id, group]));
+  const groups = await requireGroups(client.cluster, { type: 'Share' }, ids, options);
+  const listed = new Map(groups.map((group) => [group.id, group]));
   const deleted: string[] = [];
   const failed: { group: string; error: KafkaError }[] = [];
   for (const group of new Set(ids ?? listed.keys())) {

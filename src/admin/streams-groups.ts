@@ -1,11 +1,17 @@
 /** Streams groups: their lag, offset resets, and deletion together with their internal topics. */
+
 import { deleteGroup, fetchOffsets } from '../client/admin/groups.ts';
-import { describeStreamsGroup, type StreamsGroupDescription } from '../client/admin/streams-groups.ts';
+import {
+  assignedPartitions,
+  describeStreamsGroup,
+  type StreamsGroupDescription,
+} from '../client/admin/streams-groups.ts';
 import { deleteTopics } from '../client/admin/topics.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
-import { listAllGroups } from './all-groups.ts';
+import { requireGroups } from './all-groups.ts';
+import type { ListingOptions } from './completeness/coordinator-listing.ts';
 import type { DeletedGroups, GroupsClient } from './groups.ts';
 import type { GroupOffsetStore } from './offset-reset.ts';
 import { isInternalTopic } from './streams-reset.ts';
@@ -23,18 +29,6 @@ type Subtopology = NonNullable<NonNullable<StreamsGroupDescription['topology']>[
 
 const subtopologiesOf = ({ topology }: StreamsGroupDescription): readonly Subtopology[] =>
   topology?.subtopologies ?? [];
-
-/** Returns the partitions that are currently assigned to members. */
-function assignedPartitions(group: StreamsGroupDescription): TopicPartition[] {
-  const tasks = group.members.flatMap(({ assignment }) => assignment.activeTasks);
-  const found = tasks.flatMap(({ subtopologyId, partitions }) => {
-    const subtopology = subtopologiesOf(group).find((one) => one.subtopologyId === subtopologyId);
-    const repartitioned = subtopology?.repartitionSourceTopics.map(({ name }) => name) ?? [];
-    const topics = [...(subtopology?.sourceTopics ?? []), ...repartitioned];
-    return topics.flatMap((topic) => partitions.map((partition) => ({ topic, partition })));
-  });
-  return [...new Map(found.map((one) => [partitionKey(one.topic, one.partition), one])).values()];
-}
 
 export async function streamsLag(client: GroupsClient, group: StreamsGroupDescription): Promise<StreamsLag[]> {
   const partitions = assignedPartitions(group);
@@ -90,9 +84,10 @@ export interface DeletedStreamsGroups extends DeletedGroups {
 export async function deleteStreamsGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
-  { withTopics = false }: { readonly withTopics?: boolean } = {},
+  { withTopics = false, ...options }: ListingOptions & { readonly withTopics?: boolean } = {},
 ): Promise<DeletedStreamsGroups> {
-  const listed = new Map((await listAllGroups(client.cluster, { type: 'Streams' })).map((one) => [one.id, one.state]));
+  const groups = await requireGroups(client.cluster, { type: 'Streams' }, ids, options);
+  const listed = new Map(groups.map((one) => [one.id, one.state]));
   const deleted: string[] = [];
   const cleaned: string[] = [];
   const kept: (KeptTopic & { group: string })[] = [];

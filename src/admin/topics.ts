@@ -13,9 +13,9 @@ import {
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { checkFields } from '../client/options/check-options.ts';
 import { custom, flag, listOf, type OptionTable } from '../client/options/option.ts';
-import { isUnreachable } from '../client/unreachable-error.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
+import { causeOfError, type Listing } from './completeness/gap.ts';
 import { requireOption } from './option-checks.ts';
 import { partitionText } from './partition-list.ts';
 
@@ -74,27 +74,30 @@ function hasProblem(
 /** The timeout for listing reassignments. It is short, because topics can be described without the controller. */
 const CONTROLLER_MS = 3_000;
 
-/** Returns an empty map if the user lacks permission, the brokers are too old, or there is no active controller. */
-async function reassignments(cluster: ClusterClient): Promise<ReadonlyMap<string, OngoingReassignment>> {
+/** Finds nothing if the user lacks permission or the brokers are too old, which is normal and not a gap. */
+async function reassignments(cluster: ClusterClient): Promise<Listing<OngoingReassignment>> {
   const options = { node: 'any', deadline: cluster.deadline(CONTROLLER_MS) } as const;
-  const found = await listReassignments(cluster, null, options).catch((error: unknown) => {
-    if (error instanceof KafkaError || isUnreachable(error)) return [];
-    throw error;
-  });
-  return new Map(found.map((one) => [partitionText(one), one]));
+  try {
+    return { found: await listReassignments(cluster, null, options), gaps: [] };
+  } catch (error) {
+    const { reason } = causeOfError(error);
+    const isOutage = reason === 'no-controller' || reason === 'unreachable';
+    return { found: [], gaps: isOutage ? [{ what: 'reassignments', reason }] : [] };
+  }
 }
 
 /** Adds their configs and ongoing reassignments to the topics. */
 export async function withConfigs(
   { cluster }: AdminClient,
   topics: readonly TopicDescription[],
-): Promise<TopicStatus[]> {
-  if (topics.length === 0) return [];
+): Promise<Listing<TopicStatus>> {
+  if (topics.length === 0) return { found: [], gaps: [] };
   const resources = topics.map(({ name }) => ({ type: ResourceType.topic, name }));
   const described = await describeConfigs(cluster, resources);
   const entriesOf = new Map(described.map(({ resource, entries }) => [resource.name, entries]));
-  const ongoing = await reassignments(cluster);
-  return topics.map((topic) => {
+  const { found: moving, gaps } = await reassignments(cluster);
+  const ongoing = new Map(moving.map((one) => [partitionText(one), one]));
+  const found = topics.map((topic) => {
     const configs = entriesOf.get(topic.name) ?? [];
     const least = configs.find(({ name }) => name === 'min.insync.replicas')?.value;
     const partitions = topic.partitions.map((one) => {
@@ -103,6 +106,7 @@ export async function withConfigs(
     });
     return { ...topic, partitions, configs, minInsyncReplicas: Number(least ?? 1) };
   });
+  return { found, gaps };
 }
 
 /** Returns the topics, each with only the partitions that have one of the problems. */
@@ -134,7 +138,7 @@ export async function findUnhealthyTopics(
   const error = described.find((topic) => topic instanceof KafkaError);
   if (names !== undefined && error !== undefined) throw error;
   const topics = described.flatMap((topic) => (topic instanceof KafkaError ? [] : [topic]));
-  const found = await inTrouble(client, await withConfigs(client, topics), problems);
+  const found = await inTrouble(client, (await withConfigs(client, topics)).found, problems);
   return found.filter(({ partitions }) => partitions.length > 0);
 }
 

@@ -2,12 +2,15 @@
  * Finds and aborts hanging transactions. A hanging transaction is open in a partition but unknown to its coordinator,
  * so nothing will complete it. It blocks `read_committed` consumers until an administrator aborts it.
  */
+
 import { listTopics } from '../client/admin/topics.ts';
 import {
   describeProducers,
   describeTransaction,
+  type ListedTransaction,
   listTransactions,
   type ProducerState,
+  type TransactionFilter,
   type TransactionToAbort,
 } from '../client/admin/transactions.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -16,6 +19,9 @@ import { toKafkaError } from '../client/error-text.ts';
 import { partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
+import { type ListingOptions, listFromCoordinators } from './completeness/coordinator-listing.ts';
+import type { Gap, Listing } from './completeness/gap.ts';
+import { partitionGap } from './completeness/offset-lookup.ts';
 
 /** The maximum number of partitions per request. */
 const BATCH = 500;
@@ -37,20 +43,42 @@ export interface HangingFilter {
   readonly olderThanMs: number;
 }
 
+export function listAllTransactions(
+  cluster: ClusterClient,
+  filter: TransactionFilter = {},
+  options: ListingOptions = {},
+): Promise<Listing<ListedTransaction>> {
+  return listFromCoordinators(cluster, 'transactions', options, (silence) =>
+    listTransactions(cluster, filter, silence),
+  );
+}
+
+/** A transaction is reported only if it is certain to hang, because aborting a live one would break its atomicity. */
 export async function findHangingTransactions(
   client: TransactionsClient,
   filter: HangingFilter,
-): Promise<OpenTransaction[]> {
-  const candidates = await oldTransactions(client.cluster, filter);
-  if (candidates.length === 0) return [];
-  const producerIds = [...new Set(candidates.map(({ producerId }) => producerId))];
-  const listed = await listTransactions(client.cluster, { producerIds });
+  options: ListingOptions = {},
+): Promise<Listing<OpenTransaction>> {
+  const old = await oldTransactions(client.cluster, filter, options);
+  if (old.found.length === 0) return old;
+  const producerIds = [...new Set(old.found.map(({ producerId }) => producerId))];
+  const listed = await listAllTransactions(client.cluster, { producerIds }, options);
   const known = new Map<number, ReadonlySet<string>>();
-  for (const { producerId, transactionalId } of listed) {
+  for (const { producerId, transactionalId } of listed.found) {
     known.set(producerId, await partitionsOf(client, transactionalId));
   }
-  // The coordinator will still complete the transaction in the partitions that it knows about.
-  return candidates.filter((one) => !known.get(one.producerId)?.has(partitionKey(one.topic, one.partition)));
+  const found: OpenTransaction[] = [];
+  const gaps = [...old.gaps];
+  for (const candidate of old.found) {
+    const { topic, partition, producerId } = candidate;
+    if (!known.has(producerId) && listed.gaps.length > 0) {
+      gaps.push({ what: 'transactions', reason: 'no-coordinator', topic, partition });
+      continue;
+    }
+    // The coordinator will still complete the transaction in the partitions that it knows about.
+    if (!known.get(producerId)?.has(partitionKey(topic, partition))) found.push(candidate);
+  }
+  return { found, gaps };
 }
 
 async function partitionsOf({ cluster, coordinators }: TransactionsClient, id: string): Promise<ReadonlySet<string>> {
@@ -82,23 +110,32 @@ async function partitionsToSearch(
   );
 }
 
-async function oldTransactions(cluster: ClusterClient, filter: HangingFilter): Promise<OpenTransaction[]> {
+async function oldTransactions(
+  cluster: ClusterClient,
+  filter: HangingFilter,
+  { isStrict }: ListingOptions,
+): Promise<Listing<OpenTransaction>> {
   const partitions = await partitionsToSearch(cluster, filter);
   const nowMs = cluster.runtime.clock.nowMs();
   const found: OpenTransaction[] = [];
+  const gaps: Gap[] = [];
   for (let at = 0; at < partitions.length; at += BATCH) {
     const batch = partitions.slice(at, at + BATCH);
     const states = await describeProducers(cluster, batch, filter.brokerId);
     for (const { topic, partition } of batch) {
       const producers = states.get(partitionKey(topic, partition)) ?? [];
-      if (producers instanceof KafkaError) throw producers;
+      if (producers instanceof KafkaError) {
+        if (isStrict || filter.partition !== undefined) throw producers;
+        gaps.push(partitionGap(cluster, { topic, partition }, 'transactions', producers.code));
+        continue;
+      }
       const old = producers.filter(
         (one) => one.transactionStartOffset >= 0 && nowMs - one.lastTimestamp > filter.olderThanMs,
       );
       found.push(...old.map((producer) => ({ topic, partition, ...producer })));
     }
   }
-  return found;
+  return { found, gaps };
 }
 
 /** Returns the data needed to abort the transaction that starts at the offset, or undefined if there is none. */

@@ -1,17 +1,28 @@
-/** Fetches the committed offsets of many groups with a few requests per broker, instead of one per group. */
+/** Fetches the positions of many groups with a few requests per broker, instead of one per group. */
+
 import { api } from '../network/api.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
+import { KafkaError } from '../protocol/kafka-error.ts';
 import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsResponse,
 } from '../protocol/messages/describe-share-group-offsets.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
-import { type AllBrokersOptions, askAllBrokers } from './admin/all-brokers.ts';
-import { fetchOffsets, type ListedGroup, listGroupsOf } from './admin/groups.ts';
+import { askAllBrokers, type Silence } from './admin/all-brokers.ts';
+import {
+  classicAssignments,
+  consumerAssignments,
+  fetchOffsets,
+  isOfConsumers,
+  type ListedGroup,
+  listGroupsOf,
+} from './admin/groups.ts';
+import { streamsAssignments } from './admin/streams-groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
-import { Coordinators } from './cluster/coordinator.ts';
+import { Coordinators, isCoordinatorGone } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
-import type { TopicPartition } from './offsets.ts';
+import { partitionKey, type TopicPartition } from './offsets.ts';
+import { isUnreachable } from './unreachable-error.ts';
 
 const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 const DESCRIBE_SHARE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
@@ -20,26 +31,35 @@ const FIRST_BATCHED_VERSION = 8;
 const LAST_VERSION_WITH_NAMES = 9;
 /** The number of groups per request. It is limited, because the response lists every partition of each group. */
 const GROUPS_PER_REQUEST = 200;
+const SHARE_OFFSETS_MS = 10_000;
 
 export interface GroupPosition extends TopicPartition {
-  /** The committed offset, or the start offset of a share group. */
-  readonly offset: number;
+  /** The committed offset, or the start offset of a share group. Undefined if the group has none in this partition. */
+  readonly offset: number | undefined;
   /** The lag that the broker reports for a share group. It excludes records that were acknowledged out of order. */
   readonly lag?: number | undefined;
+  /** Why the offset could not be read. */
+  readonly errorCode?: number | undefined;
 }
 
 export interface GroupOffsets {
   readonly group: ListedGroup;
   readonly offsets: readonly GroupPosition[];
-  /** Some start offsets of a share group could not be read. */
-  readonly isIncomplete?: boolean;
+  /** Why the offsets or the assignment of the group could not be read, so that partitions may be missing. */
+  readonly errorCode?: number | undefined;
 }
 
-/** Returns the positions of all selected groups. Partitions that a group has not started to read are omitted. */
+type FetchPositions = (
+  cluster: ClusterClient,
+  groups: readonly ListedGroup[],
+  options: CallOptions,
+) => Promise<GroupOffsets[]>;
+
+/** Returns the positions of all selected groups, in the partitions that have an offset or are assigned to a member. */
 export async function offsetsOfGroups(
   cluster: ClusterClient,
   isSelected: (group: ListedGroup) => boolean = () => true,
-  silence: Pick<AllBrokersOptions, 'leaveOut' | 'retryUntil'> = {},
+  silence: Silence = {},
 ): Promise<GroupOffsets[]> {
   const deadline = cluster.deadline();
   const operation = 'listConsumerGroupOffsets';
@@ -47,7 +67,8 @@ export async function offsetsOfGroups(
   const perBroker = await askAllBrokers(cluster, { ...silence, deadline, operation }, async (options) => {
     const groups = (await listGroupsOf(cluster, {}, options)).filter(isSelected);
     const found: GroupOffsets[] = [];
-    for (const [fetch, list] of Map.groupBy(groups, ({ type }) => (type === 'Share' ? startOffsets : batchedOffsets))) {
+    for (const [type, list] of Map.groupBy(groups, ({ type }) => type)) {
+      const fetch: FetchPositions = type === 'Share' ? startOffsets : consumerPositions;
       for (let at = 0; at < list.length; at += GROUPS_PER_REQUEST) {
         found.push(...(await fetch(cluster, list.slice(at, at + GROUPS_PER_REQUEST), options)));
       }
@@ -57,7 +78,39 @@ export async function offsetsOfGroups(
   return perBroker.flat();
 }
 
-async function batchedOffsets(
+/** Throws if the group's coordinator has moved, so that all brokers are asked again. A deleted group has no error. */
+function groupErrorCode(code: number): number | undefined {
+  if (isCoordinatorGone(code)) throw toKafkaError(code);
+  return code === 0 || code === ErrorCode.GROUP_ID_NOT_FOUND ? undefined : code;
+}
+
+function mayHaveMembers({ state }: ListedGroup): boolean {
+  return state !== 'Empty' && state !== 'Dead';
+}
+
+/** All `groups` have the same type. */
+async function consumerPositions(
+  cluster: ClusterClient,
+  groups: readonly ListedGroup[],
+  options: CallOptions,
+): Promise<GroupOffsets[]> {
+  const type = groups[0]?.type;
+  const describe =
+    type === 'Streams' ? streamsAssignments : type === 'Consumer' ? consumerAssignments : classicAssignments;
+  const active = groups.filter((group) => mayHaveMembers(group) && (type === 'Streams' || isOfConsumers(group)));
+  const ids = active.map(({ id }) => id);
+  const assignments = ids.length === 0 ? undefined : await describe(cluster, ids, options);
+  return (await committedOffsets(cluster, groups, options)).map((found) => {
+    const assigned = assignments?.get(found.group.id) ?? [];
+    if (typeof assigned === 'number') return { ...found, errorCode: found.errorCode ?? groupErrorCode(assigned) };
+    if (assigned.length === 0 || found.errorCode !== undefined) return found;
+    const positions = [...assigned.map((one) => ({ ...one, offset: undefined })), ...found.offsets];
+    const byPartition = new Map(positions.map((one) => [partitionKey(one.topic, one.partition), one]));
+    return { ...found, offsets: [...byPartition.values()] };
+  });
+}
+
+async function committedOffsets(
   cluster: ClusterClient,
   groups: readonly ListedGroup[],
   options: CallOptions,
@@ -69,36 +122,47 @@ async function batchedOffsets(
   const response = await cluster.call(OFFSET_FETCH, request, { ...options, ...versions });
   const results = new Map(response.groups.map((result) => [result.groupId, result]));
   return groups.map((group) => {
-    const result = results.get(group.id);
-    if (result !== undefined && result.errorCode !== 0) throw toKafkaError(result.errorCode);
-    const offsets = (result?.topics ?? []).flatMap(({ name: topic, partitions }) =>
-      partitions
-        .filter(({ committedOffset, errorCode }) => committedOffset >= 0 && errorCode === 0)
-        .map(({ partitionIndex, committedOffset }) => ({ topic, partition: partitionIndex, offset: committedOffset })),
+    const { errorCode = 0, topics = [] } = results.get(group.id) ?? {};
+    const offsets = topics.flatMap(({ name: topic, partitions }) =>
+      partitions.flatMap(({ partitionIndex: partition, committedOffset: offset, errorCode }): GroupPosition[] => {
+        if (errorCode !== 0) return [{ topic, partition, offset: undefined, errorCode }];
+        return offset < 0 ? [] : [{ topic, partition, offset }];
+      }),
     );
-    return { group, offsets };
+    return { group, offsets, errorCode: groupErrorCode(errorCode) };
   });
 }
 
-/** Share state is kept by other brokers than the group, so an error marks the group as incomplete instead of failing. */
+/** Share state is kept by other brokers than the group, so no error here means that the group has moved. */
 async function startOffsets(
   cluster: ClusterClient,
   groups: readonly ListedGroup[],
   options: CallOptions,
 ): Promise<GroupOffsets[]> {
   const request = { groups: groups.map(({ id }) => ({ groupId: id, topics: null })) };
-  const response = await cluster.call(DESCRIBE_SHARE_OFFSETS, request, options);
+  // Apache Kafka holds the request while the leader of one of the partitions does not respond. That must neither block
+  // the connection nor count against this broker, which has just listed the groups.
+  const timeoutMs = Math.min(SHARE_OFFSETS_MS, (options.deadline?.leftMs ?? SHARE_OFFSETS_MS) / 2);
+  const response = await cluster
+    .call(DESCRIBE_SHARE_OFFSETS, request, { ...options, purpose: 'share offsets ', timeoutMs })
+    .catch((error: unknown) => {
+      if (!isUnreachable(error) || cluster.isClosed) throw error;
+    });
+  if (response === undefined) {
+    return groups.map((group) => ({ group, offsets: [], errorCode: ErrorCode.REQUEST_TIMED_OUT }));
+  }
   const results = new Map(response.groups.map((result) => [result.groupId, result]));
   return groups.map((group) => {
     const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, topics = [] } = results.get(group.id) ?? {};
-    const rows = topics.flatMap(({ topicName: topic, partitions }) => partitions.map((row) => ({ ...row, topic })));
-    const offsets = rows
-      .filter((row) => row.errorCode === 0 && row.startOffset >= 0)
-      .map(({ topic, partitionIndex, startOffset, lag }) => {
-        return { topic, partition: partitionIndex, offset: startOffset, lag: lag < 0 ? undefined : lag };
-      });
+    const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
+      partitions.flatMap(({ partitionIndex: partition, startOffset, lag, errorCode }): GroupPosition[] => {
+        if (errorCode !== 0) return [{ topic, partition, offset: undefined, errorCode }];
+        if (startOffset >= 0) return [{ topic, partition, offset: startOffset, lag: lag < 0 ? undefined : lag }];
+        return mayHaveMembers(group) ? [{ topic, partition, offset: undefined }] : [];
+      }),
+    );
     const hasFailed = errorCode !== 0 && errorCode !== ErrorCode.GROUP_ID_NOT_FOUND;
-    return { group, offsets, isIncomplete: hasFailed || rows.some((row) => row.errorCode !== 0) };
+    return { group, offsets, errorCode: hasFailed ? errorCode : undefined };
   });
 }
 
@@ -106,7 +170,12 @@ async function offsetsPerGroup(cluster: ClusterClient, groups: readonly ListedGr
   const coordinators = new Coordinators(cluster);
   return Promise.all(
     groups.map(async (group) => {
-      return { group, offsets: [...(await fetchOffsets(cluster, coordinators, group.id)).values()] };
+      try {
+        return { group, offsets: [...(await fetchOffsets(cluster, coordinators, group.id)).values()] };
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error;
+        return { group, offsets: [], errorCode: groupErrorCode(error.code) };
+      }
     }),
   );
 }

@@ -70,6 +70,10 @@ interface AskOptions {
   readonly failFast?: boolean;
   /** Collects the leaders that were unreachable on their last attempt. */
   readonly silent?: Set<number>;
+  /** Ends the retries before `deadline`, which still limits each request. There is always one retry. */
+  readonly retryUntil?: Deadline;
+  /** After this time and one retry, a partition without a leader gets LEADER_NOT_AVAILABLE. */
+  readonly awaitLeaderUntil?: Deadline;
 }
 
 const UNKNOWN_TOPIC_RETRY_MS = 1_000;
@@ -90,7 +94,12 @@ export async function listOffsets(
   let open: readonly OffsetQuery[] = queries;
   for (let attempt = 0; open.length > 0; attempt++) {
     const unknown = open.some((q) => cluster.metadata.partition(q.topic, q.partition) === undefined);
-    if (attempt > 0 || unknown) await cluster.refresh([...new Set(open.map((q) => q.topic))], { deadline });
+    if (attempt > 0 || unknown) {
+      await cluster.refresh([...new Set(open.map((q) => q.topic))], { deadline }).catch((error: unknown) => {
+        // A retry may have too little time left for its metadata. The results of the other partitions are still valid.
+        if (attempt === 0 || !deadline.passed || !isUnreachable(error)) throw error;
+      });
+    }
     const again: OffsetQuery[] = [];
     await Promise.all(
       [...byLeader(cluster, open)].map(async ([leader, list]) => {
@@ -98,16 +107,25 @@ export async function listOffsets(
         else await askLeader(cluster, leader, list, { ...options, deadline }, results, again);
       }),
     );
-    open = again;
+    const fail = (q: OffsetQuery, code: number) => results.set(partitionKey(q.topic, q.partition), missing(q, code));
+    const isOver = (until: Deadline | undefined) => attempt > 0 && until?.passed === true;
+    const isOffline = (q: OffsetQuery) => isOver(options.awaitLeaderUntil) && isLeaderless(cluster, q);
+    for (const q of again.filter(isOffline)) fail(q, ErrorCode.LEADER_NOT_AVAILABLE);
+    open = again.filter((q) => !results.has(partitionKey(q.topic, q.partition)));
     if (open.length === 0) break;
     // Check the deadline after the backoff, because a request that starts after it would fail at once.
-    await cluster.pause(attempt, deadline);
-    if (deadline.passed) {
-      for (const q of open) results.set(partitionKey(q.topic, q.partition), missing(q, ErrorCode.REQUEST_TIMED_OUT));
+    if (!isOver(options.retryUntil)) await cluster.pause(attempt, deadline);
+    if (deadline.passed || isOver(options.retryUntil)) {
+      for (const q of open) fail(q, ErrorCode.REQUEST_TIMED_OUT);
       break;
     }
   }
   return results;
+}
+
+/** Whether the cached metadata shows that the partition exists and is offline. */
+export function isLeaderless({ metadata }: ClusterClient, { topic, partition }: TopicPartition): boolean {
+  return (metadata.partition(topic, partition)?.leader ?? 0) < 0;
 }
 
 function missing(query: OffsetQuery, errorCode: number): OffsetResult {
@@ -150,7 +168,8 @@ export async function requireOffsets(
       const cause = new UnreachableError(text, 'is it running?', 'listOffsets', undefined);
       throw new KafkaError(errorCode, text, { topic, partition, cause });
     }
-    throw new KafkaError(errorCode, `no offset of ${key}: ${errorText(errorCode)}`, { topic, partition });
+    const reason = isLeaderless(cluster, { topic, partition }) ? 'the partition has no leader' : errorText(errorCode);
+    throw new KafkaError(errorCode, `no offset of ${key}: ${reason}`, { topic, partition });
   }
   return results;
 }

@@ -1,4 +1,5 @@
 /** Looks up the timestamps of individual records, to measure their age. */
+
 import {
   BATCH_HEADER_BYTES,
   BATCH_INCOMPLETE,
@@ -12,9 +13,11 @@ import {
   wholeBatchSize,
 } from '../protocol/batch/batch.ts';
 import { RecordCursor } from '../protocol/batch/record.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
 import { fetchReplicas } from './admin/replica-fetch.ts';
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from './offsets.ts';
+import { isUnreachable } from './unreachable-error.ts';
 
 export interface RecordPlace extends TopicPartition {
   readonly offset: number;
@@ -73,27 +76,41 @@ interface Search extends TopicPartition {
   attempt: number;
 }
 
-type Times = Map<string, number | null>;
+export interface RecordTimes {
+  /** The timestamps by `placeKey`. Null if the range holds no record, and missing if it could not be read. */
+  readonly times: Map<string, number | null>;
+  /** The error codes of the partitions that could not be read, by `partitionKey`. */
+  readonly errors: Map<string, number>;
+}
 
 /** Sends one fetch for as many searches as fit, and returns the searches that need another fetch. */
 async function fetchOnce(
   cluster: ClusterClient,
   node: number,
   searches: readonly Search[],
-  found: Times,
+  { times, errors }: RecordTimes,
 ): Promise<Search[]> {
   const maxBytes = SIZES[searches[0]?.attempt ?? 0] as number;
   const count = Math.ceil(MAX_RESPONSE_BYTES / maxBytes);
-  const responses = await fetchReplicas(cluster, searches.slice(0, count), { node, maxBytes, maxWaitMs: 0 });
+  const options = { node, maxBytes, maxWaitMs: 0, errors };
+  const responses = await fetchReplicas(cluster, searches.slice(0, count), options).catch((error: unknown) => {
+    if (!isUnreachable(error) || cluster.isClosed) throw error;
+  });
+  if (responses === undefined) {
+    for (const { topic, partition } of searches)
+      errors.set(partitionKey(topic, partition), ErrorCode.REQUEST_TIMED_OUT);
+    return [];
+  }
   return searches.filter((search, index) => {
     if (index >= count) return true;
-    const records = responses.get(partitionKey(search.topic, search.partition))?.records ?? new Uint8Array();
+    const records = responses.get(partitionKey(search.topic, search.partition))?.records;
+    if (records === undefined) return false;
     const bytes = Buffer.from(records.buffer, records.byteOffset, records.length);
     const time = timeIn(bytes, search.offset);
     // A response can end after a marker although records follow: in the next segment, or in a batch that did not fit.
     const next = time === null ? offsetAfter(bytes) : search.offset;
     if (typeof time === 'number' || next >= search.end) {
-      found.set(search.key, time ?? null);
+      times.set(search.key, time ?? null);
       return false;
     }
     if (next > search.offset) search.offset = next;
@@ -114,7 +131,7 @@ function inRounds(searches: readonly Search[]): Search[][] {
   return rounds;
 }
 
-async function runSearches(cluster: ClusterClient, searches: readonly Search[], found: Times): Promise<void> {
+async function runSearches(cluster: ClusterClient, searches: readonly Search[], found: RecordTimes): Promise<void> {
   const leaderOf = ({ topic, partition }: Search) => cluster.metadata.partition(topic, partition)?.leader ?? -1;
   for (let open of inRounds(searches)) {
     while (open.length > 0) {
@@ -132,14 +149,16 @@ async function runSearches(cluster: ClusterClient, searches: readonly Search[], 
 
 /**
  * Returns the timestamp of the first record in each range, by `placeKey`. If the start of a range was deleted, this is
- * the oldest remaining record. The value is null if the range holds no record, and missing if it could not be read.
+ * the oldest remaining record.
  */
-export async function timesOfRecords(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<Times> {
-  const found: Times = new Map();
+export async function timesOfRecords(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<RecordTimes> {
+  const found: RecordTimes = { times: new Map(), errors: new Map() };
   const unique = new Map(ranges.map((range) => [placeKey(range), range]));
   const searches = [...unique].map(([key, range]): Search => ({ ...range, key, attempt: 0 }));
   await runSearches(cluster, searches, found);
-  const open = searches.filter(({ key }) => !found.has(key));
+  const isOutOfRange = ({ topic, partition }: Search) =>
+    found.errors.get(partitionKey(topic, partition)) === ErrorCode.OFFSET_OUT_OF_RANGE;
+  const open = searches.filter((search) => !found.times.has(search.key) && isOutOfRange(search));
   if (open.length === 0) return found;
   const queries = open.map(({ topic, partition }) => ({ topic, partition, timestamp: OffsetSpec.earliest }));
   const starts = await listOffsets(cluster, queries, { failFast: true });

@@ -10,7 +10,8 @@ it('reports a hung broker, and still reports the others', async () => {
     partition.log.write(['a']);
   }
   fake.answers.set('DescribeLogDirs', () => ({ errorCode: 0, results: [] }));
-  fake.answers.set('ListGroups', () => ({ errorCode: 0, groups: [{ groupId: 'g', protocolType: 'consumer' }] }));
+  const listed = { groupId: 'g', protocolType: 'consumer', groupState: 'Empty' };
+  fake.answers.set('ListGroups', () => ({ errorCode: 0, groups: [listed] }));
   fake.answers.set('OffsetFetch', () => ({ groups: [{ groupId: 'g', errorCode: 0, topics: [] }] }));
   const quorum = { partitionIndex: 0, errorCode: 0, leaderId: 2, leaderEpoch: 1, highWatermark: 9 };
   const partition = { ...quorum, currentVoters: [], observers: [] };
@@ -28,5 +29,6 @@ it('reports a hung broker, and still reports the others', async () => {
     [2, true, true],
   ]);
   expect(activity.topics).toMatchObject([{ topic: 't', partitions: 2 }]);
-  expect(activity.groups).toMatchObject([{ group: 'g' }]);
+  expect(activity.groups).toMatchObject([{ id: 'g' }]);
+  expect(activity.topics[0]?.messagesPerSecond).toMatchObject({ state: 'unknown', gaps: [{ broker: 2 }] });
 });

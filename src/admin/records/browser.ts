@@ -1,14 +1,29 @@
-/** Reads the records of topics without joining a group or committing offsets. */
+/**
+ * Reads the records of topics without joining a group or committing offsets. It reads what is available, and collects
+ * the rest as gaps, which the caller must report.
+ */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import type { OffsetResult, TopicPartition } from '../../client/offsets.ts';
+import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Gap } from '../completeness/gap.ts';
+import type { Waits } from '../completeness/offset-lookup.ts';
 import type { KeyLookup } from './key-lookup.ts';
 import { visitNewestRecords } from './newest-records.ts';
-import { PartitionWatcher } from './partition-watcher.ts';
-import { type Offsets, offsetIn, type PlannedRange, planRange, type Range } from './range.ts';
+import { PartitionWatcher, type PartitionWatcherOptions } from './partition-watcher.ts';
+import {
+  latePartitions,
+  type Offsets,
+  type PartitionOffset,
+  type PlannedRange,
+  planRange,
+  type Range,
+  type ResolvedRange,
+} from './range.ts';
 import { decoding, type RecordDecoder, type RecordView, type RecordVisitor } from './record-view.ts';
 import { type ScanOptions, type ScanProgress, scanRecords } from './scan.ts';
+import type { PartitionGap } from './stall-watch.ts';
 import { type SelectedTopics, selectPartitions } from './topic-selection.ts';
 
 const STANDALONE: Partial<ConsumerSettings> = {
@@ -33,6 +48,9 @@ export interface BrowserOptions {
   /** Decodes the records that filters and visitors see. `acceptsBatch` still sees the stored bytes. */
   readonly decoder?: RecordDecoder | undefined;
   readonly rewrite?: RecordRewriter | undefined;
+  readonly waits?: Waits | undefined;
+  /** Receives gaps as they are found, for a read that has no end. */
+  readonly onGaps?: ((gaps: readonly Gap[]) => void) | undefined;
 }
 
 type ReadOptions = Omit<ScanOptions, 'ends' | 'visit'> & { readonly visit: RecordVisitor };
@@ -50,6 +68,10 @@ export class RecordBrowser {
   readonly decoder: RecordDecoder | undefined;
   readonly #view: RecordDecoder['decode'] | undefined;
   readonly #options: BrowserOptions;
+  readonly #gaps: Gap[] = [];
+  /** The topics and partitions that a read has given up on. Later reads skip them. */
+  readonly #deniedTopics = new Set<string>();
+  readonly #unavailable = new Set<string>();
   #hasFoundKey = false;
 
   private constructor(consumer: Consumer, selection: SelectedTopics, options: BrowserOptions) {
@@ -64,6 +86,17 @@ export class RecordBrowser {
     const { topics, partition, lookup, settings } = options;
     const selection = await selectPartitions(cluster, topics, partition ?? lookup?.partitionOf);
     return new RecordBrowser(new Consumer(cluster, { ...settings, ...STANDALONE }), selection, options);
+  }
+
+  /** The records that the plans and reads so far have left out. */
+  get gaps(): readonly Gap[] {
+    return this.#gaps;
+  }
+
+  addGaps(gaps: readonly Gap[]): void {
+    if (gaps.length === 0) return;
+    for (const gap of gaps) this.#gaps.push(gap);
+    this.#options.onGaps?.(gaps);
   }
 
   /** Whether a lookup has found no record so far. */
@@ -90,9 +123,11 @@ export class RecordBrowser {
     };
   }
 
-  /** Resolves a range to offsets in the selected partitions. */
-  plan(range: Range): Promise<PlannedRange> {
-    return planRange(this.consumer, this.selection.partitions, range);
+  /** Resolves a range to offsets, by default in all selected partitions. */
+  async plan(range: Range, partitions = this.selection.partitions): Promise<ResolvedRange> {
+    const resolved = await planRange(this.consumer, partitions, range, this.#options.waits);
+    this.addGaps(resolved.gaps);
+    return resolved;
   }
 
   /** Reads a range. A range without an end also covers partitions that are created later. */
@@ -101,16 +136,40 @@ export class RecordBrowser {
     return this.#scan(range, { ...options, ...(decode && decoding({ decode }, options.accepts, options.visit)) });
   }
 
-  async #scan({ starts, ends }: PlannedRange, options: ReadOptions): Promise<void> {
+  async #scan(range: PlannedRange, options: ReadOptions): Promise<void> {
+    const isReadable = (one: TopicPartition) =>
+      !this.#deniedTopics.has(one.topic) && !this.#unavailable.has(keyOf(one));
+    const starts = range.starts.filter(isReadable);
+    const keys = new Set(starts.map(keyOf));
+    const ends = range.ends && new Map([...range.ends].filter(([key]) => keys.has(key)));
     this.consumer.assign(starts);
     this.consumer.resume(starts);
-    const watcher = ends === undefined ? this.watchPartitions() : undefined;
+    const watcher = ends === undefined ? this.watchPartitions({ late: range.late }) : undefined;
     try {
-      const accepts = this.#withKey(options.accepts);
-      await scanRecords(this.consumer, { ...options, accepts, prepare: this.decoder?.prepare, ends });
+      await scanRecords(this.consumer, {
+        ...options,
+        accepts: this.#withKey(options.accepts),
+        prepare: this.decoder?.prepare,
+        ends,
+        onUnavailable: (gap) => this.#skipUnavailable(gap),
+        onDenied: (topic, error) => this.#skipDenied(topic, error),
+      });
     } finally {
       watcher?.stop();
     }
+  }
+
+  #skipUnavailable(gap: PartitionGap): void {
+    this.#unavailable.add(keyOf(gap));
+    this.addGaps([gap]);
+  }
+
+  /** If no selected topic may be read, the read fails. */
+  #skipDenied(topic: string, error: KafkaError): void {
+    if (this.#deniedTopics.has(topic)) return;
+    this.#deniedTopics.add(topic);
+    if (this.selection.topics.every((name) => this.#deniedTopics.has(name))) throw error;
+    this.addGaps([{ what: 'records', reason: 'denied', topic }]);
   }
 
   /** Visits the newest `count` records of each topic, oldest first. Returns the range of the records that follow them. */
@@ -120,10 +179,10 @@ export class RecordBrowser {
     progress: ScanProgress,
     selection: Pick<ScanOptions, 'accepts' | 'acceptsBatch'> = {},
   ): Promise<PlannedRange> {
-    const { partitions } = this.selection;
-    const end = offsetsOf(await this.consumer.endOffsets(partitions));
+    const nowMs = this.consumer.cluster.runtime.clock.nowMs();
+    const { starts: partitions, readableEnds, gaps } = await this.plan({ from: undefined, to: { kind: 'latest' } });
     if (count > 0) {
-      const logs = { first: offsetsOf(await this.consumer.beginningOffsets(partitions)), end };
+      const logs = { first: offsetsOf(partitions), end: offsetsOf(readableEnds) };
       // Candidates are held as they are stored, and only the selected records are decoded for the visitor.
       const decode = this.#view;
       const accepts = decode ? decoding({ decode }, selection.accepts, visit).accepts : selection.accepts;
@@ -132,13 +191,13 @@ export class RecordBrowser {
       const visitSelected = decode ? decoding({ decode }, undefined, visit).visit : visit;
       await visitNewestRecords({ partitions, logs, count, read, progress }, visitSelected);
     }
-    return { starts: partitions.map((one) => ({ ...one, offset: offsetIn(end, one) })), ends: undefined };
+    return { starts: readableEnds, ends: undefined, late: latePartitions(gaps, { kind: 'latest' }, nowMs) };
   }
 
-  /** Starts watching for new partitions. Returns undefined if the selection cannot grow. */
-  watchPartitions(onAdded?: (added: readonly TopicPartition[]) => void): PartitionWatcher | undefined {
+  /** Starts watching for partitions that are created, lose their leader or become available. */
+  watchPartitions(options: Pick<PartitionWatcherOptions, 'late' | 'onAdded' | 'onAvailable'>): PartitionWatcher {
     const { partitions: known, refresh: find } = this.selection;
-    return find && new PartitionWatcher({ consumer: this.consumer, known, find, onAdded });
+    return new PartitionWatcher({ ...options, consumer: this.consumer, known, find, onGaps: this.#options.onGaps });
   }
 
   close(): void {
@@ -146,6 +205,10 @@ export class RecordBrowser {
   }
 }
 
-function offsetsOf(results: ReadonlyMap<string, OffsetResult>): Offsets {
-  return new Map([...results].map(([key, { offset }]) => [key, offset]));
+function keyOf({ topic, partition }: TopicPartition): string {
+  return partitionKey(topic, partition);
+}
+
+function offsetsOf(offsets: readonly PartitionOffset[]): Offsets {
+  return new Map(offsets.map((one) => [keyOf(one), one.offset]));
 }

@@ -1,29 +1,43 @@
-/** Polls for partitions that are created while topics are followed, and assigns them from their first offset. */
+/**
+ * Polls the partitions of topics that are followed. It assigns new partitions from their first offset and partitions
+ * that were unavailable at the start, and reports those that lose their leader.
+ */
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { isLeaderless, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
+import { type LatePartitions, type PartitionOffset, planRange } from './range.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 
 export interface PartitionWatcherOptions {
   readonly consumer: Consumer;
-  /** The partitions that are already assigned. */
+  /** The partitions that are assigned or late. */
   readonly known: readonly TopicPartition[];
-  /** Returns all partitions that are selected now. */
-  readonly find: () => Promise<readonly TopicPartition[]>;
+  readonly late?: LatePartitions | undefined;
+  /** Returns all partitions that are selected now. Undefined if the selection cannot grow. */
+  readonly find?: (() => Promise<readonly TopicPartition[]>) | undefined;
   /** If given, the watcher reports the first new partitions here and stops, instead of assigning them. */
   readonly onAdded?: ((added: readonly TopicPartition[]) => void) | undefined;
+  /** If given, the watcher reports late partitions that have become available here, instead of assigning them. */
+  readonly onAvailable?: ((starts: readonly PartitionOffset[]) => void) | undefined;
+  /** Receives the assigned partitions that have lost their leader since the previous poll. */
+  readonly onGaps?: ((gaps: readonly Gap[]) => void) | undefined;
 }
 
 export class PartitionWatcher {
   readonly #options: PartitionWatcherOptions;
-  readonly #known: Map<string, TopicPartition>;
+  readonly #known: Set<string>;
+  #late: readonly TopicPartition[];
+  #leaderless: ReadonlySet<string> = new Set();
   #timer: TimerHandle | undefined;
   #isStopped = false;
 
   constructor(options: PartitionWatcherOptions) {
     this.#options = options;
-    this.#known = new Map(options.known.map((partition) => [keyOf(partition), partition]));
+    this.#known = new Set(options.known.map(keyOf));
+    this.#late = options.late?.partitions ?? [];
     this.#schedule();
   }
 
@@ -33,31 +47,56 @@ export class PartitionWatcher {
   }
 
   #schedule(): void {
-    if (this.#isStopped) return;
+    const { cluster } = this.#options.consumer;
+    if (this.#isStopped || cluster.isClosed) return;
     // Errors are ignored: brokers that are unreachable now may respond to the next poll.
     const next = () => this.#schedule();
-    const { timers } = this.#options.consumer.cluster.runtime;
-    this.#timer = timers.after(POLL_INTERVAL_MS, () => this.#poll().then(next, next), { unref: true });
+    this.#timer = cluster.runtime.timers.after(POLL_INTERVAL_MS, () => this.#poll().then(next, next), { unref: true });
   }
 
   async #poll(): Promise<void> {
-    const { consumer, find, onAdded } = this.#options;
-    const added = (await find()).filter((partition) => !this.#known.has(keyOf(partition)));
+    const selected = (await this.#options.find?.()) ?? [];
+    this.#reportLeaderless();
+    await this.#startLate();
+    await this.#startAdded(selected.filter((partition) => !this.#known.has(keyOf(partition))));
+  }
+
+  #reportLeaderless(): void {
+    const { consumer, onGaps } = this.#options;
+    const leaderless = consumer.assignment.filter((one) => isLeaderless(consumer.cluster, one));
+    const lost = leaderless.filter((one) => !this.#leaderless.has(keyOf(one)));
+    this.#leaderless = new Set(leaderless.map(keyOf));
+    if (lost.length === 0 || this.#isStopped) return;
+    onGaps?.(lost.map(({ topic, partition }) => ({ what: 'records', reason: 'no-leader', topic, partition })));
+  }
+
+  async #startLate(): Promise<void> {
+    const { consumer, late, onAvailable = (starts) => this.#assign(starts) } = this.#options;
+    if (late === undefined || this.#late.length === 0) return;
+    const range = await planRange(consumer, this.#late, { from: late.from, to: undefined }, BRIEF_WAITS);
+    if (range.starts.length === 0 || this.#isStopped) return;
+    this.#late = range.late?.partitions ?? [];
+    onAvailable(range.starts);
+  }
+
+  async #startAdded(added: readonly TopicPartition[]): Promise<void> {
+    const { consumer, onAdded } = this.#options;
     if (added.length === 0 || this.#isStopped) return;
     if (onAdded !== undefined) {
       this.stop();
       onAdded(added);
       return;
     }
-    const firstOffsets = await consumer.beginningOffsets(added);
+    const { starts } = await planRange(consumer, added, { from: undefined, to: undefined }, BRIEF_WAITS);
     if (this.#isStopped) return;
-    const starts = added.map((partition) => ({
-      ...partition,
-      offset: firstOffsets.get(keyOf(partition))?.offset ?? 0,
-    }));
+    this.#assign(starts);
+    for (const partition of starts) this.#known.add(keyOf(partition));
+  }
+
+  #assign(starts: readonly PartitionOffset[]): void {
+    const { consumer } = this.#options;
     // Partitions that are assigned without an offset keep their position.
-    consumer.assign([...this.#known.values(), ...starts]);
-    for (const partition of added) this.#known.set(keyOf(partition), partition);
+    consumer.assign([...consumer.assignment, ...starts]);
   }
 }
 

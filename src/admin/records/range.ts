@@ -4,8 +4,10 @@
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import { toKafkaError } from '../../client/error-text.ts';
-import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { DEFAULT_WAITS, type Waits } from '../completeness/offset-lookup.ts';
+import { LogBoundsLookup } from './log-bounds.ts';
 import { looksLikeEpochMillis, looksLikeEpochSeconds, parseTime } from './time.ts';
 
 export type Bound =
@@ -64,6 +66,20 @@ export interface PlannedRange {
   readonly starts: readonly PartitionOffset[];
   /** The end offset of each partition in `starts`, or undefined if the range has no end. */
   readonly ends: Offsets | undefined;
+  /** For a range without an end: the unavailable partitions, and where to start in them once they are available. */
+  readonly late?: LatePartitions | undefined;
+}
+
+export interface LatePartitions {
+  readonly partitions: readonly TopicPartition[];
+  readonly from: Bound;
+}
+
+export interface ResolvedRange extends PlannedRange {
+  /** The requested records that the range does not cover. */
+  readonly gaps: readonly Gap[];
+  /** The offset up to which each available partition can be read now. */
+  readonly readableEnds: readonly PartitionOffset[];
   /** The highest end offset of the partitions, if the range starts at an offset beyond it. */
   readonly exceededEnd?: number;
 }
@@ -72,30 +88,22 @@ export function offsetIn(offsets: Offsets, { topic, partition }: TopicPartition)
   return offsets.get(partitionKey(topic, partition)) ?? 0;
 }
 
-async function offsetsAt(consumer: Consumer, partitions: readonly TopicPartition[], timestamp: number) {
-  const { readCommitted } = consumer.settings;
-  const queries = partitions.map((partition) => ({ ...partition, timestamp }));
-  const results = await listOffsets(consumer.cluster, queries, { failFast: true, readCommitted });
-  for (const { errorCode } of results.values()) if (errorCode !== 0) throw toKafkaError(errorCode);
-  return new Map([...results].map(([key, { offset }]) => [key, offset]));
+interface Logs extends LogBounds {
+  /** The last stable offsets for a `read_committed` reader, and otherwise the same as `end`. */
+  readonly readable: Offsets;
 }
 
 /** Resolves a bound to an offset within each log. A time after the last record resolves to the end of the log. */
-async function resolve(
-  consumer: Consumer,
-  partitions: readonly TopicPartition[],
-  bound: Bound,
-  logs: LogBounds,
-): Promise<Offsets> {
-  const atTime = bound.kind === 'time' ? await offsetsAt(consumer, partitions, bound.ms) : undefined;
+async function resolve(lookup: LogBoundsLookup, bound: Bound, logs: Logs): Promise<Offsets> {
+  const atTime = bound.kind === 'time' ? await lookup.offsetsAt(bound.ms) : undefined;
   return new Map(
-    partitions.map((partition) => {
+    lookup.available.map((partition) => {
       const key = partitionKey(partition.topic, partition.partition);
       const [first, end] = [offsetIn(logs.first, partition), offsetIn(logs.end, partition)];
       const found = atTime?.get(key) ?? -1;
       let offset = bound.kind === 'earliest' ? first : end;
       if (bound.kind === 'offset') offset = bound.offset;
-      else if (bound.kind === 'last') offset = end - bound.count;
+      else if (bound.kind === 'last') offset = offsetIn(logs.readable, partition) - bound.count;
       else if (found >= 0) offset = found;
       return [key, Math.min(end, Math.max(first, offset))];
     }),
@@ -114,24 +122,55 @@ function disambiguate(bound: Bound, highestEnd: number): Bound {
   });
 }
 
-/** Resolves a range to offsets, with the consumer's isolation level. */
+/** Nothing is written to an unavailable partition, so a start relative to its end becomes the current time. */
+export function latePartitions(gaps: readonly Gap[], from: Bound, nowMs: number): LatePartitions | undefined {
+  const partitions = gaps.flatMap(({ topic, partition, reason }) =>
+    topic === undefined || partition === undefined || reason === 'open-transaction' ? [] : [{ topic, partition }],
+  );
+  const isRelative = from.kind === 'latest' || from.kind === 'last';
+  return partitions.length === 0 ? undefined : { partitions, from: isRelative ? { kind: 'time', ms: nowMs } : from };
+}
+
+/** Resolves a range to offsets, with the consumer's isolation level. The caller must report the gaps. */
 export async function planRange(
   consumer: Consumer,
   partitions: readonly TopicPartition[],
   range: Range,
-): Promise<PlannedRange> {
-  const logs: LogBounds = {
-    first: await offsetsAt(consumer, partitions, OffsetSpec.earliest),
-    end: await offsetsAt(consumer, partitions, OffsetSpec.latest),
-  };
-  const highestEnd = logs.end.values().reduce((highest, end) => Math.max(highest, end), 0);
+  waits: Waits = DEFAULT_WAITS,
+): Promise<ResolvedRange> {
+  const { cluster, settings } = consumer;
+  const nowMs = cluster.runtime.clock.nowMs();
+  const lookup = new LogBoundsLookup(cluster, partitions, waits);
+  const first = await lookup.offsetsAt(OffsetSpec.earliest);
+  // In this order, the last stable offset is below the high watermark only if a transaction is open.
+  const end = await lookup.offsetsAt(OffsetSpec.latest);
+  const readable = settings.readCommitted ? await lookup.offsetsAt(OffsetSpec.latest, { readCommitted: true }) : end;
+  const logs = { first, end, readable };
+  const highestEnd = end.values().reduce((highest, offset) => Math.max(highest, offset), 0);
+  const isChecked = lookup.gaps.length === 0;
   const from = disambiguate(range.from ?? { kind: 'earliest' }, highestEnd);
-  const starts = await resolve(consumer, partitions, from, logs);
-  const ends = range.to && (await resolve(consumer, partitions, disambiguate(range.to, highestEnd), logs));
-  const nonEmpty = partitions.filter((one) => ends === undefined || offsetIn(starts, one) < offsetIn(ends, one));
+  const to = range.to && disambiguate(range.to, highestEnd);
+  const wantedStarts = await resolve(lookup, from, logs);
+  const wantedEnds = await resolve(lookup, to ?? { kind: 'latest' }, logs);
+  const unstable = lookup.available
+    .map((one) => ({ ...one, offset: offsetIn(readable, one), end: offsetIn(wantedEnds, one) }))
+    .filter((one) => Math.max(one.offset, offsetIn(wantedStarts, one)) < one.end);
+  for (const [key, offset] of await lookup.awaitTransactions(unstable)) readable.set(key, offset);
+  const spans = lookup.available.map(({ topic, partition }) => {
+    const one = { topic, partition };
+    const limit = offsetIn(readable, one);
+    // A high watermark can lie within a transaction, so `latest` is the last stable offset even if that is higher.
+    const endOffset = to?.kind === 'latest' ? limit : Math.min(limit, offsetIn(wantedEnds, one));
+    return { one, start: Math.min(limit, offsetIn(wantedStarts, one)), endOffset, limit };
+  });
+  const nonEmpty = spans.filter(({ start, endOffset }) => to === undefined || start < endOffset);
+  const { gaps } = lookup;
   return {
-    starts: nonEmpty.map((one) => ({ ...one, offset: offsetIn(starts, one) })),
-    ends: ends && new Map(nonEmpty.map((one) => [partitionKey(one.topic, one.partition), offsetIn(ends, one)])),
-    ...(from.kind === 'offset' && from.offset > highestEnd ? { exceededEnd: highestEnd } : {}),
+    starts: nonEmpty.map(({ one, start }) => ({ ...one, offset: start })),
+    ends: to && new Map(nonEmpty.map(({ one, endOffset }) => [partitionKey(one.topic, one.partition), endOffset])),
+    late: to === undefined ? latePartitions(gaps, from, nowMs) : undefined,
+    gaps,
+    readableEnds: spans.map(({ one, limit }) => ({ ...one, offset: limit })),
+    ...(isChecked && from.kind === 'offset' && from.offset > highestEnd ? { exceededEnd: highestEnd } : {}),
   };
 }

@@ -1,4 +1,5 @@
 /** The loop that passes a consumer's records to a callback, without copying them, until a limit or an end is reached. */
+
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import {
   type AcceptsBatch,
@@ -7,8 +8,11 @@ import {
 } from '../../client/consumer/fetch/fetched-partition.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Offsets } from './range.ts';
 import type { RecordDecoder, RecordView } from './record-view.ts';
+import { type PartitionGap, StallWatch } from './stall-watch.ts';
 
 /** The longest single wait for records, and so the longest delay before a stop takes effect. */
 const WAIT_MS = 200;
@@ -43,6 +47,10 @@ export interface ScanOptions {
   readonly onWait?: () => void;
   /** Called after a wait that returned no records. */
   readonly onIdle?: () => void;
+  /** If given, a scan with an end skips the rest of a partition that stays unavailable, instead of waiting for it. */
+  readonly onUnavailable?: ((gap: PartitionGap) => void) | undefined;
+  /** If given, the scan skips a topic that the user may not read, instead of failing. */
+  readonly onDenied?: ((topic: string, error: KafkaError) => void) | undefined;
 }
 
 /** Tracks the partitions that have not reached their end offset. */
@@ -61,6 +69,10 @@ class RemainingPartitions {
 
   endOf({ topic, partition }: TopicPartition): number {
     return this.#ends?.get(partitionKey(topic, partition)) ?? Number.POSITIVE_INFINITY;
+  }
+
+  among(partitions: readonly TopicPartition[]): TopicPartition[] {
+    return partitions.filter(({ topic, partition }) => this.#keys.has(partitionKey(topic, partition)));
   }
 
   finish(consumer: Consumer, finished: TopicPartition): void {
@@ -92,19 +104,39 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
   const { clock } = consumer.cluster.runtime;
   let lastRecordAtMs = clock.monotonicMs();
   const isDone = () => progress.stopped || progress.count >= maxRecords;
+  const stalls = options.ends && options.onUnavailable && new StallWatch(consumer.cluster);
+  const skipDenied = (error: unknown): undefined => {
+    const isDenied = error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+    if (!isDenied || error.topic === undefined || options.onDenied === undefined) throw error;
+    options.onDenied(error.topic, error);
+    for (const one of consumer.assignment) if (one.topic === error.topic) remaining.finish(consumer, one);
+  };
+  const nextBatches = async (waitMs: number) => {
+    try {
+      return await consumer.nextBatches(waitMs);
+    } catch (error) {
+      return skipDenied(error);
+    }
+  };
   while (!isDone() && !remaining.isEmpty) {
-    let fetched = await consumer.nextBatches(0);
+    let fetched = await nextBatches(0);
     if (fetched === undefined) {
       options.onWait?.();
       const leftMs = idleTimeoutMs - (clock.monotonicMs() - lastRecordAtMs);
       if (leftMs <= 0) return;
-      fetched = await consumer.nextBatches(Math.min(WAIT_MS, leftMs));
+      fetched = await nextBatches(Math.min(WAIT_MS, leftMs));
     }
     if (fetched === undefined) {
       options.onIdle?.();
       if (!progress.stopped) await remaining.finishDeleted(consumer);
+      for (const gap of stalls?.onIdle(() => remaining.among(consumer.assignment)) ?? []) {
+        if (remaining.among([gap]).length === 0) continue;
+        remaining.finish(consumer, gap);
+        options.onUnavailable?.(gap);
+      }
       continue;
     }
+    stalls?.onRecords();
     const end = remaining.endOf(fetched);
     const { topic, partition } = fetched;
     let hasRecords = false;

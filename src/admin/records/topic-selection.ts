@@ -1,8 +1,10 @@
 /** Resolves topic names and patterns to partitions. */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import { rejectHiddenTopic } from '../hidden-topic.ts';
 import { topicsOfWords } from '../topic-arguments.ts';
 
 export interface SelectedTopics {
@@ -41,7 +43,10 @@ export async function selectPartitions(
   const all = await listTopics(cluster);
   const matched = match(all, patterns);
   const [missing] = matched.missing;
-  if (missing !== undefined) throw new NoMatchingTopicError(missing, namesOf(all));
+  if (missing !== undefined) {
+    await rejectHiddenTopic(cluster, missing);
+    throw new NoMatchingTopicError(missing, namesOf(all));
+  }
   const topics = namesOf(matched.topics);
   const partitions = partitionsOf(cluster, topics, only);
   if (partitions.length === 0) {

@@ -18,6 +18,9 @@ export interface AllBrokersOptions {
   readonly retryUntil?: Deadline | undefined;
 }
 
+/** How to treat brokers that do not respond. */
+export type Silence = Pick<AllBrokersOptions, 'leaveOut' | 'retryUntil'>;
+
 interface Round<T> {
   readonly results: readonly T[];
   readonly failures: readonly { readonly node: number; readonly error: unknown }[];

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/messages/describe-quorum.ts';
 import { updateFeaturesRequest, updateFeaturesResponse } from '../../protocol/messages/update-features.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
-import { callController } from '../cluster/controller.ts';
+import { callController, controllerError } from '../cluster/controller.ts';
 import { toKafkaError } from '../error-text.ts';
 import { type AllBrokersOptions, askAllBrokers } from './all-brokers.ts';
 
@@ -106,14 +106,17 @@ export async function describeQuorum(
   cluster: ClusterClient,
   where: Pick<CallOptions, 'node' | 'purpose'> = {},
 ): Promise<QuorumDescription> {
+  const operation = 'describeMetadataQuorum';
   const response = await cluster.call(
     DESCRIBE_QUORUM,
     { topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] },
-    { ...where, operation: 'describeMetadataQuorum' },
+    { ...where, operation },
   );
   const partition = response.topics[0]?.partitions[0];
   const code = response.errorCode !== 0 ? response.errorCode : (partition?.errorCode ?? -1);
-  if (partition === undefined || code !== 0) throw toKafkaError(code, response.errorMessage || partition?.errorMessage);
+  if (partition === undefined || code !== 0) {
+    throw controllerError(code, response.errorMessage || partition?.errorMessage, operation);
+  }
   const { leaderId, leaderEpoch, highWatermark, currentVoters: voters, observers } = partition;
   return { leaderId, leaderEpoch, highWatermark, voters, observers, nodes: response.nodes };
 }

@@ -4,7 +4,7 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { KafkaError } from '../../protocol/kafka-error.ts';
+import { type KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import {
   consumerGroupDescribeRequest,
   consumerGroupDescribeResponse,
@@ -22,7 +22,7 @@ import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import { askAllBrokers } from './all-brokers.ts';
+import { askAllBrokers, type Silence } from './all-brokers.ts';
 
 const LIST_GROUPS = api(listGroupsRequest, listGroupsResponse);
 const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
@@ -55,11 +55,11 @@ export interface GroupFilter {
 export async function listGroups(
   cluster: ClusterClient,
   filter: GroupFilter = {},
-  deadline?: Deadline,
+  silence: Silence = {},
 ): Promise<ListedGroup[]> {
-  const until = deadline ?? cluster.deadline();
-  await cluster.refresh([], { deadline: until, operation: 'findAllBrokers' });
-  const about = { deadline: until, operation: 'listGroups' };
+  const deadline = cluster.deadline();
+  await cluster.refresh([], { deadline, operation: 'findAllBrokers' });
+  const about = { ...silence, deadline, operation: 'listGroups' };
   const results = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options));
   return results.flat();
 }
@@ -184,6 +184,44 @@ function decodeAssignment(bytes: Buffer): TopicPartition[] {
   const version = Math.min(bytes.readInt16BE(0), 3);
   const assignment = decodeMessage(consumerProtocolAssignment, version, bytes, 2);
   return assignment.assignedPartitions.flatMap((t) => t.partitions.map((partition) => ({ topic: t.topic, partition })));
+}
+
+/** The partitions that the members of a group hold, or the error code. */
+export type GroupAssignments = Map<string, readonly TopicPartition[] | number>;
+
+/** Returns the assignments of classic groups that one broker coordinates. */
+export async function classicAssignments(
+  cluster: ClusterClient,
+  ids: readonly string[],
+  options: CallOptions,
+): Promise<GroupAssignments> {
+  const { groups } = await cluster.call(DESCRIBE_GROUPS, { groups: ids }, options);
+  const assigned = ({ members }: (typeof groups)[number]) => {
+    try {
+      return members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment));
+    } catch (error) {
+      // Clients write these bytes, and one client's mistake must not hide the other groups.
+      if (error instanceof ProtocolError || error instanceof RangeError) return ErrorCode.CORRUPT_MESSAGE;
+      throw error;
+    }
+  };
+  return new Map(groups.map((group) => [group.groupId, group.errorCode || assigned(group)]));
+}
+
+/** Returns the assignments of groups with the consumer protocol that one broker coordinates. */
+export async function consumerAssignments(
+  cluster: ClusterClient,
+  groupIds: readonly string[],
+  options: CallOptions,
+): Promise<GroupAssignments> {
+  const request = { groupIds, includeAuthorizedOperations: false };
+  const { groups } = await cluster.call(CONSUMER_GROUP_DESCRIBE, request, options);
+  return new Map(
+    groups.map(({ groupId, errorCode, members }) => [
+      groupId,
+      errorCode || members.flatMap(({ assignment }) => flatten(assignment)),
+    ]),
+  );
 }
 
 /** Throws GROUP_ID_NOT_FOUND when there is no such group. */

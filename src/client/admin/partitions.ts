@@ -19,7 +19,7 @@ import {
 } from '../../protocol/messages/list-partition-reassignments.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { callController } from '../cluster/controller.ts';
+import { callController, controllerError } from '../cluster/controller.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
@@ -183,7 +183,7 @@ export async function listReassignments(
   const request = { timeoutMs, topics };
   const operation = 'listPartitionReassignments';
   const response = await callReassignmentApi(cluster, LIST_REASSIGNMENTS, request, { ...options, operation });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  if (response.errorCode !== 0) throw controllerError(response.errorCode, response.errorMessage, operation);
   return response.topics.flatMap(({ name, partitions: list }) =>
     list.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => {
       return { topic: name, partition: partitionIndex, replicas, adding: addingReplicas, removing: removingReplicas };

@@ -25,13 +25,15 @@ export interface ReplicaFetchOptions {
   readonly maxWaitMs: number;
   /** Fetches as a read_uncommitted consumer, which every Kafka-compatible service allows. `node` must be the leader. */
   readonly asConsumer?: boolean;
+  /** Collects the error codes of the omitted partitions, keyed by `topic-partition`. */
+  readonly errors?: Map<string, number>;
 }
 
 /** Returns the fetched records keyed by `topic-partition`. Partitions with an error are omitted. */
 export async function fetchReplicas(
   cluster: ClusterClient,
   wanted: readonly (TopicPartition & { readonly offset: number })[],
-  { node, maxBytes, maxWaitMs, asConsumer = false }: ReplicaFetchOptions,
+  { node, maxBytes, maxWaitMs, asConsumer = false, errors }: ReplicaFetchOptions,
 ): Promise<Map<string, ReplicaRecords>> {
   const topics = groupByTopic(wanted).map(([topic, partitions]) => ({
     topic,
@@ -45,11 +47,15 @@ export async function fetchReplicas(
   const response = await cluster.call(FETCH, request, { ...options, operation: 'fetch' });
   const { responses } = await upgradeFetchedRecords(response, -1);
   const found = new Map<string, ReplicaRecords>();
+  if (response.errorCode !== 0) {
+    for (const { topic, partition } of wanted) errors?.set(partitionKey(topic, partition), response.errorCode);
+  }
   for (const { topic, topicId, partitions } of responses) {
     const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');
     for (const { partitionIndex, errorCode, highWatermark, records } of partitions) {
       const bytes = (records ?? new Uint8Array()) as Uint8Array;
       if (errorCode === 0) found.set(partitionKey(name, partitionIndex), { highWatermark, records: bytes });
+      else errors?.set(partitionKey(name, partitionIndex), errorCode);
     }
   }
   return found;

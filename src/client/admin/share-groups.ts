@@ -82,8 +82,15 @@ export interface ShareGroupOffset extends TopicPartition {
 
 const known = (number: number) => (number < 0 ? undefined : number);
 
-/** Returns the offsets of all partitions that the group has read or will read. */
-export async function shareGroupOffsets(coordinators: Coordinators, id: string): Promise<ShareGroupOffset[]> {
+/**
+ * Returns the offsets of all partitions that the group has read or will read. With `onError`, a partition that has an
+ * error is returned without offset and lag, and the call does not reject.
+ */
+export async function shareGroupOffsets(
+  coordinators: Coordinators,
+  id: string,
+  onError?: (partition: TopicPartition, errorCode: number) => void,
+): Promise<ShareGroupOffset[]> {
   const { groups } = await coordinators.call(
     id,
     DESCRIBE_OFFSETS,
@@ -94,8 +101,12 @@ export async function shareGroupOffsets(coordinators: Coordinators, id: string):
   if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
   return group.topics.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, startOffset, leaderEpoch, lag, errorCode, errorMessage }) => {
-      if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
-      return { topic, partition, offset: known(startOffset), leaderEpoch: known(leaderEpoch), lag: known(lag) };
+      if (errorCode === 0) {
+        return { topic, partition, offset: known(startOffset), leaderEpoch: known(leaderEpoch), lag: known(lag) };
+      }
+      if (onError === undefined) throw toKafkaError(errorCode, errorMessage);
+      onError({ topic, partition }, errorCode);
+      return { topic, partition, offset: undefined, leaderEpoch: undefined, lag: undefined };
     }),
   );
 }

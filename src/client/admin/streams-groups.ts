@@ -1,13 +1,16 @@
 /** Describes streams groups (KIP-1071): their topology, members and tasks. */
+
 import { api } from '../../network/api.ts';
 import {
   type StreamsGroupDescribeResponse,
   streamsGroupDescribeRequest,
   streamsGroupDescribeResponse,
 } from '../../protocol/messages/streams-group-describe.ts';
-import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
+import { partitionKey, type TopicPartition } from '../offsets.ts';
+import type { GroupAssignments } from './groups.ts';
 
 const DESCRIBE = api(streamsGroupDescribeRequest, streamsGroupDescribeResponse);
 
@@ -39,4 +42,26 @@ export async function describeStreamsGroup(
   const [group] = groups;
   if (group === undefined || group.errorCode !== 0) throw toKafkaError(group?.errorCode ?? -1, group?.errorMessage);
   return { ...group, coordinator: await coordinators.nodeOf(id, deadline, operation) };
+}
+
+/** Returns the input partitions of the tasks that are currently assigned to members. */
+export function assignedPartitions({ members, topology }: Described): TopicPartition[] {
+  const tasks = members.flatMap(({ assignment }) => assignment.activeTasks);
+  const found = tasks.flatMap(({ subtopologyId, partitions }) => {
+    const subtopology = topology?.subtopologies?.find((one) => one.subtopologyId === subtopologyId);
+    const repartitioned = subtopology?.repartitionSourceTopics.map(({ name }) => name) ?? [];
+    const topics = [...(subtopology?.sourceTopics ?? []), ...repartitioned];
+    return topics.flatMap((topic) => partitions.map((partition) => ({ topic, partition })));
+  });
+  return [...new Map(found.map((one) => [partitionKey(one.topic, one.partition), one])).values()];
+}
+
+/** Returns the assignments of streams groups that one broker coordinates. */
+export async function streamsAssignments(
+  cluster: ClusterClient,
+  groupIds: readonly string[],
+  options: CallOptions,
+): Promise<GroupAssignments> {
+  const { groups } = await cluster.call(DESCRIBE, { groupIds, includeAuthorizedOperations: false }, options);
+  return new Map(groups.map((group) => [group.groupId, group.errorCode || assignedPartitions(group)]));
 }

@@ -19,7 +19,7 @@ import type { Coordinators } from '../cluster/coordinator.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
-import { askAllBrokers } from './all-brokers.ts';
+import { askAllBrokers, type Silence } from './all-brokers.ts';
 import { groupByTopic } from './groups.ts';
 
 const DESCRIBE_PRODUCERS = api(describeProducersRequest, describeProducersResponse);
@@ -51,6 +51,7 @@ export interface ListedTransaction {
 export async function listTransactions(
   cluster: ClusterClient,
   { durationMs, pattern, producerIds = [] }: TransactionFilter = {},
+  silence: Silence = {},
 ): Promise<ListedTransaction[]> {
   const deadline = cluster.deadline();
   await cluster.refresh([], { deadline, operation: 'listTransactions(api=METADATA)' });
@@ -61,7 +62,7 @@ export async function listTransactions(
     ...(durationMs === undefined ? {} : { durationFilter: durationMs }),
     ...(pattern === undefined ? {} : { transactionalIdPattern: pattern }),
   };
-  return askAllBrokers(cluster, { deadline, operation: 'listTransactions' }, async (options) => {
+  return askAllBrokers(cluster, { ...silence, deadline, operation: 'listTransactions' }, async (options) => {
     const response = await cluster.call(LIST_TRANSACTIONS, request, { ...options, minVersion });
     if (response.errorCode !== 0) throw toKafkaError(response.errorCode, null, { broker: options.node });
     return response.transactionStates.map(({ transactionalId, producerId, transactionState }) => {

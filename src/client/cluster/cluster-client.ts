@@ -6,7 +6,7 @@ import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
 import { type Link, LinkError, type OpenLink } from '../../network/client/link.ts';
 import type { ConnectOptions } from '../../network/client/network-client.ts';
-import { ApiKey } from '../../protocol/apis.ts';
+import { ApiKey, apiOf } from '../../protocol/apis.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError, MissingFieldError } from '../../protocol/kafka-error.ts';
 import { type MetadataResponse, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
@@ -16,7 +16,12 @@ import { toKafkaError } from '../error-text.ts';
 import { Reporter, type ReporterOptions } from '../events/reporter.ts';
 import { type ClientSettings, DEFAULT_SETTINGS } from '../settings.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
-import { ControllerListenerError, isUnreachable, type UnreachableError } from '../unreachable-error.ts';
+import {
+  ControllerListenerError,
+  isUnreachable,
+  NoControllerError,
+  type UnreachableError,
+} from '../unreachable-error.ts';
 import { whileInCluster } from './broker-liveness.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { Metadata } from './metadata.ts';
@@ -29,6 +34,7 @@ const METADATA = api(metadataRequest, metadataResponse);
  */
 const REASON_MS = 50;
 const PRODUCE_PURPOSE = 'produce ';
+const FORWARDED_PURPOSE = 'forwarded ';
 
 export interface ClusterClientOptions extends Omit<ReporterOptions, 'clientId' | 'addresses'> {
   readonly runtime: Runtime;
@@ -141,21 +147,44 @@ export class ClusterClient {
    */
   async call<In, Out>(which: Api<In, Out>, value: In, options: CallOptions = {}): Promise<Out> {
     const { node = 'any', deadline = this.deadline() } = options;
+    const isForwarded = apiOf(which.request.apiKey)?.forwardable === true;
+    let sentTo: Address | undefined;
     for (let attempt = 0; ; attempt++) {
       try {
         // A frozen process accepts the connection and then never responds. Wait slightly longer to get the connection's
         // own error.
-        const opened = whileInCluster(this, node, this.#linkOf(node, deadline, options));
-        const link = await this.#within(deadline.leftMs + REASON_MS, opened);
+        const opening = isForwarded
+          ? this.#linkForController(node, deadline, options)
+          : this.#linkOf(node, deadline, options);
+        const link = await this.#within(deadline.leftMs + REASON_MS, whileInCluster(this, node, opening));
+        sentTo = link.address;
         const pending = whileInCluster(this, node, this.#send(link, which, value, options));
         return await this.#within(deadline.leftMs, pending, link.address);
       } catch (error) {
         if (!(error instanceof LinkError) || this.isClosed || options.once) throw error;
         const isLast = attempt >= this.settings.retries;
         if (!isLast && !deadline.passed) await this.#beforeNext(attempt, options, deadline);
-        if (isLast || deadline.passed) throw this.unreachable(options, error);
+        if (!isLast && !deadline.passed) continue;
+        const isControllerSilent = isForwarded && deadline.passed;
+        throw await this.#timeoutError(options, error, isControllerSilent ? sentTo : undefined);
       }
     }
+  }
+
+  /** A broker holds a forwarded request while there is no active controller, which looks like a hung broker. */
+  async #timeoutError(options: CallOptions, cause: LinkError, forwarder?: Address): Promise<UnreachableError> {
+    if (forwarder === undefined || !(await this.#connections.responds(forwarder, this.newPurpose('probe')))) {
+      return this.unreachable(options, cause);
+    }
+    const detail = `${addressText(forwarder)} is running, but the request timed out`;
+    return new NoControllerError(detail, options.operation ?? 'connect', cause);
+  }
+
+  /** A held request blocks its connection, so a shared client keeps forwarded requests apart from all others. */
+  async #linkForController(node: CallOptions['node'] & {}, deadline: Deadline, options: CallOptions): Promise<Link> {
+    const link = await this.#linkOf(node, deadline, options);
+    if (!this.#isShared || options.purpose !== undefined) return link;
+    return this.#connections.beside(link, FORWARDED_PURPOSE, deadline);
   }
 
   async #send<In, Out>(link: Link, which: Api<In, Out>, value: In, options: CallOptions): Promise<Out> {

@@ -52,6 +52,7 @@ interface Attempt {
 
 /** If an address does not respond within this time, the next one is tried in parallel. */
 const SLOW_MS = 500;
+const PROBE_MS = 2_000;
 const SILENT = new LinkError('no response');
 const HINT = 'start a broker with kts server-start, or select another with --bootstrap-server or KTS_BOOTSTRAP_SERVER';
 
@@ -168,6 +169,23 @@ export class ClusterConnections {
       if (this.#options.findFallbackServers !== undefined)
         await this.#replaceBootstrap(this.#options.findFallbackServers, until);
     }
+  }
+
+  /** Returns a separate connection to the node of `link`. */
+  beside({ address }: Link, purpose: string, deadline: Deadline): Promise<Link> {
+    return this.#network.connect(address, { purpose, deadline });
+  }
+
+  /** Whether a node completes the handshake of a new connection, which no earlier request can block. */
+  async responds(address: Address, purpose: string): Promise<boolean> {
+    const { runtime } = this.#options;
+    let hasResponded = false;
+    const opened = this.#network.connect(address, { purpose, deadline: new Deadline(runtime, PROBE_MS) }).then(() => {
+      hasResponded = true;
+    });
+    await waitAtMost(runtime.timers, PROBE_MS, Promise.allSettled([opened]));
+    this.#network.disconnect(address, new LinkError('the connection is no longer needed'), purpose);
+    return hasResponded;
   }
 
   /** If the lookup fails or hangs, the previous addresses are tried again. */

@@ -4,8 +4,25 @@
  * the deadline.
  */
 import type { Api } from '../../network/api.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { errorText, toKafkaError } from '../error-text.ts';
+import { NoControllerError } from '../unreachable-error.ts';
 import type { CallOptions, ClusterClient } from './cluster-client.ts';
+
+/** A broker that gives up forwarding reports a timeout, and a controller that is not active reports one of the others. */
+const NO_CONTROLLER_CODES: readonly number[] = [
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.NOT_CONTROLLER,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+];
+
+/** Builds the error for the top-level error code of a response from the controller. */
+export function controllerError(code: number, message: string | null | undefined, operation: string): KafkaError {
+  if (!NO_CONTROLLER_CODES.includes(code)) return toKafkaError(code, message);
+  const cause = new NoControllerError(`the request failed with ${errorName(code)}`, operation);
+  return new KafkaError(code, message || errorText(code), { cause });
+}
 
 export interface ControllerCall<Out> {
   readonly operation: string;

@@ -28,7 +28,8 @@ export class Coordinators {
     this.#nodes.delete(group);
   }
 
-  async nodeOf(group: string, deadline: Deadline, operation: string): Promise<number> {
+  /** With `once`, a coordinator that is not available is an error at once. */
+  async nodeOf(group: string, deadline: Deadline, operation: string, { once = false } = {}): Promise<number> {
     const known = this.#nodes.get(group);
     if (known !== undefined) return known;
     for (let attempt = 0; ; attempt++) {
@@ -47,8 +48,9 @@ export class Coordinators {
         this.#nodes.set(group, found.nodeId);
         return found.nodeId;
       }
-      if (errorRow(code).retriable) await this.#cluster.pause(attempt, deadline);
-      if (!errorRow(code).retriable || deadline.passed) throw toKafkaError(code, found?.errorMessage);
+      const isRetried = errorRow(code).retriable && !once;
+      if (isRetried) await this.#cluster.pause(attempt, deadline);
+      if (!isRetried || deadline.passed) throw toKafkaError(code, found?.errorMessage);
     }
   }
 

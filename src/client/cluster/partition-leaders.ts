@@ -39,7 +39,13 @@ export async function askLeaders<Wanted extends TopicPartition, Result>(
   const found = new Map<string, Result | KafkaError>();
   let open = wanted;
   for (let attempt = 0; open.length > 0; attempt++) {
-    await cluster.refresh([...new Set(open.map(({ topic }) => topic))], { deadline, operation });
+    try {
+      await cluster.refresh([...new Set(open.map(({ topic }) => topic))], { deadline, operation });
+    } catch (error) {
+      // The last retry may have too little time for its metadata. The errors of the attempt before say more.
+      if (attempt === 0 || !isUnreachable(error)) throw error;
+      break;
+    }
     const round: Round<Result> = { found, again: new Set() };
     const byBroker = Map.groupBy(open, ({ topic, partition }) => {
       const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
@@ -63,8 +69,13 @@ async function askBroker<Wanted extends TopicPartition, Result>(
 ): Promise<void> {
   if (broker < 0) {
     for (const { topic, partition } of list) {
+      const key = partitionKey(topic, partition);
+      const exists = cluster.metadata.partition(topic, partition) !== undefined;
       const code = cluster.metadata.topic(topic)?.errorCode || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      found.set(partitionKey(topic, partition), toKafkaError(code));
+      found.set(
+        key,
+        exists ? toKafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${key} has no leader`) : toKafkaError(code),
+      );
     }
     return;
   }
@@ -85,6 +96,9 @@ async function askBroker<Wanted extends TopicPartition, Result>(
     }
   } catch (error) {
     if (!isUnreachable(error)) throw error;
-    for (const { topic, partition } of list) fail(partitionKey(topic, partition), ErrorCode.NETWORK_EXCEPTION);
+    for (const { topic, partition } of list) {
+      const key = partitionKey(topic, partition);
+      fail(key, ErrorCode.NETWORK_EXCEPTION, `broker ${broker}, which holds ${key}, does not respond`);
+    }
   }
 }

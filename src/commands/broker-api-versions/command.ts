@@ -1,5 +1,7 @@
 /** `kts broker-api-versions`: kafka-broker-api-versions.sh. */
+
 import { type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
@@ -20,7 +22,9 @@ export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
     const bootstrap = await bootstrapOf(context, options, MISSING);
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      return await brokerApis(cluster);
+      const brokers = await brokerApis(cluster);
+      if (!this.strict && brokers.some(({ apis }) => apis instanceof Error)) this.exitCode = EXIT.partial;
+      return brokers;
     } catch (error) {
       if (!this.strict || !(error instanceof UnreachableError || error instanceof KafkaError)) throw error;
       const addresses = bootstrap

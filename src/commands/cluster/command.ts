@@ -3,6 +3,7 @@
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
@@ -31,6 +32,7 @@ export default class Cluster extends Command<ClusterResult> {
   async run(): Promise<ClusterResult> {
     const result = await this.#dispatch();
     this.exitCode = result.exitCode ?? 0;
+    if (this.options.subcommand === 'status') reportGaps(this, result.gaps ?? []);
     return result;
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { apisOf, type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { EXIT } from '../../base/kts-error.ts';
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
 import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -71,6 +72,7 @@ async function withConnection<T>(
 export interface InspectionResult {
   readonly lines: readonly string[];
   readonly shown: Shown;
+  readonly exitCode?: number;
 }
 
 export function clusterId(context: CommandContext, options: ParsedOptions): Promise<InspectionResult> {
@@ -164,7 +166,9 @@ export function apiVersions(context: CommandContext, options: ParsedOptions): Pr
   return withConnection(context, options, async (connection) => {
     const isBrokers = connection.endpointType === BROKERS;
     const nodes = isBrokers ? await brokerApis(connection.cluster) : await controllerApis(context, connection);
-    return { lines: apiLines(nodes), shown: shownApis(nodes, isBrokers ? 'broker' : 'controller') };
+    const isPartial = context.mode === 'default' && nodes.some(({ apis }) => apis instanceof Error);
+    const shown = shownApis(nodes, isBrokers ? 'broker' : 'controller');
+    return { lines: apiLines(nodes), shown, exitCode: isPartial ? EXIT.partial : EXIT.ok };
   });
 }
 

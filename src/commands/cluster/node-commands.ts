@@ -1,4 +1,5 @@
 /** Routes the subcommands that manage nodes to the local cluster, or to the hosts of a cluster file. */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import type { CommandContext } from '../../console/command.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -9,6 +10,7 @@ import { showStatus, statusText } from './status.ts';
 
 export interface ClusterResult {
   readonly exitCode?: number;
+  readonly gaps?: readonly Gap[];
   /** Text output, printed in this order when the subcommand has finished. */
   readonly lines?: readonly string[];
   readonly text?: string;
@@ -31,7 +33,7 @@ async function runLocally(cluster: LocalCluster, subcommand: string): Promise<Cl
     };
   }
   const status = await (subcommand === 'start' ? cluster.start() : cluster.status());
-  return { text: statusText(status), shown: showStatus(status) };
+  return { text: statusText(status), shown: showStatus(status), gaps: status.gaps };
 }
 
 export async function runNodeCommand(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {

@@ -1,4 +1,6 @@
 /** The status of a cluster: its processes, and the state that its brokers and controllers report. */
+import { causeOfError, type Gap } from '../../admin/completeness/gap.ts';
+import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import {
   type ClusterDescription,
   describeCluster,
@@ -37,6 +39,8 @@ export interface ClusterStatus {
   readonly leaderless: number | undefined;
   /** The voters that have caught up with the metadata log. Empty if no broker responds. */
   readonly caughtUpVoters: ReadonlySet<number>;
+  /** Why the quorum could not be described although a broker responds. The controllers then look as if they were starting. */
+  readonly gaps: readonly Gap[];
 }
 
 export interface StatusOptions {
@@ -52,6 +56,7 @@ export interface ClusterReport {
   readonly led: ReadonlyMap<number, number> | undefined;
   readonly underReplicated: number | undefined;
   readonly leaderless: number | undefined;
+  readonly quorumGap?: Gap | undefined;
 }
 
 const EMPTY_REPORT: ClusterReport = {
@@ -84,7 +89,13 @@ async function queryCluster(
   const ignoreFailure = <T>(result: Promise<T>): Promise<T | undefined> => result.catch(() => undefined);
   try {
     const cluster = await ignoreFailure(describeCluster(view, { includeFenced: true }));
-    const quorum = await ignoreFailure(describeQuorum(view));
+    let quorumGap: Gap | undefined;
+    const quorum = await ignoreFailure(
+      describeQuorum(view).catch((error: unknown) => {
+        if (cluster !== undefined) quorumGap = { what: 'quorum', ...causeOfError(error) };
+        throw error;
+      }),
+    );
     const metadata = await ignoreFailure(view.refresh(null));
     const partitions = metadata?.topics.flatMap((topic) => topic.partitions);
     const led = new Map<number, number>();
@@ -92,6 +103,7 @@ async function queryCluster(
     return {
       cluster,
       quorum,
+      quorumGap,
       led: metadata === undefined ? undefined : led,
       underReplicated: partitions?.filter(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length).length,
       leaderless: partitions?.filter(({ leaderId }) => leaderId < 0).length,
@@ -149,6 +161,7 @@ export async function clusterStatus(
     underReplicated: report.underReplicated,
     leaderless: report.leaderless,
     caughtUpVoters: caughtUpVoters(report.quorum, nowMs),
+    gaps: report.quorumGap === undefined ? [] : [report.quorumGap],
     nodes: nodes.map((node) => {
       const pid = running.get(node.id);
       const isUnreached = running.has(node.id) && pid === undefined;
@@ -212,7 +225,7 @@ export function statusText(status: ClusterStatus): string {
 }
 
 export function showStatus(status: ClusterStatus): Shown {
-  const { underReplicated = 0 } = status;
+  const { underReplicated = 0, leaderless = 0 } = status;
   const columns = HEADS.map((head) => ({
     head,
     key: head.toLowerCase(),
@@ -222,6 +235,8 @@ export function showStatus(status: ClusterStatus): Shown {
   const data = {
     clusterId: status.clusterId ?? null,
     underReplicatedPartitions: status.underReplicated ?? null,
+    offlinePartitions: status.leaderless ?? null,
+    gaps: summarizeGaps(status.gaps),
     nodes: status.nodes.map(({ node, pid, state, quorum, leads }) => ({
       id: node.id,
       roles: node.roles === 'both' ? ['broker', 'controller'] : [node.roles],
@@ -234,6 +249,10 @@ export function showStatus(status: ClusterStatus): Shown {
       properties: node.file,
     })),
   };
-  const note = underReplicated === 0 ? {} : { note: `under-replicated partitions: ${underReplicated}` };
+  const problems = [
+    ...(underReplicated === 0 ? [] : [`under-replicated partitions: ${underReplicated}`]),
+    ...(leaderless === 0 ? [] : [`offline partitions: ${leaderless}`]),
+  ];
+  const note = problems.length === 0 ? {} : { note: problems.join(', ') };
   return { data, sheets: [{ columns, rows: status.nodes.map(cellsOf), ...note }] };
 }

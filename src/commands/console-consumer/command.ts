@@ -2,6 +2,7 @@
  * `kts console-consumer`, the equivalent of kafka-console-consumer.sh. Without `--group` it uses a random group id, and
  * starts fetching before it has joined.
  */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
@@ -14,6 +15,7 @@ import { consumerOptionNames, planConsumer } from '../../console/consumer/consum
 import { type FormatterOptions, makeFormatter } from '../../console/consumer/formatter.ts';
 import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties } from '../../console/parser/property-options.ts';
 import { counted, startProgress } from '../../console/progress.ts';
@@ -135,11 +137,13 @@ export default class ConsoleConsumer extends Command<void> {
     try {
       const printed = new PrintedOffsets(work.output, consumer, work.bufferedFormat);
       const listener = { onRevoked: () => printed.flush() };
-      const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
+      const onGaps = (gaps: readonly Gap[]) => reportGaps(this, gaps);
+      const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener, onGaps });
       // If no broker responds, starting can take a minute. A stop signal must not wait for that.
       const ends = await Promise.race([starting, stopping.promise]);
       const skipErrors = options.has('skip-message-on-error');
-      if (ends !== 'late') await consumeTo({ ...work, printed, context, consumer, progress, skipErrors, ends });
+      const reading = { printed, context, consumer, progress, skipErrors, onUnavailable: (gap: Gap) => onGaps([gap]) };
+      if (ends !== 'late') await consumeTo({ ...work, ...reading, ends });
       await consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
     } catch (error) {
       if (isClosedPipe(error)) progress.quiet = true;

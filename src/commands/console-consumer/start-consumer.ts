@@ -1,5 +1,6 @@
 /** Positions the consumer: it subscribes to a group, is assigned one partition, or is assigned a range. */
 
+import type { Gap } from '../../admin/completeness/gap.ts';
 import type { Range } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
@@ -52,6 +53,7 @@ async function partitionsOf(
         (await listTopics(cluster)).map((t) => t.name),
       );
     }
+    if (!strict && code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw toKafkaError(code, null, { topic });
     if (isInvalid) throw toKafkaError(code, `Invalid topics: [${topic}]`);
     if (deadline.passed) return 0;
     await cluster.pause(attempt, deadline);
@@ -61,17 +63,23 @@ async function partitionsOf(
 /** The end offset of each partition, or undefined if reading has no end. */
 type EndOffsets = ReadonlyMap<string, number> | undefined;
 
-/**
- * `waitMs` limits how long strict mode waits for the topic; a negative value means no limit. Returns `late` if the wait
- * times out. `listener` is notified when the group revokes partitions.
- */
+interface StartOptions {
+  /** Limits how long strict mode waits for the topic. A negative value means no limit. */
+  readonly waitMs: number;
+  /** Is notified when the group revokes partitions. */
+  readonly listener: RebalanceListener;
+  /** Receives the parts of a range that cannot be read. */
+  readonly onGaps: (gaps: readonly Gap[]) => void;
+}
+
+/** Returns `late` if the wait for the topic times out. */
 export async function startConsumer(
   context: CommandContext,
   consumer: Consumer,
   plan: ConsumePlan,
-  { waitMs, listener }: { readonly waitMs: number; readonly listener: RebalanceListener },
+  { waitMs, listener, onGaps }: StartOptions,
 ): Promise<EndOffsets | 'late'> {
-  if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range);
+  if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range, onGaps);
   if (plan.include === undefined) return startTopic(context, consumer, plan, { waitMs, listener });
   consumer.subscribe(plan.include, listener);
   return undefined;
@@ -83,6 +91,7 @@ async function startRange(
   consumer: Consumer,
   plan: ConsumePlan,
   range: Range,
+  onGaps: StartOptions['onGaps'],
 ): Promise<EndOffsets> {
   const { planRange } = await import('../../admin/records/range.ts');
   const { warnIfBeyondEnd } = await import('../../console/records/range-options.ts');
@@ -92,7 +101,13 @@ async function startRange(
       : await matching(consumer, plan.include);
   const planned = await planRange(consumer, partitions, range);
   warnIfBeyondEnd(context.output, planned);
+  onGaps(planned.gaps);
   consumer.assign(planned.starts);
+  if (planned.late !== undefined) {
+    const { PartitionWatcher } = await import('../../admin/records/partition-watcher.ts');
+    // It ends with the cluster client.
+    new PartitionWatcher({ consumer, known: partitions, late: planned.late });
+  }
   return planned.ends;
 }
 

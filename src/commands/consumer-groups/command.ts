@@ -1,4 +1,6 @@
 /** `kts consumer-groups`: kafka-consumer-groups.sh. */
+
+import { gapsOf } from '../../admin/completeness/measured.ts';
 import {
   type DeletedGroups,
   type DeletedOffsets,
@@ -14,6 +16,7 @@ import { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { aclHint } from '../../console/errors/acl-hint.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
@@ -52,9 +55,13 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     const cluster = await connectAdmin(context, options, MISSING, { apiTimeoutMs: timeoutMs });
     const client: GroupsClient = { cluster, coordinators: new Coordinators(cluster) };
     try {
-      if (action === 'list') return { listed: await list(client, options) };
+      if (action === 'list') {
+        const listed = await list(client, options, this.strict);
+        reportGaps(this, listed.gaps);
+        return { listed };
+      }
       const groups = await this.#groups(client);
-      if (action === 'describe') return { described: await describeGroups(client, groups, options) };
+      if (action === 'describe') return { described: await this.#describe(client, groups) };
       if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
       const how = { validateOnly: this.#dryRun };
       if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, how) };
@@ -63,6 +70,17 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     } finally {
       cluster.close();
     }
+  }
+
+  async #describe(client: GroupsClient, groups: readonly string[]): Promise<DescribeGroupsResult> {
+    const described = await describeGroups(client, groups, this.options);
+    const gaps = described.groups.flatMap(({ total }) => (total === undefined ? [] : gapsOf(total)));
+    // A partition without a committed offset is described completely: its row shows that there is none.
+    reportGaps(
+      this,
+      gaps.filter(({ reason }) => reason !== 'no-committed-offset'),
+    );
+    return described;
   }
 
   async #reset(client: GroupsClient, groups: readonly string[]): Promise<ResetResult> {
@@ -77,7 +95,10 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   /** --all-groups, and in default mode --describe without a group, select every group. */
   async #groups(client: GroupsClient): Promise<readonly string[]> {
     const named = groupsOf(this.context, this.options);
-    return named.length > 0 ? named : (await listConsumerGroups(client)).map((group) => group.id);
+    if (named.length > 0) return named;
+    const { found, gaps } = await listConsumerGroups(client, {}, { isStrict: this.strict });
+    reportGaps(this, gaps);
+    return found.map(({ id }) => id);
   }
 
   render(result: GroupsResult): void {

@@ -1,4 +1,5 @@
 /** `consumer-groups --list`, with filters by state and type. */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -10,6 +11,7 @@ const TYPES = ['Consumer', 'Classic'];
 
 export interface ListResult {
   readonly groups: readonly ListedGroup[];
+  readonly gaps: readonly Gap[];
   readonly showState: boolean;
   readonly showType: boolean;
 }
@@ -29,13 +31,14 @@ function parseList(text: string, known: readonly string[], what: string): string
   });
 }
 
-export async function list(client: GroupsClient, options: ParsedOptions): Promise<ListResult> {
+export async function list(client: GroupsClient, options: ParsedOptions, isStrict: boolean): Promise<ListResult> {
   const stateList = options.value('state');
   const typeList = options.value('type');
   const states = stateList === undefined ? [] : parseList(stateList, STATES, 'state');
   const types = typeList === undefined ? [] : parseList(typeList, TYPES, 'type');
-  const groups = await listConsumerGroups(client, options.has('state') ? { states, types } : { types });
-  return { groups, showState: options.has('state'), showType: options.has('type') };
+  const filter = options.has('state') ? { states, types } : { types };
+  const { found: groups, gaps } = await listConsumerGroups(client, filter, { isStrict });
+  return { groups, gaps, showState: options.has('state'), showType: options.has('type') };
 }
 
 export function listText(result: ListResult): string {

@@ -1,4 +1,5 @@
 /** `kts copy`: copies a topic within a cluster or to another cluster, and resumes where an earlier copy ended. */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import {
   type CopyPlan,
   createCopyProducer,
@@ -14,6 +15,7 @@ import {
   readRetentionMs,
 } from '../../admin/records/copy/target.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
+import type { PartitionOffset } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -111,7 +113,7 @@ export default class Copy extends Command<void> {
     try {
       // This ends the transaction of an interrupted copy. Its committed offsets are not stable before that.
       await producer.initTransactions();
-      const { copied, ends } = await this.#plan(reader, { cluster, group, topic: to, partitions });
+      const { copied, ends, late } = await this.#plan(reader, { cluster, group, topic: to, partitions });
       const keepsPartitions = partitions === source.partitions.length;
       const options = {
         consumer,
@@ -123,8 +125,9 @@ export default class Copy extends Command<void> {
         group,
         copied,
         ends,
+        onGaps: (gaps: readonly Gap[]) => reader.browser.addGaps(gaps),
       };
-      await this.#run(new TopicCopy(options), to, reader);
+      await this.#run(new TopicCopy(options), to, reader, late);
     } catch (error) {
       throw copyError(error) ?? error;
     } finally {
@@ -186,7 +189,7 @@ export default class Copy extends Command<void> {
     return plan;
   }
 
-  async #run(copy: TopicCopy, to: string, { browser }: RecordReader): Promise<void> {
+  async #run(copy: TopicCopy, to: string, { browser }: RecordReader, late: CopyPlan['late']): Promise<void> {
     const { clock } = this.context.runtime;
     const startMs = clock.monotonicMs();
     const total = copy.remaining;
@@ -200,7 +203,8 @@ export default class Copy extends Command<void> {
       added = partitions;
       copy.isStopped = true;
     };
-    const watcher = this.options.has('follow') ? browser.watchPartitions(onAdded) : undefined;
+    const onAvailable = (starts: readonly PartitionOffset[]) => copy.include(starts);
+    const watcher = this.options.has('follow') ? browser.watchPartitions({ late, onAdded, onAvailable }) : undefined;
     const spinner = startProgress(this.context, () => progressText(copy, total, clock.monotonicMs() - startMs));
     try {
       await copy.run();
@@ -221,6 +225,8 @@ export default class Copy extends Command<void> {
       });
     }
     if (copy.isStopped && copy.remaining) this.#report('stopped; run the same command again to resume');
+    else if (browser.gaps.length > 0 && !copy.isStopped)
+      this.#report('the copy is incomplete; run the same command again later to resume');
   }
 
   render(): void {}

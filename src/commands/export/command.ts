@@ -64,7 +64,10 @@ export default class Export extends Command<void> {
       const bulk = new BulkOutput(file);
       await this.#write(reader, bulk);
       bulk.flush();
-      isComplete = !reader.progress.stopped;
+      // A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may,
+      // because no earlier export could read further.
+      const hasAllPartitions = reader.browser.gaps.every(({ reason }) => reason === 'open-transaction');
+      isComplete = !reader.progress.stopped && hasAllPartitions;
     } finally {
       file.close(isComplete);
       const records = `${counted(reader.progress.count, 'record')} of ${reader.topics.join(', ')}`;

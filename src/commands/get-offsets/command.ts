@@ -1,5 +1,7 @@
 /** `kts get-offsets`, the equivalent of kafka-get-offsets.sh. */
 
+import { partitionGap } from '../../admin/completeness/offset-lookup.ts';
+import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
 import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
@@ -14,6 +16,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -56,8 +59,18 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
     try {
       const isSelected = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
       const excludeInternal = options.has('exclude-internal-topics');
-      const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp());
-      if (offsets !== undefined) return this.strict ? inTextOrder(offsets) : inOrder(offsets);
+      const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp(), {
+        isStrict: this.strict,
+      });
+      if (offsets !== undefined) {
+        const failed = offsets.filter(({ errorCode }) => errorCode !== 0);
+        reportGaps(
+          this,
+          failed.map((one) => partitionGap(cluster, one, 'offsets', one.errorCode)),
+        );
+        return this.strict ? inTextOrder(offsets) : inOrder(offsets);
+      }
+      if (!this.strict && topic !== undefined) await rejectHiddenTopic(cluster, topic);
       throw new CommandError(topic === undefined ? 'no partition matches' : `there is no topic '${topic}'`, {
         stage: 'run',
         exitCode: EXIT.notFound,
@@ -96,18 +109,10 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
   /** Partitions that have no matching offset are omitted. */
   render(offsets: readonly TopicOffset[]): void {
     for (const { topic, partition, errorCode, offset } of offsets) {
-      if (errorCode === 0) {
-        if (offset >= 0) this.print(`${topic}:${partition}:${offset}`);
-        continue;
-      }
-      const name = partitionText({ topic, partition });
-      if (this.strict) {
-        const why = javaText(toKafkaError(errorCode));
-        this.context.output.err(`Skip getting offsets for topic-partition ${name} due to error: ${why}\n`);
-      } else {
-        this.context.output.err(`kts: ${name}: ${errorText(errorCode)}\n`);
-        this.exitCode = EXIT.partial;
-      }
+      if (errorCode === 0 && offset >= 0) this.print(`${topic}:${partition}:${offset}`);
+      if (errorCode === 0 || !this.strict) continue;
+      const [name, why] = [partitionText({ topic, partition }), javaText(toKafkaError(errorCode))];
+      this.context.output.err(`Skip getting offsets for topic-partition ${name} due to error: ${why}\n`);
     }
   }
 

@@ -20,6 +20,10 @@ interface Found {
   readonly counts: ReadonlyMap<string, number>;
 }
 
+function totalOf(counts: Found['counts']): number {
+  return counts.values().reduce((sum, count) => sum + count, 0);
+}
+
 export default class Grep extends Command<Found> {
   static readonly table = grepTable;
   static readonly handlesOutput = true;
@@ -45,7 +49,7 @@ export default class Grep extends Command<Found> {
       const matchContext = new GrepContext(sizes, format.format);
       const accepts = this.#withContext(reader, matchContext, matches);
       const isDirect = !options.has('invert-match') && sizes.before + sizes.after === 0;
-      if (range.starts.length > 0) {
+      if (range.starts.length > 0 || range.late !== undefined) {
         await reader.print(range, format, {
           accepts: isDirect ? matches : accepts,
           acceptsBatch: isDirect ? (reader.filter?.batchCheck(reader.topics) ?? search.mayMatch) : undefined,
@@ -53,6 +57,8 @@ export default class Grep extends Command<Found> {
           maxRecords: options.has('quiet') ? 1 : sizes.after > 0 ? undefined : options.integer('max-count'),
         });
       }
+      const wanted = options.has('quiet') ? 1 : (options.integer('max-count') ?? Number.POSITIVE_INFINITY);
+      reader.isSatisfied = totalOf(counts) >= wanted;
       return { counts };
     });
   }
@@ -122,7 +128,7 @@ export default class Grep extends Command<Found> {
   }
 
   render({ counts }: Found): void {
-    const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
+    const total = totalOf(counts);
     if (this.exitCode === 0 && total === 0) this.exitCode = NOT_FOUND;
     if (!this.options.has('count') || this.options.has('quiet')) return;
     if (this.options.value('output') === 'json') {

@@ -20,7 +20,7 @@ const count = (name: string, short: string, help: string) =>
 
 export const grepTable = tool({
   name: 'grep',
-  exitCodes: '0 a record matched, 1 no record matched, 2 error',
+  exitCodes: '0 a record matched, 1 no record matched, 2 error, 6 some records could not be searched',
   parser: 'joptsimple',
   summary: 'search the records of topics',
   word: {

@@ -1,4 +1,5 @@
 /** `kts groups`: kafka-groups.sh. */
+
 import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
@@ -6,6 +7,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { adminToolFailure } from '../../console/errors/admin-tool-failure.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { longest } from '../../console/show/longest.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { groupsTable } from './options.ts';
@@ -34,7 +36,9 @@ export default class Groups extends Command<readonly ListedGroup[]> {
     const filter = this.#filter();
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      return await listAllGroups(cluster, filter);
+      const { found, gaps } = await listAllGroups(cluster, filter, { isStrict: this.strict });
+      reportGaps(this, gaps);
+      return found;
     } finally {
       cluster.close();
     }

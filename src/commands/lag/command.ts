@@ -1,18 +1,30 @@
 /** `kts lag`: shows how far groups are behind, and how fast that changes. */
-import { type GroupDelay, GroupDelays, type PartitionDelay } from '../../admin/group-delays.ts';
+import { listAllGroups } from '../../admin/all-groups.ts';
+import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listing.ts';
+import { gapError, summarizeGaps } from '../../admin/completeness/gap-summary.ts';
+import { exactValue, gapsOf, lowerBound, type Measured, upperBound } from '../../admin/completeness/measured.ts';
+import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
+import { type Delay, type GroupDelay, GroupDelays } from '../../admin/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { parseSpan } from '../../admin/records/time.ts';
 import { wordPattern } from '../../admin/topic-arguments.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
+import { counted } from '../../console/progress.ts';
+import { delayData, measuredText } from '../../console/show/measured-text.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { lagTable } from './options.ts';
 
 type Limit = { readonly records: number } | { readonly ms: number };
+
+/** A dot alone does not make a pattern, because it is common in group ids. */
+const PATTERN = /[*?+|,()[\]{}^$\\]/;
 
 const growthMark = (cell: Cell): Mark | undefined =>
   typeof cell !== 'string' || cell === 'steady' ? 'dim' : cell.startsWith('+') ? 'bad' : 'good';
@@ -22,10 +34,10 @@ const AMOUNTS: readonly Column[] = [
   { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, mark: growthMark },
 ];
 
-function amountsOf({ lag, behindMs, growth }: Pick<PartitionDelay, 'lag' | 'behindMs' | 'growth'>): Cell[] {
+function amountsOf({ lag, behindMs, growth }: Delay): Cell[] {
   return [
-    lag === undefined ? null : countText(lag),
-    behindMs === undefined ? null : spanText(behindMs),
+    measuredText(lag, countText),
+    exactValue(lag) === 0 ? null : measuredText(behindMs, spanText),
     growth === undefined ? null : growthText(growth),
   ];
 }
@@ -48,34 +60,24 @@ export default class Lag extends Command<readonly GroupDelay[]> {
     const delays = (context.memory?.get('delays') as GroupDelays | undefined) ?? new GroupDelays();
     context.memory?.set('delays', delays);
     const cluster = await connectAdmin(context, options, '');
-    const unreachable = new Map<number, unknown>();
-    const leaveOut = (node: number, error: unknown) => unreachable.set(node, error);
     try {
-      const groups = await delays.sample(cluster, { filter, leaveOut, waitsForFailover: true });
+      const { found: groups, gaps: unlisted } = await delays.sample(cluster, { filter });
       const isFound = (word: string, i: number) =>
-        groups.some(({ group }) => group === word || patterns[i]?.test(group) === true);
-      const missing = options.words.find((word, i) => !isFound(word, i));
-      for (const [node, error] of unreachable) {
-        const failure = cluster.unreachable({ node }, error);
-        // The missing group may belong to this broker.
-        if (missing !== undefined) throw failure;
-        context.output.err(`kts: ${failure.message}; its groups are not shown\n`);
-        this.exitCode = EXIT.partial;
+        groups.some(({ id }) => id === word || patterns[i]?.test(id) === true);
+      const missing = options.words.filter((word, i) => !isFound(word, i));
+      // Groups that are not listed cannot add to a result that names each of its groups.
+      const isNamed = options.words.length > 0 && options.words.every((word) => !PATTERN.test(word));
+      const gaps = isNamed ? [] : [...unlisted];
+      for (const word of missing) {
+        const gap = PATTERN.test(word) ? unlisted[0] : await explainUnlistedGroup(cluster, word, unlisted);
+        if (gap === undefined) this.#missing ??= missingGroup(word, await groupNames(cluster));
+        else if (groups.length === 0 && missing.length === 1) throw gapError(gap);
+        else gaps.push(gap);
       }
-      if (missing !== undefined) {
-        const { listGroups } = await import('../../client/admin/groups.ts');
-        this.#missing = missingGroup(
-          missing,
-          (await listGroups(cluster)).map(({ id }) => id),
-        );
-        if (groups.length === 0) throw this.#missing;
-      }
-      for (const { group, isUncertain } of limit === undefined ? [] : groups) {
-        if (isUncertain) context.output.err(`kts: ${group} may be further behind: some offsets are unavailable\n`);
-      }
-      const isOverLimit =
-        groups.some((group) => exceedsLagLimit(group, limit)) || (limit !== undefined && unreachable.size > 0);
-      if (isOverLimit) this.exitCode = EXIT.failed;
+      if (this.#missing !== undefined && groups.length === 0) throw this.#missing;
+      const isOverLimit = limit !== undefined && (gaps.length > 0 || groups.some((group) => mayExceed(group, limit)));
+      reportGaps(this, [...gaps, ...groups.flatMap(({ lag, behindMs }) => gapsOf(lag, behindMs))]);
+      if (limit !== undefined) this.exitCode = isOverLimit ? EXIT.failed : EXIT.ok;
       this.isSettled = limit !== undefined && !isOverLimit;
       return groups;
     } finally {
@@ -98,9 +100,18 @@ export default class Lag extends Command<readonly GroupDelay[]> {
   override async show(groups: readonly GroupDelay[]): Promise<Shown> {
     const isDetailed = this.options.has('partitions') || (this.options.words.length > 0 && groups.length === 1);
     const sheets = isDetailed ? groups.map(partitionSheet) : [groupSheet(groups)];
-    const shown = { data: groups.map(dataOf), sheets, csv: csvSheet(groups), empty: 'no groups yet' };
+    const shown = {
+      data: groups.map(dataOf),
+      sheets,
+      csv: csvSheet(groups),
+      empty: this.exitCode === EXIT.ok ? 'no groups yet' : '',
+    };
     return this.#missing === undefined ? shown : { ...shown, failure: this.#missing };
   }
+}
+
+async function groupNames(cluster: ClusterClient): Promise<string[]> {
+  return (await listAllGroups(cluster, {}, { waits: BRIEF_WAITS })).found.map(({ id }) => id);
 }
 
 function missingGroup(word: string, groups: readonly string[]): CommandError {
@@ -120,24 +131,30 @@ function patternOf(word: string): RegExp {
   }
 }
 
-/** A group whose lag is not fully known counts as over the limit. */
-function exceedsLagLimit({ lag, behindMs, isUncertain }: GroupDelay, limit: Limit | undefined): boolean {
-  if (limit === undefined) return false;
-  if (isUncertain) return true;
-  return 'records' in limit ? lag > limit.records : (behindMs ?? 0) > limit.ms;
+/** A group is within the limit only if an upper bound proves it. */
+function mayExceed({ lag, behindMs }: GroupDelay, limit: Limit): boolean {
+  const [quantity, max] = 'records' in limit ? [lag, limit.records] : [behindMs, limit.ms];
+  return (upperBound(quantity) ?? Number.POSITIVE_INFINITY) > max;
 }
 
 function groupSheet(groups: readonly GroupDelay[]): Sheet {
   return {
     columns: [{ head: 'GROUP', key: 'group', mark: () => 'name' }, ...AMOUNTS, { head: 'STATE', key: 'state' }],
-    rows: groups.map((group) => [group.group, ...amountsOf(group), group.state || null]),
+    rows: groups.map((group) => [group.id, ...amountsOf(group), group.state || null]),
   };
 }
 
-function partitionSheet({ group, state, lag, partitions }: GroupDelay): Sheet {
+function lagText(lag: Measured): string {
+  const [least, most] = [lowerBound(lag), upperBound(lag)];
+  if (lag.state === 'exact') return `${counted(lag.value, 'record')} behind`;
+  if (least === null) return most === null ? 'lag unknown' : `lag unknown, up to ${counted(most, 'record')} behind`;
+  return `at least ${counted(least, 'record')} behind`;
+}
+
+function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
   return {
-    title: group,
-    detail: `${state}, ${countText(lag)} ${lag === 1 ? 'record' : 'records'} behind`,
+    title: id,
+    detail: `${state}, ${lagText(lag)}`,
     columns: [
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
@@ -145,7 +162,13 @@ function partitionSheet({ group, state, lag, partitions }: GroupDelay): Sheet {
       { head: 'COMMITTED', key: 'committed', right: true },
       { head: 'END', key: 'end', right: true },
     ],
-    rows: partitions.map((one) => [one.topic, one.partition, ...amountsOf(one), one.committed, one.end ?? null]),
+    rows: partitions.map((one) => [
+      one.topic,
+      one.partition,
+      ...amountsOf(one),
+      one.committed ?? null,
+      one.end ?? null,
+    ]),
   };
 }
 
@@ -154,25 +177,26 @@ function csvSheet(groups: readonly GroupDelay[]): Sheet {
   const names = ['group', 'state', 'topic', 'partition', 'committed', 'end', 'lag', 'behind_ms', 'growth_per_second'];
   return {
     columns: names.map((key) => ({ head: key, key })),
-    rows: groups.flatMap(({ group, state, partitions }) =>
+    rows: groups.flatMap(({ id, state, partitions }) =>
       partitions.map((one) => {
-        const numbers = [one.committed, one.end, one.lag, one.behindMs, one.growth].map((number) => number ?? null);
-        return [group, state, one.topic, one.partition, ...numbers];
+        const { lag, behindMs, growthPerSecond } = delayData(one);
+        const numbers = [one.committed ?? null, one.end ?? null, lag, behindMs, growthPerSecond];
+        return [id, state, one.topic, one.partition, ...numbers];
       }),
     ),
   };
 }
 
-function dataOf({ group, state, partitions, ...amounts }: GroupDelay) {
-  const numbers = ({ lag, behindMs, growth }: Pick<PartitionDelay, 'lag' | 'behindMs' | 'growth'>) => {
-    return { lag: lag ?? null, behindMs: behindMs ?? null, growthPerSecond: growth ?? null };
-  };
+function dataOf(delay: GroupDelay) {
+  const { id, state, lag, behindMs, partitions } = delay;
   return {
-    group,
+    group: id,
     state,
-    ...numbers(amounts),
-    partitions: partitions.map(({ topic, partition, committed, end, ...rest }) => {
-      return { topic, partition, committed, end: end ?? null, ...numbers(rest) };
+    ...delayData(delay),
+    gaps: summarizeGaps(gapsOf(lag, behindMs)),
+    partitions: partitions.map((one) => {
+      const { topic, partition, committed = null, end = null } = one;
+      return { topic, partition, committed, end, ...delayData(one) };
     }),
   };
 }

@@ -1,4 +1,6 @@
 /** `kts log-dirs`: kafka-log-dirs.sh. */
+
+import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
 import { type LogDirectories, logDirectories } from '../../admin/log-directories.ts';
 import { numbersInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -8,6 +10,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
 import { logDirsTable } from './options.ts';
@@ -19,7 +22,9 @@ async function checkTopics(cluster: ClusterClient, wanted: readonly string[], fo
   if (wanted.every((name) => seen.has(name))) return;
   const names = (await listTopics(cluster)).map(({ name }) => name);
   const missing = wanted.find((name) => !seen.has(name) && !names.includes(name));
-  if (missing !== undefined) throw noSuchTopic(missing, names);
+  if (missing === undefined) return;
+  await rejectHiddenTopic(cluster, missing);
+  throw noSuchTopic(missing, names);
 }
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
@@ -38,9 +43,14 @@ export default class LogDirs extends Command<LogDirectories> {
     if (this.strict && !options.has('describe')) throw usageError(NO_ACTION);
     const topics = [...this.#list('topic-list'), ...(this.strict ? [] : options.words)];
     try {
-      const found = await logDirectories(cluster, { brokers: this.#brokers(), topics: [...new Set(topics)] });
+      const found = await logDirectories(
+        cluster,
+        { brokers: this.#brokers(), topics: [...new Set(topics)] },
+        { isStrict: this.strict },
+      );
       if ('directories' in found) {
         if (!this.strict) await checkTopics(cluster, options.words, found);
+        reportGaps(this, found.gaps);
         return found;
       }
       const [missing, existing] = [found.missing, found.existing].map((ids) => numbersInSetOrder(ids).join(','));

@@ -1,4 +1,5 @@
 /** `kts replica-verification`: kafka-replica-verification.sh. */
+import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { partitionText } from '../../admin/partition-list.ts';
 import { ReplicaVerification, type Round } from '../../admin/replica-verification.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -16,6 +17,8 @@ const MISSING = 'Missing required argument "[broker-list]"';
 const DEPRECATED = 'WARN This tool is deprecated and may be removed in a future major release.';
 const NO_TOPICS =
   'ERROR No topics found. [topics-include] if specified, is either filtering out all topics or there is no topic.';
+/** How long a replica may return errors before verification fails. */
+const MAX_FAILING_MS = 30_000;
 const STOPPED = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /** Formats a time as `2026-01-31 12:00:00,123` in the local time zone. */
@@ -76,13 +79,18 @@ export default class ReplicaVerificationCommand extends Command {
     };
     const intervalMs = options.integerOrDefault('report-interval-ms');
     let reportedMs = context.runtime.clock.nowMs();
+    let comparedMs = reportedMs;
     for (;;) {
       const isThrough = isOnce && verification.isThrough;
       if (isThrough) return this.#log(`compared ${counted(verification.size, 'partition')}`);
       const round = await verification.round(limits);
       if (this.#printMismatches(round)) return;
       const nowMs = context.runtime.clock.nowMs();
-      if (nowMs - reportedMs <= intervalMs) continue;
+      // Kafka's tool keeps reporting a lag of 0 for replicas that it cannot read.
+      const [gap] = this.strict ? [] : round.gaps;
+      if (gap === undefined) comparedMs = nowMs;
+      else if (gap.reason === 'denied' || nowMs - comparedMs > MAX_FAILING_MS) throw gapError(gap);
+      if (gap !== undefined || nowMs - reportedMs <= intervalMs) continue;
       const { lag, offset, ...partition } = round.behind;
       const where = `for partition ${partitionText(partition)} at offset ${offset} among ${verification.size} partitions`;
       this.#log(`max lag is ${lag} ${where}`);

@@ -47,7 +47,9 @@ export async function removeShareGroups(
   options: ParsedOptions,
 ): Promise<GroupActionResult> {
   const isAll = options.has('all-groups');
-  const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options));
+  const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options), {
+    isStrict: context.mode === 'strict',
+  });
   const { deleted, failed } = result;
   if (context.mode === 'strict' || failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
   const lines = failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);

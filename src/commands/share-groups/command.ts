@@ -1,5 +1,5 @@
 /** `kts share-groups`: kafka-share-groups.sh. */
-import { listAllGroups } from '../../admin/all-groups.ts';
+
 import type { GroupsClient } from '../../admin/groups.ts';
 import { compareNames } from '../../admin/partition-list.ts';
 import { shareGroup } from '../../admin/share-groups.ts';
@@ -9,9 +9,10 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
-import { listByType } from '../../console/groups/list-by-type.ts';
+import { groupsOfType, listByType } from '../../console/groups/list-by-type.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { type GroupActionResult, printResult } from '../../console/groups/result.ts';
 import { groupsFailure } from '../../console/groups/strict-failure.ts';
@@ -46,7 +47,7 @@ export default class ShareGroups extends Command<GroupActionResult> {
 
   #act(action: ShareGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
-    if (action === 'list') return listByType(client.cluster, options, { type: 'Share', states: STATES });
+    if (action === 'list') return listByType(this, client.cluster, { type: 'Share', states: STATES });
     if (action === 'describe') return this.#describe(client);
     if (action === 'delete') return removeShareGroups(client, context, options);
     const change = action === 'reset-offsets' ? resetShareGroups : removeShareOffsets;
@@ -57,14 +58,18 @@ export default class ShareGroups extends Command<GroupActionResult> {
     const { context, options } = this;
     const part = options.has('members') ? 'members' : options.has('state') ? 'state' : 'offsets';
     const named = groupsOf(context, options);
-    const ids = named.length > 0 ? named : (await listAllGroups(client.cluster, { type: 'Share' })).map(({ id }) => id);
+    const ids = named.length > 0 ? named : (await groupsOfType(this, client.cluster, 'Share')).map(({ id }) => id);
     const groups = [];
+    const gaps = [];
+    const wanted = { withOffsets: part === 'offsets', isStrict: this.strict };
     for (const id of inSetOrder(ids, (one) => one)) {
-      const group = await shareGroup(client, id, part === 'offsets').catch((error) => {
+      const found = await shareGroup(client, id, wanted).catch((error) => {
         throw missingGroup('share', id, error);
       });
-      groups.push({ ...group, address: coordinatorText(client, group.coordinator) });
+      groups.push({ ...found.group, address: coordinatorText(client, found.group.coordinator) });
+      gaps.push(...found.gaps);
     }
+    reportGaps(this, gaps);
     groups.sort((a, b) => compareNames(a.id, b.id));
     const described = { part, isVerbose: options.has('verbose'), groups } as const;
     return { texts: shareGroupTexts(described), shown: showShareGroups(described) };

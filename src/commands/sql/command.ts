@@ -1,4 +1,5 @@
 /** `kts sql`: runs a SELECT statement over the records of topics. */
+
 import type { TopicCoverage } from '../../admin/records/sql/load-table.ts';
 import { type QueryLimits, type QueryResult, runQuery } from '../../admin/records/sql/query.ts';
 import { parseStatement } from '../../admin/records/sql/statement.ts';
@@ -8,6 +9,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import { recordDecoder } from '../../console/schemas/decoding.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -67,6 +69,10 @@ export default class Sql extends Command<QueryResult> {
     if (isTruncated)
       warn(`the result was cut off after ${counted(rows.length, 'row')}; add a LIMIT or raise --max-rows`);
     if (isTruncated || topics.some(({ stoppedBy }) => stoppedBy !== null)) this.exitCode = EXIT.partial;
+    reportGaps(
+      this,
+      topics.flatMap(({ gaps }) => gaps),
+    );
   }
 
   render(): void {}

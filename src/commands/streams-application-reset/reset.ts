@@ -1,11 +1,12 @@
 /** The steps of `streams-application-reset`. Each prints the same messages as Kafka's tool. */
+import { requireGroups } from '../../admin/all-groups.ts';
 import type { GroupsClient } from '../../admin/groups.ts';
 import type { PlannedOffset, ResetTarget } from '../../admin/offset-reset.ts';
 import { partitionText } from '../../admin/partition-list.ts';
 import { isInternalTopic, isTopicOfOther, planStreamsReset } from '../../admin/streams-reset.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { commitOffsets, describeGroup, listGroups, removeMembers } from '../../client/admin/groups.ts';
+import { commitOffsets, describeGroup, removeMembers } from '../../client/admin/groups.ts';
 import { deleteTopics, listTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../../console/command.ts';
@@ -163,7 +164,7 @@ async function otherApplicationsTopics(
   inferred: readonly string[],
 ): Promise<string[]> {
   if (context.mode === 'strict' || inferred.length === 0) return [];
-  const groups = (await listGroups(client.cluster)).map((group) => group.id);
+  const groups = (await requireGroups(client.cluster, {})).map((group) => group.id);
   return inferred.filter((topic) => isTopicOfOther(id, topic, groups));
 }
 

@@ -183,7 +183,7 @@ function resetTable(offsets: readonly NewOffset[]): string {
 export async function removeStreamsGroups(change: StreamsChange): Promise<GroupActionResult> {
   const { client, context, options, groups } = change;
   const withTopics = options.has('delete-all-internal-topics');
-  const result = await deleteStreamsGroups(client, groups, { withTopics });
+  const result = await deleteStreamsGroups(client, groups, { withTopics, isStrict: context.mode === 'strict' });
   const { deleted, failed, kept } = result;
   if (context.mode === 'strict' || failed.length + kept.length === 0) return { texts: [{ out: deletedText(result) }] };
   const lines = [

@@ -1,5 +1,4 @@
 /** `kts streams-groups`: kafka-streams-groups.sh. */
-import { listAllGroups } from '../../admin/all-groups.ts';
 import type { GroupsClient } from '../../admin/groups.ts';
 import { streamsLag } from '../../admin/streams-groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -11,7 +10,7 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
-import { listByType } from '../../console/groups/list-by-type.ts';
+import { groupsOfType, listByType } from '../../console/groups/list-by-type.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { type GroupActionResult, printResult } from '../../console/groups/result.ts';
 import { groupsFailure } from '../../console/groups/strict-failure.ts';
@@ -49,9 +48,9 @@ export default class StreamsGroups extends Command<GroupActionResult> {
 
   async #act(action: StreamsGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
-    if (action === 'list') return listByType(client.cluster, options, { type: 'Streams', states: STATES });
+    if (action === 'list') return listByType(this, client.cluster, { type: 'Streams', states: STATES });
     const named = groupsOf(context, options);
-    const all = async () => (await listAllGroups(client.cluster, { type: 'Streams' })).map(({ id }) => id);
+    const all = async () => (await groupsOfType(this, client.cluster, 'Streams')).map(({ id }) => id);
     const groups = named.length > 0 ? named : await all();
     if (action === 'describe')
       return options.has('topology') ? this.#topology(client, groups) : this.#describe(client, groups);

@@ -2,12 +2,14 @@
  * `kts top`: shows topic throughput, group lag and brokers. It is a live view on a terminal, and otherwise prints one
  * sample.
  */
+
 import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { pause } from '../../runtime/deadline.ts';
 import { topTable } from './options.ts';
@@ -53,9 +55,11 @@ export default class Top extends Command<ClusterActivity | undefined> {
         return undefined;
       }
       const filter = (group: string) => !isCopyGroup(group);
-      await watch.sample(filter);
+      await watch.sample({ filter });
       await pause(runtime, (seconds ?? TABLE_SECONDS) * 1000);
-      return await watch.sample(filter);
+      const activity = await watch.sample({ filter, isFinal: true });
+      reportGaps(this, activity.gaps);
+      return activity;
     } finally {
       cluster.close();
     }
@@ -75,6 +79,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
     if (activity === undefined) return undefined;
     const topics = topicSheet(activity.topics, 'messages');
     const sheets = [topics, groupSheet(activity.groups), brokerSheet(activity.brokers)];
-    return { data: activityData(activity), sheets: sheets.filter(({ rows }) => rows.length > 0), csv: topics };
+    const csv = topicSheet(activity.topics, 'messages', { isCsv: true });
+    return { data: activityData(activity), sheets: sheets.filter(({ rows }) => rows.length > 0), csv };
   }
 }

@@ -1,8 +1,13 @@
 /**
  * Renders one frame of `kts top`. A frame has exactly as many lines as the screen, and no line reaches the last column.
  */
+
 import type { ClusterActivity } from '../../admin/cluster-activity.ts';
+import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
+import { lowerBound } from '../../admin/completeness/measured.ts';
+import { printable } from '../../base/printable.ts';
 import { fitTable, shortened } from '../../console/show/fit-table.ts';
+import { measuredText } from '../../console/show/measured-text.ts';
 import type { Paint } from '../../console/show/paint.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Sheet } from '../../console/show/shown.ts';
@@ -27,6 +32,7 @@ export interface Size {
   readonly rows: number;
 }
 
+const MAX_GAP_LINES = 3;
 const KEYS = 'q:quit t:topics g:groups b:brokers a:all s:sort p:pause';
 
 /** Distributes the available lines evenly among the tables. Lines that one table does not need go to the others. */
@@ -46,17 +52,14 @@ function counts(list: readonly unknown[], what: string): string {
   return `${list.length} ${what}${list.length === 1 ? '' : 's'}`;
 }
 
-function headline({ topics, groups, brokers }: ClusterActivity, { time, order }: View): string[] {
-  const sum = (rate: 'messagesPerSecond' | 'bytesPerSecond') => topics.reduce((all, one) => all + (one[rate] ?? 0), 0);
-  const isMeasured = topics.some(({ messagesPerSecond }) => messagesPerSecond !== undefined);
-  const lag = groups.reduce((all, one) => all + one.lag, 0);
+function headline({ topics, groups, brokers, total, lag }: ClusterActivity, { time, order }: View): string[] {
   const unhealthy = topics.reduce((all, one) => all + one.inTrouble, 0);
-  const rates = isMeasured
-    ? `${countText(sum('messagesPerSecond'))} msg/s, ${sizeText(sum('bytesPerSecond'))}/s`
-    : 'measuring';
+  const messages = topics.length === 0 ? null : measuredText(total.messagesPerSecond, countText);
+  const bytes = lowerBound(total.bytesPerSecond) === null ? '' : `, ${measuredText(total.bytesPerSecond, sizeText)}/s`;
+  const rates = messages === null ? 'measuring' : `${messages} msg/s${bytes}`;
   const error = unhealthy === 0 ? '' : `, ${unhealthy} under-replicated or offline`;
   const counted = [counts(brokers, 'broker'), `${counts(topics, 'topic')} by ${order}`, counts(groups, 'group')];
-  return [`${time}  ${counted.join(', ')}`, `${rates}, ${countText(lag)} records behind${error}`];
+  return [`${time}  ${counted.join(', ')}`, `${rates}, ${measuredText(lag, countText)} records behind${error}`];
 }
 
 export function renderFrame(activity: ClusterActivity, view: View, size: Size, paint: Paint): string[] {
@@ -66,7 +69,9 @@ export function renderFrame(activity: ClusterActivity, view: View, size: Size, p
   const [first = '', second = ''] = headline(activity, view).map((line) => shortened(line, columns));
   const isBad = view.error !== undefined || activity.topics.some(({ inTrouble }) => inTrouble > 0);
   const status = view.error === undefined ? second : shortened(view.error, columns);
-  const head = [first, isBad ? paint('bad', status) : status];
+  const gaps = summarizeGaps(activity.gaps).slice(0, MAX_GAP_LINES);
+  const notes = gaps.map(({ message }) => paint('warn', shortened(printable(message), columns)));
+  const head = [first, isBad ? paint('bad', status) : status, ...notes];
   const sheets: Readonly<Record<Section, () => Sheet>> = {
     topics: () => topicSheet(activity.topics, view.order),
     groups: () => groupSheet(activity.groups),

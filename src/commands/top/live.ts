@@ -81,7 +81,7 @@ export class LiveTop {
 
   async #sample(isFirst: boolean): Promise<void> {
     try {
-      this.#activity = await this.#options.watch.sample((group) => !isCopyGroup(group));
+      this.#activity = await this.#options.watch.sample({ filter: (group) => !isCopyGroup(group) });
       this.#error = undefined;
     } catch (error) {
       if (isFirst) throw error;

@@ -1,6 +1,10 @@
 /** The tables of `kts top`, and the sort orders for topics. */
+
 import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster-activity.ts';
+import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
+import { exactValue, rankOf } from '../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../admin/group-delays.ts';
+import { delayData, measuredText } from '../../console/show/measured-text.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
 import { sizeText } from '../../console/show/size.ts';
@@ -9,9 +13,9 @@ export const ORDERS = ['messages', 'bytes', 'size', 'name'] as const;
 export type Order = (typeof ORDERS)[number];
 
 const RATES: readonly Column[] = [
-  { head: 'MSG/S', key: 'messages_per_second', right: true, format: countText },
-  { head: 'BYTES/S', key: 'bytes_per_second', right: true, format: sizeText },
-  { head: 'SIZE', key: 'size', right: true, format: sizeText },
+  { head: 'MSG/S', key: 'messages_per_second', right: true },
+  { head: 'BYTES/S', key: 'bytes_per_second', right: true },
+  { head: 'SIZE', key: 'size', right: true },
 ];
 /** Scripts match this text in piped output. */
 const NOT_RESPONDING = 'does not answer';
@@ -19,16 +23,30 @@ const unhealthyMark = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'b
 const growthMark = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
 
 function rateCells({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates): Cell[] {
-  return [messagesPerSecond ?? null, bytesPerSecond ?? null, sizeBytes ?? null];
+  return [
+    measuredText(messagesPerSecond, countText),
+    measuredText(bytesPerSecond, sizeText),
+    measuredText(sizeBytes, sizeText),
+  ];
+}
+
+/** A rate or size that is not exact is null. */
+function plainRates({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates) {
+  return {
+    messagesPerSecond: exactValue(messagesPerSecond),
+    bytesPerSecond: exactValue(bytesPerSecond),
+    sizeBytes: exactValue(sizeBytes),
+  };
 }
 
 function amountOf(topic: TopicActivity, order: Order): number {
-  if (order === 'messages') return topic.messagesPerSecond ?? 0;
-  if (order === 'bytes') return topic.bytesPerSecond ?? 0;
-  return order === 'size' ? (topic.sizeBytes ?? 0) : 0;
+  if (order === 'messages') return rankOf(topic.messagesPerSecond);
+  if (order === 'bytes') return rankOf(topic.bytesPerSecond);
+  return order === 'size' ? rankOf(topic.sizeBytes) : 0;
 }
 
-export function topicSheet(topics: readonly TopicActivity[], order: Order): Sheet {
+export function topicSheet(topics: readonly TopicActivity[], order: Order, { isCsv = false } = {}): Sheet {
+  const cellsOf = isCsv ? (rates: Rates) => Object.values(plainRates(rates)) : rateCells;
   const sorted = topics.toSorted(
     (a, b) => amountOf(b, order) - amountOf(a, order) || (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : 0),
   );
@@ -39,7 +57,7 @@ export function topicSheet(topics: readonly TopicActivity[], order: Order): Shee
       { head: 'PARTITIONS', key: 'partitions', right: true },
       { head: 'UNHEALTHY', pipedHead: 'TROUBLE', key: 'in_trouble', right: true, mark: unhealthyMark },
     ],
-    rows: sorted.map((one) => [one.topic, ...rateCells(one), one.partitions, one.inTrouble]),
+    rows: sorted.map((one) => [one.topic, ...cellsOf(one), one.partitions, one.inTrouble]),
   };
 }
 
@@ -47,13 +65,14 @@ export function groupSheet(groups: readonly GroupDelay[]): Sheet {
   return {
     columns: [
       { head: 'GROUP', key: 'group', mark: () => 'name' },
-      { head: 'LAG', key: 'lag', right: true, format: countText },
-      { head: 'BEHIND', key: 'behind', right: true, format: spanText },
+      { head: 'LAG', key: 'lag', right: true },
+      { head: 'BEHIND', key: 'behind', right: true },
       { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, format: growthText, mark: growthMark },
       { head: 'STATE', key: 'state' },
     ],
-    rows: groups.map(({ group, lag, behindMs, growth, state }) => {
-      return [group, lag, behindMs ?? null, growth ?? null, state || null];
+    rows: groups.map(({ id, lag, behindMs, growth, state }) => {
+      const behind = exactValue(lag) === 0 ? null : measuredText(behindMs, spanText);
+      return [id, measuredText(lag, countText), behind, growth ?? null, state || null];
     }),
   };
 }
@@ -78,17 +97,11 @@ function roleOf({ isSilent, isController }: BrokerActivity): string {
 }
 
 /** The machine-readable form, with plain numbers. */
-export function activityData({ brokers, topics, groups }: ClusterActivity) {
-  const plain = (rates: Rates) => ({
-    messagesPerSecond: rates.messagesPerSecond ?? null,
-    bytesPerSecond: rates.bytesPerSecond ?? null,
-    sizeBytes: rates.sizeBytes ?? null,
-  });
+export function activityData({ brokers, topics, groups, gaps }: ClusterActivity) {
   return {
-    brokers: brokers.map((one) => ({ ...one, ...plain(one) })),
-    topics: topics.map((one) => ({ ...one, ...plain(one) })),
-    groups: groups.map(({ group, state, lag, behindMs, growth }) => {
-      return { group, state, lag, behindMs: behindMs ?? null, growthPerSecond: growth ?? null };
-    }),
+    brokers: brokers.map((one) => ({ ...one, ...plainRates(one) })),
+    topics: topics.map((one) => ({ ...one, ...plainRates(one) })),
+    groups: groups.map((one) => ({ group: one.id, state: one.state, ...delayData(one) })),
+    gaps: summarizeGaps(gaps),
   };
 }

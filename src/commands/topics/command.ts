@@ -7,6 +7,7 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { matching, selectTopics } from '../../console/topics/select.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
@@ -56,7 +57,9 @@ export default class Topics extends Command<TopicsResult> {
     const cluster = await connectAdmin(context, options, MISSING);
     try {
       if (action === 'describe') {
-        return { described: await describe(cluster, named, options, { asJava: this.strict }) };
+        const described = await describe(cluster, named, options, { asJava: this.strict });
+        reportGaps(this, described.gaps);
+        return { described };
       }
       if (action === 'list') {
         const topics = matching(await listTopics(cluster), named, options.has('exclude-internal'));

@@ -1,4 +1,5 @@
 /** `topics --describe`: fetches the topics and formats them like Kafka's tool. */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import { isPlainName } from '../../admin/topic-pattern.ts';
 import {
   hasOverrides,
@@ -24,6 +25,7 @@ import { FILTERS } from './check-options.ts';
 
 export interface DescribeResult {
   readonly topics: readonly TopicStatus[];
+  readonly gaps: readonly Gap[];
   /** Whether to print the topic lines and the partition lines. */
   readonly show: { readonly topics: boolean; readonly partitions: boolean };
 }
@@ -91,7 +93,7 @@ export async function describe(
 ): Promise<DescribeResult> {
   const id = options.value('topic-id');
   const isById = id !== undefined && id !== ZERO_UUID;
-  const sorted = await withConfigs(
+  const { found: sorted, gaps } = await withConfigs(
     { cluster },
     isById ? await byId(cluster, id, options.has('if-exists')) : await byPattern(cluster, pattern, options),
   );
@@ -100,7 +102,7 @@ export async function describe(
   const topics = overrides ? found.filter(hasOverrides) : found;
   const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => PARTITION_FILTERS[filter]);
   const show = { topics: unhealthy.length === 0, partitions: !overrides };
-  return { topics: unhealthy.length === 0 ? topics : await inTrouble({ cluster }, topics, unhealthy), show };
+  return { topics: unhealthy.length === 0 ? topics : await inTrouble({ cluster }, topics, unhealthy), gaps, show };
 }
 
 function partitionLine(topic: TopicStatus, p: PartitionStatus): string {

@@ -30,7 +30,7 @@ export default class Transactions extends Command<Result> {
     const cluster = await connectAdmin(context, options, 'argument --bootstrap-server is required');
     const client = { cluster, coordinators: new Coordinators(cluster, 'transaction') };
     try {
-      const table = await describe(client, options);
+      const table = await describe(client, this);
       if (table !== undefined) return { table, lines: tableLines(table) };
       const mode = { isStrict: this.strict, isDryRun: !this.strict && options.has('dry-run') };
       return { lines: await runAbort(client, options, mode) };

@@ -1,19 +1,21 @@
 /**
  * The read-only `transactions` subcommands: transactional ids, the producers of a partition, and hanging transactions.
  */
+
 import { partitionText } from '../../admin/partition-list.ts';
-import { findHangingTransactions, type TransactionsClient } from '../../admin/transactions.ts';
+import { findHangingTransactions, listAllTransactions, type TransactionsClient } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import {
   describeProducers,
   describeTransaction,
-  listTransactions,
   type ProducerState,
   type TransactionDescription,
 } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
+import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -22,13 +24,15 @@ import { describedTable, hangingTable, listedTable, producersTable, type Transac
 
 const MINUTE_MS = 60_000;
 
-async function list({ cluster }: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+async function list({ cluster }: TransactionsClient, command: Command<unknown>): Promise<TransactionTable> {
+  const { options, strict: isStrict } = command;
   const filter = { durationMs: options.integer('duration-filter'), pattern: options.value('transactional-id-pattern') };
   const reason = ({ broker }: KafkaError) =>
     `ListTransactions request sent to broker ${broker} failed with an unexpected exception`;
-  return listedTable(
-    await withFailureMessage('Failed to list transactions', listTransactions(cluster, filter), reason),
-  );
+  const request = listAllTransactions(cluster, filter, { isStrict });
+  const { found, gaps } = await withFailureMessage('Failed to list transactions', request, reason);
+  reportGaps(command, gaps);
+  return listedTable(found);
 }
 
 /** Describes a transaction. Also used to check the id before a forced termination. */
@@ -78,7 +82,8 @@ async function describeOne({ cluster }: TransactionsClient, options: ParsedOptio
   return producersTable(await withFailureMessage(what, producersOf(cluster, partition, brokerId)));
 }
 
-async function findHanging(client: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+async function findHanging(client: TransactionsClient, command: Command<unknown>): Promise<TransactionTable> {
+  const { options, strict: isStrict } = command;
   const [topic, partition, brokerId] = [
     options.value('topic'),
     options.integer('partition'),
@@ -93,12 +98,13 @@ async function findHanging(client: TransactionsClient, options: ParsedOptions): 
     throw usageError('--partition requires --topic', 'add --topic', text);
   }
   const olderThanMs = options.integerOrDefault('max-transaction-timeout') * MINUTE_MS;
-  const request = findHangingTransactions(client, { topic, partition, brokerId, olderThanMs });
+  const request = findHangingTransactions(client, { topic, partition, brokerId, olderThanMs }, { isStrict });
   const isWholeTopic = topic !== undefined && partition === undefined;
-  const hanging = isWholeTopic
+  const { found, gaps } = isWholeTopic
     ? await withTopic(topic, request)
     : await withFailureMessage('Failed to find hanging transactions', request);
-  return hangingTable(hanging, client.cluster.runtime.clock.nowMs());
+  reportGaps(command, gaps);
+  return hangingTable(found, client.cluster.runtime.clock.nowMs());
 }
 
 /**
@@ -129,11 +135,12 @@ export function partitionOf(options: ParsedOptions): TopicPartition {
 /** Returns undefined for subcommands that make changes. */
 export async function describe(
   client: TransactionsClient,
-  options: ParsedOptions,
+  command: Command<unknown>,
 ): Promise<TransactionTable | undefined> {
+  const { options } = command;
   switch (options.subcommand) {
     case 'list':
-      return list(client, options);
+      return list(client, command);
     case 'describe': {
       const described = await transactionOf(client, options.value('transactional-id') ?? '');
       return describedTable(described, client.cluster.runtime.clock.nowMs());
@@ -141,7 +148,7 @@ export async function describe(
     case 'describe-producers':
       return describeOne(client, options);
     case 'find-hanging':
-      return findHanging(client, options);
+      return findHanging(client, command);
     default:
       return undefined;
   }

@@ -12,7 +12,8 @@ export interface ConsumeProgress extends ScanProgress {
   quiet: boolean;
 }
 
-export interface ConsumeOptions extends Pick<ScanOptions, 'ends' | 'prepare' | 'accepts' | 'acceptsBatch'> {
+export interface ConsumeOptions
+  extends Pick<ScanOptions, 'ends' | 'prepare' | 'accepts' | 'acceptsBatch' | 'onUnavailable'> {
   readonly context: CommandContext;
   readonly consumer: Consumer;
   readonly formatter: FormatRecord;
@@ -55,6 +56,7 @@ export async function consumeTo(options: ConsumeOptions): Promise<void> {
       prepare: options.prepare,
       accepts: options.accepts,
       acceptsBatch: options.acceptsBatch,
+      onUnavailable: options.onUnavailable,
       maxRecords: maxMessages === -1 ? undefined : maxMessages,
       idleTimeoutMs: timeoutMs < 0 ? undefined : timeoutMs,
       visit: (record, partition, topic) => print(options, record, partition, topic),

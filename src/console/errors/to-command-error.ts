@@ -1,10 +1,12 @@
 /** Converts expected errors to CommandErrors, which have messages for both modes. It is loaded only after a failure. */
+
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import { ControllerListenerError, UnreachableError } from '../../client/unreachable-error.ts';
+import { ControllerListenerError, NoControllerError, UnreachableError } from '../../client/unreachable-error.ts';
 import { CONFIG_EXCEPTION, ConfigError } from '../../config/config-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 import type { ToolTable } from '../options/table.ts';
@@ -70,6 +72,9 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
   }
 }
 
+export const NO_COORDINATOR_HINT =
+  'kts topics --describe --unavailable-partitions shows whether a partition of an internal topic is offline';
+
 /** Converts an expected error to a CommandError. Returns undefined for an unexpected error, which indicates a bug. */
 export function toCommandError(error: unknown, table: ToolTable): CommandError | undefined {
   if (error instanceof CommandError) return error;
@@ -93,10 +98,15 @@ export function toCommandError(error: unknown, table: ToolTable): CommandError |
       hint,
     });
   }
+  if (error instanceof KafkaError && error.cause instanceof NoControllerError) {
+    const { message, hint, exitCode } = error.cause;
+    return new CommandError(message, { stage: 'run', exitCode, strictText: error.message, cause: error, hint });
+  }
   if (error instanceof KafkaError) {
     const silent = error.cause instanceof UnreachableError ? error.cause : null;
     const exitCode = silent?.exitCode ?? EXIT.refused;
-    return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint });
+    const hint = error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? NO_COORDINATOR_HINT : undefined;
+    return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint ?? hint });
   }
   if (error instanceof ConfigError) {
     return new CommandError(error.message, {

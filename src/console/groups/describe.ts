@@ -1,4 +1,5 @@
 /** `consumer-groups --describe`: prints offsets and lag, members and state in Kafka's columns. */
+import type { Measured } from '../../admin/completeness/measured.ts';
 import { type GroupsClient, groupLag, type PartitionLag } from '../../admin/groups.ts';
 import { inSlices } from '../../base/in-slices.ts';
 import { describeGroup, type GroupDescription } from '../../client/admin/groups.ts';
@@ -13,6 +14,7 @@ export interface DescribedGroup {
   readonly coordinator: string;
   /** Set when offsets are described. */
   readonly partitions?: readonly PartitionLag[];
+  readonly total?: Measured;
 }
 
 export interface DescribeGroupsResult {

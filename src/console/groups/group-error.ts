@@ -1,12 +1,26 @@
 /** Converts broker errors about a consumer group to command errors. */
+
+import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
+import { isCoordinatorGone } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 import { javaText } from '../errors/java-exceptions.ts';
+import { NO_COORDINATOR_HINT } from '../errors/to-command-error.ts';
+
+export function noCoordinator(group: string, error: KafkaError): CommandError {
+  return new CommandError(`the coordinator of group '${group}' is not available`, {
+    stage: 'run',
+    exitCode: EXIT.unreachable,
+    strictText: javaText(error),
+    cause: error,
+    hint: NO_COORDINATOR_HINT,
+  });
+}
 
 /** Suggests the most similar name when the group does not exist. Other errors are returned unchanged. */
 export async function groupError(client: GroupsClient, group: string, error: unknown): Promise<unknown> {
@@ -14,10 +28,11 @@ export async function groupError(client: GroupsClient, group: string, error: unk
   const missing = error.code === ErrorCode.GROUP_ID_NOT_FOUND;
   let hint = 'kts consumer-groups --list shows the groups';
   if (missing) {
-    const names = (await listConsumerGroups(client)).map((g) => g.id);
+    const names = (await listConsumerGroups(client, {}, { waits: BRIEF_WAITS })).found.map((g) => g.id);
     const near = nearestWord(group, names);
     if (near !== undefined) hint = `did you mean ${near}?`;
   }
+  if (isCoordinatorGone(error.code)) return noCoordinator(group, error);
   return new CommandError(missing ? `there is no group '${group}'` : error.message, {
     stage: 'run',
     exitCode: missing ? EXIT.notFound : EXIT.refused,

@@ -1,8 +1,12 @@
 /** `--list` for share groups and streams groups, with the state filter. */
+
 import { type GroupType, listAllGroups } from '../../admin/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
+import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { Command } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { reportGaps } from '../errors/report-gaps.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
 import type { GroupActionResult } from './result.ts';
@@ -24,13 +28,25 @@ export function statesOf(options: ParsedOptions, known: readonly string[]): read
   });
 }
 
-export async function listByType(
+/** Lists the groups of one type, and reports those that may be missing. */
+export async function groupsOfType(
+  command: Command<unknown>,
   cluster: ClusterClient,
-  options: ParsedOptions,
+  type: GroupType,
+): Promise<ListedGroup[]> {
+  const { found, gaps } = await listAllGroups(cluster, { type }, { isStrict: command.strict });
+  reportGaps(command, gaps);
+  return found;
+}
+
+export async function listByType(
+  command: Command<unknown>,
+  cluster: ClusterClient,
   { type, states }: { readonly type: GroupType; readonly states: readonly string[] },
 ): Promise<GroupActionResult> {
+  const { options } = command;
   const wanted = statesOf(options, states);
-  const found = await listAllGroups(cluster, { type });
+  const found = await groupsOfType(command, cluster, type);
   const groups = inSetOrder(
     found.filter(({ state }) => wanted.length === 0 || wanted.includes(state)),
     ({ id }) => id,

@@ -1,7 +1,9 @@
 /** Formats consumer groups as data, tables and CSV. */
+
 import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
+import { measuredText } from '../show/measured-text.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../show/shown.ts';
 import type { DescribedGroup, DescribeGroupsResult } from './describe.ts';
 import type { NewOffset } from './offsets-file.ts';
@@ -67,8 +69,8 @@ const OFFSETS: readonly Column[] = [
   { head: 'CLIENT', key: 'client_id' },
 ];
 
-function offsetsSheet({ group, partitions: rows = [] }: DescribedGroup): Sheet {
-  const lag = rows.reduce((sum, row) => sum + (row.lag ?? 0), 0);
+function offsetsSheet({ group, partitions: rows = [], total }: DescribedGroup): Sheet {
+  const lag = total && measuredText(total, String);
   const isIdle = group.members.length === 0;
   return {
     title: group.id,

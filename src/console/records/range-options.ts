@@ -1,5 +1,5 @@
 /** The `--from` and `--to` options. */
-import { type Bound, type PlannedRange, parseBound, type Range } from '../../admin/records/range.ts';
+import { type Bound, parseBound, type Range, type ResolvedRange } from '../../admin/records/range.ts';
 import { DATE_TIME_FORMS } from '../../admin/records/time.ts';
 import { usageError } from '../command-error.ts';
 import type { Output } from '../output.ts';
@@ -28,7 +28,7 @@ export function parseRangeOptions(options: ParsedOptions, nowMs: number): Range 
 }
 
 /** Explains why a `--from` offset that no partition has reached selects no existing record. */
-export function warnIfBeyondEnd(output: Output, { exceededEnd }: PlannedRange): void {
+export function warnIfBeyondEnd(output: Output, { exceededEnd }: ResolvedRange): void {
   if (exceededEnd === undefined) return;
   output.err(
     `kts: the --from offset is beyond the end of every partition (the highest end offset is ${exceededEnd})\n`,

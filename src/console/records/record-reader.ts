@@ -1,4 +1,5 @@
 /** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
+import type { Gap } from '../../admin/completeness/gap.ts';
 import { RecordBrowser } from '../../admin/records/browser.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { PlannedRange } from '../../admin/records/range.ts';
@@ -14,6 +15,7 @@ import { BulkOutput } from '../consumer/bulk-output.ts';
 import { type ConsumeProgress, outputCallbacks } from '../consumer/consume.ts';
 import { PrintedOffsets } from '../consumer/printed-offsets.ts';
 import type { RecordFormat } from '../consumer/record-formats.ts';
+import { printGaps, reportGaps } from '../errors/report-gaps.ts';
 import { isClosedPipe } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { counted, startProgress } from '../progress.ts';
@@ -31,6 +33,8 @@ export class RecordReader {
   readonly filter: Filter | undefined;
   readonly output: BulkOutput;
   readonly progress: ConsumeProgress = { count: 0, stopped: false, quiet: false };
+  /** Set by a command that has found all that was asked for, so that records which were not read do not matter. */
+  isSatisfied = false;
   readonly #command: Command<unknown>;
   readonly #hint: DecodingHint;
 
@@ -170,16 +174,22 @@ export async function withRecordReader<Result>(
     : startProgress(context, () => `${counted(reader?.progress.count ?? 0, 'record')} so far`);
   try {
     const partition = options.integer('partition');
+    // A command that follows has no end at which it could report its gaps.
+    const follows = options.has('follow') && !options.has('dry-run');
     const browserOptions = {
       topics,
       partition,
       lookup,
       decoder,
       settings: { ...configured.settings, ...isolation, ...settings },
+      onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps) : undefined,
     };
     reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions), filter);
     const result = await work(reader);
-    if (!reader.progress.stopped) warnIfKeyMissed(context.output, options, reader.browser);
+    spinner?.stop();
+    const { browser, progress, isSatisfied } = reader;
+    if (!follows && !isSatisfied && !progress.quiet) reportGaps(command, browser.gaps);
+    if (!progress.stopped && browser.gaps.length === 0) warnIfKeyMissed(context.output, options, browser);
     return result;
   } catch (error) {
     throw error instanceof NoMatchingTopicError ? noSuchTopic(error.pattern, error.existing) : error;

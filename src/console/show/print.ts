@@ -1,4 +1,5 @@
 /** Prints the result of a command in the requested format. */
+import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Command, CommandContext } from '../command.ts';
 import { draw } from '../output.ts';
@@ -46,7 +47,9 @@ export async function printData<Data>(command: Command<Data>, data: Data, format
     command.render(data);
     return;
   }
-  if (format === 'table') draw(context.output, await tablesText(context, shown.sheets, shown.empty ?? ''));
+  // A partial result that is empty does not show that nothing exists.
+  const empty = command.exitCode === EXIT.partial ? '' : (shown.empty ?? '');
+  if (format === 'table') draw(context.output, await tablesText(context, shown.sheets, empty));
   else context.output.out(await shownText(shown, format, command.options.has('raw-csv')));
   if (shown.failure !== undefined) throw shown.failure;
 }

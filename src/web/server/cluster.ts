@@ -11,7 +11,7 @@ import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { ClusterPolicy } from './cluster-policy.ts';
 import { History } from './history.ts';
-import { Sampler, type Snapshot } from './snapshot.ts';
+import { type Names, Sampler, type Snapshot } from './snapshot.ts';
 
 const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
 /** A snapshot of this age is served without asking the brokers. */
@@ -48,6 +48,8 @@ export class Cluster {
   readonly history = new History();
   /** Receives each snapshot, or undefined if a sample failed. */
   onSample: ((snapshot: Snapshot | undefined) => void) | undefined;
+  /** Returns the topics and groups for which it matters whether they were deleted or have become inaccessible. */
+  watchedNames: () => Names = () => ({ topics: [], groups: [] });
   readonly #sampler: Sampler;
   #latest: Promise<Snapshot> | undefined;
   #pending: Promise<Snapshot> | undefined;
@@ -108,7 +110,7 @@ export class Cluster {
   #refresh(): Promise<Snapshot> {
     const { clock, timers } = this.client.runtime;
     const startMs = clock.monotonicMs();
-    const pending = this.#sampler.sample();
+    const pending = this.#sampler.sample(this.watchedNames());
     this.#pending = pending;
     const settle = (snapshot?: Snapshot) => {
       if (this.client.isClosed) return;

@@ -1,8 +1,9 @@
 /** Joins the stored history with the last hour in memory, for the time range that a page asks for. */
 import { z } from 'zod';
 import type { Cluster } from './cluster.ts';
+import type { Point } from './history.ts';
 import type { Services } from './route.ts';
-import type { Metric, Point } from './stored-history.ts';
+import type { Metric } from './stored-history.ts';
 
 const HOUR_MS = 3_600_000;
 const RANGE_HOURS = { '1h': 1, '6h': 6, '24h': 24, '7d': 168, all: Number.POSITIVE_INFINITY };
@@ -23,8 +24,25 @@ function rangeMsOf({ storage, input }: HistoryRequest): number {
   return Math.min(RANGE_HOURS[input.range] * HOUR_MS, storage.history.retentionMs);
 }
 
+/** A series as the API returns it. `values` is null wherever the value is not exact, and `atLeast` has the lower bounds. */
+export interface Series {
+  readonly values: [number, number | null][];
+  readonly atLeast: [number, number][];
+}
+
+export function seriesOf(points: readonly Point[]): Series {
+  return {
+    values: points.map(([atMs, reading]) => [atMs, typeof reading === 'number' ? reading : null]),
+    atLeast: points.flatMap(([atMs, reading]): Series['atLeast'] =>
+      typeof reading === 'object' && reading !== null ? [[atMs, reading.atLeast]] : [],
+    ),
+  };
+}
+
 /** Returns the stored points that precede `recent`, followed by `recent`. */
-export function seriesInRange(request: HistoryRequest, metric: Metric, name: string, recent: Point[] = []): Point[] {
+export function seriesInRange(request: HistoryRequest, metric: Metric, name: string, recent: Point[] = []): Series {
   const { cluster, storage, runtime } = request;
-  return storage.history.series(cluster.name, metric, name, runtime.clock.nowMs(), rangeMsOf(request), recent);
+  return seriesOf(
+    storage.history.series(cluster.name, metric, name, runtime.clock.nowMs(), rangeMsOf(request), recent),
+  );
 }

@@ -1,7 +1,7 @@
 /** Maps errors to HTTP responses. The body is always `{ error, hint?, code? }`, without a stack trace. */
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { isUnreachable } from '../../client/unreachable-error.ts';
+import { isUnreachable, noControllerCause } from '../../client/unreachable-error.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
 export class HttpError extends Error {
@@ -18,7 +18,7 @@ export class HttpError extends Error {
 export interface ErrorBody {
   readonly error: string;
   readonly hint?: string | undefined;
-  /** Kafka's name for the error, if a broker reported it. */
+  /** Kafka's name for the error, if a broker reported it, or NO_ACTIVE_CONTROLLER. */
   readonly code?: string;
 }
 
@@ -39,6 +39,13 @@ function kafkaStatus({ errorName, retriable }: KafkaError): number {
 /** Returns undefined for an unexpected error, which is a bug. */
 export function describeError(error: unknown): { readonly status: number; readonly body: ErrorBody } | undefined {
   if (error instanceof HttpError) return { status: error.status, body: { error: error.message, hint: error.hint } };
+  const noController = noControllerCause(error);
+  if (noController !== undefined) {
+    return {
+      status: 503,
+      body: { error: noController.message, hint: noController.hint, code: 'NO_ACTIVE_CONTROLLER' },
+    };
+  }
   if (error instanceof KafkaError) {
     return { status: kafkaStatus(error), body: { error: error.message, code: error.errorName } };
   }

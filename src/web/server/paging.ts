@@ -37,17 +37,29 @@ function firstRows<Row>(rows: readonly Row[], count: number, compare: (a: Row, b
   return first.sort(compare).slice(0, count);
 }
 
-/** Unknown values sort below all others, and ties are ordered by name. A page past the end yields the last page. */
-export function pageOf<Row extends { readonly name: string }>(
+interface NamedRow {
+  readonly name: string;
+  /** The lower bounds of fields that are null. */
+  readonly atLeast?: Readonly<Record<string, number | undefined>>;
+  /** A field that is null stands for a value that may be high. */
+  readonly isUncertain?: boolean;
+}
+
+/**
+ * A value that is null sorts by its lower bound, just above 0 in an uncertain row, and otherwise below all others. Ties
+ * are ordered by name. A page past the end yields the last page.
+ */
+export function pageOf<Row extends NamedRow>(
   all: readonly Row[],
   { q, sort, page, pageSize }: { q: string; sort: string; page: number; pageSize: number },
 ) {
   const matches = nameFilter(q);
-  const field = sort.replace('-', '') as keyof Row;
+  const field = sort.replace('-', '') as keyof Row & string;
   const direction = sort.startsWith('-') ? -1 : 1;
   const compare = (a: unknown, b: unknown) =>
     typeof a === 'string' ? collator.compare(a, String(b)) : Number(a ?? -1) - Number(b ?? -1);
-  const order = (a: Row, b: Row) => direction * compare(a[field], b[field]) || collator.compare(a.name, b.name);
+  const keyOf = (row: Row) => row[field] ?? row.atLeast?.[field] ?? (row.isUncertain ? Number.MIN_VALUE : null);
+  const order = (a: Row, b: Row) => direction * compare(keyOf(a), keyOf(b)) || collator.compare(a.name, b.name);
   const rows = q === '' ? all : all.filter(({ name }) => matches(name));
   const shown = Math.max(1, Math.min(page, Math.ceil(rows.length / pageSize)));
   return {

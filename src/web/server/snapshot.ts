@@ -1,29 +1,33 @@
 /**
  * Takes snapshots of a cluster: brokers, topics and groups with their sizes, rates and lag. A snapshot costs a few
- * requests per broker, however many topics and groups exist. A figure that is unavailable is null, never zero.
+ * requests per broker, however many topics and groups exist. A figure that is unavailable has a gap that says why.
  */
+import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listing.ts';
+import { causeOfError, type Gap, type Listing } from '../../admin/completeness/gap.ts';
+import { exact, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
+import { BRIEF_WAITS, lookUpOffsets } from '../../admin/completeness/offset-lookup.ts';
 import { type GroupDelay, GroupDelays } from '../../admin/group-delays.ts';
-import { askAllBrokers } from '../../client/admin/all-brokers.ts';
-import { describeCluster, describeLogDirs, describeQuorum, type LogDirectory } from '../../client/admin/cluster.ts';
-import { type ListedGroup, listGroupsOf } from '../../client/admin/groups.ts';
+import { directoryGaps } from '../../admin/log-directories.ts';
+import { liveDirectories, rateOf, sizesOnLeaders } from '../../admin/log-figures.ts';
+import { type QuorumSample, QuorumWatch, quorumGaps } from '../../admin/quorum-watch.ts';
+import { inSlices } from '../../base/in-slices.ts';
+import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { PartitionView } from '../../client/cluster/metadata.ts';
-import { listOffsets, OffsetSpec, partitionKey } from '../../client/offsets.ts';
+import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
-import { waitAtMost } from '../../client/wait-at-most.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
-/** Brokers respond slowly to DescribeQuorum while the quorum has no leader. */
-const QUORUM_WAIT_MS = 2_000;
 /** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
 const SCHEMAS_TOPIC = '_schemas';
 
 export interface PartitionSnapshot extends PartitionView {
-  readonly startOffset: number | null;
-  readonly highWatermark: number | null;
+  readonly startOffset: number | Gap;
+  readonly highWatermark: number | Gap;
   /** The size on the leader. */
-  readonly sizeBytes: number | null;
+  readonly sizeBytes: number | Gap;
 }
 
 export interface TopicSnapshot {
@@ -31,10 +35,12 @@ export interface TopicSnapshot {
   readonly id: string;
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionSnapshot[];
-  readonly messages: number | null;
-  readonly sizeBytes: number | null;
-  readonly messagesPerSecond: number | null;
-  readonly bytesPerSecond: number | null;
+  /** The metadata may be outdated, because there is no active controller or a leader does not respond. */
+  readonly isHealthUnknown: boolean;
+  readonly messages: Measured;
+  readonly sizeBytes: Measured;
+  readonly messagesPerSecond: Measured;
+  readonly bytesPerSecond: Measured;
 }
 
 export interface BrokerSnapshot {
@@ -44,26 +50,28 @@ export interface BrokerSnapshot {
   readonly rack: string | null;
   readonly isOnline: boolean;
   readonly directories: readonly LogDirectory[];
+  /** Why directories or their replicas are missing. */
+  readonly gaps: readonly Gap[];
 }
 
-export interface GroupSnapshot extends ListedGroup {
-  readonly delay: GroupDelay | undefined;
+export interface Names {
+  readonly topics: readonly string[];
+  readonly groups: readonly string[];
 }
 
 export interface Snapshot {
   readonly atMs: number;
   readonly clusterId: string | null;
-  /** Null if the quorum cannot be described: it has no leader, the cluster uses ZooKeeper, or access is denied. */
-  readonly quorum: { readonly leaderId: number; readonly voterIds: readonly number[] } | null;
+  readonly quorum: QuorumSample;
   readonly brokers: readonly BrokerSnapshot[];
   readonly topics: ReadonlyMap<string, TopicSnapshot>;
-  readonly groups: ReadonlyMap<string, GroupSnapshot>;
-}
-
-/** Adds the known values. Returns null if there are values and none is known. */
-export function sumKnown(values: readonly (number | null | undefined)[]): number | null {
-  const known = values.filter((value) => typeof value === 'number');
-  return known.length === 0 && values.length > 0 ? null : known.reduce((sum, value) => sum + value, 0);
+  readonly groups: ReadonlyMap<string, GroupDelay>;
+  /** Why groups may be missing from `groups`. */
+  readonly groupGaps: readonly Gap[];
+  /** The watched topics and groups that are not listed but may still exist. */
+  readonly inaccessible: Names;
+  /** Whether the viewer may learn of a topic that is not in `topics`. */
+  readonly mayView: (topic: string) => boolean;
 }
 
 /** Resolves to undefined if the cluster denies the request, does not support it or does not respond. */
@@ -76,28 +84,20 @@ export async function optional<T>(pending: Promise<T>): Promise<T | undefined> {
   }
 }
 
-function topicSnapshot(
-  topic: Pick<TopicSnapshot, 'name' | 'id' | 'isInternal' | 'partitions'>,
-  previous: TopicSnapshot | undefined,
-  seconds: number,
-): TopicSnapshot {
-  const { partitions } = topic;
-  const rate = (field: 'highWatermark' | 'sizeBytes') => {
-    if (previous?.id !== topic.id || seconds <= 0) return null;
-    const increases = partitions.map((partition) => {
-      const [now, before] = [partition[field], previous.partitions[partition.partition]?.[field] ?? null];
-      // Retention shrinks a log, which says nothing about the bytes that were produced.
-      return now === null || before === null || now < before ? null : (now - before) / seconds;
-    });
-    return sumKnown(increases);
-  };
-  const counts = partitions.map(({ startOffset, highWatermark }) =>
-    startOffset === null || highWatermark === null ? null : Math.max(0, highWatermark - startOffset),
-  );
+function recordCount({ startOffset, highWatermark }: PartitionSnapshot): Measured {
+  if (typeof highWatermark !== 'number') return measured(highWatermark);
+  return typeof startOffset === 'number' ? exact(Math.max(0, highWatermark - startOffset)) : measured(startOffset);
+}
+
+function topicFigures(partitions: readonly PartitionSnapshot[], previous: TopicSnapshot | undefined, seconds: number) {
+  const rate = (field: 'highWatermark' | 'sizeBytes') =>
+    rateOf(
+      partitions.map((now) => [now[field], previous?.partitions[now.partition]?.[field]]),
+      seconds > 0 ? seconds : undefined,
+    );
   return {
-    ...topic,
-    messages: sumKnown(counts),
-    sizeBytes: sumKnown(partitions.map(({ sizeBytes }) => sizeBytes)),
+    messages: sumOf(partitions.map(recordCount)),
+    sizeBytes: sumOf(partitions.map(({ sizeBytes }) => measured(sizeBytes))),
     messagesPerSecond: rate('highWatermark'),
     bytesPerSecond: rate('sizeBytes'),
   };
@@ -106,93 +106,129 @@ function topicSnapshot(
 export class Sampler {
   readonly #client: ClusterClient;
   readonly #delays = new GroupDelays();
-  readonly #hiddenTopics: ReadonlySet<string>;
+  readonly #quorum: QuorumWatch;
+  readonly #isShown: (topic: string) => boolean;
   #previous: Snapshot | undefined;
 
   constructor(client: ClusterClient, hiddenTopics: readonly string[] = []) {
-    this.#hiddenTopics = new Set(hiddenTopics);
+    const hidden = new Set(hiddenTopics);
+    this.#isShown = (topic) => !hidden.has(topic);
     this.#client = client;
+    this.#quorum = new QuorumWatch(client);
   }
 
-  async sample(): Promise<Snapshot> {
+  /** For each `watched` name that is not listed, the snapshot says whether it was deleted or is inaccessible. */
+  async sample(watched: Names): Promise<Snapshot> {
     const client = this.#client;
-    const listed = (await listTopics(client)).filter(({ name }) => !this.#hiddenTopics.has(name));
+    const listed = (await listTopics(client)).filter(({ name }) => this.#isShown(name));
     const atMs = client.runtime.clock.nowMs();
     const views = listed.flatMap(({ name }) => client.metadata.topic(name) ?? []);
-    const silent = new Set<number>();
-    const leaveOut = (node: number, error: unknown) => void (isUnreachable(error) && silent.add(node));
-    const online = views.flatMap(({ name, partitions }) =>
-      partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic: name, partition })),
+    const all = views.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition }) => ({ topic: name, partition })),
     );
-    const offsets = (timestamp: number) => {
-      const queries = online.map((partition) => ({ ...partition, timestamp }));
-      return optional(listOffsets(client, queries, { failFast: true }));
-    };
-    const [starts, ends, directories = [], groups, quorum, described] = await Promise.all([
+    const offsets = (timestamp: number) =>
+      lookUpOffsets(client, all, timestamp, { what: 'offsets', waits: BRIEF_WAITS });
+    const [starts, ends, directories, listing, quorum, described] = await Promise.all([
       offsets(OffsetSpec.earliest),
       offsets(OffsetSpec.latest),
-      optional(describeLogDirs(client, { leaveOut })),
-      this.#groups(leaveOut),
-      this.#quorum(),
+      liveDirectories(client),
+      this.#groups(),
+      this.#quorum.sample(),
       optional(describeCluster(client, { includeFenced: true })),
     ]);
-    const sizes = new Map<string, number>();
-    for (const { brokerId, replicas } of directories) {
-      for (const { topic, partition, sizeBytes, isFuture } of replicas) {
-        if (!isFuture) sizes.set(`${partitionKey(topic, partition)} ${brokerId}`, sizeBytes);
-      }
-    }
+    const sizeOf = sizesOnLeaders(directories);
     const seconds = (atMs - (this.#previous?.atMs ?? atMs)) / 1000;
-    const topics = views.map(({ name, id, isInternal: isCoordinatorTopic, partitions: plain }) => {
-      const isInternal = isCoordinatorTopic || name === SCHEMAS_TOPIC;
+    const hasNoController = quorumGaps(quorum).some(({ reason }) => reason === 'no-controller');
+    const topics = new Map<string, TopicSnapshot>();
+    for (const { name, id, isInternal, partitions: plain } of views) {
       const partitions = plain.map((view) => {
         const key = partitionKey(name, view.partition);
-        const [startOffset = null, highWatermark = null] = [starts?.get(key), ends?.get(key)].map((result) =>
-          result?.errorCode === 0 ? result.offset : null,
-        );
-        return { ...view, startOffset, highWatermark, sizeBytes: sizes.get(`${key} ${view.leader}`) ?? null };
+        const [startOffset, highWatermark] = [starts.get(key) as number | Gap, ends.get(key) as number | Gap];
+        return { ...view, startOffset, highWatermark, sizeBytes: sizeOf(name, view) };
       });
-      return topicSnapshot({ name, id, isInternal, partitions }, this.#previous?.topics.get(name), seconds);
-    });
-    const nodes = new Map([...(described?.nodes ?? []), ...client.metadata.brokers].map((node) => [node.id, node]));
+      const previous = this.#previous?.topics.get(name);
+      const hasSilentLeader = partitions.some(
+        ({ highWatermark: end }) => typeof end === 'object' && end.reason === 'unreachable',
+      );
+      topics.set(name, {
+        name,
+        id,
+        isInternal: isInternal || name === SCHEMAS_TOPIC,
+        partitions,
+        isHealthUnknown: hasNoController || hasSilentLeader,
+        ...topicFigures(partitions, previous?.id === id ? previous : undefined, seconds),
+      });
+    }
     const assigned = views.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
-    const brokers = [...new Set([...nodes.keys(), ...assigned])]
+    const brokers = this.#brokers(described?.nodes ?? [], assigned, directories, listing.gaps);
+    const groups = new Map(listing.found.map((group) => [group.id, group]));
+    const inaccessible = await this.#inaccessible(
+      {
+        topics: watched.topics.filter((name) => !topics.has(name)),
+        groups: watched.groups.filter((name) => !groups.has(name)),
+      },
+      listing.gaps,
+    );
+    const { clusterId } = client.metadata;
+    const mayView = this.#isShown;
+    this.#previous = {
+      atMs,
+      clusterId,
+      quorum,
+      brokers,
+      topics,
+      groups,
+      groupGaps: listing.gaps,
+      inaccessible,
+      mayView,
+    };
+    return this.#previous;
+  }
+
+  async #groups(): Promise<Listing<GroupDelay>> {
+    try {
+      return await this.#delays.sample(this.#client, { waits: BRIEF_WAITS, hasMetadata: true });
+    } catch (error) {
+      return { found: [], gaps: [{ what: 'groups', ...causeOfError(error) }] };
+    }
+  }
+
+  #brokers(
+    registered: readonly ClusterNode[],
+    assigned: readonly number[],
+    directories: Listing<LogDirectory>,
+    groupGaps: readonly Gap[],
+  ): BrokerSnapshot[] {
+    const { metadata } = this.#client;
+    const nodes = new Map([...registered, ...metadata.brokers].map((node) => [node.id, node]));
+    const silent = [...directories.gaps, ...groupGaps].filter(({ reason }) => reason === 'unreachable');
+    return [...new Set([...nodes.keys(), ...assigned])]
       .sort((a, b) => a - b)
       .map((id) => {
         const node = nodes.get(id);
+        const isFenced = metadata.broker(id) === undefined;
+        const own = directories.found.filter(({ brokerId }) => brokerId === id);
+        const gaps = [...directories.gaps.filter(({ broker = id }) => broker === id), ...directoryGaps(own)];
         return {
           id,
           address: node === undefined ? null : `${node.host}:${node.port}`,
           rack: node?.rack ?? null,
-          isOnline: client.metadata.broker(id) !== undefined && !silent.has(id),
-          directories: directories.filter(({ brokerId }) => brokerId === id),
+          isOnline: !isFenced && silent.every(({ broker }) => broker !== id),
+          directories: own,
+          gaps: isFenced ? [{ what: 'size', reason: 'offline', broker: id }] : gaps,
         };
       });
-    const { clusterId } = client.metadata;
-    this.#previous = { atMs, clusterId, quorum, brokers, groups, topics: new Map(topics.map((t) => [t.name, t])) };
-    return this.#previous;
   }
 
-  async #groups(leaveOut: (node: number, error: unknown) => void): Promise<Snapshot['groups']> {
+  /** Listings silently omit what the user may no longer describe, so each name is asked for. */
+  async #inaccessible({ topics, groups }: Names, groupGaps: readonly Gap[]): Promise<Names> {
     const client = this.#client;
-    const options = { deadline: client.deadline(), operation: 'listGroups', leaveOut };
-    const [listed = [], delays = []] = await Promise.all([
-      optional(askAllBrokers(client, options, (call) => listGroupsOf(client, {}, call))),
-      optional(this.#delays.sample(client, { leaveOut })),
-    ]);
-    const delayOf = new Map(delays.map((delay) => [delay.group, delay]));
-    return new Map(listed.flat().map((group) => [group.id, { ...group, delay: delayOf.get(group.id) }]));
-  }
-
-  async #quorum(): Promise<Snapshot['quorum']> {
-    const { metadata, runtime } = this.#client;
-    const node = metadata.brokers[runtime.random.int(Math.max(1, metadata.brokers.length))]?.id ?? 'any';
-    let quorum: Snapshot['quorum'] = null;
-    // A separate connection keeps a slow response from delaying the other requests.
-    const described = describeQuorum(this.#client, { node, purpose: 'quorum ' }).then(({ leaderId, voters }) => {
-      quorum = { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };
-    });
-    await waitAtMost(runtime.timers, QUORUM_WAIT_MS, Promise.allSettled([described]));
-    return quorum;
+    const described = topics.length === 0 ? [] : (await client.refresh(topics)).topics;
+    const denied = described.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    const gaps = await inSlices(
+      groups,
+      async (group) => groupGaps[0] ?? explainUnlistedGroup(client, group, groupGaps),
+    );
+    return { topics: denied.flatMap(({ name }) => name ?? []), groups: groups.filter((_, index) => gaps[index]) };
   }
 }

@@ -1,4 +1,5 @@
 /** The features that keep state in the data file: the history and the alerts. They follow the samples of each cluster. */
+
 import { KtsError } from '../../base/kts-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Monitor } from './alerts/monitor.ts';
@@ -6,6 +7,7 @@ import { Outbox } from './alerts/outbox.ts';
 import { AlertStore } from './alerts/store.ts';
 import type { Cluster } from './cluster.ts';
 import { Database, openDatabase } from './database.ts';
+import type { Names } from './snapshot.ts';
 import { StoredHistory } from './stored-history.ts';
 
 export interface StorageOptions {
@@ -40,6 +42,13 @@ export class Storage {
     this.outbox.start();
     for (const cluster of clusters) {
       const { name, client } = cluster;
+      cluster.watchedNames = () => {
+        let names: Names = { topics: [], groups: [] };
+        this.#attempt('read the alerts', () => {
+          names = this.monitor.subjectsOf(name);
+        });
+        return names;
+      };
       cluster.onSample = (snapshot) => {
         if (snapshot !== undefined) this.#attempt('store the history', () => this.history.add(name, snapshot));
         this.#attempt('evaluate the alerts', () => this.monitor.evaluate(name, snapshot, client.runtime.clock.nowMs()));

@@ -3,8 +3,11 @@
  * bucket holds a bounded number of series and old buckets are deleted, so the file is bounded too. A period without
  * snapshots has no bucket and is returned as a gap.
  */
+
+import { exactValue, type Measured, sumOf } from '../../admin/completeness/measured.ts';
 import type { Database } from './database.ts';
-import { type Snapshot, sumKnown } from './snapshot.ts';
+import type { Point } from './history.ts';
+import type { Snapshot } from './snapshot.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -41,7 +44,9 @@ export type Metric = keyof typeof METRICS;
 /** The name of the series that sums all topics. No topic has an empty name. */
 export const ALL_TOPICS = '';
 
-export type Point = [atMs: number, value: number | null];
+/** Lower bounds are stored apart from exact values, under a kind with this suffix. */
+const BOUND = '-at-least';
+
 type Values = readonly [a: number | null, b: number | null, c: number | null];
 
 class Mean {
@@ -60,15 +65,14 @@ class Mean {
 }
 
 /** Keeps the mean of rates, the last size, and the maximum of lag, so that a spike stays visible. */
-class Bucket {
-  readonly stepMs: number;
-  readonly atMs: number;
+class Aggregates {
+  readonly #numberOf: (quantity: Measured) => number | null;
   readonly #topics = new Map<string, { messages: Mean; bytes: Mean; size: number | null }>();
   readonly #groups = new Map<string, Values>();
 
-  constructor(stepMs: number, nowMs: number) {
-    this.stepMs = stepMs;
-    this.atMs = nowMs - (nowMs % stepMs);
+  /** `numberOf` returns null for a quantity that does not count. */
+  constructor(numberOf: (quantity: Measured) => number | null) {
+    this.#numberOf = numberOf;
   }
 
   /** `weight` is the time that the snapshot's rates cover. */
@@ -76,23 +80,22 @@ class Bucket {
     const visible = [...topics.values()].filter(({ isInternal }) => !isInternal);
     const total = {
       name: ALL_TOPICS,
-      messagesPerSecond: sumKnown(visible.map((topic) => topic.messagesPerSecond)),
-      bytesPerSecond: sumKnown(visible.map((topic) => topic.bytesPerSecond)),
-      sizeBytes: sumKnown(visible.map((topic) => topic.sizeBytes)),
+      messagesPerSecond: sumOf(visible.map((topic) => topic.messagesPerSecond)),
+      bytesPerSecond: sumOf(visible.map((topic) => topic.bytesPerSecond)),
+      sizeBytes: sumOf(visible.map((topic) => topic.sizeBytes)),
     };
     for (const { name, messagesPerSecond, bytesPerSecond, sizeBytes } of [total, ...topics.values()]) {
       const entry = this.#topics.get(name) ?? { messages: new Mean(), bytes: new Mean(), size: null };
-      entry.messages.add(messagesPerSecond, weight);
-      entry.bytes.add(bytesPerSecond, weight);
-      entry.size = sizeBytes ?? entry.size;
+      entry.messages.add(this.#numberOf(messagesPerSecond), weight);
+      entry.bytes.add(this.#numberOf(bytesPerSecond), weight);
+      entry.size = this.#numberOf(sizeBytes) ?? entry.size;
       this.#topics.set(name, entry);
     }
-    for (const { id, delay } of groups.values()) {
-      if (delay === undefined || (delay.isUncertain && delay.lag === 0) || id.length > MAX_NAME_LENGTH) continue;
-      const [lag, behindMs = null] = this.#groups.get(id) ?? [];
-      const current = delay.lag === 0 ? 0 : delay.behindMs;
-      const worstMs = current === undefined ? behindMs : Math.max(behindMs ?? 0, current);
-      this.#groups.set(id, [Math.max(lag ?? 0, delay.lag), worstMs, null]);
+    const peak = (before: number | null, now: number | null) => (now === null ? before : Math.max(before ?? 0, now));
+    for (const { id, lag, behindMs } of groups.values()) {
+      if (id.length > MAX_NAME_LENGTH) continue;
+      const [peakLag = null, peakMs = null] = this.#groups.get(id) ?? [];
+      this.#groups.set(id, [peak(peakLag, this.#numberOf(lag)), peak(peakMs, this.#numberOf(behindMs)), null]);
     }
   }
 
@@ -104,10 +107,35 @@ class Bucket {
     ]);
     const top = (kind: string, entries: [string, Values][]) =>
       entries
+        .filter(([, values]) => values.some((value) => value !== null))
         .sort(([, x], [, y]) => (y[0] ?? 0) - (x[0] ?? 0) || (y[2] ?? 0) - (x[2] ?? 0))
         .slice(0, MAX_SERIES_PER_KIND)
         .map(([name, values]) => ({ kind, name, values }));
     return [...top('topic', topics.slice(0, 1)), ...top('topic', topics.slice(1)), ...top('group', [...this.#groups])];
+  }
+}
+
+class Bucket {
+  readonly stepMs: number;
+  readonly atMs: number;
+  readonly #exact = new Aggregates(exactValue);
+  readonly #bounds = new Aggregates((quantity) => (quantity.state === 'partial' ? quantity.atLeast : null));
+
+  constructor(stepMs: number, nowMs: number) {
+    this.stepMs = stepMs;
+    this.atMs = nowMs - (nowMs % stepMs);
+  }
+
+  add(snapshot: Snapshot, weight: number): void {
+    this.#exact.add(snapshot, weight);
+    this.#bounds.add(snapshot, weight);
+  }
+
+  series(): ReturnType<Aggregates['series']> {
+    return [
+      ...this.#exact.series(),
+      ...this.#bounds.series().map((series) => ({ ...series, kind: series.kind + BOUND })),
+    ];
   }
 }
 
@@ -183,13 +211,18 @@ export class StoredHistory {
     const { kind, column } = METRICS[metric];
     const stepMs = rangeMs <= DAY_MS ? FINE_STEP_MS : COARSE_STEP_MS;
     const [first] = recent;
-    const rows = this.#database.all<{ atMs: number; value: number | null }>(
-      `SELECT at_ms AS atMs, ${column} AS value FROM history_buckets LEFT JOIN history_points
-       ON bucket = id AND series = (SELECT id FROM history_series WHERE kind = ? AND name = ?)
+    const valueOfKind = `(SELECT ${column} FROM history_points
+      WHERE bucket = history_buckets.id AND series = (SELECT id FROM history_series WHERE kind = ? AND name = ?))`;
+    const rows = this.#database.all<{ atMs: number; value: number | null; atLeast: number | null }>(
+      `SELECT at_ms AS atMs, ${valueOfKind} AS value, ${valueOfKind} AS atLeast FROM history_buckets
        WHERE cluster = ? AND step_ms = ? AND at_ms BETWEEN ? AND ? ORDER BY at_ms`,
-      ...[kind, name, cluster, stepMs, nowMs - rangeMs, first === undefined ? nowMs : first[0] - stepMs],
+      ...[kind, name, kind + BOUND, name],
+      ...[cluster, stepMs, nowMs - rangeMs, first === undefined ? nowMs : first[0] - stepMs],
     );
-    const points = [...rows.map(({ atMs, value }): Point => [atMs, value]), ...recent.slice(0, 1)];
+    const stored = rows.map(
+      ({ atMs, value, atLeast }): Point => [atMs, value ?? (atLeast === null ? null : { atLeast })],
+    );
+    const points = [...stored, ...recent.slice(0, 1)];
     const withGaps = points.flatMap((point, index): Point[] => {
       const previousMs = points[index - 1]?.[0] ?? point[0];
       const isGap = point[0] - previousMs >= 2 * stepMs + (stepMs === FINE_STEP_MS ? TOLERANCE_MS : 0);

@@ -1,11 +1,16 @@
 /** The summaries of topics, groups and brokers that several routes return, limited to what the visitor may see. */
 
 import { z } from 'zod';
-import type { PartitionDelay } from '../../admin/group-delays.ts';
+import type { Gap } from '../../admin/completeness/gap.ts';
+import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
+import { exact, gapsOf, lowerBound, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
+import { type GroupDelay, type PartitionDelay, totalDelay } from '../../admin/group-delays.ts';
+import { quorumGaps, quorumLeader } from '../../admin/quorum-watch.ts';
 import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
+import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';
 import { WHOLE_CLUSTER } from './permissions.ts';
-import { type GroupSnapshot, type Snapshot, sumKnown, type TopicSnapshot } from './snapshot.ts';
+import type { BrokerSnapshot, Snapshot, TopicSnapshot } from './snapshot.ts';
 
 /** A number, or null if the cluster did not report it. */
 export const figure = z.number().nullable();
@@ -17,14 +22,15 @@ export async function visibleSnapshot({ cluster, access }: { cluster: Cluster; a
   if (access.can('view', WHOLE_CLUSTER)) return snapshot;
   return {
     ...snapshot,
+    mayView: (topic) => snapshot.mayView(topic) && access.can('view', { topic }),
     topics: new Map([...snapshot.topics].filter(([topic]) => access.can('view', { topic }))),
     groups: new Map([...snapshot.groups].filter(([group]) => access.can('view', { group }))),
   };
 }
 
 /** A group's history adds up all its topics, so it is shown only to a user who may see them all. */
-export function mayViewHistory(access: Access, group: GroupSnapshot | undefined): boolean {
-  return (group?.delay?.partitions ?? []).every(({ topic }) => access.can('view', { topic }));
+export function mayViewHistory(access: Access, group: GroupDelay | undefined): boolean {
+  return (group?.partitions ?? []).every(({ topic }) => access.can('view', { topic }));
 }
 
 export const topicSchema = z.object({
@@ -38,17 +44,18 @@ export const topicSchema = z.object({
   sizeBytes: figure.describe('The size on the leaders'),
   messagesPerSecond: figure,
   bytesPerSecond: figure,
+  atLeast: atLeastSchema('messages', 'sizeBytes', 'messagesPerSecond', 'bytesPerSecond'),
+  isHealthUnknown: z.boolean().describe('More partitions may be offline or under-replicated than the metadata shows'),
 });
 
 export function topicSummary(topic: TopicSnapshot): z.output<typeof topicSchema> {
-  const { name, isInternal, partitions, messages, sizeBytes, messagesPerSecond, bytesPerSecond } = topic;
+  const { name, isInternal, isHealthUnknown, partitions, messages, sizeBytes, messagesPerSecond, bytesPerSecond } =
+    topic;
   return {
     name,
     isInternal,
-    messages,
-    sizeBytes,
-    messagesPerSecond,
-    bytesPerSecond,
+    isHealthUnknown,
+    ...figuresOf({ messages, sizeBytes, messagesPerSecond, bytesPerSecond }),
     partitionCount: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
@@ -56,38 +63,68 @@ export function topicSummary(topic: TopicSnapshot): z.output<typeof topicSchema>
   };
 }
 
+/** Why figures of the topics are missing, or their leaders and ISRs may be outdated. */
+export function topicGaps({ quorum }: Snapshot, topics: readonly TopicSnapshot[]): Gap[] {
+  const noController = quorumGaps(quorum).filter(({ reason }) => reason === 'no-controller');
+  return [...noController, ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes))];
+}
+
 export const groupSchema = z.object({
   name: z.string(),
   type: z.string(),
   state: z.string(),
-  topics: z.array(z.string()).describe('The topics with offsets, starting with the one that is furthest behind'),
+  topics: z
+    .array(z.string())
+    .describe('The topics with offsets or an assignment, starting with the one that is furthest behind'),
   lag: figure,
+  lagAtMost: figure.describe('An upper bound, if the lag is uncertain and one is known'),
   behindMs: figure.describe('The age of the oldest unread record'),
   growth: figure.describe('The change of the lag in records per second'),
-  isUncertain: z.boolean().describe('Some offsets were unavailable, so the lag may be higher'),
+  isUncertain: z.boolean().describe('lag and behindMs may be lower bounds, and null means that they are unknown'),
+  isLagExact: z.boolean().describe('If the group is uncertain nevertheless, only behindMs is affected'),
 });
 
-export function positionsOf(group: GroupSnapshot, snapshot: Snapshot, topic?: string): PartitionDelay[] {
-  const positions = group.delay?.partitions ?? [];
-  return positions.filter(
-    (position) => snapshot.topics.has(position.topic) && (topic ?? position.topic) === position.topic,
-  );
+export function positionsOf(group: GroupDelay, snapshot: Snapshot, topic?: string): PartitionDelay[] {
+  // A topic that the dashboard's Kafka user may not describe is not in the snapshot, but its lag is still missing.
+  const isShown = ({ topic: name, lag }: PartitionDelay) =>
+    snapshot.topics.has(name) || (snapshot.mayView(name) && gapsOf(lag).some(({ reason }) => reason === 'denied'));
+  return group.partitions.filter((position) => (topic ?? position.topic) === position.topic && isShown(position));
 }
 
-export function groupSummary(group: GroupSnapshot, positions: readonly PartitionDelay[]): z.output<typeof groupSchema> {
-  const lag = positions.length === 0 ? null : sumKnown(positions.map((position) => position.lag));
+export function groupSummary(group: GroupDelay, positions: readonly PartitionDelay[]): z.output<typeof groupSchema> {
+  const { lag, behindMs, growth } = totalDelay(positions, group.positionGaps);
+  const hasPositions = positions.length > 0;
   const isOtherProtocol = group.type === 'Classic' && !['', 'consumer'].includes(group.protocolType);
   return {
     name: group.id,
     type: isOtherProtocol ? group.protocolType : group.type || 'Classic',
     state: group.state,
     topics: [...new Set(positions.map(({ topic }) => topic))],
-    lag,
-    // Positions are sorted by time behind.
-    behindMs: lag === 0 ? 0 : (positions[0]?.behindMs ?? null),
-    growth: lag === null ? null : sumKnown(positions.map(({ growth }) => growth)),
-    isUncertain: group.delay?.isUncertain ?? false,
+    lag: hasPositions ? lowerBound(lag) : null,
+    lagAtMost: atMostOf(lag),
+    behindMs: hasPositions ? lowerBound(behindMs) : null,
+    growth: growth ?? null,
+    isUncertain: lag.state !== 'exact' || behindMs.state !== 'exact',
+    isLagExact: lag.state === 'exact',
   };
+}
+
+export function atMostOf(quantity: Measured): number | null {
+  return quantity.state === 'exact' ? null : (quantity.atMost ?? null);
+}
+
+/** Why the lag of the groups is not exact, by default on any topic. */
+export function lagGaps(snapshot: Snapshot, groups: Iterable<GroupDelay>, topic?: string): Gap[] {
+  return [...groups].flatMap((group) => {
+    if (group.lag.state === 'exact' && group.behindMs.state === 'exact') return [];
+    const { lag, behindMs } = totalDelay(positionsOf(group, snapshot, topic), group.positionGaps);
+    return gapsOf(lag, behindMs);
+  });
+}
+
+/** Why groups are missing from a list, or their lag is not exact. */
+export function groupListGaps(snapshot: Snapshot, topic?: string): Gap[] {
+  return [...snapshot.groupGaps, ...lagGaps(snapshot, snapshot.groups.values(), topic)];
 }
 
 /** A page asks for these several times, and every open page asks again. */
@@ -114,30 +151,51 @@ export const brokerSchema = z.object({
   leaders: z.int(),
   replicas: z.int(),
   sizeBytes: figure,
+  atLeast: atLeastSchema('sizeBytes'),
+  gaps: gapsSchema,
   diskUsed: figure.describe('The used share of the fullest volume, from 0 to 1'),
   directories: z.array(
     z.object({
       path: z.string(),
       isOffline: z.boolean(),
-      replicas: z.int(),
-      sizeBytes: z.number(),
+      replicas: figure,
+      sizeBytes: figure,
       totalBytes: figure,
       usableBytes: figure,
     }),
   ),
 });
 
-export function brokerSummaries({ brokers, topics, quorum }: Snapshot): z.output<typeof brokerSchema>[] {
+function directorySize({ replicas }: BrokerSnapshot['directories'][number]): number {
+  return replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+/** The size of all replicas on the brokers. */
+export function storedBytes(brokers: readonly BrokerSnapshot[]): Measured {
+  return sumOf(
+    brokers.flatMap(({ directories, gaps }) => [
+      ...directories.map((one) => exact(directorySize(one))),
+      ...gaps.map(measured),
+    ]),
+  );
+}
+
+export function brokerSummaries({ brokers, topics, quorum: sample }: Snapshot): z.output<typeof brokerSchema>[] {
+  const quorum = quorumLeader(sample);
   const partitions = [...topics.values()].flatMap((topic) => topic.partitions);
-  return brokers.map(({ id, directories: reported, ...broker }) => {
-    const directories = reported.map(({ path, errorCode, replicas, totalBytes, usableBytes }) => ({
-      path,
-      isOffline: errorCode !== 0,
-      replicas: replicas.length,
-      sizeBytes: replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-      totalBytes: totalBytes > 0 ? totalBytes : null,
-      usableBytes: totalBytes > 0 ? usableBytes : null,
-    }));
+  return brokers.map((snapshot) => {
+    const { id, directories: reported, gaps, ...broker } = snapshot;
+    const directories = reported.map((directory) => {
+      const { path, errorCode, replicas, totalBytes, usableBytes } = directory;
+      return {
+        path,
+        isOffline: errorCode !== 0,
+        replicas: errorCode === 0 ? replicas.length : null,
+        sizeBytes: errorCode === 0 ? directorySize(directory) : null,
+        totalBytes: totalBytes > 0 ? totalBytes : null,
+        usableBytes: totalBytes > 0 ? usableBytes : null,
+      };
+    });
     const shares = reported.flatMap(({ totalBytes, usableBytes }) =>
       totalBytes > 0 ? [1 - usableBytes / totalBytes] : [],
     );
@@ -145,10 +203,11 @@ export function brokerSummaries({ brokers, topics, quorum }: Snapshot): z.output
     return {
       id,
       ...broker,
-      role: quorum === null ? null : role,
+      role: quorum === undefined ? null : role,
       leaders: partitions.filter(({ leader }) => leader === id).length,
       replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
-      sizeBytes: directories.length === 0 ? null : sumKnown(directories.map(({ sizeBytes }) => sizeBytes)),
+      ...figuresOf({ sizeBytes: storedBytes([snapshot]) }),
+      gaps: summarizeGaps(gaps),
       diskUsed: shares.length === 0 ? null : Math.max(...shares),
       directories,
     };

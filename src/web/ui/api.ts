@@ -17,6 +17,9 @@ type Input<M extends Method, Path> = {
 };
 export type Output<Path extends AnyRoute['path'], M extends Method = 'get'> = z.output<RouteOf<M, Path>['output']>;
 
+/** Something that is missing from a response, and why. */
+export type Gap = Omit<Output<'/clusters/:cluster/search'>['gaps'][number], 'message'>;
+
 const REFRESH_MS = 5_000;
 const MAX_CACHED_RESPONSES = 50;
 
@@ -24,11 +27,13 @@ export class ApiError extends Error {
   /** 0 if the dashboard's server did not respond. */
   readonly status: number;
   readonly hint: string | undefined;
+  readonly code: string | undefined;
 
-  constructor(status: number, { error, hint }: ErrorBody) {
+  constructor(status: number, { error, hint, code }: ErrorBody) {
     super(error);
     this.status = status;
     this.hint = hint;
+    this.code = code;
   }
 }
 
@@ -79,13 +84,15 @@ export async function send<M extends Method, Path extends PathOf<M>>(
 export interface Resource<Data> {
   /** The latest data. It is kept when a refresh fails, and while a changed query loads. */
   readonly data: Data | undefined;
+  /** What is missing from `data`. */
+  readonly gaps: readonly Gap[];
   readonly error: ApiError | undefined;
   readonly loadedAtMs: number;
   readonly reload: () => void;
 }
 
 /** The last responses by URL, so that a page that was visited before appears at once. */
-const cache = new Map<string, { data: unknown; loadedAtMs: number }>();
+const cache = new Map<string, { data: unknown; gaps: Gap[]; loadedAtMs: number }>();
 
 const reloaders = new Set<() => void>();
 
@@ -102,7 +109,9 @@ export function useData<Path extends PathOf<'get'>>(
   { refreshMs = REFRESH_MS } = {},
 ): Resource<Output<Path>> {
   const url = apiUrl(path, input as Query);
-  const [state, setState] = useState<{ data?: unknown; error?: ApiError; loadedAtMs?: number }>(cache.get(url) ?? {});
+  const [state, setState] = useState<{ data?: unknown; gaps?: Gap[]; error?: ApiError; loadedAtMs?: number }>(
+    cache.get(url) ?? {},
+  );
   const [reloads, setReloads] = useState(0);
   useEffect(() => {
     const reload = () => setReloads((count) => count + 1);
@@ -115,8 +124,10 @@ export function useData<Path extends PathOf<'get'>>(
     const load = async (isRefresh: boolean) => {
       try {
         if (!isRefresh || !document.hidden) {
-          const data = await (await fetchApi(url, { signal: abort.signal })).json();
-          const loaded = { data, loadedAtMs: Date.now() };
+          const response = await fetchApi(url, { signal: abort.signal });
+          const data = await response.json();
+          const gaps: Gap[] = data?.gaps ?? JSON.parse(response.headers.get('x-kts-gaps') ?? '[]');
+          const loaded = { data, gaps, loadedAtMs: Date.now() };
           if (cache.size >= MAX_CACHED_RESPONSES) cache.delete(cache.keys().next().value as string);
           cache.set(url, loaded);
           setState(loaded);
@@ -134,6 +145,7 @@ export function useData<Path extends PathOf<'get'>>(
   }, [url, refreshMs, reloads]);
   return {
     data: state.data as Output<Path> | undefined,
+    gaps: state.gaps ?? [],
     error: state.error,
     loadedAtMs: state.loadedAtMs ?? 0,
     reload: () => setReloads((count) => count + 1),

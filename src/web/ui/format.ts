@@ -25,6 +25,11 @@ export function formatBytes(value: Value): string {
   return `${(power > 0 && scaled < 100 ? decimals : integers).format(scaled)} ${unit}`;
 }
 
+/** Formats a figure, or else its lower bound. */
+export function formatAtLeast(format: (value: Value) => string, value: Value, atLeast: Value): string {
+  return value == null && atLeast != null ? `≥ ${format(atLeast)}` : format(value);
+}
+
 /** The two largest units, such as `4 min 12 s`. */
 export function formatDuration(ms: Value): string {
   if (ms == null) return UNKNOWN;

@@ -33,7 +33,9 @@ function ClusterPicker({ section }: { section: string }) {
 }
 
 function Navigation({ section }: { section: string }) {
-  const counts: Record<string, number> = useData('/clusters/:cluster/search').data?.counts ?? {};
+  const { data, gaps } = useData('/clusters/:cluster/search');
+  const counts: Record<string, number> = data?.counts ?? {};
+  const countText = (path: string) => `${path === 'groups' && gaps.length > 0 ? '≥ ' : ''}${formatCount(counts[path])}`;
   const pages = visiblePages(useSession());
   const links = (group: string) =>
     pages
@@ -41,7 +43,7 @@ function Navigation({ section }: { section: string }) {
       .map(({ path, navigation }) => (
         <a key={path} href={href(path ? [path] : [])} aria-current={path === section ? 'page' : undefined}>
           {navigation?.label}
-          {path in counts && <small class="dim">{formatCount(counts[path])}</small>}
+          {path in counts && <small class="dim">{countText(path)}</small>}
           {path === 'alerts' && <FiringCount />}
         </a>
       ));

@@ -169,14 +169,14 @@ function fetchPartition(cluster: FakeCluster, request: FakeRequest, asked: Asked
   };
 }
 
-function listOffsets(cluster: FakeCluster, request: FakeRequest): object {
+function listOffsets(cluster: FakeCluster, request: FakeRequest, code: number): object {
   return {
     topics: request.body.topics.map(
       (asked: { name: string; partitions: { partitionIndex: number; timestamp: bigint }[] }) => ({
         name: asked.name,
         partitions: asked.partitions.map(({ partitionIndex, timestamp: time }) => {
           const timestamp = Number(time);
-          const partition = led(request, cluster.topics.get(asked.name)?.partitions[partitionIndex]);
+          const partition = code || led(request, cluster.topics.get(asked.name)?.partitions[partitionIndex]);
           if (typeof partition === 'number') return { partitionIndex, errorCode: partition };
           const offset =
             timestamp === -2

@@ -207,6 +207,7 @@ describe('copy', () => {
     const partitions = [0, 1, 2];
     await producer.initTransactions();
     const copy = new TopicCopy({
+      onGaps: (gaps) => expect.unreachable(`unexpected gaps: ${JSON.stringify(gaps)}`),
       ...{ consumer, producer, source: 'orders', target: 'safe', partitions: 3, keepsPartitions: true, group },
       copied: new Map(partitions.map((partition) => [partition, { first: 0, next: 0 }])),
       ends: new Map(partitions.map((partition) => [partition, 1_000])),
@@ -235,6 +236,7 @@ describe('copy', () => {
     await using producer = client.producer({ transactionalId: 'kts-copy.fading' });
     await producer.initTransactions();
     const copy = new TopicCopy({
+      onGaps: (gaps) => expect.unreachable(`unexpected gaps: ${JSON.stringify(gaps)}`),
       ...{
         consumer,
         producer,

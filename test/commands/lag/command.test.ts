@@ -1,11 +1,11 @@
 /** `lag` against the embedded broker: lag in records and time, growth, sort order and exit codes. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { exactValue } from '../../../src/admin/completeness/measured.ts';
 import { GroupDelays } from '../../../src/admin/group-delays.ts';
-import Lag from '../../../src/commands/lag/command.ts';
-import { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import { commandContext, MemoryOutput, runTool, type ToolOptions } from '../../support/run-tool.ts';
+import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -92,18 +92,16 @@ describe('lag', () => {
     expect(run.stdout).toMatch(/5 records behind\n.*\norders +0 +5 +[\d.]+ h +(?:-[\d,.]+\/s|steady)/);
   });
 
-  it.each([
-    [true, 1],
-    [false, 0],
-  ])('treats an uncertain lag as over the limit (uncertain: %s)', async (isUncertain, exitCode) => {
-    const output = new MemoryOutput({});
-    const group = { group: 'billing', state: 'Empty', lag: 0, isUncertain, partitions: [] };
-    const memory = new Map([['delays', { sample: async () => [group] }]]);
-    const options = new ParsedOptions([], new Map([['max', ['100']]]), []);
-    const command = new Lag(commandContext({ env, output, memory }), options);
-    await command.run();
-    expect([command.exitCode, command.isSettled]).toEqual([exitCode, !isUncertain]);
-    expect(output.errors.includes('billing may be further behind')).toBe(isUncertain);
+  it('judges a partition without a committed offset by the most that its member can have left to read', async () => {
+    await using consumer = client.consumer({ groupId: 'fresh', autoCommit: false });
+    consumer.subscribe(['orders']);
+    while (consumer.assignment.length === 0) await consumer.poll(50);
+    const run = await kts('lag fresh');
+    expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('has not committed an offset') });
+    expect(run.stdout).toMatch(/^fresh\nStable, lag unknown.*\norders +0 +<=10 +unknown/s);
+    expect((await kts('lag fresh --max 9')).exitCode).toBe(1);
+    expect((await kts('lag fresh --max 10')).exitCode).toBe(0);
+    expect((await kts('lag fresh --max 3h')).exitCode).toBe(1);
   });
 
   it('reports an unknown group and suggests a similar name', async () => {
@@ -119,14 +117,14 @@ describe('lag', () => {
 it('finds the next record after deleted records, also when two groups read the same partition', async () => {
   await client.admin.deleteRecords([{ topic: 'payments', partition: 0, beforeOffset: 20 }]);
   await commit('other', 'payments', 30);
-  const groups = await new GroupDelays().sample(client.admin.cluster, {
+  const { found } = await new GroupDelays().sample(client.admin.cluster, {
     filter: (group) => ['shipping', 'other'].includes(group),
   });
-  expect(groups.map(({ group, lag }) => [group, lag]).sort()).toEqual([
+  expect(found.map(({ id, lag }) => [id, exactValue(lag)]).sort()).toEqual([
     ['other', 20],
     ['shipping', 49],
   ]);
-  for (const { behindMs } of groups) expect(behindMs).toBeLessThan(60_000);
+  for (const { behindMs } of found) expect(exactValue(behindMs)).toBeLessThan(60_000);
 });
 
 describe('transaction markers', () => {

@@ -1,6 +1,8 @@
 /** `top` against the embedded broker: rates, single samples as tables or data, and the keys of the live view. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
+import { exact, exactValue, unknown } from '../../../src/admin/completeness/measured.ts';
 import { LiveTop } from '../../../src/commands/top/live.ts';
 import type { StopReason } from '../../../src/console/command.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
@@ -30,7 +32,12 @@ afterAll(async () => {
 it('computes rates from two samples', async () => {
   const watch = new ActivityWatch(client.admin.cluster);
   const first = await watch.sample();
-  expect(first.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, inTrouble: 0, messagesPerSecond: undefined });
+  expect(first.topics[0]).toMatchObject({
+    topic: 'orders',
+    partitions: 2,
+    inTrouble: 0,
+    messagesPerSecond: unknown([]),
+  });
   await using producer = client.producer();
   await producer.sendAll(
     'orders',
@@ -38,11 +45,12 @@ it('computes rates from two samples', async () => {
   );
   const { topics, brokers, groups } = await watch.sample();
   const [orders, quiet] = topics;
-  expect(orders?.messagesPerSecond).toBeGreaterThan(1);
-  expect(orders?.bytesPerSecond).toBeGreaterThan(100 * (orders?.messagesPerSecond ?? 0));
-  expect(quiet).toMatchObject({ messagesPerSecond: 0, bytesPerSecond: 0, sizeBytes: 0 });
+  const messagesPerSecond = (orders && exactValue(orders.messagesPerSecond)) ?? 0;
+  expect(messagesPerSecond).toBeGreaterThan(1);
+  expect(orders && exactValue(orders.bytesPerSecond)).toBeGreaterThan(100 * messagesPerSecond);
+  expect(quiet).toMatchObject({ messagesPerSecond: exact(0), bytesPerSecond: exact(0), sizeBytes: exact(0) });
   expect(brokers).toMatchObject([{ leads: 4, isController: true, messagesPerSecond: orders?.messagesPerSecond }]);
-  expect(groups).toMatchObject([{ group: 'billing', lag: 500 }]);
+  expect(groups).toMatchObject([{ id: 'billing', lag: exact(500) }]);
 });
 
 describe('a single sample', () => {

@@ -1,6 +1,8 @@
 /** A frame of `kts top` fits any screen size, and gives each table as many lines as it needs while there is space. */
+
 import { describe, expect, it } from 'vitest';
 import type { ClusterActivity } from '../../../src/admin/cluster-activity.ts';
+import { exact, sumOf, unknown } from '../../../src/admin/completeness/measured.ts';
 import { distributeLines, renderFrame, type View } from '../../../src/commands/top/frame.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';
 import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
@@ -9,19 +11,22 @@ import { displayWidth } from '../../../src/console/show/width.ts';
 const plain = (_: unknown, text: string) => text;
 const VIEW: View = { section: undefined, order: 'messages', isPaused: false, error: undefined, time: '12:00:00' };
 
-const RATES = { messagesPerSecond: 1234.5, bytesPerSecond: 5_000_000, sizeBytes: 1 << 30 };
+const RATES = { messagesPerSecond: exact(1234.5), bytesPerSecond: exact(5_000_000), sizeBytes: exact(1 << 30) };
 const ACTIVITY: ClusterActivity = {
   topics: Array.from({ length: 40 }, (_, i) => {
     const topic = `${'a-rather-long-name-of-a-topic-'.repeat(i % 4)}${i}`;
-    return { ...RATES, messagesPerSecond: i, topic, partitions: 3, inTrouble: i === 7 ? 1 : 0 };
+    return { ...RATES, messagesPerSecond: exact(i), topic, partitions: 3, inTrouble: i === 7 ? 1 : 0 };
   }),
   groups: [
     {
-      ...{ group: '值'.repeat(40), state: 'Stable', partitions: [] },
-      ...{ lag: 7, isUncertain: false, behindMs: 61_000, growth: 12 },
+      ...{ id: '值'.repeat(40), state: 'Stable', type: 'Classic', protocolType: 'consumer', partitions: [] },
+      ...{ lag: exact(7), behindMs: exact(61_000), growth: 12, positionGaps: [] },
     },
   ],
   brokers: [{ ...RATES, id: 1, address: 'kafka-1.example.com:9092', isController: true, isSilent: false, leads: 120 }],
+  total: { ...RATES, messagesPerSecond: exact(780), bytesPerSecond: exact(200_000_000) },
+  lag: exact(7),
+  gaps: [],
 };
 
 describe('renderFrame', () => {
@@ -43,6 +48,15 @@ describe('renderFrame', () => {
     for (const head of ['TOPIC', 'GROUP', 'BROKER']) expect(text).toContain(`\n${head}`);
     expect(text).toContain('+12/s');
     expect(text).toContain('q:quit');
+  });
+
+  it('marks totals that are lower bounds or unknown, and gives the reason', () => {
+    const gaps = [{ what: 'offsets', reason: 'no-leader', topic: 'orders', partition: 1 }] as const;
+    const total = { ...RATES, messagesPerSecond: sumOf([exact(780), unknown(gaps)]) };
+    const activity = { ...ACTIVITY, total, lag: unknown(gaps), gaps };
+    const text = renderFrame(activity, VIEW, { columns: 100, rows: 20 }, plain).join('\n');
+    expect(text).toMatch(/\n>=780 msg\/s, .* unknown/);
+    expect(text).toContain('the offsets of orders-1 are unknown: the partition has no leader');
   });
 
   it('shows the error of a failed sample', () => {

@@ -27,6 +27,6 @@ it.each([
 
 it('makes the first column ten characters wider than the longest group id', () => {
   const group = { id: 'a-group-with-a-long-name', state: 'Empty', type: 'Classic', protocolType: 'consumer' } as const;
-  const text = listText({ groups: [group], showState: true, showType: false });
+  const text = listText({ groups: [group], gaps: [], showState: true, showType: false });
   expect(text).toBe(`GROUP${' '.repeat(30)}STATE               \n${group.id}${' '.repeat(11)}Empty               \n`);
 });

@@ -64,6 +64,7 @@ beforeAll(async () => {
   client = connect({ bootstrapServers: cluster.node(1).brokerAddress, logger: null });
   await kts(['topics', '--create', '--topic', 'orders', '--replica-assignment', '1']);
   await kts(['topics', '--create', '--topic', 'ledger', '--replica-assignment', '1']);
+  await kts(['topics', '--create', '--topic', '__consumer_offsets', '--replica-assignment', '2']);
   await client.producer().sendAll('orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }]);
   await client.admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 3 }]);
   const clusters = [
@@ -287,7 +288,7 @@ it('reports a stopped broker, and cancels a reassignment that waits for it', asy
   await see('Broker 2 is offline.');
   await expectAccessible(page);
   await open('groups/unlisted');
-  await see('its coordinator may be offline');
+  await see('the coordinator is not available');
   await open('reassignments');
   await see('1 partition moving');
   await expectAccessible(page);

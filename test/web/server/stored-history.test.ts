@@ -53,3 +53,20 @@ it('keeps the busiest topics and stays near its size limit', () => {
   expect([latest('t249'), latest('t1')]).toEqual([249, null]);
   expect(database.usedBytes()).toBeLessThan(240_000);
 });
+
+it('stores an outage as lower bounds and gaps, and keeps it out of the means', () => {
+  const history = new StoredHistory(new Database());
+  for (const [minute, value, isUncertain] of [
+    [0.1, 10, false],
+    [0.5, 2, true],
+    [1.5, 2, true],
+    [2.5, 0, true],
+  ] as const) {
+    const topics = [topic('a', { messagesPerSecond: value, isUncertain })];
+    history.add('c', snapshot(minute * MINUTE, { topics, groups: [group('g', value, isUncertain)] }));
+  }
+  history.flush();
+  const expected = [10, { atLeast: 2 }, null].map((reading, minute) => [minute * MINUTE, reading]);
+  expect(history.series('c', 'messages', ALL_TOPICS, 3 * MINUTE, DAY)).toEqual(expected);
+  expect(history.series('c', 'lag', 'g', 3 * MINUTE, DAY)).toEqual(expected);
+});

@@ -25,10 +25,11 @@ export interface CopyPlan {
   readonly beforeEarlierCopy: number;
   /** The number of offsets between the end of the earlier copy and the requested start. They are not copied. */
   readonly gap: number;
+  readonly late: PlannedRange['late'];
 }
 
 /** Combines the requested range with the progress of earlier copies. */
-export function planCopy({ starts, ends }: PlannedRange, earlier: CopiedRanges): CopyPlan {
+export function planCopy({ starts, ends, late }: PlannedRange, earlier: CopiedRanges): CopyPlan {
   const copied = new Map(earlier);
   let alreadyCopied = 0;
   let beforeEarlierCopy = 0;
@@ -41,7 +42,7 @@ export function planCopy({ starts, ends }: PlannedRange, earlier: CopiedRanges):
     gap += Math.max(0, offset - next);
   }
   const endsByPartition = ends && new Map(starts.map((start) => [start.partition, offsetIn(ends, start)]));
-  return { copied, ends: endsByPartition, alreadyCopied, beforeEarlierCopy, gap };
+  return { copied, ends: endsByPartition, alreadyCopied, beforeEarlierCopy, gap, late };
 }
 
 /** Creates a transactional producer with the largest batches that the target topic accepts. */

@@ -3,8 +3,10 @@
  * without decoding their records, and small batches are merged. The records and the progress are written in one
  * transaction, so an interrupted copy resumes without gaps or duplicates.
  */
+
 import type { Consumer } from '../../../client/consumer/consumer.ts';
 import { type FetchedPartition, visitRecords } from '../../../client/consumer/fetch/fetched-partition.ts';
+import type { TopicPartition } from '../../../client/offsets.ts';
 import type { BulkWriter, WholeBatchWriter } from '../../../client/producer/bulk-writer.ts';
 import { isWorthJoining, type MergedBatch, mergedSizeBound } from '../../../client/producer/merged-batch.ts';
 import { partitionForKey } from '../../../client/producer/partitioner.ts';
@@ -21,6 +23,9 @@ import {
 } from '../../../protocol/batch/batch.ts';
 import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
+import type { Gap } from '../../completeness/gap.ts';
+import type { PartitionOffset } from '../range.ts';
+import { StallWatch } from '../stall-watch.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
 
 /** A transaction is committed when it has been open for this long. */
@@ -45,11 +50,16 @@ export interface TopicCopyOptions {
   readonly copied: CopiedRanges;
   /** The exclusive end offset of each partition, or undefined to follow the source. */
   readonly ends: ReadonlyMap<number, number> | undefined;
+  /** Receives the partitions that stay unavailable during a copy with an end. The next copy resumes them. */
+  readonly onGaps: (gaps: readonly Gap[]) => void;
 }
 
 export class TopicCopy {
   readonly #options: TopicCopyOptions;
   readonly #positions: Map<number, number>;
+  /** The first copied offset of each partition. */
+  readonly #firsts: Map<number, number>;
+  readonly #ends: Map<number, number> | undefined;
   #writer: (BulkWriter & WholeBatchWriter) | undefined;
   /** Small batches of one partition that are being merged. They are sent before any later batch. */
   #merged: { readonly partition: number; readonly batch: MergedBatch } | undefined;
@@ -64,11 +74,13 @@ export class TopicCopy {
   constructor(options: TopicCopyOptions) {
     this.#options = options;
     this.#positions = new Map([...options.copied].map(([partition, { next }]) => [partition, next]));
+    this.#firsts = new Map([...options.copied].map(([partition, { first }]) => [partition, first]));
+    this.#ends = options.ends && new Map(options.ends);
   }
 
   /** The number of offsets that remain to be copied, or undefined if the copy has no end. */
   get remaining(): number | undefined {
-    const { ends } = this.#options;
+    const ends = this.#ends;
     if (ends === undefined) return undefined;
     return [...ends].reduce((sum, [partition, end]) => sum + Math.max(0, end - this.#position(partition)), 0);
   }
@@ -77,23 +89,40 @@ export class TopicCopy {
     return this.#positions.get(partition) ?? 0;
   }
 
+  /** Adds partitions that were unavailable when a copy without an end started, unless an earlier copy has a position. */
+  include(starts: readonly PartitionOffset[]): void {
+    const { consumer } = this.#options;
+    const added = starts.filter(({ partition }) => !this.#positions.has(partition));
+    for (const { partition, offset } of added) {
+      this.#positions.set(partition, offset);
+      this.#firsts.set(partition, offset);
+    }
+    consumer.assign([...consumer.assignment, ...added]);
+  }
+
   async run(): Promise<void> {
     const { consumer, producer, source, target } = this.#options;
     const open = [...this.#positions].filter(([partition, offset]) => offset < this.#endOf(partition));
-    if (open.length === 0) return;
+    if (open.length === 0 && this.#ends !== undefined) return;
     consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
     this.#writer = await producer.bulk(target, () => undefined);
+    const stalls = new StallWatch(consumer.cluster);
     while (!this.isStopped && this.remaining !== 0) {
       const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
-      if (fetched === undefined) await this.#skipDeleted();
-      else await this.#copyFetched(fetched);
+      if (fetched === undefined) {
+        await this.#skipDeleted();
+        this.#skipUnavailable(stalls);
+      } else {
+        stalls.onRecords();
+        await this.#copyFetched(fetched);
+      }
       if (this.#inTransaction && (fetched === undefined || this.#shouldCommit())) await this.#commit();
     }
     if (this.#inTransaction) await this.#commit();
   }
 
   #endOf(partition: number): number {
-    const { ends } = this.#options;
+    const ends = this.#ends;
     return ends === undefined ? Number.POSITIVE_INFINITY : (ends.get(partition) ?? 0);
   }
 
@@ -110,9 +139,9 @@ export class TopicCopy {
   }
 
   async #commit(): Promise<void> {
-    const { producer, target, partitions, group, copied } = this.#options;
+    const { producer, target, partitions, group } = this.#options;
     this.#sendMerged();
-    const ranges = new Map([...copied].map(([at, { first }]) => [at, { first, next: this.#position(at) }]));
+    const ranges = new Map([...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at) }]));
     // Errors are ignored here because the commit reports them.
     for (const [groupId, offsets] of progressOf(group, ranges, target, partitions)) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
@@ -128,6 +157,19 @@ export class TopicCopy {
       if (consumer.currentLag(topic, partition) === undefined) continue;
       const position = Math.min(this.#endOf(partition), await consumer.position(topic, partition));
       if (position > this.#position(partition)) this.#positions.set(partition, position);
+    }
+  }
+
+  #skipUnavailable(stalls: StallWatch): void {
+    const { consumer, onGaps } = this.#options;
+    const ends = this.#ends;
+    if (ends === undefined) return;
+    const isUnfinished = ({ partition }: TopicPartition) => this.#position(partition) < this.#endOf(partition);
+    for (const gap of stalls.onIdle(() => consumer.assignment.filter(isUnfinished)).filter(isUnfinished)) {
+      const fromOffset = this.#position(gap.partition);
+      onGaps([{ ...gap, fromOffset, toOffset: this.#endOf(gap.partition) }]);
+      ends.set(gap.partition, fromOffset);
+      consumer.pause([gap]);
     }
   }
 

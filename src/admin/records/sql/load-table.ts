@@ -1,4 +1,5 @@
 /** Loads the records that a query needs from one topic. It reads backwards, so that a limit drops the oldest records. */
+import type { Gap } from '../../completeness/gap.ts';
 import type { RecordBrowser } from '../browser.ts';
 import { decodedText } from '../decode.ts';
 import { type OffsetSpan, offsetCount, rangeOf, spansOf } from '../message-page.ts';
@@ -21,8 +22,8 @@ export interface LoadOptions {
   readonly pushdown: Pushdown;
   readonly maxRecords: number;
   readonly maxBytes: number;
-  /** On the monotonic clock. */
-  readonly deadlineMs: number;
+  /** The time for reading, which starts when the offsets are known. */
+  readonly timeoutMs: number;
   readonly progress: ScanProgress;
 }
 
@@ -36,6 +37,8 @@ export interface TopicCoverage {
   readonly stoppedBy: 'records' | 'bytes' | 'time' | null;
   /** Partitions that the query names and the topic does not have. */
   readonly missingPartitions: number[];
+  /** The records that could not be read, which `total` may not include. The result does not cover them. */
+  readonly gaps: readonly Gap[];
 }
 
 const FIRST_WINDOW = 1_000;
@@ -44,13 +47,14 @@ const MAX_WINDOW = 64_000;
 async function selectSpans(browser: RecordBrowser, topic: string, pushdown: Pushdown): Promise<OffsetSpan[]> {
   const { partitions, offset, timespan } = pushdown;
   const from = timespan.min > 0 ? ({ kind: 'time', ms: Math.min(timespan.min, 8.64e15) } as const) : undefined;
-  return spansOf(await browser.plan({ from, to: { kind: 'latest' } }), topic)
+  const selected = browser.selection.partitions.filter(({ partition }) => partitions?.includes(partition) ?? true);
+  return spansOf(await browser.plan({ from, to: { kind: 'latest' } }, selected), topic)
     .map(({ partition, start, end }) => ({
       partition,
       start: Math.max(start, offset.min),
       end: Math.min(end, offset.max + 1),
     }))
-    .filter(({ partition, start, end }) => start < end && (partitions?.includes(partition) ?? true));
+    .filter(({ start, end }) => start < end);
 }
 
 /** Returns a function that converts a record, or returns undefined if the query excludes it. Unused columns stay null. */
@@ -73,12 +77,13 @@ export async function loadTable(
   browser: RecordBrowser,
   topic: string,
   options: LoadOptions,
-): Promise<{ readonly rows: TableRow[]; readonly coverage: TopicCoverage }> {
-  const { pushdown, progress, maxRecords, maxBytes, deadlineMs } = options;
+): Promise<{ readonly rows: TableRow[]; readonly coverage: TopicCoverage; readonly readMs: number }> {
+  const { pushdown, progress, maxRecords, maxBytes, timeoutMs } = options;
   const { clock } = browser.consumer.cluster.runtime;
   const toRow = rowBuilder(topic, options);
   const rows: TableRow[] = [];
   let spans = await selectSpans(browser, topic, pushdown);
+  const startMs = clock.monotonicMs();
   const total = offsetCount(spans);
   let [bytes, scanned] = [0, 0];
   let stoppedBy: TopicCoverage['stoppedBy'] = null;
@@ -91,7 +96,7 @@ export async function loadTable(
     if (bytes > maxBytes) [stoppedBy, scan.stopped] = ['bytes', true];
   };
   const checkTime = () => {
-    if (clock.monotonicMs() > deadlineMs) stoppedBy ??= 'time';
+    if (clock.monotonicMs() - startMs > timeoutMs) stoppedBy ??= 'time';
     scan.stopped = progress.stopped || stoppedBy !== null;
   };
   let size = Math.min(FIRST_WINDOW, pushdown.limit);
@@ -110,6 +115,11 @@ export async function loadTable(
   }
   const existing = new Set(browser.selection.partitions.map(({ partition }) => partition));
   const missingPartitions = pushdown.partitions?.filter((partition) => !existing.has(partition)) ?? [];
+  const gaps = browser.gaps.filter(({ fromOffset = 0 }) => fromOffset <= pushdown.offset.max);
   rows.sort((a, b) => b[2] - a[2] || b[1] - a[1]);
-  return { rows, coverage: { topic, scanned, total, stoppedBy, missingPartitions } };
+  return {
+    rows,
+    coverage: { topic, scanned, total, stoppedBy, missingPartitions, gaps },
+    readMs: clock.monotonicMs() - startMs,
+  };
 }

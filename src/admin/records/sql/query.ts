@@ -2,10 +2,12 @@
  * Runs read-only SQL over topics. The selected records are loaded into an in-memory SQLite database in a child process,
  * which can be killed when it exceeds its time or memory. SQLite cannot be interrupted within a thread.
  */
+
 import { KtsError } from '../../../base/kts-error.ts';
 import { listTopics } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { runChildTask } from '../../../runtime/child-task.ts';
+import { rejectHiddenTopic } from '../../hidden-topic.ts';
 import { RecordBrowser, type RecordRewriter } from '../browser.ts';
 import type { RecordDecoder } from '../record-view.ts';
 import type { ScanProgress } from '../scan.ts';
@@ -20,7 +22,7 @@ export interface QueryLimits {
   readonly maxRows: number;
   /** The number of records that are loaded, from all topics together. */
   readonly maxRecords: number;
-  /** The time for reading and evaluating. */
+  /** The time for reading and evaluating. Waiting for a leader or for a transaction to end does not count. */
   readonly timeoutMs: number;
 }
 
@@ -52,9 +54,13 @@ async function loadTables(cluster: ClusterClient, statement: Statement, options:
   const topics = [...new Set(statement.tables)];
   const existing = (await listTopics(cluster)).map(({ name }) => name);
   const missing = topics.find((topic) => !existing.includes(topic));
-  if (missing !== undefined) throw new NoMatchingTopicError(missing, existing);
+  if (missing !== undefined) {
+    await rejectHiddenTopic(cluster, missing);
+    throw new NoMatchingTopicError(missing, existing);
+  }
   const tables = new Map<string, TableRow[]>();
   const coverage: TopicCoverage[] = [];
+  let readMs = 0;
   for (const topic of topics) {
     const settings = { readCommitted: true, fetchMaxWaitMs: 0 };
     const browser = await RecordBrowser.open(cluster, {
@@ -71,15 +77,16 @@ async function loadTables(cluster: ClusterClient, statement: Statement, options:
         maxRecords: Math.ceil(options.maxRecords / topics.length),
         maxBytes: maxBytes / topics.length,
         // Reading may take half of the time. The rest is for SQLite.
-        deadlineMs: cluster.runtime.clock.monotonicMs() + options.timeoutMs / 2 / topics.length,
+        timeoutMs: options.timeoutMs / 2 / topics.length,
       });
       tables.set(topic, table.rows);
       coverage.push(table.coverage);
+      readMs += table.readMs;
     } finally {
       browser.close();
     }
   }
-  return { tables, coverage };
+  return { tables, coverage, readMs };
 }
 
 export async function runQuery(
@@ -87,13 +94,11 @@ export async function runQuery(
   statement: Statement,
   options: QueryOptions,
 ): Promise<QueryResult> {
-  const { clock } = cluster.runtime;
-  const deadlineMs = clock.monotonicMs() + options.timeoutMs;
   const maxBytes = Math.max(MIN_LOADED_BYTES, options.maxRecords * BYTES_PER_RECORD);
-  const { tables, coverage } = await loadTables(cluster, statement, options, maxBytes);
+  const { tables, coverage, readMs } = await loadTables(cluster, statement, options, maxBytes);
   const request = { sql: statement.sql, tables, maxRows: options.maxRows, maxResultBytes: maxBytes / 4 };
   const outcome = await runChildTask<QueryRequest, QueryResponse>('admin/records/sql/query-worker', request, {
-    timeoutMs: Math.max(1, deadlineMs - clock.monotonicMs()),
+    timeoutMs: Math.max(1, options.timeoutMs - readMs),
     maxMemoryBytes: maxBytes * MEMORY_FACTOR,
     signal: options.signal,
   });

@@ -67,7 +67,7 @@ export function recordsIn({ records }: Pick<FetchedPartition, 'records'>): numbe
 }
 
 /** A control record whose key has type 0 marks an abort. */
-function isAbortMarker(records: Buffer, at: number): boolean {
+export function isAbortMarker(records: Buffer, at: number): boolean {
   const cursor = RecordCursor.open(records, at);
   if (!cursor.next()) return false;
   const key = cursor.key;

@@ -37,6 +37,7 @@ export interface FleetResult {
   /** The text to print at the end. Per-host lines have already been printed as they arrived. */
   readonly text: string;
   readonly shown: Shown;
+  readonly gaps?: ClusterStatus['gaps'];
 }
 
 /** A single run of a subcommand. */
@@ -108,7 +109,7 @@ export class FleetCommand {
   async #status(): Promise<FleetResult> {
     const status = await this.#fetchStatus();
     const isUnreached = status.nodes.some(({ state }) => state === 'unreached');
-    return statusResult(status, isUnreached ? EXIT.unreachable : EXIT.ok);
+    return { ...statusResult(status, isUnreached ? EXIT.unreachable : EXIT.ok), gaps: status.gaps };
   }
 
   async #start(): Promise<FleetResult> {

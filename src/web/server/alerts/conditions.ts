@@ -3,7 +3,10 @@
  * nor resolves an alert.
  */
 
+import { numberOf } from '../../../admin/completeness/gap.ts';
+import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/group-delays.ts';
+import type { QuorumSample } from '../../../admin/quorum-watch.ts';
 import { matchesPattern } from '../name-pattern.ts';
 import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../snapshot.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
@@ -28,30 +31,37 @@ export function isBreached({ kind, threshold }: RuleSettings, value: number): bo
 }
 
 function producedRecords({ partitions }: TopicSnapshot): number | null {
-  if (partitions.some(({ highWatermark }) => highWatermark === null)) return null;
-  return partitions.reduce((sum, { highWatermark }) => sum + (highWatermark ?? 0), 0);
+  if (partitions.some(({ highWatermark }) => typeof highWatermark !== 'number')) return null;
+  return partitions.reduce((sum, { highWatermark }) => sum + (numberOf(highWatermark) ?? 0), 0);
 }
 
-const certainLag = (delay: GroupDelay | undefined) => (delay === undefined || delay.isUncertain ? null : delay.lag);
+/** Returns 1 if no controller is active, or null if that is not known. */
+function missingControllers(quorum: QuorumSample): number | null {
+  if (quorum === null) return null;
+  if ('leaderId' in quorum) return Number(quorum.leaderId < 0);
+  return quorum.reason === 'no-controller' ? 1 : null;
+}
+
+/** A group whose partitions cannot be listed counts as having one. */
+function partitionsWithUnknownLag({ lag }: GroupDelay): number {
+  return lag.state === 'exact' ? 0 : lag.gaps.length;
+}
 
 export class Conditions {
   #snapshot: Snapshot | undefined;
   #baselines: Baseline[] = [];
-  /** A cluster that never described its quorum may use ZooKeeper, or may deny the request. */
-  #hasSeenQuorum = false;
 
   /** `snapshot` is undefined if the cluster could not be reached. */
   update(snapshot: Snapshot | undefined): void {
     this.#snapshot = snapshot;
     if (snapshot === undefined) return;
-    const { atMs, topics, groups, quorum } = snapshot;
-    this.#hasSeenQuorum ||= quorum !== null;
+    const { atMs, topics, groups } = snapshot;
     this.#baselines = this.#baselines.filter((old) => old.atMs <= atMs && old.atMs > atMs - MAX_WINDOW_MS);
     while (atMs - (this.#baselines[1]?.atMs ?? atMs) >= WINDOW_MS) this.#baselines.shift();
     if (atMs - (this.#baselines.at(-1)?.atMs ?? -Infinity) < BASELINE_INTERVAL_MS) return;
     this.#baselines.push({
       atMs,
-      lags: new Map([...groups.values()].map(({ id, delay }) => [id, certainLag(delay)])),
+      lags: new Map([...groups.values()].map(({ id, lag }) => [id, exactValue(lag)])),
       produced: new Map([...topics.values()].map((topic) => [topic.id + topic.name, producedRecords(topic)])),
     });
   }
@@ -59,7 +69,17 @@ export class Conditions {
   /** Returns the value of every subject that the rule selects. */
   measure(rule: RuleSettings): Map<string, number | null> {
     if (this.#snapshot === undefined) return new Map(rule.kind === 'broker-down' ? [['', 1]] : []);
-    return new Map(this.#values(rule, this.#snapshot));
+    const { selects } = RULE_KINDS[rule.kind];
+    const inaccessible = selects === undefined ? [] : this.#snapshot.inaccessible[`${selects}s`];
+    return new Map([...inaccessible.map((name) => [name, null] as const), ...this.#values(rule, this.#snapshot)]);
+  }
+
+  /** Whether a subject that `measure` omits no longer exists. */
+  listsAllSubjects({ kind }: RuleSettings): boolean {
+    const snapshot = this.#snapshot;
+    if (snapshot === undefined) return false;
+    if (kind === 'disk-usage') return snapshot.brokers.every(({ gaps }) => gaps.length === 0);
+    return RULE_KINDS[kind].selects !== 'group' || snapshot.groupGaps.length === 0;
   }
 
   #values(rule: RuleSettings, { atMs, topics, groups, brokers, quorum }: Snapshot): Values {
@@ -73,26 +93,31 @@ export class Conditions {
           skipsInternal && isInternal ? name === rule.pattern : matchesPattern(rule.pattern, name),
         )
         .map((topic) => [topic.name, measure(topic)]);
+    // A lower bound can prove a breach, but not a recovery.
+    const provable = (bound: number | null, isExact: boolean) =>
+      isExact || isBreached(rule, bound ?? 0) ? bound : null;
     const ofPartitions = (isAffected: (partition: PartitionSnapshot) => boolean) =>
-      ofTopics(({ partitions }) => partitions.filter(isAffected).length);
-    const ofGroups = (measure: (delay: GroupDelay) => number | null): Values =>
+      ofTopics(({ partitions, isHealthUnknown }) => provable(partitions.filter(isAffected).length, !isHealthUnknown));
+    const ofGroups = (measure: (group: GroupDelay) => number | null): Values =>
       [...groups.values()]
         .filter(({ id }) => matchesPattern(rule.pattern, id))
-        .map(({ id, delay }) => {
-          const value = delay === undefined ? null : measure(delay);
-          // An uncertain lag is a lower bound: it can prove a breach, but not a recovery.
-          return [id, value !== null && delay?.isUncertain && !isBreached(rule, value) ? null : value];
-        });
+        .map((group) => [group.id, measure(group)]);
+    const inUnits = (quantity: Measured, unit: number) => {
+      const bound = lowerBound(quantity);
+      return provable(bound === null ? null : bound / unit, quantity.state === 'exact');
+    };
     switch (rule.kind) {
       case 'lag-records':
-        return ofGroups(({ lag }) => lag);
+        return ofGroups(({ lag }) => inUnits(lag, 1));
       case 'lag-seconds':
-        return ofGroups(({ lag, behindMs }) => (lag === 0 ? 0 : behindMs === undefined ? null : behindMs / 1000));
+        return ofGroups(({ behindMs }) => inUnits(behindMs, 1000));
       case 'lag-growing':
-        return ofGroups((delay) => {
-          const growth = perSecond(certainLag(delay), baseline?.lags.get(delay.group));
+        return ofGroups(({ id, lag }) => {
+          const growth = perSecond(exactValue(lag), baseline?.lags.get(id));
           return growth === null ? null : growth * 60;
         });
+      case 'lag-unknown':
+        return ofGroups(partitionsWithUnknownLag);
       case 'under-replicated':
         return ofPartitions(({ isr, replicas }) => isr.length < replicas.length);
       case 'offline-partitions':
@@ -100,7 +125,7 @@ export class Conditions {
       case 'broker-down':
         return [['', 0], ...brokers.map(({ id, isOnline }): Values[number] => [String(id), isOnline ? 0 : 1])];
       case 'controller-missing':
-        return [['', this.#hasSeenQuorum ? Number((quorum?.leaderId ?? -1) < 0) : null]];
+        return [['', missingControllers(quorum)]];
       case 'disk-usage':
         return brokers
           .flatMap(({ directories }) => directories)

@@ -4,10 +4,10 @@
  * notifications are stored in one transaction, so a restart neither repeats nor loses a notification.
  */
 import type { Database } from '../database.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { Names, Snapshot } from '../snapshot.ts';
 import { Conditions, isBreached } from './conditions.ts';
 import type { Outbox } from './outbox.ts';
-import type { Measurement, RuleKind } from './rule-kinds.ts';
+import { type Measurement, RULE_KINDS, type RuleKind } from './rule-kinds.ts';
 import type { Rule } from './schemas.ts';
 import type { AlertStore, Silence } from './store.ts';
 
@@ -66,6 +66,18 @@ export class Monitor {
     return this.#alerts.get(ruleId) ?? stored();
   }
 
+  /** The topics and groups that have an alert. */
+  subjectsOf(cluster: string): Names {
+    const rules = this.#store.rules(cluster).filter(({ isEnabled }) => isEnabled);
+    const subjects = (type: 'topic' | 'group') => {
+      const alerts = rules
+        .filter(({ kind }) => RULE_KINDS[kind].selects === type)
+        .flatMap(({ id }) => this.alertsOf(id));
+      return [...new Set(alerts.map(({ subject }) => subject))];
+    };
+    return { topics: subjects('topic'), groups: subjects('group') };
+  }
+
   /** Drops a rule's alerts without a notification, because the rule no longer measures the same thing. */
   forget(ruleId: number): void {
     this.#database.run('DELETE FROM alert_firing WHERE rule = ?', ruleId);
@@ -90,14 +102,11 @@ export class Monitor {
     conditions.update(snapshot);
     const silences = this.#store.silences(cluster, nowMs);
     for (const rule of rules) {
-      // The disks of an offline broker are missing from the snapshot, but they still exist.
-      const isComplete =
-        snapshot !== undefined && (rule.kind !== 'disk-usage' || snapshot.brokers.every(({ isOnline }) => isOnline));
       const { alerts, resolved } = planAlerts(
         rule,
         this.alertsOf(rule.id),
         conditions.measure(rule),
-        isComplete,
+        conditions.listsAllSubjects(rule),
         nowMs,
       );
       this.#alerts.set(

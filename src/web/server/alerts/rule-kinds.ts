@@ -43,6 +43,14 @@ const KINDS = {
       describe: (group, n) => `消费者组 ${group} 的积压每分钟变化 ${n} 条`,
     },
   },
+  'lag-unknown': {
+    selects: 'group',
+    en: {
+      label: 'Unknown lag',
+      describe: (group, n) => `The lag of group ${group} is unknown in ${n} partition${n === '1' ? '' : 's'}`,
+    },
+    zh: { label: '积压未知', describe: (group, n) => `消费者组 ${group} 有 ${n} 个分区的积压未知` },
+  },
   'under-replicated': {
     selects: 'topic',
     en: {

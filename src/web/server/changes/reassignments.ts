@@ -1,6 +1,7 @@
 /** Proposes, starts, follows and cancels partition reassignments. */
 
 import { z } from 'zod';
+import { numberOf } from '../../../admin/completeness/gap.ts';
 import { describeEntityConfigs } from '../../../admin/configs.ts';
 import { inOrder, partitionText } from '../../../admin/partition-list.ts';
 import { cancelReassignment } from '../../../admin/reassignment/cancel.ts';
@@ -14,6 +15,7 @@ import { HttpError } from '../http-error.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type Snapshot } from '../snapshot.ts';
+import { figure } from '../summaries.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { brokerIds, MAX_PARTITIONS, replicationFactor, topicName, topicPartition } from './fields.ts';
 
@@ -67,6 +69,12 @@ function replicaSizes({ brokers }: Snapshot): Map<string, number> {
   return new Map(replicas);
 }
 
+/** Returns null if the size of the partition is unknown. */
+function bytesToCopy(sizeBytes: number | undefined, newReplicas: number): number | null {
+  if (newReplicas === 0) return 0;
+  return sizeBytes === undefined ? null : sizeBytes * newReplicas;
+}
+
 export const reassignmentChanges = [
   defineRoute({
     method: 'get',
@@ -78,8 +86,8 @@ export const reassignmentChanges = [
       placementSchema.extend({
         adding: brokerIds,
         removing: brokerIds,
-        copiedBytes: z.number(),
-        totalBytes: z.number(),
+        copiedBytes: figure,
+        totalBytes: figure,
       }),
     ),
     handle: async ({ cluster, access }) => {
@@ -90,11 +98,11 @@ export const reassignmentChanges = [
       const sizes = ongoing.length === 0 ? undefined : replicaSizes(snapshot);
       return inOrder(ongoing.filter(({ topic }) => access.can('view', { topic }))).map((move) => {
         const { topic, partition, replicas, adding, removing } = move;
-        const sizeBytes = snapshot.topics.get(topic)?.partitions[partition]?.sizeBytes ?? 0;
-        const copies = adding.map((id) => Math.min(sizeBytes, sizes?.get(`${partitionText(move)}@${id}`) ?? 0));
+        const sizeBytes = numberOf(snapshot.topics.get(topic)?.partitions[partition]?.sizeBytes);
+        const copies = adding.map((id) => Math.min(sizeBytes ?? 0, sizes?.get(`${partitionText(move)}@${id}`) ?? 0));
         const bytes = {
-          copiedBytes: copies.reduce((sum, size) => sum + size, 0),
-          totalBytes: sizeBytes * adding.length,
+          copiedBytes: sizeBytes === undefined ? null : copies.reduce((sum, size) => sum + size, 0),
+          totalBytes: bytesToCopy(sizeBytes, adding.length),
         };
         return { topic, partition, replicas: [...replicas], adding: [...adding], removing: [...removing], ...bytes };
       });
@@ -153,7 +161,7 @@ export const reassignmentChanges = [
       throttle: z.int().min(1).optional().describe('Bytes per second for each broker'),
     }),
     details: z.object({
-      partitions: z.array(topicPartition.extend({ before: brokerIds, after: brokerIds, copyBytes: z.number() })),
+      partitions: z.array(topicPartition.extend({ before: brokerIds, after: brokerIds, copyBytes: figure })),
       brokers: z.array(z.object({ id: z.number(), before: z.number(), after: z.number() })).describe('Replica counts'),
       belowMinIsr: z.array(z.string()).describe('The topics that get fewer replicas than min.insync.replicas'),
     }),
@@ -174,13 +182,13 @@ export const reassignmentChanges = [
       ]);
       const moves = inOrder(partitions).map(({ topic, partition, replicas: after }) => {
         const before = [...(replicasBefore.get(partitionText({ topic, partition })) ?? [])];
-        const sizeBytes = snapshot.topics.get(topic)?.partitions[partition]?.sizeBytes ?? 0;
+        const sizeBytes = numberOf(snapshot.topics.get(topic)?.partitions[partition]?.sizeBytes);
         return {
           topic,
           partition,
           before,
           after,
-          copyBytes: sizeBytes * after.filter((id) => !before.includes(id)).length,
+          copyBytes: bytesToCopy(sizeBytes, after.filter((id) => !before.includes(id)).length),
         };
       });
       const count = (lists: typeof replicasBefore, id: number) =>

@@ -1,6 +1,8 @@
 /** Creates, extends, empties and deletes topics. */
 
 import { z } from 'zod';
+import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
 import { describeEntityConfigs } from '../../../admin/configs.ts';
 import { deleteRecordsBefore } from '../../../admin/delete-records.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
@@ -12,12 +14,12 @@ import {
   type NewTopic,
   type TopicDescription,
 } from '../../../client/admin/topics.ts';
-import { offsetsOfGroups } from '../../../client/group-offsets.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { pause } from '../../../runtime/deadline.ts';
 import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
+import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { optional } from '../snapshot.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
@@ -31,7 +33,9 @@ const lossSchema = z.object({
   partitions: z.number(),
   messages: z.number().nullable(),
   sizeBytes: z.number().nullable(),
-  groups: z.array(z.string()).describe('The groups that have committed offsets for the topic'),
+  atLeast: atLeastSchema('messages', 'sizeBytes'),
+  groups: z.array(z.string()).describe('The groups that read the topic'),
+  gaps: gapsSchema,
   needsToken: z.boolean().describe('The request must contain `token`'),
 });
 const destructiveBody = z.strictObject({
@@ -67,17 +71,17 @@ async function awaitPartitions({ client }: Cluster, name: string, isExpected: (c
 
 async function describeLoss(cluster: Cluster, access: Access, { name, partitions }: TopicDescription) {
   cluster.invalidate();
-  const [snapshot, groups = []] = await Promise.all([cluster.snapshot(), optional(offsetsOfGroups(cluster.client))]);
-  const { messages = null, sizeBytes = null } = snapshot.topics.get(name) ?? {};
-  const readers = groups.filter(
-    ({ group, offsets }) => access.can('view', { group: group.id }) && offsets.some(({ topic }) => topic === name),
-  );
+  const snapshot = await cluster.snapshot();
+  const { messages = unknown([]), sizeBytes = unknown([]) } = snapshot.topics.get(name) ?? {};
+  const visible = [...snapshot.groups.values()].filter(({ id }) => access.can('view', { group: id }));
+  const readers = visible.filter((group) => group.partitions.some(({ topic }) => topic === name));
+  const groupGaps = [...snapshot.groupGaps, ...visible.flatMap(({ positionGaps }) => positionGaps)];
   const needsToken = cluster.policy.deleteToken !== undefined;
   return {
     partitions: partitions.length,
-    messages,
-    sizeBytes,
-    groups: readers.map(({ group }) => group.id).sort(),
+    ...figuresOf({ messages, sizeBytes }),
+    groups: readers.map(({ id }) => id).sort(),
+    gaps: summarizeGaps([...gapsOf(messages, sizeBytes), ...groupGaps]),
     needsToken,
   };
 }

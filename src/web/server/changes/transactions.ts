@@ -1,9 +1,13 @@
 /** Finds and aborts hanging transactions, and terminates the open transaction of a transactional ID. */
+
 import { z } from 'zod';
+import { gapError } from '../../../admin/completeness/gap-summary.ts';
+import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { findHangingTransactions, type TransactionsClient, transactionAt } from '../../../admin/transactions.ts';
 import { abortTransaction, describeTransaction, fenceProducer } from '../../../client/admin/transactions.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { Cluster } from '../cluster.ts';
+import { gapsHeader } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { defineRoute } from '../route.ts';
 import { defineChange, option } from './change.ts';
@@ -17,19 +21,25 @@ export const transactionChanges = [
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/hanging-transactions',
-    summary: 'Find transactions that are open in a partition but unknown to their coordinator',
+    summary:
+      'Find transactions that are open in a partition but unknown to their coordinator; an incomplete search has the header x-kts-gaps',
     action: 'view',
     input: z.object({ minutes: z.coerce.number().int().min(0).default(15).describe('The minimum age') }),
     output: z.array(
       topicPartition.extend({ startOffset: z.number(), producerId: z.number(), lastTimestamp: z.number() }),
     ),
     handle: async ({ input, cluster, access }) => {
-      const found = await findHangingTransactions(transactionsClient(cluster), { olderThanMs: input.minutes * 60_000 });
-      return found
+      const filter = { olderThanMs: input.minutes * 60_000 };
+      const { found, gaps } = await findHangingTransactions(transactionsClient(cluster), filter, {
+        waits: BRIEF_WAITS,
+      });
+      const hanging = found
         .filter(({ topic }) => access.can('view', { topic }))
         .map(({ topic, partition, transactionStartOffset: startOffset, producerId, lastTimestamp }) => {
           return { topic, partition, startOffset, producerId, lastTimestamp };
         });
+      const visible = gaps.filter(({ topic }) => topic === undefined || access.can('view', { topic }));
+      return Response.json(hanging, { headers: gapsHeader(visible) });
     },
   }),
   defineChange({
@@ -44,8 +54,9 @@ export const transactionChanges = [
       if (transaction === undefined) throw new HttpError(404, `no open transaction starts at ${place}`);
       // Aborting one partition of a live transaction would break its atomicity.
       const filter = { topic, partition, olderThanMs: Number.NEGATIVE_INFINITY };
-      const hanging = await findHangingTransactions(transactionsClient(cluster), filter);
-      if (!hanging.some(({ transactionStartOffset }) => transactionStartOffset === startOffset)) {
+      const { found, gaps } = await findHangingTransactions(transactionsClient(cluster), filter);
+      if (!found.some(({ transactionStartOffset }) => transactionStartOffset === startOffset)) {
+        if (gaps[0] !== undefined) throw gapError(gaps[0]);
         throw new HttpError(409, `the transaction at ${place} is not hanging`, 'terminate it by its transactional ID');
       }
       const args = [

@@ -1,9 +1,11 @@
 /** Streams the committed messages of a topic as a download. The next part is read only when the client has taken the last. */
+import { gapError } from '../../../admin/completeness/gap-summary.ts';
 import { decodedText } from '../../../admin/records/decode.ts';
 import { rangeOf } from '../../../admin/records/message-page.ts';
 import { type RecordView, recordData } from '../../../admin/records/record-view.ts';
 import { csvLine } from '../../../base/csv.ts';
 import type { Cluster } from '../cluster.ts';
+import { gapsHeader } from '../gaps.ts';
 import { Slots } from './slots.ts';
 import { openTopic, type Selection, type TopicReader, withDeadline } from './topic-reader.ts';
 
@@ -45,6 +47,7 @@ const FORMATS = {
 async function* parts(cluster: Cluster, reader: TopicReader, topic: string, encode: Encode, signal: AbortSignal) {
   const { browser, filter, spans } = reader;
   const { clock } = cluster.client.runtime;
+  const announced = browser.gaps.length;
   for (const { partition, start, end } of spans) {
     for (let next = start; next < end; ) {
       let text = '';
@@ -67,6 +70,24 @@ async function* parts(cluster: Cluster, reader: TopicReader, topic: string, enco
       if (text !== '') yield Buffer.from(text);
     }
   }
+  // The headers have been sent, so only a failed download can show that a partition was lost on the way.
+  const lost = browser.gaps[announced];
+  if (lost !== undefined) throw gapError(lost);
+}
+
+/** Reads the first offset, so that a missing permission is an error response and not a broken download. */
+async function openReadable(cluster: Cluster, selection: Selection, signal: AbortSignal): Promise<TopicReader> {
+  const reader = await openTopic(cluster, selection, true);
+  const first = reader.spans.slice(0, 1).map((span) => ({ ...span, end: span.start + 1 }));
+  try {
+    await withDeadline(cluster, signal, (progress) =>
+      reader.browser.read(rangeOf(first, selection.topic), { progress, visit: () => {} }),
+    );
+    return reader;
+  } catch (error) {
+    reader.browser.close();
+    throw error;
+  }
 }
 
 export async function exportMessages(
@@ -77,10 +98,11 @@ export async function exportMessages(
   const { topic, format } = selection;
   const { encode, mediaType, header } = FORMATS[format];
   const release = EXPORTS.take(cluster);
-  const reader = await openTopic(cluster, selection, true).catch((error: unknown) => {
+  const reader = await openReadable(cluster, selection, signal).catch((error: unknown) => {
     release();
     throw error;
   });
+  const gaps = [...reader.browser.gaps];
   const ended = new AbortController();
   const end = () => {
     if (ended.signal.aborted) return;
@@ -105,6 +127,7 @@ export async function exportMessages(
     },
     cancel: end,
   });
-  const disposition = `attachment; filename="${topic}.${format}"`;
-  return new Response(body, { headers: { 'content-type': mediaType, 'content-disposition': disposition } });
+  const disposition = `attachment; filename="${topic}${gaps.length === 0 ? '' : '.incomplete'}.${format}"`;
+  const headers = { 'content-type': mediaType, 'content-disposition': disposition, ...gapsHeader(gaps) };
+  return new Response(body, { headers });
 }

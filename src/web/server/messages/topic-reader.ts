@@ -1,4 +1,5 @@
 /** Reads one topic on behalf of a request. Every read ends when the client disconnects or the brokers stop responding. */
+import { BRIEF_WAITS, DEFAULT_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { RecordBrowser } from '../../../admin/records/browser.ts';
 import { compileFilter, type Filter } from '../../../admin/records/filter/filter.ts';
 import { type OffsetSpan, spansOf } from '../../../admin/records/message-page.ts';
@@ -59,6 +60,8 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
     partition,
     decoder,
     rewrite,
+    // A search is repeated for every page, while an export is a single request.
+    waits: readCommitted ? DEFAULT_WAITS : BRIEF_WAITS,
     settings: { ...SETTINGS, readCommitted, ...(filter?.regexLength ? { fetchMaxBytes: REGEX_FETCH_BYTES } : {}) },
   });
   try {
@@ -96,17 +99,18 @@ export async function withDeadline<Result>(
   }
 }
 
-/** Opens a topic, runs one read and closes the topic. Like a consumer's default, it includes uncommitted records. */
+/** Opens a topic, runs one read and closes the topic. By default it includes, as a consumer does, uncommitted records. */
 export async function readTopic<Result>(
   { cluster, signal }: { readonly cluster: Cluster; readonly signal: AbortSignal },
   selection: Selection,
   read: (reader: TopicReader, progress: ScanProgress) => Promise<Result>,
+  { readCommitted = false } = {},
 ): Promise<Result> {
   const release = SEARCHES.take(cluster);
   let reader: TopicReader | undefined;
   try {
     return await withDeadline(cluster, signal, async (progress) => {
-      reader = await openTopic(cluster, selection, false);
+      reader = await openTopic(cluster, selection, readCommitted);
       return read(reader, progress);
     });
   } finally {

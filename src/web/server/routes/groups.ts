@@ -1,20 +1,30 @@
 /** The routes that describe classic, consumer, share and streams groups. */
+
 import { z } from 'zod';
+import { explainUnlistedGroup } from '../../../admin/completeness/coordinator-listing.ts';
+import { numberOf } from '../../../admin/completeness/gap.ts';
+import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { exactValue } from '../../../admin/completeness/measured.ts';
+import type { GroupDelay } from '../../../admin/group-delays.ts';
 import { describeGroup } from '../../../client/admin/groups.ts';
 import { describeShareGroup } from '../../../client/admin/share-groups.ts';
 import { describeStreamsGroup } from '../../../client/admin/streams-groups.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';
-import { rangeSchema, seriesInRange } from '../history-range.ts';
+import { boundsSchema, gapsSchema } from '../gaps.ts';
+import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
-import { type GroupSnapshot, optional } from '../snapshot.ts';
+import { optional } from '../snapshot.ts';
 import {
+  atMostOf,
   figure,
+  groupListGaps,
   groupSchema,
   groupSummaries,
   groupSummary,
+  lagGaps,
   mayViewHistory,
   positionsOf,
   seriesSchema,
@@ -32,16 +42,17 @@ const positionSchema = z.object({
   name: z.string(),
   topic: z.string(),
   startOffset: figure,
-  committed: z.number(),
+  committed: figure.describe('Null if a member holds the partition but has not committed an offset'),
   endOffset: figure,
   lag: figure,
+  lagAtMost: figure,
   behindMs: figure,
   clientId: z.string().nullable().describe('The member that the partition is assigned to'),
 });
 
 async function membersOf(
   { client, coordinators }: Cluster,
-  { id, type }: GroupSnapshot,
+  { id, type }: GroupDelay,
 ): Promise<z.output<typeof memberSchema>[]> {
   if (type === 'Streams') {
     // The members of a streams group are assigned tasks, not partitions.
@@ -73,9 +84,13 @@ export const groupRoutes = [
       ...listParameters(['name', 'state', 'lag', 'behindMs'], '-behindMs'),
       topic: z.string().max(249).optional().describe('Only the groups that read this topic, and their lag on it'),
     }),
-    output: pageSchema(groupSchema),
-    handle: async (request) =>
-      pageOf(groupSummaries(await visibleSnapshot(request), request.input.topic), request.input),
+    output: pageSchema(groupSchema).extend({ gaps: gapsSchema }),
+    async handle(request) {
+      const { input } = request;
+      const snapshot = await visibleSnapshot(request);
+      const gaps = summarizeGaps(groupListGaps(snapshot, input.topic));
+      return { ...pageOf(groupSummaries(snapshot, input.topic), input), gaps };
+    },
   }),
   defineRoute({
     method: 'get',
@@ -88,15 +103,17 @@ export const groupRoutes = [
       positions: pageSchema(positionSchema),
       behindHistory: seriesSchema,
       lagHistory: seriesSchema,
+      atLeast: z.object({ behindHistory: boundsSchema, lagHistory: boundsSchema }),
+      gaps: gapsSchema,
     }),
     async handle(request) {
       const { cluster, input } = request;
       const snapshot = await visibleSnapshot(request);
       const group = snapshot.groups.get(input.group);
-      if (group === undefined && snapshot.brokers.some(({ isOnline }) => !isOnline)) {
-        throw new HttpError(503, `no online broker lists group '${input.group}'`, 'its coordinator may be offline');
+      if (group === undefined) {
+        const gap = await explainUnlistedGroup(cluster.client, input.group, snapshot.groupGaps);
+        throw gap === undefined ? new HttpError(404, `group '${input.group}' does not exist`) : gapError(gap);
       }
-      if (group === undefined) throw new HttpError(404, `group '${input.group}' does not exist`);
       const members = (await optional(membersOf(cluster, group)))?.map((member) => ({
         ...member,
         assignment: member.assignment.filter(({ topic }) => snapshot.topics.has(topic)),
@@ -110,28 +127,27 @@ export const groupRoutes = [
       const rows = positions.map(({ topic, partition, committed, end, lag, behindMs }) => ({
         name: `${topic}-${partition}`,
         topic,
-        startOffset: snapshot.topics.get(topic)?.partitions[partition]?.startOffset ?? null,
-        committed,
+        startOffset: numberOf(snapshot.topics.get(topic)?.partitions[partition]?.startOffset) ?? null,
+        committed: committed ?? null,
         endOffset: end ?? null,
-        lag: lag ?? null,
-        behindMs: lag === 0 ? 0 : (behindMs ?? null),
+        lag: exactValue(lag),
+        lagAtMost: atMostOf(lag),
+        behindMs: exactValue(behindMs),
         clientId: owners.get(partitionKey(topic, partition)) ?? null,
       }));
       const history = (field: 'lag' | 'behindMs') =>
-        !mayViewHistory(request.access, group)
-          ? []
-          : seriesInRange(
-              request,
-              field,
-              group.id,
-              cluster.history.series((point) => point.groups.get(group.id)?.[field] ?? point.otherGroups),
-            );
+        mayViewHistory(request.access, group)
+          ? seriesInRange(request, field, group.id, cluster.history.ofGroup(group.id, field))
+          : seriesOf([]);
+      const [behind, lag] = [history('behindMs'), history('lag')];
       return {
         ...groupSummary(group, positions),
         members: members ?? null,
         positions: pageOf(rows, input),
-        behindHistory: history('behindMs'),
-        lagHistory: history('lag'),
+        behindHistory: behind.values,
+        lagHistory: lag.values,
+        atLeast: { behindHistory: behind.atLeast, lagHistory: lag.atLeast },
+        gaps: summarizeGaps(lagGaps(snapshot, [group])),
       };
     },
   }),

@@ -1,9 +1,10 @@
 /** The history of a topic's rates and size. The overview and the group routes include their own history. */
 import { z } from 'zod';
+import { boundsSchema } from '../gaps.ts';
+import { type Point, readingOf } from '../history.ts';
 import { rangeSchema, seriesInRange } from '../history-range.ts';
 import { defineRoute } from '../route.ts';
 import { optional } from '../snapshot.ts';
-import type { Point } from '../stored-history.ts';
 import { seriesSchema } from '../summaries.ts';
 
 export const historyRoutes = [
@@ -13,21 +14,25 @@ export const historyRoutes = [
     summary: 'Get the produce rate and the size of a topic over time',
     action: 'view',
     input: z.object({ topic: z.string().max(249), range: rangeSchema }),
-    output: z.object({ messagesPerSecond: seriesSchema, bytesPerSecond: seriesSchema, sizeBytes: seriesSchema }),
+    output: z.object({
+      messagesPerSecond: seriesSchema,
+      bytesPerSecond: seriesSchema,
+      sizeBytes: seriesSchema,
+      atLeast: z.object({ messagesPerSecond: boundsSchema, bytesPerSecond: boundsSchema, sizeBytes: boundsSchema }),
+    }),
     async handle(request) {
       const { topic } = request.input;
       const snapshot = await optional(request.cluster.snapshot());
-      const current: Point[] = snapshot ? [[snapshot.atMs, snapshot.topics.get(topic)?.sizeBytes ?? null]] : [];
-      const rate = (metric: 'messages' | 'bytes') => {
-        const recent = request.cluster.history.series(
-          (point) => point.topics.get(topic)?.[metric] ?? point.otherTopics,
-        );
-        return seriesInRange(request, metric, topic, recent);
-      };
+      const sizeBytes = snapshot?.topics.get(topic)?.sizeBytes;
+      const current: Point[] = snapshot ? [[snapshot.atMs, sizeBytes === undefined ? null : readingOf(sizeBytes)]] : [];
+      const rate = (metric: 'messages' | 'bytes') =>
+        seriesInRange(request, metric, topic, request.cluster.history.ofTopic(topic, metric));
+      const [messages, bytes, size] = [rate('messages'), rate('bytes'), seriesInRange(request, 'size', topic, current)];
       return {
-        messagesPerSecond: rate('messages'),
-        bytesPerSecond: rate('bytes'),
-        sizeBytes: seriesInRange(request, 'size', topic, current),
+        messagesPerSecond: messages.values,
+        bytesPerSecond: bytes.values,
+        sizeBytes: size.values,
+        atLeast: { messagesPerSecond: messages.atLeast, bytesPerSecond: bytes.atLeast, sizeBytes: size.atLeast },
       };
     },
   }),

@@ -2,12 +2,15 @@
  * Searching, following, exporting and producing messages. The server keeps no state between requests: a search returns
  * after about a second with the offsets that remain, and the client continues or cancels it.
  */
+
 import { z } from 'zod';
+import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { findMessagePage, type OffsetSpan, offsetCount, rangeOf } from '../../../admin/records/message-page.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import { codecAt } from '../../../protocol/batch/batch.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import type { Cluster } from '../cluster.ts';
+import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { exportMessages } from '../messages/export.ts';
 import { fullMessage, messageSchema, previewer, previewSchema } from '../messages/message.ts';
@@ -37,7 +40,13 @@ const jsonSchema = z.object({
   message: z.string().max(1_000).optional().describe('The Protobuf message; by default the first'),
 });
 const dataSchema = z.union([bytesSchema, jsonSchema]);
-const found = { messages: z.array(previewSchema), terms: z.array(z.string()).describe('The text to highlight') };
+const found = {
+  messages: z.array(previewSchema),
+  terms: z.array(z.string()).describe('The text to highlight'),
+  gaps: gapsSchema,
+};
+
+const exportSchema = z.object({ topic, where, partition: parameter.optional(), from: bound, to: bound });
 
 function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]): OffsetSpan[] {
   const byPartition = new Map(wanted.map((span) => [span.partition, span]));
@@ -55,9 +64,9 @@ function bytesOf(data: z.output<typeof bytesSchema>): string | Buffer | null {
 /** Returns the groups that have committed an offset in the partition, and whether that offset is past the message. */
 async function readersOf(cluster: Cluster, name: string, partition: number, offset: number) {
   const groups = (await cluster.snapshot().catch(() => undefined))?.groups.values() ?? [];
-  return [...groups].flatMap(({ id, delay }) => {
-    const position = delay?.partitions.find((one) => one.topic === name && one.partition === partition);
-    return position === undefined ? [] : [{ group: id, hasConsumed: position.committed > offset }];
+  return [...groups].flatMap(({ id, partitions }) => {
+    const committed = partitions.find((one) => one.topic === name && one.partition === partition)?.committed;
+    return committed === undefined ? [] : [{ group: id, hasConsumed: committed > offset }];
   });
 }
 
@@ -92,7 +101,14 @@ export const messageRoutes = [
         const query = { ...body, ...input, limit, spans, filter, toItem, progress, budgetMs: SEARCH_BUDGET_MS };
         const { items, remaining } = await findMessagePage(browser, query);
         const scanned = offsetCount(spans) - offsetCount(remaining);
-        return { messages: items, terms: [...(filter?.terms ?? [])], scanned, remaining, maxPageSize };
+        return {
+          messages: items,
+          terms: [...(filter?.terms ?? [])],
+          scanned,
+          remaining,
+          maxPageSize,
+          gaps: summarizeGaps(browser.gaps),
+        };
       }),
   }),
   defineRoute({
@@ -110,30 +126,43 @@ export const messageRoutes = [
         const toItem = previewer(input.topic, filter?.terms);
         const query = { ...input, limit: body.limit, spans: intersect(all, unseen), filter, toItem, progress };
         const page = await findMessagePage(browser, { ...query, order: 'newest', budgetMs: SEARCH_BUDGET_MS });
+        // A partition that is unavailable keeps its position, so that it continues there when it is back.
+        const unread = new Set(browser.gaps.map(({ partition }) => partition));
+        const reached = all.map(({ partition, end }) => ({ partition, offset: end }));
         return {
           messages: page.items,
           terms: [...(filter?.terms ?? [])],
           skipped: body.positions === undefined ? 0 : offsetCount(page.remaining),
-          positions: all.map(({ partition, end }) => ({ partition, offset: end })),
+          positions: [
+            ...reached.filter(({ partition }) => !unread.has(partition)),
+            ...(body.positions ?? []).filter(({ partition }) => unread.has(partition)),
+          ],
+          gaps: summarizeGaps(browser.gaps),
         };
       }),
   }),
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/topics/:topic/messages/export',
-    summary: 'Download all committed messages that match, as NDJSON for kts import or as CSV',
+    summary:
+      'Download all committed messages that match, as NDJSON for kts import or as CSV; an incomplete download has the header x-kts-gaps',
     action: 'read-messages',
-    input: z.object({
-      topic,
-      where,
-      partition: parameter.optional(),
-      from: bound,
-      to: bound,
-      format: z.enum(['ndjson', 'csv']).default('ndjson'),
-    }),
+    input: exportSchema.extend({ format: z.enum(['ndjson', 'csv']).default('ndjson') }),
     output: z.string(),
     mediaType: 'application/x-ndjson',
     handle: ({ cluster, input, signal }) => exportMessages(cluster, input, signal),
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/topics/:topic/messages/export-gaps',
+    summary: 'List the messages that an export would lack',
+    action: 'read-messages',
+    input: exportSchema,
+    output: z.object({ gaps: gapsSchema }),
+    handle: ({ input, ...request }) =>
+      readTopic(request, input, async ({ browser }) => ({ gaps: summarizeGaps(browser.gaps) }), {
+        readCommitted: true,
+      }),
   }),
   defineRoute({
     method: 'get',
@@ -159,6 +188,8 @@ export const messageRoutes = [
             message = fullMessage(record, partition, name);
           },
         });
+        const [gap] = browser.gaps;
+        if (gap !== undefined) throw gapError(gap);
         if (message === undefined) {
           const problem = `partition ${partition} of ${name} has no message at offset ${offset}`;
           throw new HttpError(404, problem, 'it may have been deleted or compacted');

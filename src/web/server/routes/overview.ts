@@ -1,21 +1,27 @@
 /** The routes that look at a whole cluster: its health, which groups read which topics, and the search by name. */
 import { z } from 'zod';
-import type { HistoryPoint } from '../history.ts';
-import { rangeSchema, seriesInRange } from '../history-range.ts';
+import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { sumOf } from '../../../admin/completeness/measured.ts';
+import { quorumGaps } from '../../../admin/quorum-watch.ts';
+import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
+import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
 import { defineRoute } from '../route.ts';
-import { type Snapshot, sumKnown } from '../snapshot.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { ALL_TOPICS } from '../stored-history.ts';
 import {
   brokerSchema,
   brokerSummaries,
   figure,
+  groupListGaps,
   groupSchema,
   groupSummaries,
   groupSummary,
   mayViewHistory,
   positionsOf,
   seriesSchema,
+  storedBytes,
+  topicGaps,
   topicSchema,
   topicSummary,
   visibleSnapshot,
@@ -33,8 +39,8 @@ function top<Row extends { name: string }>(rows: Row[], sort: string, pageSize: 
 const flowSchema = z.object({
   topics: z.array(topicSchema),
   groups: z.array(groupSchema),
-  links: z.array(z.object({ topic: z.string(), group: z.string(), behindMs: figure })),
-  isComplete: z.boolean(),
+  links: z.array(z.object({ topic: z.string(), group: z.string(), behindMs: figure, isUncertain: z.boolean() })),
+  isComplete: z.boolean().describe('False if the limit has left out topics or groups'),
 });
 
 /** Selects the groups that are furthest behind and the busiest topics, preferring the topics that those groups read. */
@@ -59,7 +65,8 @@ function flowOf(snapshot: Snapshot, limit: number, text = ''): z.output<typeof f
     topics.flatMap(({ name: topic }) => {
       const group = snapshot.groups.get(name)!;
       const positions = positionsOf(group, snapshot, topic);
-      return positions.length === 0 ? [] : [{ topic, group: name, behindMs: groupSummary(group, positions).behindMs }];
+      const { behindMs, isUncertain } = groupSummary(group, positions);
+      return positions.length === 0 ? [] : [{ topic, group: name, behindMs, isUncertain }];
     }),
   );
   return { topics, groups, links, isComplete: readers.length <= limit && candidates.length <= limit };
@@ -82,28 +89,31 @@ export const overviewRoutes = [
       offline: z.int(),
       messagesPerSecond: figure,
       bytesPerSecond: figure,
+      storedBytes: figure.describe('The size of all replicas'),
       throughput: seriesSchema,
+      atLeast: atLeastSchema('messagesPerSecond', 'bytesPerSecond', 'storedBytes').extend({ throughput: boundsSchema }),
       busiestTopics: z.array(topicSchema.extend({ trend: z.array(figure) })),
-      slowestGroups: z.array(groupSchema.extend({ history: seriesSchema })),
+      slowestGroups: z.array(
+        groupSchema.extend({ history: seriesSchema, atLeast: z.object({ history: boundsSchema }) }),
+      ),
       flow: flowSchema,
+      gaps: gapsSchema,
     }),
     async handle(request) {
       const snapshot = await visibleSnapshot(request);
       const { history } = request.cluster;
       const all = [...snapshot.topics.values()].map(topicSummary);
       const topics = all.filter(({ isInternal }) => !isInternal);
-      const rateOf = (name: string) => (point: HistoryPoint) => point.topics.get(name)?.messages ?? point.otherTopics;
-      const visibleRate = (point: HistoryPoint) =>
-        [...point.topics].reduce((sum, [name, { messages }]) => (snapshot.topics.has(name) ? sum + messages : sum), 0);
+      const userTopics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
+      const figures = figuresOf({
+        messagesPerSecond: sumOf(userTopics.map((topic) => topic.messagesPerSecond)),
+        bytesPerSecond: sumOf(userTopics.map((topic) => topic.bytesPerSecond)),
+        storedBytes: storedBytes(snapshot.brokers),
+      });
       // The stored total includes every topic, so other users get the last hour of their own topics.
       const throughput = request.access.can('view', { topic: '*' })
-        ? seriesInRange(
-            request,
-            'messages',
-            ALL_TOPICS,
-            history.series((point) => point.messagesPerSecond),
-          )
-        : history.series(visibleRate);
+        ? seriesInRange(request, 'messages', ALL_TOPICS, history.throughput())
+        : seriesOf(history.throughput((name) => snapshot.topics.has(name)));
       return {
         atMs: snapshot.atMs,
         brokers: brokerSummaries(snapshot),
@@ -111,28 +121,34 @@ export const overviewRoutes = [
         partitionCount: topics.reduce((sum, topic) => sum + topic.partitionCount, 0),
         underReplicated: all.reduce((sum, topic) => sum + topic.underReplicated, 0),
         offline: all.reduce((sum, topic) => sum + topic.offline, 0),
-        messagesPerSecond: sumKnown(topics.map((topic) => topic.messagesPerSecond)),
-        bytesPerSecond: sumKnown(topics.map((topic) => topic.bytesPerSecond)),
-        throughput,
+        ...figures,
+        throughput: throughput.values,
+        atLeast: { ...figures.atLeast, throughput: throughput.atLeast },
         busiestTopics: top(topics, '-messagesPerSecond', TOP).map((topic) => ({
           ...topic,
-          trend: history
-            .series(rateOf(topic.name))
-            .slice(-SPARKLINE_POINTS)
-            .map(([, value]) => value),
+          trend: seriesOf(history.ofTopic(topic.name, 'messages').slice(-SPARKLINE_POINTS)).values.map(
+            ([, value]) => value,
+          ),
         })),
         slowestGroups: top(groupSummaries(snapshot), '-behindMs', CHARTED_GROUPS)
-          .filter(({ name, lag }) => lag !== null && mayViewHistory(request.access, snapshot.groups.get(name)))
-          .map((group) => ({
-            ...group,
-            history: seriesInRange(
+          .filter(({ lag, isUncertain }) => lag !== null || isUncertain)
+          .filter(({ name }) => mayViewHistory(request.access, snapshot.groups.get(name)))
+          .map((group) => {
+            const { values, atLeast } = seriesInRange(
               request,
               'behindMs',
               group.name,
-              history.series((point) => point.groups.get(group.name)?.behindMs ?? point.otherGroups),
-            ),
-          })),
+              history.ofGroup(group.name, 'behindMs'),
+            );
+            return { ...group, history: values, atLeast: { history: atLeast } };
+          }),
         flow: flowOf(snapshot, TOP - 1),
+        gaps: summarizeGaps([
+          ...quorumGaps(snapshot.quorum),
+          ...groupListGaps(snapshot),
+          ...topicGaps(snapshot, userTopics),
+          ...snapshot.brokers.flatMap(({ gaps }) => gaps),
+        ]),
       };
     },
   }),
@@ -143,8 +159,14 @@ export const overviewRoutes = [
     action: 'view',
     isScopedByHandler: true,
     input: z.object({ q: z.string().max(300).default(''), limit: z.coerce.number().int().min(1).max(100).default(40) }),
-    output: flowSchema,
-    handle: async (request) => flowOf(await visibleSnapshot(request), request.input.limit, request.input.q),
+    output: flowSchema.extend({ gaps: gapsSchema }),
+    async handle(request) {
+      const snapshot = await visibleSnapshot(request);
+      return {
+        ...flowOf(snapshot, request.input.limit, request.input.q),
+        gaps: summarizeGaps(groupListGaps(snapshot)),
+      };
+    },
   }),
   defineRoute({
     method: 'get',
@@ -157,9 +179,10 @@ export const overviewRoutes = [
       topics: z.array(z.string()),
       groups: z.array(z.string()),
       counts: z.object({ topics: z.int(), groups: z.int(), brokers: z.int() }),
+      gaps: gapsSchema,
     }),
     async handle(request) {
-      const { topics, groups, brokers } = await visibleSnapshot(request);
+      const { topics, groups, brokers, groupGaps } = await visibleSnapshot(request);
       // The shortest names are the closest matches.
       const find = (names: Iterable<string>) =>
         [...names]
@@ -171,6 +194,7 @@ export const overviewRoutes = [
         topics: find(topics.keys()),
         groups: find(groups.keys()),
         counts: { topics: topicCount, groups: groups.size, brokers: brokers.length },
+        gaps: summarizeGaps(groupGaps),
       };
     },
   }),

@@ -1,8 +1,11 @@
 /** SQL over topics. */
+
 import { z } from 'zod';
+import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { DEFAULT_QUERY_LIMITS, runQuery } from '../../../admin/records/sql/query.ts';
 import { parseStatement } from '../../../admin/records/sql/statement.ts';
 import { rewriterOf } from '../cluster-policy.ts';
+import { gapsSchema } from '../gaps.ts';
 import { decoderOf } from '../messages/schemas.ts';
 import { Slots } from '../messages/slots.ts';
 import { defineRoute } from '../route.ts';
@@ -22,6 +25,7 @@ export const sqlRoutes = [
       rows: z.array(z.array(z.union([z.string(), z.number()]).nullable())),
       isTruncated: z.boolean(),
       timeZone: z.string().describe('The time zone of the column date'),
+      gaps: gapsSchema,
       topics: z.array(
         z.object({
           topic: z.string(),
@@ -45,7 +49,12 @@ export const sqlRoutes = [
       };
       const release = QUERIES.take(cluster);
       const result = await runQuery(cluster.client, statement, options).finally(release);
-      return { ...result, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
+      return {
+        ...result,
+        topics: result.topics.map(({ gaps: _, ...coverage }) => coverage),
+        timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+        gaps: summarizeGaps(result.topics.flatMap(({ gaps }) => gaps)),
+      };
     },
   }),
 ] as const;

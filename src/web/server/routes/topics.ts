@@ -1,15 +1,21 @@
 /** The routes that describe topics and their partitions. */
+
 import { z } from 'zod';
+import { numberOf } from '../../../admin/completeness/gap.ts';
+import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { BRIEF_WAITS, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
+import { rejectHiddenTopic } from '../../../admin/hidden-topic.ts';
 import { describeLogDirs } from '../../../client/admin/cluster.ts';
 import { type ReplicaOffsets, replicaOffsets } from '../../../client/admin/replica-offsets.ts';
-import { listOffsets, OffsetSpec, partitionKey } from '../../../client/offsets.ts';
+import { OffsetSpec, partitionKey } from '../../../client/offsets.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { Cluster } from '../cluster.ts';
+import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type PartitionSnapshot, type TopicSnapshot } from '../snapshot.ts';
-import { figure, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
+import { figure, topicGaps, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
 
 /** A broker that hangs must not delay the figures of the others for long. */
 const REPLICA_WAIT_MS = 3_000;
@@ -23,12 +29,17 @@ async function findTopic(cluster: Cluster, name: string): Promise<TopicSnapshot>
     cluster.invalidate();
     topic = (await cluster.snapshot()).topics.get(name);
   }
-  if (topic === undefined) throw new HttpError(404, `topic '${name}' does not exist`);
-  return topic;
+  if (topic !== undefined) return topic;
+  await rejectHiddenTopic(cluster.client, name);
+  throw new HttpError(404, `topic '${name}' does not exist`);
 }
 
 /** Returns the offsets by broker and partition. Brokers that are offline or do not respond are left out. */
-async function offsetsOfReplicas({ client }: Cluster, topic: string, partitions: readonly PartitionSnapshot[]) {
+async function offsetsOfReplicas(
+  { client }: Cluster,
+  topic: string,
+  partitions: readonly Pick<PartitionSnapshot, 'partition' | 'replicas'>[],
+) {
   const found = new Map<number, ReadonlyMap<number, ReplicaOffsets>>();
   const requests = client.metadata.brokers.map(async ({ id }) => {
     const held = partitions.filter(({ replicas }) => replicas.includes(id)).map(({ partition }) => partition);
@@ -70,13 +81,18 @@ export const topicRoutes = [
       ...listParameters(SORT_FIELDS, 'name'),
       show: z.enum(['user', 'all', 'unhealthy']).default('user').describe("'user' omits internal topics"),
     }),
-    output: pageSchema(topicSchema),
+    output: pageSchema(topicSchema).extend({ gaps: gapsSchema }),
     async handle(request) {
       const { show } = request.input;
-      const all = [...(await visibleSnapshot(request)).topics.values()].map(topicSummary);
+      const snapshot = await visibleSnapshot(request);
+      const all = [...snapshot.topics.values()].map(topicSummary);
       const isShown = (topic: (typeof all)[number]) =>
-        show === 'unhealthy' ? topic.underReplicated + topic.offline > 0 : show === 'all' || !topic.isInternal;
-      return pageOf(all.filter(isShown), request.input);
+        show === 'unhealthy'
+          ? topic.underReplicated + topic.offline > 0 || topic.isHealthUnknown
+          : show === 'all' || !topic.isInternal;
+      const page = pageOf(all.filter(isShown), request.input);
+      const topics = page.rows.flatMap(({ name }) => snapshot.topics.get(name) ?? []);
+      return { ...page, gaps: summarizeGaps(topicGaps(snapshot, topics)) };
     },
   }),
   defineRoute({
@@ -85,10 +101,14 @@ export const topicRoutes = [
     summary: 'Describe a topic',
     action: 'view',
     input: z.object({ topic: topicName }),
-    output: topicSchema.extend({ id: z.string() }),
+    output: topicSchema.extend({ id: z.string(), gaps: gapsSchema }),
     async handle({ cluster, input }) {
       const topic = await findTopic(cluster, input.topic);
-      return { ...topicSummary(topic), id: topic.id };
+      return {
+        ...topicSummary(topic),
+        id: topic.id,
+        gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [topic])),
+      };
     },
   }),
   defineRoute({
@@ -97,18 +117,24 @@ export const topicRoutes = [
     summary: 'List the partitions of a topic with their offsets and replicas',
     action: 'view',
     input: z.object({ topic: topicName, ...listParameters(['partition', 'sizeBytes'], 'partition') }),
-    output: pageSchema(partitionSchema),
+    output: pageSchema(partitionSchema).extend({ gaps: gapsSchema }),
     async handle({ cluster, input }) {
-      const { name: topic, partitions } = await findTopic(cluster, input.topic);
-      const page = pageOf(
-        partitions.map((partition) => ({ ...partition, name: String(partition.partition) })),
-        input,
+      const found = await findTopic(cluster, input.topic);
+      const { name: topic, partitions } = found;
+      const plain = partitions.map((one) => ({
+        ...one,
+        name: String(one.partition),
+        startOffset: numberOf(one.startOffset) ?? null,
+        highWatermark: numberOf(one.highWatermark) ?? null,
+        sizeBytes: numberOf(one.sizeBytes) ?? null,
+      }));
+      const page = pageOf(plain, input);
+      const available = page.rows.flatMap(({ partition, highWatermark }) =>
+        highWatermark === null ? [] : [{ topic, partition }],
       );
-      const queries = page.rows
-        .filter(({ leader }) => leader >= 0)
-        .map(({ partition }) => ({ topic, partition, timestamp: OffsetSpec.latest }));
+      const committed = { what: 'offsets', readCommitted: true, waits: BRIEF_WAITS } as const;
       const [stable, directories = [], offsets] = await Promise.all([
-        optional(listOffsets(cluster.client, queries, { failFast: true, readCommitted: true })),
+        optional(lookUpOffsets(cluster.client, available, OffsetSpec.latest, committed)),
         optional(describeLogDirs(cluster.client, { topics: [topic], leaveOut: () => {} })),
         offsetsOfReplicas(cluster, topic, page.rows),
       ]);
@@ -117,7 +143,7 @@ export const topicRoutes = [
           .flatMap(({ brokerId, replicas }) => (brokerId === broker ? replicas : []))
           .find((replica) => replica.partition === partition && !replica.isFuture)?.sizeBytes ?? null;
       const rows = page.rows.map(({ partition, leader, startOffset, highWatermark, sizeBytes, replicas, isr }) => {
-        const result = stable?.get(partitionKey(topic, partition));
+        const lastStable = numberOf(stable?.get(partitionKey(topic, partition)));
         return {
           partition,
           leader,
@@ -125,7 +151,7 @@ export const topicRoutes = [
           highWatermark,
           sizeBytes,
           // The snapshot is older than this offset.
-          lastStableOffset: result?.errorCode === 0 ? Math.min(result.offset, highWatermark ?? result.offset) : null,
+          lastStableOffset: lastStable === undefined ? null : Math.min(lastStable, highWatermark ?? lastStable),
           replicas: replicas.map((broker) => ({
             broker,
             isInSync: isr.includes(broker),
@@ -134,7 +160,7 @@ export const topicRoutes = [
           })),
         };
       });
-      return { ...page, rows };
+      return { ...page, rows, gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [found])) };
     },
   }),
 ] as const;

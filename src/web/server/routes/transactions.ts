@@ -1,6 +1,12 @@
 /** The route that lists transactional producers. */
+
 import { z } from 'zod';
-import { describeTransaction, listTransactions } from '../../../client/admin/transactions.ts';
+import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
+import { listAllTransactions } from '../../../admin/transactions.ts';
+import { describeTransaction } from '../../../client/admin/transactions.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import { gapsSchema } from '../gaps.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
 import { optional } from '../snapshot.ts';
@@ -26,16 +32,18 @@ export const transactionRoutes = [
     summary: 'List transactional producers, starting with those that have an open transaction',
     action: 'view',
     input: z.object(listParameters(['name', 'isOpen'], '-isOpen')),
-    output: pageSchema(transactionSchema).extend({ openCount: z.int() }),
+    output: pageSchema(transactionSchema).extend({ openCount: z.int(), gaps: gapsSchema }),
     async handle({ cluster, input, runtime, access }) {
-      const all = (await listTransactions(cluster.client)).map(({ transactionalId, ...rest }) => ({
+      const { found, gaps } = await listAllTransactions(cluster.client, {}, { waits: BRIEF_WAITS });
+      const coordinators = new Coordinators(cluster.client, 'transaction');
+      const all = found.map(({ transactionalId, ...rest }) => ({
         ...rest,
         name: transactionalId,
         isOpen: OPEN_STATE.test(rest.state),
       }));
       const page = pageOf(all, input);
       const rows = page.rows.map(async (row) => {
-        const details = await optional(describeTransaction(cluster.client, cluster.coordinators, row.name));
+        const details = await optional(describeTransaction(cluster.client, coordinators, row.name));
         const startMs = row.isOpen ? (details?.startTimeMs ?? -1) : -1;
         const topics = new Set(details?.partitions.map(({ topic }) => topic));
         return {
@@ -45,7 +53,12 @@ export const transactionRoutes = [
           topics: [...topics].filter((topic) => access.can('view', { topic })),
         };
       });
-      return { ...page, rows: await Promise.all(rows), openCount: all.filter(({ isOpen }) => isOpen).length };
+      return {
+        ...page,
+        rows: await Promise.all(rows),
+        openCount: all.filter(({ isOpen }) => isOpen).length,
+        gaps: summarizeGaps(gaps),
+      };
     },
   }),
 ] as const;

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import { apiUrl, type Output, useData } from '../api.ts';
 import { Note } from '../components/layout.tsx';
-import { formatBytes } from '../format.ts';
+import { formatAtLeast, formatBytes } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
 import { type ChangeDetails, ChangeDialog, ErrorNote, usePreview } from './change-dialog.tsx';
@@ -58,7 +58,8 @@ export const reassignLabel = strings.reassign;
 
 function PlanPreview({ partitions, brokers, belowMinIsr }: ChangeDetails<'reassign-partitions'>) {
   const most = Math.max(...brokers.flatMap(({ before, after }) => [before, after]));
-  const bytes = partitions.reduce((sum, { copyBytes }) => sum + copyBytes, 0);
+  const known = partitions.reduce((sum, { copyBytes }) => sum + (copyBytes ?? 0), 0);
+  const isExact = partitions.every(({ copyBytes }) => copyBytes !== null);
   const bar = (count: number, tone = '') => (
     <>
       <Bar to={count / most} tone={tone} /> {count}
@@ -66,7 +67,7 @@ function PlanPreview({ partitions, brokers, belowMinIsr }: ChangeDetails<'reassi
   );
   return (
     <>
-      <p>{strings.summary(partitions.length, formatBytes(bytes))}</p>
+      <p>{strings.summary(partitions.length, formatAtLeast(formatBytes, isExact ? known : null, known))}</p>
       {belowMinIsr.length > 0 && <Note tone="warn">{strings.belowMinIsr(belowMinIsr.join(', '))}</Note>}
       <PreviewTable
         rows={brokers}

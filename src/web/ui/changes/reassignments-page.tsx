@@ -63,7 +63,8 @@ const COLUMNS: readonly Column<Move>[] = [
     label: strings.progress,
     cell: ({ copiedBytes, totalBytes }) => (
       <>
-        <Bar to={copiedBytes / totalBytes} /> {formatBytes(copiedBytes)} / {formatBytes(totalBytes)}
+        {copiedBytes !== null && totalBytes !== null && <Bar to={copiedBytes / totalBytes} />}{' '}
+        {formatBytes(copiedBytes)} / {formatBytes(totalBytes)}
       </>
     ),
   },

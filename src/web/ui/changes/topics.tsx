@@ -1,7 +1,9 @@
 /** The dialogs that create, clone, extend, empty and delete topics, and the menu on a topic's page. */
+
 import { useState } from 'preact/hooks';
+import { GapNote } from '../components/gaps.tsx';
 import { Note } from '../components/layout.tsx';
-import { formatBytes, formatCount } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCount } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import type { TopicProps } from '../pages/topic-tabs.ts';
 import { href, navigate } from '../router.ts';
@@ -61,8 +63,8 @@ const strings = defineStrings({
     token: 'Delete token',
     delete: 'Delete topic',
     deleted: (topic: string) => `Deleted topic ${topic}.`,
-    loss: ({ messages, sizeBytes, partitions }: ChangeDetails<'delete-topic'>) =>
-      `Permanently deletes ${counted(messages, 'message')} (${formatBytes(sizeBytes)}) in ${counted(partitions, 'partition')}.`,
+    loss: ({ messages, sizeBytes, atLeast, partitions }: ChangeDetails<'delete-topic'>) =>
+      `Permanently deletes ${messages === null ? 'all messages' : counted(messages, 'message')} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${counted(partitions, 'partition')}.`,
     readers: (groups: string) => `These groups read the topic: ${groups}`,
   },
   zh: {
@@ -99,8 +101,8 @@ const strings = defineStrings({
     token: '删除令牌',
     delete: '删除主题',
     deleted: (topic) => `已删除主题 ${topic}。`,
-    loss: ({ messages, sizeBytes, partitions }) =>
-      `将永久删除 ${partitions} 个分区中的 ${formatCount(messages)} 条消息（${formatBytes(sizeBytes)}）。`,
+    loss: ({ messages, sizeBytes, atLeast, partitions }) =>
+      `将永久删除 ${partitions} 个分区中的${messages === null ? '所有' : ` ${formatCount(messages)} 条`}消息（${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}）。`,
     readers: (groups) => `以下消费者组正在读取该主题：${groups}`,
   },
 });
@@ -180,6 +182,7 @@ function Loss({ loss }: { loss: ChangeDetails<'delete-topic'> }) {
     <>
       <p>{strings.loss(loss)}</p>
       {groups.length > 0 && <Note tone="warn">{strings.readers(names)}</Note>}
+      <GapNote gaps={loss.gaps} />
     </>
   );
 }

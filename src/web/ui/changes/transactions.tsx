@@ -18,6 +18,7 @@ const strings = defineStrings({
     purpose:
       'A hanging transaction is open in a partition but unknown to its coordinator. It blocks read_committed consumers until it is aborted.',
     find: 'Search all partitions',
+    noneSoFar: 'None in the partitions that could be searched',
     none: 'No transaction has been hanging for 15 minutes or more',
     startOffset: 'Start offset',
     producer: 'Producer ID',
@@ -34,6 +35,7 @@ const strings = defineStrings({
     hanging: '悬挂事务',
     purpose: '悬挂事务在分区中仍未结束，但其协调器并不知晓。在被中止之前，它会阻塞 read_committed 消费者。',
     find: '搜索所有分区',
+    noneSoFar: '在可搜索的分区中未发现悬挂事务',
     none: '没有悬挂 15 分钟以上的事务',
     startOffset: '起始位移',
     producer: '生产者 ID',
@@ -76,7 +78,7 @@ function HangingList() {
     <Loaded resource={resource}>
       {(rows) =>
         rows[0] === undefined ? (
-          <EmptyState title={strings.none} />
+          <EmptyState title={resource.gaps.length === 0 ? strings.none : strings.noneSoFar} />
         ) : (
           <>
             <Table label={strings.hanging} columns={COLUMNS} rows={rows} rowKey={rowKey} />

@@ -1,8 +1,8 @@
-/** A time series chart and a sparkline. Missing samples are drawn as gaps. */
+/** A time series chart and a sparkline. Unknown values are drawn as gaps, and lower bounds as a dashed line. */
 import 'uplot/dist/uPlot.min.css';
 import { useEffect, useRef } from 'preact/hooks';
 import Plot from 'uplot';
-import { formatDuration } from '../format.ts';
+import { formatAtLeast, formatDuration } from '../format.ts';
 import { locale } from '../language.ts';
 import { text } from '../pages/strings.ts';
 import { Card } from './layout.tsx';
@@ -13,11 +13,18 @@ const DURATION_STEPS_MS = [1_000, 60_000, 3_600_000, 86_400_000, 8_640_000_000]
   .flatMap((unit) => [1, 2, 5, 10, 30].map((count) => count * unit))
   .sort((a, b) => a - b);
 
+interface Series {
+  readonly label: string;
+  readonly points: readonly [number, number | null][];
+  /** The lower bounds at times when `points` has no value. */
+  readonly atLeast: readonly [number, number][];
+}
+
 interface ChartProps {
   readonly title: string;
   /** All series have the same times. */
-  readonly series: readonly { label: string; points: readonly [number, number | null][] }[];
-  readonly format: (value: number | null) => string;
+  readonly series: readonly Series[];
+  readonly format: (value: number | null | undefined) => string;
   /** The smallest top of the axis, which keeps noise from filling the chart. */
   readonly minTop?: number;
 }
@@ -40,7 +47,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
     padding: [10, 26, 0, 0],
     legend: { show: false },
     cursor: { show: false },
-    scales: { y: { range: (_, __, max) => [0, Math.max(minTop, max * 1.15)] } },
+    scales: { y: { range: (_, __, max) => [0, Math.max(minTop, (max ?? 0) * 1.15)] } },
     axes: [
       {
         ...axis,
@@ -60,9 +67,13 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
     ],
     series: [
       {},
-      ...series.map((_, index) => {
+      ...series.flatMap((_, index) => {
         const stroke = color(COLORS[index] as string);
-        return { stroke, fill: () => `${stroke()}16`, width: 1.6, points: { show: false } };
+        const line = { stroke, width: 1.6, points: { show: false } };
+        return [
+          { ...line, fill: () => `${stroke()}16` },
+          { ...line, dash: [5, 4] },
+        ];
       }),
     ],
   };
@@ -90,15 +101,23 @@ function Canvas(props: ChartProps) {
   }, [series.length]);
   useEffect(() => {
     const times = series[0]?.points.map(([ms]) => ms) ?? [];
-    plot.current?.setData([times, ...series.map(({ points }) => points.map(([, value]) => value))]);
+    const lines = series.flatMap(({ points, atLeast }) => {
+      const bounds = new Map(atLeast);
+      return [points.map(([, value]) => value), times.map((ms) => bounds.get(ms) ?? null)];
+    });
+    plot.current?.setData([times, ...lines]);
   }, [series]);
   return <div ref={element} class="chart" role="img" aria-label={props.title} />;
 }
 
 export function Chart(props: ChartProps) {
-  const legend = props.series.map(({ label, points }, index) => (
-    <span key={label} class="legend">
-      <i style={{ background: `var(${COLORS[index]})` }} /> {label} <b>{props.format(points.at(-1)?.[1] ?? null)}</b>
+  const latest = ({ points, atLeast }: Series) => {
+    const [ms, value] = points.at(-1) ?? [];
+    return formatAtLeast(props.format, value, atLeast.find(([atMs]) => atMs === ms)?.[1]);
+  };
+  const legend = props.series.map((series, index) => (
+    <span key={series.label} class="legend">
+      <i style={{ background: `var(${COLORS[index]})` }} /> {series.label} <b>{latest(series)}</b>
     </span>
   ));
   const hasLine = (props.series[0]?.points.length ?? 0) > 1;

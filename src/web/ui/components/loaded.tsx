@@ -1,8 +1,10 @@
 /** The states of loaded data: loading, failed, stale and current. */
+
 import type { ComponentChildren } from 'preact';
 import type { ApiError, Resource } from '../api.ts';
 import { formatTime } from '../format.ts';
 import { common } from '../strings.ts';
+import { GapNote } from './gaps.tsx';
 import { Card, EmptyState, Note } from './layout.tsx';
 
 export function errorText({ message, hint }: ApiError): string {
@@ -10,9 +12,23 @@ export function errorText({ message, hint }: ApiError): string {
   return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}${hint ? `; ${hint}` : ''}.`;
 }
 
-/** Renders `children` once there is data. After a failed refresh the data stays, below a note with the cause. */
-export function Loaded<Data>(props: { resource: Resource<Data>; children: (data: Data) => ComponentChildren }) {
-  const { data, error, loadedAtMs, reload } = props.resource;
+function failureTitle({ status, code }: ApiError): string {
+  return code === 'NO_ACTIVE_CONTROLLER' ? common.noController : (common.failures[status] ?? common.failed);
+}
+
+interface LoadedProps<Data> {
+  readonly resource: Resource<Data>;
+  /** The page shows the gaps of this resource elsewhere. */
+  readonly hidesGaps?: boolean;
+  readonly children: (data: Data) => ComponentChildren;
+}
+
+/**
+ * Renders `children` once there is data, below a note on what the data lacks. After a failed refresh the data stays,
+ * below a note with the cause.
+ */
+export function Loaded<Data>(props: LoadedProps<Data>) {
+  const { data, gaps, error, loadedAtMs, reload } = props.resource;
   if (data !== undefined && error?.status !== 404) {
     return (
       <>
@@ -23,6 +39,7 @@ export function Loaded<Data>(props: { resource: Resource<Data>; children: (data:
             </Note>
           </div>
         )}
+        {!props.hidesGaps && <GapNote gaps={gaps} />}
         {props.children(data)}
       </>
     );
@@ -30,7 +47,7 @@ export function Loaded<Data>(props: { resource: Resource<Data>; children: (data:
   if (error === undefined) return <div class="card loading" role="status" aria-label={common.loading} />;
   return (
     <Card>
-      <EmptyState title={common.failures[error.status] ?? common.failed}>
+      <EmptyState title={failureTitle(error)}>
         <p role="alert">{errorText(error)}</p>
         <button type="button" class="button" onClick={reload}>
           {common.retry}

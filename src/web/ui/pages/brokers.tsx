@@ -3,10 +3,11 @@
 import { type Output, useData } from '../api.ts';
 import { BrokerChanges } from '../changes/configs.tsx';
 import { CommandLine } from '../components/command-line.tsx';
+import { GapNote } from '../components/gaps.tsx';
 import { Card, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { Table } from '../components/table.tsx';
-import { formatBytes, formatCount } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCount } from '../format.ts';
 import { href } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
@@ -20,6 +21,10 @@ export const DISK_WARNING = 0.9;
 
 export function formatShare(share: number | null): string {
   return share === null ? formatCount(null) : `${Math.round(share * 100)} %`;
+}
+
+function storedText(broker: Broker | undefined): string {
+  return formatAtLeast(formatBytes, broker?.sizeBytes, broker?.atLeast.sizeBytes);
 }
 
 function Role({ isOnline, role }: Broker) {
@@ -46,7 +51,7 @@ export function BrokerTable({ brokers }: { brokers: readonly Broker[] }) {
         { label: text.status, cell: (broker) => <Role {...broker} /> },
         { label: text.leaders, cell: ({ leaders }) => formatCount(leaders), isNumeric: true, isOptional: true },
         { label: text.replicas, cell: ({ replicas }) => formatCount(replicas), isNumeric: true, isOptional: true },
-        { label: text.stored, cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumeric: true, isOptional: true },
+        { label: text.stored, cell: storedText, isNumeric: true, isOptional: true },
         {
           label: text.diskUsed,
           cell: ({ diskUsed }) => (
@@ -70,6 +75,7 @@ export function BrokersPage() {
   return (
     <>
       <PageHeader title={common.brokers} status={resource.data && !resource.error && status} />
+      <GapNote gaps={all.flatMap(({ gaps }) => gaps)} />
       <Loaded resource={resource}>
         {(brokers) => (
           <Card>
@@ -100,10 +106,11 @@ export function BrokerPage({ name }: { name: string }) {
         <code class="dim">{broker?.address}</code>
         <BrokerChanges id={name} />
       </PageHeader>
+      <GapNote gaps={broker?.gaps ?? []} />
       <Stats>
         <Stat label={text.leaders} value={formatCount(broker?.leaders)} />
         <Stat label={text.replicas} value={formatCount(broker?.replicas)} />
-        <Stat label={text.stored} value={formatBytes(broker?.sizeBytes)} />
+        <Stat label={text.stored} value={storedText(broker)} />
         <Stat label={text.diskUsed} value={formatShare(broker?.diskUsed ?? null)} />
       </Stats>
       {broker && broker.directories.length > 0 && (

@@ -3,13 +3,16 @@ import { type Output, useData } from '../api.ts';
 import { Card, EmptyState, Note, PageHeader } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { SearchBox } from '../components/table.tsx';
-import { formatRate } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
 import { common } from '../strings.ts';
-import { lagText, lagTone } from './status.tsx';
+import { lagText, lagTone, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 
-export function FlowMap({ flow: { topics, groups, links } }: { flow: Output<'/clusters/:cluster/flow'> }) {
+export function FlowMap({
+  flow: { topics, groups, links },
+}: {
+  flow: Omit<Output<'/clusters/:cluster/flow'>, 'gaps'>;
+}) {
   const fastest = Math.max(1, ...topics.map(({ messagesPerSecond }) => messagesPerSecond ?? 0));
   const topicRow = (name: string) => topics.findIndex((topic) => topic.name === name);
   // Placing each group near its topics keeps lines from crossing.
@@ -20,10 +23,10 @@ export function FlowMap({ flow: { topics, groups, links } }: { flow: Output<'/cl
   return (
     <div class="flow" style={{ '--rows': rows }}>
       <div>
-        {topics.map(({ name, messagesPerSecond }) => (
-          <a key={name} href={href(['topics', name])}>
-            <span>{name}</span>
-            <small class="dim">{text.perSecond(formatRate(messagesPerSecond))}</small>
+        {topics.map((topic) => (
+          <a key={topic.name} href={href(['topics', topic.name])}>
+            <span>{topic.name}</span>
+            <small class="dim">{text.perSecond(topicFigure(topic, 'messagesPerSecond'))}</small>
           </a>
         ))}
       </div>

@@ -12,7 +12,7 @@ import { formatCount, formatDuration, formatRate } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
-import { Bar, GroupState, LagTrend, lagTone, TimeBehind } from './status.tsx';
+import { Bar, formatBehind, formatLag, GroupState, LagTrend, lagTone, TimeBehind } from './status.tsx';
 import { text } from './strings.ts';
 
 type Details = Output<'/clusters/:cluster/groups/:group'>;
@@ -21,7 +21,7 @@ type Position = Details['positions']['rows'][number];
 const TOOLS: Readonly<Record<string, string>> = { Share: 'share-groups', Streams: 'streams-groups' };
 
 function PositionBar({ startOffset, committed, endOffset, lag }: Position) {
-  if (startOffset === null || endOffset === null) return null;
+  if (startOffset === null || endOffset === null || committed === null) return null;
   return (
     <Bar kind="position" share={lag === 0 ? 1 : (committed - startOffset) / Math.max(1, endOffset - startOffset)} />
   );
@@ -32,18 +32,23 @@ const POSITION_COLUMNS: readonly Column<Position>[] = [
   { label: text.position, cell: (position) => <PositionBar {...position} />, isOptional: true },
   {
     label: <Term term={text.committed} />,
-    cell: ({ committed }) => formatCount(committed),
+    cell: ({ committed }) => (committed === null ? <span class="dim">{text.noCommit}</span> : formatCount(committed)),
     isNumeric: true,
     isOptional: true,
   },
   { label: text.end, cell: ({ endOffset }) => formatCount(endOffset), isNumeric: true, isOptional: true },
   {
     label: text.timeBehind,
-    cell: ({ behindMs }) => <TimeBehind behindMs={behindMs} />,
+    cell: ({ behindMs }) => <TimeBehind of={{ behindMs, isUncertain: behindMs === null }} />,
     sort: '-behindMs',
     isNumeric: true,
   },
-  { label: text.lag, cell: ({ lag }) => formatCount(lag), sort: '-lag', isNumeric: true },
+  {
+    label: text.lag,
+    cell: (position) => formatLag({ ...position, isLagExact: position.lag !== null }),
+    sort: '-lag',
+    isNumeric: true,
+  },
   { label: text.clientId, cell: ({ clientId }) => <span class="dim">{clientId ?? '–'}</span>, isOptional: true },
 ];
 
@@ -61,10 +66,10 @@ function GroupDetails({ group }: { group: Details }) {
       <Stats>
         <Stat
           label={<Term term={text.behindTerm} />}
-          value={formatDuration(group.behindMs)}
+          value={formatBehind(group)}
           tone={lagTone(group) === 'warn' ? 'warn' : undefined}
         />
-        <Stat label={text.lagInMessages} value={formatCount(group.lag)} />
+        <Stat label={text.lagInMessages} value={formatLag(group)} />
         <Stat label={text.lagChange} value={`${(growth ?? 0) > 0 ? '+' : ''}${formatRate(growth)}`} unit="/s" />
         <Stat label={text.members} value={formatCount(members?.length)} />
       </Stats>
@@ -72,16 +77,20 @@ function GroupDetails({ group }: { group: Details }) {
         <div class="columns">
           <Chart
             title={text.timeBehind}
-            series={[{ label: '', points: group.behindHistory }]}
+            series={[{ label: '', points: group.behindHistory, atLeast: group.atLeast.behindHistory }]}
             format={formatDuration}
             minTop={10_000}
           />
-          <Chart title={text.lagInMessages} series={[{ label: '', points: group.lagHistory }]} format={formatCount} />
+          <Chart
+            title={text.lagInMessages}
+            series={[{ label: '', points: group.lagHistory, atLeast: group.atLeast.lagHistory }]}
+            format={formatCount}
+          />
         </div>
       )}
       <Card title={text.partitions}>
         {positions.total === 0 ? (
-          <EmptyState title={text.noOffsets} />
+          <EmptyState title={group.isUncertain ? text.noneListed : text.noOffsets} />
         ) : (
           <Table label={text.partitions} {...positions} rowKey={({ name }) => name} columns={POSITION_COLUMNS} />
         )}

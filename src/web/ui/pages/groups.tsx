@@ -1,13 +1,12 @@
 /** The list of groups, with the one that is furthest behind first. */
 import { useData } from '../api.ts';
 import { CommandLine } from '../components/command-line.tsx';
-import { Card, EmptyState, PageHeader } from '../components/layout.tsx';
+import { Card, PageHeader } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { type Column, Pager, SearchBox, Table } from '../components/table.tsx';
-import { formatCount } from '../format.ts';
 import { currentQuery } from '../router.ts';
 import { common } from '../strings.ts';
-import { type Group, GroupState, LagTrend, LinkTo, TimeBehind, TopicLinks } from './status.tsx';
+import { formatLag, type Group, GroupState, LagTrend, LinkTo, NoRows, TimeBehind, TopicLinks } from './status.tsx';
 import { text } from './strings.ts';
 
 const COLUMNS: readonly Column<Group>[] = [
@@ -28,11 +27,11 @@ const COLUMNS: readonly Column<Group>[] = [
   { label: common.topics, cell: ({ topics }) => <TopicLinks topics={topics} />, isOptional: true },
   {
     label: text.timeBehind,
-    cell: ({ behindMs }) => <TimeBehind behindMs={behindMs} />,
+    cell: (group) => <TimeBehind of={group} />,
     sort: '-behindMs',
     isNumeric: true,
   },
-  { label: text.lag, cell: ({ lag }) => formatCount(lag), sort: '-lag', isNumeric: true },
+  { label: text.lag, cell: formatLag, sort: '-lag', isNumeric: true },
 ];
 
 /** With `topic`, lists the groups that read it. */
@@ -43,7 +42,7 @@ export function GroupList({ topic }: { topic?: string }) {
       {(list) => (
         <Card>
           {list.total === 0 ? (
-            <EmptyState title={q ? common.noMatches : text.noGroups}>{!q && text.firstGroup}</EmptyState>
+            <NoRows isFiltered={Boolean(q)} gaps={list.gaps} title={text.noGroups} hint={text.firstGroup} />
           ) : (
             <Table label={common.groups} {...list} rowKey={({ name }) => name} columns={COLUMNS} />
           )}

@@ -1,18 +1,20 @@
 /** The overview of a cluster, which states its problems first, and the same view as a wall display. */
+
 import { type Output, useData } from '../api.ts';
 import { Chart, Sparkline } from '../components/chart.tsx';
-import { Card, EmptyState, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { GapNote } from '../components/gaps.tsx';
+import { Card, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
-import { formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
 import { currentCluster, href } from '../router.ts';
 import { common } from '../strings.ts';
 import { FiringNote } from './alerts/firing-note.tsx';
 import { BrokerTable, DISK_WARNING, formatShare } from './brokers.tsx';
 import { FlowMap } from './flow.tsx';
-import { LinkTo, lagTone } from './status.tsx';
+import { formatBehind, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 import { FirstTopic } from './topics.tsx';
 
@@ -48,7 +50,7 @@ function Problems({ data: { brokers, offline, underReplicated, slowestGroups } }
       {slowest && lagTone(slowest) === 'warn' && (
         <Note tone="warn" link={{ label: text.viewGroup, href: href(['groups', slowest.name]) }}>
           <b>{slowest.name}</b>
-          {text.groupBehind(formatDuration(slowest.behindMs), slowest.topics[0] ?? '')}
+          {text.groupBehind(formatBehind(slowest), slowest.topics[0] ?? '')}
         </Note>
       )}
     </>
@@ -56,9 +58,9 @@ function Problems({ data: { brokers, offline, underReplicated, slowestGroups } }
 }
 
 function Figures({ data }: { data: Overview }) {
-  const { brokers, underReplicated } = data;
+  const { brokers, underReplicated, atLeast } = data;
   const online = brokers.filter(({ isOnline }) => isOnline).length;
-  const sizes = brokers.flatMap(({ sizeBytes }) => sizeBytes ?? []);
+  const bytesIn = formatAtLeast(formatBytes, data.bytesPerSecond, atLeast.bytesPerSecond);
   return (
     <Stats>
       <Stat
@@ -80,25 +82,33 @@ function Figures({ data }: { data: Overview }) {
       />
       <Stat
         label={text.messagesIn}
-        value={formatRate(data.messagesPerSecond)}
-        unit={data.bytesPerSecond ? `/s · ${formatBytes(data.bytesPerSecond)}/s` : '/s'}
+        value={formatAtLeast(formatRate, data.messagesPerSecond, atLeast.messagesPerSecond)}
+        unit={data.bytesPerSecond || atLeast.bytesPerSecond ? `/s · ${bytesIn}/s` : '/s'}
       />
-      <Stat label={text.stored} value={formatBytes(sizes.length === 0 ? null : sizes.reduce((a, b) => a + b))} />
+      <Stat label={text.stored} value={formatAtLeast(formatBytes, data.storedBytes, atLeast.storedBytes)} />
     </Stats>
   );
 }
 
 function Activity({ data }: { data: Overview }) {
-  const lags = data.slowestGroups.map(({ name, history }) => ({ label: name, points: history }));
+  const lags = data.slowestGroups.map(({ name, history, atLeast }) => ({
+    label: name,
+    points: history,
+    atLeast: atLeast.history,
+  }));
   return (
     <>
       <div class="columns">
-        <Chart title={text.throughput} series={[{ label: '', points: data.throughput }]} format={formatRate} />
+        <Chart
+          title={text.throughput}
+          series={[{ label: '', points: data.throughput, atLeast: data.atLeast.throughput }]}
+          format={formatRate}
+        />
         {lags.length > 0 ? (
           <Chart title={text.consumerLag} series={lags} format={formatDuration} minTop={10_000} />
         ) : (
           <Card title={text.consumerLag}>
-            <EmptyState title={text.noOffsets}>{text.firstGroup}</EmptyState>
+            <NoRows isFiltered={false} gaps={data.gaps} title={text.noOffsets} hint={text.firstGroup} />
           </Card>
         )}
       </div>
@@ -114,8 +124,8 @@ function Activity({ data }: { data: Overview }) {
             columns={[
               { label: text.topic, cell: ({ name }) => <LinkTo kind="topics" name={name} /> },
               { label: text.trend, cell: ({ trend }) => <Sparkline values={trend} />, isOptional: true },
-              { label: text.messageRate, cell: (topic) => formatRate(topic.messagesPerSecond), isNumeric: true },
-              { label: text.size, cell: (topic) => formatBytes(topic.sizeBytes), isNumeric: true },
+              { label: text.messageRate, cell: (topic) => topicFigure(topic, 'messagesPerSecond'), isNumeric: true },
+              { label: text.size, cell: (topic) => topicFigure(topic, 'sizeBytes'), isNumeric: true },
             ]}
           />
         </Card>
@@ -126,11 +136,11 @@ function Activity({ data }: { data: Overview }) {
 
 function Health({ data }: { data: Overview }) {
   const isHealthy = data.offline + data.underReplicated === 0 && data.brokers.every(({ isOnline }) => isOnline);
-  return isHealthy ? (
-    <Tag tone="ok">{text.healthy}</Tag>
-  ) : (
-    <Tag tone={data.offline > 0 ? 'bad' : 'warn'}>{text.degraded}</Tag>
-  );
+  const reasons = data.gaps.map(({ reason }) => reason);
+  if (reasons.includes('no-controller')) return <Tag tone="bad">{common.noController}</Tag>;
+  if (!isHealthy) return <Tag tone={data.offline > 0 ? 'bad' : 'warn'}>{text.degraded}</Tag>;
+  const isUnknown = reasons.includes('pending') || reasons.includes('unreachable');
+  return isUnknown ? <Tag tone="warn">{text.healthUnknown}</Tag> : <Tag tone="ok">{text.healthy}</Tag>;
 }
 
 function OverviewView({ isWall }: { isWall: boolean }) {
@@ -146,10 +156,11 @@ function OverviewView({ isWall }: { isWall: boolean }) {
         </a>
       </PageHeader>
       <FiringNote />
-      <Loaded resource={resource}>
+      <Loaded resource={resource} hidesGaps>
         {(data) => (
           <>
             <Problems data={data} />
+            <GapNote gaps={data.gaps} />
             <Figures data={data} />
             {data.topicCount === 0 ? (
               <Card>

@@ -1,8 +1,10 @@
 /** Links and status indicators that several pages show. */
-import type { Output } from '../api.ts';
-import { Tag, type Tone } from '../components/layout.tsx';
-import { formatDuration } from '../format.ts';
+
+import type { Gap, Output } from '../api.ts';
+import { EmptyState, Tag, type Tone } from '../components/layout.tsx';
+import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate } from '../format.ts';
 import { href } from '../router.ts';
+import { common } from '../strings.ts';
 import { text } from './strings.ts';
 
 export type Topic = Output<'/clusters/:cluster/topics'>['rows'][number];
@@ -11,23 +13,45 @@ export type Group = Output<'/clusters/:cluster/groups'>['rows'][number];
 /** Consumers commit every few seconds, so a healthy group is always slightly behind. */
 const LATE_MS = 60_000;
 
-export function lagTone({ behindMs }: { behindMs: number | null }): Tone {
-  return behindMs === null ? 'plain' : behindMs >= LATE_MS ? 'warn' : 'ok';
+/** With `isUncertain`, `behindMs` is a lower bound, or null if it is unknown. */
+interface Behind {
+  readonly behindMs: number | null;
+  readonly isUncertain: boolean;
 }
 
-export function lagText({ behindMs }: { behindMs: number | null }): string {
-  if (behindMs === null) return formatDuration(null);
-  return behindMs === 0 ? text.upToDate : text.behind(formatDuration(behindMs));
+export function lagTone({ behindMs, isUncertain }: Behind): Tone {
+  if (behindMs !== null && behindMs >= LATE_MS) return 'warn';
+  return behindMs === null || isUncertain ? 'plain' : 'ok';
 }
 
-export function TimeBehind({ behindMs }: { behindMs: number | null }) {
-  return (
-    <span class={`text-${lagTone({ behindMs })}`}>{behindMs === 0 ? text.upToDate : formatDuration(behindMs)}</span>
-  );
+export function formatBehind({ behindMs, isUncertain }: Behind): string {
+  if (!isUncertain) return formatDuration(behindMs);
+  return behindMs === null ? text.unknown : formatAtLeast(formatDuration, null, behindMs);
+}
+
+export function formatLag({ lag, lagAtMost, isLagExact }: Pick<Group, 'lag' | 'lagAtMost' | 'isLagExact'>): string {
+  if (isLagExact) return formatCount(lag);
+  if (lag !== null) return formatAtLeast(formatCount, null, lag);
+  return lagAtMost === null ? text.unknown : `≤ ${formatCount(lagAtMost)}`;
+}
+
+export function lagText(group: Behind): string {
+  if (group.behindMs === null) return formatBehind(group);
+  return group.behindMs === 0 ? text.upToDate : text.behind(formatBehind(group));
+}
+
+export function TimeBehind({ of }: { of: Behind }) {
+  return <span class={`text-${lagTone(of)}`}>{of.behindMs === 0 ? text.upToDate : formatBehind(of)}</span>;
+}
+
+const TOPIC_FORMATS = { messages: formatCount, sizeBytes: formatBytes, messagesPerSecond: formatRate };
+
+export function topicFigure(topic: Topic, field: keyof typeof TOPIC_FORMATS): string {
+  return formatAtLeast(TOPIC_FORMATS[field], topic[field], topic.atLeast[field]);
 }
 
 export function LagTrend({ group }: { group: Group }) {
-  if (group.isUncertain) return <Tag tone="warn">{text.uncertain}</Tag>;
+  if (!group.isLagExact) return <Tag tone="warn">{text.uncertain}</Tag>;
   if (lagTone(group) !== 'warn' || !group.growth) return null;
   return group.growth > 0 ? <Tag tone="warn">{text.growing}</Tag> : <Tag tone="ok">{text.catchingUp}</Tag>;
 }
@@ -40,6 +64,7 @@ export function GroupState({ state }: { state: string }) {
 export function TopicHealth({ topic }: { topic: Topic }) {
   if (topic.offline > 0) return <Tag tone="bad">{`${text.offline}: ${topic.offline}`}</Tag>;
   if (topic.underReplicated > 0) return <Tag tone="warn">{`${text.underReplicated[0]}: ${topic.underReplicated}`}</Tag>;
+  if (topic.isHealthUnknown) return <Tag tone="warn">{text.healthUnknown}</Tag>;
   return <Tag tone="ok">{text.inSync}</Tag>;
 }
 
@@ -64,5 +89,16 @@ export function Bar({ share, kind }: { share: number; kind: 'position' | 'meter'
     <span class={`bar ${kind}`}>
       <i style={{ width: `${Math.min(1, Math.max(0, share)) * 100}%` }} />
     </span>
+  );
+}
+
+/** The empty state of a list. It does not claim that nothing exists if the list is incomplete. */
+export function NoRows(props: { isFiltered: boolean; gaps: readonly Gap[]; title: string; hint: string }) {
+  if (props.isFiltered) return <EmptyState title={common.noMatches} />;
+  const isIncomplete = props.gaps.some(({ what }) => what === 'groups' || what === 'transactions');
+  return isIncomplete ? (
+    <EmptyState title={text.noneListed} />
+  ) : (
+    <EmptyState title={props.title}>{props.hint}</EmptyState>
   );
 }

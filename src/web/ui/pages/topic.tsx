@@ -13,18 +13,20 @@ import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
 import { ConfigTable } from './configs.tsx';
 import { GroupList } from './groups.tsx';
-import { Bar, LinkTo, TopicHealth } from './status.tsx';
+import { Bar, LinkTo, TopicHealth, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 import { TOPIC_ACTIONS, TOPIC_TABS, type TopicProps, type TopicTab } from './topic-tabs.ts';
 
 type Partition = Output<'/clusters/:cluster/topics/:topic/partitions'>['rows'][number];
 
-function Replicas({ replicas }: Partition) {
+function Replicas({ replicas, highWatermark }: Partition) {
+  // The ISR of a partition whose leader is unavailable is only the last one that was known.
+  const inSyncTone = highWatermark === null ? 'plain' : 'ok';
   return (
     <span class="list">
       {replicas.map(({ broker, isInSync, sizeBytes }) => (
         <span key={broker} title={formatBytes(sizeBytes)}>
-          <Tag tone={isInSync ? 'ok' : 'bad'}>{isInSync ? broker : `${broker} · ${text.outOfSync}`}</Tag>
+          <Tag tone={isInSync ? inSyncTone : 'bad'}>{isInSync ? broker : `${broker} · ${text.outOfSync}`}</Tag>
         </span>
       ))}
     </span>
@@ -85,7 +87,7 @@ const REPLICA_COLUMNS: readonly Column<Replica>[] = [
 function ReplicaOffsets({ topic }: TopicProps) {
   const resource = useData('/clusters/:cluster/topics/:topic/partitions', { topic, page: currentQuery()['page'] });
   return (
-    <Loaded resource={resource}>
+    <Loaded resource={resource} hidesGaps>
       {(list) => (
         <Card>
           <Table
@@ -107,7 +109,7 @@ function ReplicaOffsets({ topic }: TopicProps) {
 function Partitions({ topic }: TopicProps) {
   const { sort, page } = currentQuery();
   return (
-    <Loaded resource={useData('/clusters/:cluster/topics/:topic/partitions', { topic, sort, page })}>
+    <Loaded resource={useData('/clusters/:cluster/topics/:topic/partitions', { topic, sort, page })} hidesGaps>
       {(list) => (
         <Card>
           <Table label={text.partitions} {...list} rowKey={({ partition }) => partition} columns={PARTITION_COLUMNS} />
@@ -127,11 +129,23 @@ function Metrics({ topic }: TopicProps) {
         <RangePicker />
       </div>
       <Loaded resource={resource}>
-        {({ messagesPerSecond, bytesPerSecond, sizeBytes }) => (
+        {({ messagesPerSecond, bytesPerSecond, sizeBytes, atLeast }) => (
           <div class="columns">
-            <Chart title={text.throughput} series={[{ label: '', points: messagesPerSecond }]} format={formatRate} />
-            <Chart title={text.bytesPerSecond} series={[{ label: '', points: bytesPerSecond }]} format={formatBytes} />
-            <Chart title={text.size} series={[{ label: '', points: sizeBytes }]} format={formatBytes} />
+            <Chart
+              title={text.throughput}
+              series={[{ label: '', points: messagesPerSecond, atLeast: atLeast.messagesPerSecond }]}
+              format={formatRate}
+            />
+            <Chart
+              title={text.bytesPerSecond}
+              series={[{ label: '', points: bytesPerSecond, atLeast: atLeast.bytesPerSecond }]}
+              format={formatBytes}
+            />
+            <Chart
+              title={text.size}
+              series={[{ label: '', points: sizeBytes, atLeast: atLeast.sizeBytes }]}
+              format={formatBytes}
+            />
           </div>
         )}
       </Loaded>
@@ -195,14 +209,14 @@ export function TopicPage({ name }: { name: string }) {
         {(topic) => (
           <>
             <Stats>
-              <Stat label={text.messages} value={formatCount(topic.messages)} />
-              <Stat label={text.size} value={formatBytes(topic.sizeBytes)} />
+              <Stat label={text.messages} value={topicFigure(topic, 'messages')} />
+              <Stat label={text.size} value={topicFigure(topic, 'sizeBytes')} />
               <Stat
                 label={text.partitions}
                 value={formatCount(topic.partitionCount)}
                 unit={text.timesReplicas(topic.replicationFactor)}
               />
-              <Stat label={text.messagesIn} value={formatRate(topic.messagesPerSecond)} unit="/s" />
+              <Stat label={text.messagesIn} value={topicFigure(topic, 'messagesPerSecond')} unit="/s" />
               <Retention topic={name} />
             </Stats>
             <Tabs label={text.topic} tabs={tabs} />

@@ -5,10 +5,10 @@ import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { type Column, Pager, SearchBox, Table } from '../components/table.tsx';
-import { formatBytes, formatCount, formatRate } from '../format.ts';
+import { formatCount } from '../format.ts';
 import { currentQuery, hrefWith, navigate } from '../router.ts';
 import { common } from '../strings.ts';
-import { LinkTo, type Topic, TopicHealth } from './status.tsx';
+import { LinkTo, type Topic, TopicHealth, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 
 const COLUMNS: readonly Column<Topic>[] = [
@@ -32,18 +32,18 @@ const COLUMNS: readonly Column<Topic>[] = [
   { label: text.replicas, cell: (topic) => topic.replicationFactor, isNumeric: true, isOptional: true },
   {
     label: text.messages,
-    cell: (topic) => formatCount(topic.messages),
+    cell: (topic) => topicFigure(topic, 'messages'),
     sort: '-messages',
     isNumeric: true,
     isOptional: true,
   },
   {
     label: text.messageRate,
-    cell: (topic) => formatRate(topic.messagesPerSecond),
+    cell: (topic) => topicFigure(topic, 'messagesPerSecond'),
     sort: '-messagesPerSecond',
     isNumeric: true,
   },
-  { label: text.size, cell: (topic) => formatBytes(topic.sizeBytes), sort: '-sizeBytes', isNumeric: true },
+  { label: text.size, cell: (topic) => topicFigure(topic, 'sizeBytes'), sort: '-sizeBytes', isNumeric: true },
 ];
 
 export function FirstTopic() {

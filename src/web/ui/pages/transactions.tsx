@@ -2,13 +2,13 @@
 import { useData } from '../api.ts';
 import { HangingTransactions, TerminateButton } from '../changes/transactions.tsx';
 import { CommandLine } from '../components/command-line.tsx';
-import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
+import { Card, PageHeader, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { Pager, SearchBox, Table } from '../components/table.tsx';
 import { formatDuration } from '../format.ts';
 import { currentQuery } from '../router.ts';
 import { common } from '../strings.ts';
-import { LinkTo, TopicLinks } from './status.tsx';
+import { LinkTo, NoRows, TopicLinks } from './status.tsx';
 import { text } from './strings.ts';
 
 export function TransactionsPage() {
@@ -18,7 +18,12 @@ export function TransactionsPage() {
     <>
       <PageHeader
         title={common.transactions}
-        status={resource.data && <Tag>{text.openCount(resource.data.openCount)}</Tag>}
+        status={
+          resource.data &&
+          (resource.gaps.length === 0 || resource.data.openCount > 0) && (
+            <Tag>{`${resource.gaps.length > 0 ? '≥ ' : ''}${text.openCount(resource.data.openCount)}`}</Tag>
+          )
+        }
       >
         <SearchBox label={text.filter} />
       </PageHeader>
@@ -26,7 +31,12 @@ export function TransactionsPage() {
         {(list) => (
           <Card>
             {list.total === 0 ? (
-              <EmptyState title={q ? common.noMatches : text.noTransactions}>{!q && text.firstTransaction}</EmptyState>
+              <NoRows
+                isFiltered={Boolean(q)}
+                gaps={list.gaps}
+                title={text.noTransactions}
+                hint={text.firstTransaction}
+              />
             ) : (
               <Table
                 label={common.transactions}

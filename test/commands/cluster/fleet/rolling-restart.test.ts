@@ -38,6 +38,7 @@ class FakeCluster {
       }),
       underReplicated: lacking,
       leaderless: 0,
+      gaps: [],
       caughtUpVoters: new Set([1, 2, 3]),
     };
   }

@@ -76,7 +76,7 @@ it.each<[string, (Contents | undefined)[], string, string]>([
   ['offline-partitions', [partition({ leader: -1 }), partition({})], 't=1', 't=0'],
   ['broker-down', [{ brokers: [broker(1, false), broker(2, false)] }, {}], '1=1,2=1', '1=0'],
   ['broker-down', [undefined, {}], '=1', '=0'],
-  ['controller-missing', [{ quorum: null }, {}, { quorum: null }, {}], '=1', '=0'],
+  ['controller-missing', [{ quorum: { what: 'quorum', reason: 'no-controller' } }, { quorum: null }, {}], '=1', '=0'],
   [
     'disk-usage',
     [{}, ...Array(7).fill({ brokers: [broker(1, false)] }), { brokers: [broker(1, true, 95)] }],

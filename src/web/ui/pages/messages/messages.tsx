@@ -1,4 +1,7 @@
 /** The Messages tab of a topic: the toolbar, the list and the selected message. */
+import { useEffect, useState } from 'preact/hooks';
+import type { Gap } from '../../api.ts';
+import { GapNote } from '../../components/gaps.tsx';
 import './messages.css';
 import { CommandLine } from '../../components/command-line.tsx';
 import { EmptyState, Note, Tag } from '../../components/layout.tsx';
@@ -76,6 +79,8 @@ export function MessagesTab(props: TopicProps) {
   };
   const isLive = live !== undefined;
   const { list, reload, cancel, more } = useMessages(props.topic, query, isLive);
+  const [exportGaps, setExportGaps] = useState<Gap[]>([]);
+  useEffect(() => setExportGaps([]), [props.topic, JSON.stringify(query)]);
   const { messages, terms, error, isRunning, remaining } = list;
   const selected = /^(\d+):(\d+)$/.exec(message ?? '');
   const isNarrowed = [where, partition, from, to].some(Boolean);
@@ -87,12 +92,13 @@ export function MessagesTab(props: TopicProps) {
   );
   return (
     <>
-      <Toolbar {...props} query={query} isLive={isLive} onReload={reload} />
+      <Toolbar {...props} query={query} isLive={isLive} onReload={reload} onExportGaps={setExportGaps} />
       {error && (
         <div role="alert">
           <Note tone="bad">{errorText(error)}</Note>
         </div>
       )}
+      <GapNote gaps={[...list.gaps, ...exportGaps]} />
       <div class="message-panels">
         <section class="card message-list">
           <div class="card-head">
@@ -104,8 +110,12 @@ export function MessagesTab(props: TopicProps) {
           )}
           {messages.length > 20 && button && <div class="pager">{button}</div>}
           {messages.length === 0 && remaining?.length === 0 && (
-            <EmptyState title={isNarrowed ? strings.noMatches : strings.noMessages}>
-              {!isLive && <p>{isNarrowed ? strings.noMatchesHint : strings.noMessagesHint}</p>}
+            <EmptyState
+              title={list.gaps.length > 0 ? strings.noneReadable : isNarrowed ? strings.noMatches : strings.noMessages}
+            >
+              {!isLive && list.gaps.length === 0 && (
+                <p>{isNarrowed ? strings.noMatchesHint : strings.noMessagesHint}</p>
+              )}
             </EmptyState>
           )}
           <CommandLine args={commandOf(props.topic, query, isLive)} />

@@ -1,4 +1,5 @@
 /** The SQL page. The query is part of the URL, so a result can be bookmarked and shared. */
+import { GapNote } from '../../components/gaps.tsx';
 import './messages.css';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { csvLine } from '../../../../base/csv.ts';
@@ -17,10 +18,15 @@ const MAX_TOOLTIP_LENGTH = 2_000;
 
 type Result = Output<typeof SQL, 'post'>;
 
-function download({ columns, rows }: Result): void {
+function download(result: Result): void {
+  const { columns, rows, gaps } = result;
+  const name =
+    gaps.length === 0 && !result.isTruncated && result.topics.every(({ stoppedBy }) => stoppedBy === null)
+      ? 'query.csv'
+      : 'query.incomplete.csv';
   // The byte order mark makes Excel read the file as UTF-8.
   const blob = new Blob(['\ufeff', ...[columns, ...rows].map((row) => csvLine(row))], { type: 'text/csv' });
-  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(blob), download: 'query.csv' });
+  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(blob), download: name });
   link.click();
   URL.revokeObjectURL(link.href);
 }
@@ -54,6 +60,7 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
   const scanned = result.topics.reduce((sum, topic) => sum + topic.scanned, 0);
   return (
     <>
+      <GapNote gaps={result.gaps} />
       {warningsOf(result).map((warning) => (
         <Note key={warning} tone="warn">
           {warning}

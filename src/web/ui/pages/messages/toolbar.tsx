@@ -1,5 +1,5 @@
 /** The filter and the other controls above the message list. Their state is the query of the URL. */
-import { apiLink } from '../../api.ts';
+import { apiLink, type Gap, send } from '../../api.ts';
 import { hrefWith, navigate } from '../../router.ts';
 import type { TopicProps } from '../topic-tabs.ts';
 import { PartitionOptions } from './produce.tsx';
@@ -28,7 +28,14 @@ function withZone(text: string): string {
   return time.toISOString();
 }
 
-export function Toolbar(props: TopicProps & { query: MessageQuery; isLive: boolean; onReload: () => void }) {
+export function Toolbar(
+  props: TopicProps & {
+    query: MessageQuery;
+    isLive: boolean;
+    onReload: () => void;
+    onExportGaps: (gaps: Gap[]) => void;
+  },
+) {
   const { topic, query, isLive } = props;
   const [saved, toggleSaved] = useSavedFilters(topic);
   const { where } = query;
@@ -40,8 +47,15 @@ export function Toolbar(props: TopicProps & { query: MessageQuery; isLive: boole
     if (url === hrefWith({})) props.onReload();
     else navigate(url);
   };
+  const { order: _, ...selection } = query;
   const exportUrl = (format: string) =>
-    apiLink('/clusters/:cluster/topics/:topic/messages/export', { ...query, order: undefined, topic, format });
+    apiLink('/clusters/:cluster/topics/:topic/messages/export', { ...selection, topic, format });
+  // A page cannot see the headers of a download. If this request fails, so does the download.
+  const checkExport = () =>
+    send('get', '/clusters/:cluster/topics/:topic/messages/export-gaps', { ...selection, topic }).then(
+      ({ gaps }) => props.onExportGaps(gaps),
+      () => {},
+    );
   return (
     <form
       class="row message-toolbar"
@@ -114,10 +128,10 @@ export function Toolbar(props: TopicProps & { query: MessageQuery; isLive: boole
         <button type="button" class="button" onClick={(event) => apply(event.currentTarget.form, !isLive)}>
           <span aria-hidden="true">{isLive ? '■' : '▶'}</span> {isLive ? strings.stopLive : strings.live}
         </button>
-        <a class="button" download href={exportUrl('ndjson')}>
+        <a class="button" download href={exportUrl('ndjson')} onClick={checkExport}>
           {strings.export} NDJSON
         </a>
-        <a class="button" download href={exportUrl('csv')}>
+        <a class="button" download href={exportUrl('csv')} onClick={checkExport}>
           {strings.export} CSV
         </a>
       </div>

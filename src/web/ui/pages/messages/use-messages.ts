@@ -36,6 +36,7 @@ export interface MessageList extends Omit<Page, 'remaining'> {
 const INITIAL: MessageList = {
   messages: [],
   terms: [],
+  gaps: [],
   scanned: 0,
   remaining: undefined,
   skipped: 0,
@@ -66,6 +67,8 @@ async function searchPage(
       ...list,
       ...page,
       messages,
+      // A partition that one request could not read is not part of the later ones.
+      gaps: [...list.gaps, ...page.gaps],
       isRunning,
       scanned: list.scanned + page.scanned,
       elapsedMs: before.elapsedMs + ms,
@@ -83,7 +86,14 @@ async function follow(topic: string, { where, partition }: MessageQuery, report:
       const page = await send('post', TAIL, { topic }, body, signal);
       positions = page.positions;
       const messages = [...page.messages, ...list.messages].slice(0, LIVE_ROWS);
-      list = { ...list, messages, terms: page.terms, remaining: [], skipped: list.skipped + page.skipped };
+      list = {
+        ...list,
+        messages,
+        terms: page.terms,
+        gaps: page.gaps,
+        remaining: [],
+        skipped: list.skipped + page.skipped,
+      };
       report(list);
     } catch (error) {
       if ((error as ApiError).status === 400) throw error;

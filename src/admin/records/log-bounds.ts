@@ -1,0 +1,77 @@
+/** Looks up the offsets that limit a read. A partition that fails a lookup gets a gap, and is left out from then on. */
+import { inSlices } from '../../base/in-slices.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { RecordRange } from '../../client/record-times.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { lookUpOffsets, type Waits } from '../completeness/offset-lookup.ts';
+import { mayHoldCommittedRecords } from './open-transactions.ts';
+
+export class LogBoundsLookup {
+  /** The partitions for which every lookup has succeeded. */
+  available: readonly TopicPartition[];
+  readonly gaps: Gap[] = [];
+  readonly #cluster: ClusterClient;
+  readonly #waits: Waits;
+
+  constructor(cluster: ClusterClient, partitions: readonly TopicPartition[], waits: Waits) {
+    this.#cluster = cluster;
+    this.available = partitions;
+    this.#waits = waits;
+  }
+
+  /** Returns the offsets by `partitionKey`. `timestamp` is a time or an `OffsetSpec` value. */
+  async offsetsAt(
+    timestamp: number,
+    { readCommitted = false, partitions = this.available } = {},
+  ): Promise<Map<string, number>> {
+    const options = { what: 'records', readCommitted, waits: this.#waits } as const;
+    const found = await lookUpOffsets(this.#cluster, partitions, timestamp, options);
+    const offsets = new Map<string, number>();
+    for (const [key, offset] of found) {
+      if (typeof offset === 'number') offsets.set(key, offset);
+      else this.gaps.push(offset);
+    }
+    this.available = this.available.filter((one) => typeof found.get(keyOf(one)) !== 'object');
+    return offsets;
+  }
+
+  /**
+   * Takes the wanted offsets after the last stable offset of each partition. Waits briefly for the transactions that hold
+   * back committed records there, since most transactions are short, and adds a gap for those that stay open. Returns
+   * the last stable offsets that it has looked up again.
+   */
+  async awaitTransactions(unstable: readonly RecordRange[]): Promise<ReadonlyMap<string, number>> {
+    const cluster = this.#cluster;
+    const stable = new Map<string, number>();
+    const holdingBack = async (ranges: readonly RecordRange[]) => {
+      const holds = await inSlices(ranges, (range) => mayHoldCommittedRecords(cluster, range));
+      return ranges.filter((_, index) => holds[index]);
+    };
+    let open = await holdingBack(unstable);
+    const hasMoved = new Set<string>();
+    const deadline = cluster.deadline(this.#waits.electionMs);
+    for (let attempt = 0; open.length > 0 && !deadline.passed; attempt++) {
+      await cluster.pause(attempt, deadline);
+      const offsets = await this.offsetsAt(OffsetSpec.latest, { readCommitted: true, partitions: open });
+      open = open.flatMap((range) => {
+        const offset = offsets.get(keyOf(range));
+        if (offset === undefined) return [];
+        stable.set(keyOf(range), offset);
+        if (offset > range.offset) hasMoved.add(keyOf(range));
+        return offset < range.end ? [{ ...range, offset: Math.max(offset, range.offset) }] : [];
+      });
+    }
+    const { moved = [], stuck = [] } = Object.groupBy(open, (range) =>
+      hasMoved.has(keyOf(range)) ? 'moved' : 'stuck',
+    );
+    for (const { topic, partition, offset: fromOffset, end: toOffset } of [...stuck, ...(await holdingBack(moved))]) {
+      this.gaps.push({ what: 'records', reason: 'open-transaction', topic, partition, fromOffset, toOffset });
+    }
+    return stable;
+  }
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return partitionKey(topic, partition);
+}

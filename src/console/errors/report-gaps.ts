@@ -1,0 +1,28 @@
+/** Reports the parts of a command's result that are missing: one line on stderr for each reason, and exit code 6. */
+import type { Gap } from '../../admin/completeness/gap.ts';
+import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { printable } from '../../base/printable.ts';
+import type { Command } from '../command.ts';
+import { lineStart, type Output } from '../output.ts';
+
+const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
+  'no-leader': 'see kts topics --describe --unavailable-partitions',
+  'no-controller': 'check that a majority of the controllers is running',
+  denied: 'see kts acls --list',
+  'open-transaction': 'see kts transactions list, and try again when it has ended',
+};
+
+export function printGaps(output: Output, gaps: readonly Gap[]): void {
+  for (const { reason, message } of summarizeGaps(gaps)) {
+    const hint = HINTS[reason];
+    output.err(`${lineStart(output)}kts: ${printable(message)}${hint === undefined ? '' : `; ${hint}`}\n`);
+  }
+}
+
+/** Does nothing in strict mode, which has the output and the exit codes of Kafka's tools. */
+export function reportGaps(command: Pick<Command<unknown>, 'context' | 'exitCode'>, gaps: readonly Gap[]): void {
+  if (gaps.length === 0 || command.context.mode === 'strict') return;
+  printGaps(command.context.output, gaps);
+  if (command.exitCode === EXIT.ok) command.exitCode = EXIT.partial;
+}

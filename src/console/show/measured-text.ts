@@ -1,0 +1,21 @@
+/** Formats quantities that may be unknown, for tables and for JSON. */
+import { exactValue, lowerBound, type Measured } from '../../admin/completeness/measured.ts';
+import type { Delay } from '../../admin/group-delays.ts';
+
+/** `>=` marks a lower bound and `<=` an upper bound. Null is a rate that needs another sample. */
+export function measuredText(quantity: Measured, format: (value: number) => string): string | null {
+  if (quantity.state === 'exact') return format(quantity.value);
+  if (quantity.state === 'partial') return `>=${format(quantity.atLeast)}`;
+  if (quantity.atMost !== undefined) return `<=${format(quantity.atMost)}`;
+  return quantity.gaps.length === 0 ? null : 'unknown';
+}
+
+/** With `isUncertain`, the numbers are lower bounds or null. A group without lag has no `behindMs`. */
+export function delayData({ lag, behindMs, growth }: Delay) {
+  return {
+    lag: lowerBound(lag),
+    behindMs: exactValue(lag) === 0 ? null : lowerBound(behindMs),
+    growthPerSecond: growth ?? null,
+    isUncertain: lag.state !== 'exact' || behindMs.state !== 'exact',
+  };
+}

@@ -1,0 +1,112 @@
+/** The note that says what is missing from a page, and why. */
+import type { Gap } from '../api.ts';
+import { formatCount } from '../format.ts';
+import { defineStrings } from '../language.ts';
+import { Note } from './layout.tsx';
+
+type Place = Gap['places'][number];
+
+const strings = defineStrings({
+  en: {
+    title: 'Incomplete',
+    line: (subject: string, reason: string) => `${subject}: ${reason}.`,
+    places: (names: string[], others: number) =>
+      `${names.join(', ')}${others > 0 ? ` and ${formatCount(others)} more` : ''}`,
+    cluster: 'the cluster',
+    broker: (id: number) => `broker ${id}`,
+    ofGroup: (group: string, log: string) => (log === '' ? `group ${group}` : `group ${group} in ${log}`),
+    onBroker: (log: string, broker: string) => `${log} on ${broker}`,
+    offsets: (name: string, first: string, last: string) => `${name} (offsets ${first} to ${last})`,
+    subjects: {
+      records: (places) => `Messages of ${places} were not read`,
+      offsets: (places) => `The offsets of ${places} are unknown`,
+      lag: (places) => `The lag of ${places} is unknown`,
+      'lag-age': (places) => `The time behind of ${places} is unknown`,
+      size: (places) => `The log sizes of ${places} are unknown`,
+      groups: (places) => `The groups of ${places} are not listed`,
+      transactions: (places) => `The transactions of ${places} are not listed`,
+      quorum: () => 'The state of the quorum is unknown',
+      reassignments: () => 'Ongoing reassignments are unknown',
+    } as Record<Gap['what'], (places: string) => string>,
+    reasons: {
+      'no-leader': 'the partition has no leader',
+      unreachable: 'the broker does not respond',
+      offline: 'the broker or its log directory is offline',
+      'no-coordinator': 'the coordinator is not available',
+      'no-controller': 'no active controller responds, so leaders and ISRs may be outdated',
+      pending: 'the response is overdue',
+      denied: "the dashboard's Kafka user lacks the permission",
+      'open-transaction': 'an open transaction holds back the committed messages after it',
+      'no-committed-offset': 'a member holds the partition but has not committed an offset',
+      'no-timestamp': 'the message has no timestamp',
+      deleted: 'the topic was deleted',
+      error: 'the broker returned an error',
+    } satisfies Record<Gap['reason'], string>,
+  },
+  zh: {
+    title: '数据不完整',
+    line: (subject, reason) => `${subject}：${reason}。`,
+    places: (names, others) => `${names.join('、')}${others > 0 ? ` 及另外 ${formatCount(others)} 处` : ''}`,
+    cluster: '集群',
+    broker: (id) => `Broker ${id}`,
+    ofGroup: (group, log) => (log === '' ? `消费者组 ${group}` : `消费者组 ${group} 在 ${log} 上`),
+    onBroker: (log, broker) => `${log}（${broker}）`,
+    offsets: (name, first, last) => `${name}（位移 ${first} 至 ${last}）`,
+    subjects: {
+      records: (places) => `未能读取 ${places} 的消息`,
+      offsets: (places) => `${places} 的位移未知`,
+      lag: (places) => `${places} 的积压未知`,
+      'lag-age': (places) => `${places} 的落后时间未知`,
+      size: (places) => `${places} 的日志大小未知`,
+      groups: (places) => `未列出 ${places} 的消费者组`,
+      transactions: (places) => `未列出 ${places} 的事务`,
+      quorum: () => '仲裁状态未知',
+      reassignments: () => '进行中的分区重分配未知',
+    },
+    reasons: {
+      'no-leader': '分区没有 Leader',
+      unreachable: 'Broker 没有响应',
+      offline: 'Broker 或其日志目录已离线',
+      'no-coordinator': '协调器不可用',
+      'no-controller': '没有活动控制器响应，Leader 和 ISR 信息可能已过时',
+      pending: '响应超时',
+      denied: '控制台使用的 Kafka 用户没有权限',
+      'open-transaction': '未结束的事务阻塞了其后已提交的消息',
+      'no-committed-offset': '成员持有该分区，但尚未提交位移',
+      'no-timestamp': '消息没有时间戳',
+      deleted: '主题已被删除',
+      error: 'Broker 返回了错误',
+    },
+  },
+});
+
+function placeText({ topic = '', partition, group, broker, fromOffset, toOffset }: Place): string {
+  const log = partition === undefined ? topic : `${topic}-${partition}`;
+  const node = broker === undefined ? '' : strings.broker(broker);
+  const where = log !== '' && node !== '' ? strings.onBroker(log, node) : log || node;
+  const name = group === undefined ? where || strings.cluster : strings.ofGroup(group, where);
+  if (fromOffset === undefined || toOffset === undefined) return name;
+  return strings.offsets(name, formatCount(fromOffset), formatCount(toOffset - 1));
+}
+
+function gapText({ what, reason, errorName, places, count }: Gap): string {
+  const subject = strings.subjects[what](strings.places(places.map(placeText), count - places.length));
+  return strings.line(subject, `${strings.reasons[reason]}${errorName === undefined ? '' : ` (${errorName})`}`);
+}
+
+/** A missing permission is a lasting choice of the cluster's administrator, so it does not get a warning colour. */
+export function GapNote({ gaps }: { gaps: readonly Gap[] }) {
+  if (gaps.length === 0) return null;
+  const isLost = gaps.some(({ reason }) => reason === 'no-controller');
+  const tone = isLost ? 'bad' : gaps.every(({ reason }) => reason === 'denied') ? 'plain' : 'warn';
+  return (
+    <div class="gaps">
+      <Note tone={tone}>
+        <b>{strings.title}</b>
+        {[...new Set(gaps.map(gapText))].map((line) => (
+          <span key={line}>{line}</span>
+        ))}
+      </Note>
+    </div>
+  );
+}

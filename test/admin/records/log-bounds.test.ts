@@ -1,0 +1,67 @@
+/** Whether an open transaction makes a `read_committed` read incomplete. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { LogBoundsLookup } from '../../../src/admin/records/log-bounds.ts';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { type Client, connect, OffsetSpec } from '../../../src/entry/client.ts';
+
+let broker: Broker;
+let client: Client;
+
+beforeAll(async () => {
+  broker = await startBroker({ properties: { 'transaction.state.log.num.partitions': 1 } });
+  client = connect({ bootstrapServers: broker.bootstrapServers });
+});
+
+afterAll(async () => {
+  await client?.close({ timeoutMs: 0 });
+  await broker?.stop();
+});
+
+async function beginTransaction(topic: string, transactionalId: string) {
+  const producer = client.producer({ transactionalId });
+  await producer.initTransactions();
+  producer.beginTransaction();
+  await producer.send({ topic, value: 'v' });
+  return producer;
+}
+
+const FOLLOWERS = {
+  nothing: async () => {},
+  'an open transaction': (topic: string) => beginTransaction(topic, `${topic}-2`),
+  'an aborted transaction': async (topic: string) => (await beginTransaction(topic, `${topic}-2`)).abortTransaction(),
+  'a committed transaction': async (topic: string) => (await beginTransaction(topic, `${topic}-2`)).commitTransaction(),
+  'a plain record': (topic: string) => client.producer().send({ topic, value: 'v' }),
+};
+
+/** Opens a transaction at offset 0 of a new topic, and writes the follower up to `end`. */
+async function prepare(topic: string, follower: keyof typeof FOLLOWERS, end: number, electionMs: number) {
+  await client.createTopics([{ name: topic, partitions: 1 }]);
+  const producer = await beginTransaction(topic, topic);
+  await FOLLOWERS[follower](topic);
+  const lookup = new LogBoundsLookup(client.admin.cluster, [{ topic, partition: 0 }], {
+    failoverMs: 60_000,
+    electionMs,
+  });
+  const latest = async () => (await lookup.offsetsAt(OffsetSpec.latest)).get(`${topic}-0`);
+  await expect.poll(latest, { timeout: 60_000, interval: 10 }).toBe(end);
+  return { producer, lookup, unstable: [{ topic, partition: 0, offset: 0, end }] };
+}
+
+it.each([
+  ['nothing', 1, false],
+  ['an open transaction', 2, false],
+  ['an aborted transaction', 3, false],
+  ['a committed transaction', 3, true],
+  ['a plain record', 2, true],
+] as const)('an open transaction that is followed by %s', async (follower, end, isIncomplete) => {
+  const { lookup, unstable } = await prepare(follower.replaceAll(' ', '-'), follower, end, 0);
+  await lookup.awaitTransactions(unstable);
+  expect(lookup.gaps).toMatchObject(isIncomplete ? [{ reason: 'open-transaction', fromOffset: 0, toOffset: end }] : []);
+});
+
+it('waits for a transaction that ends soon', async () => {
+  const { producer, lookup, unstable } = await prepare('short', 'a plain record', 2, 60_000);
+  const [stable] = await Promise.all([lookup.awaitTransactions(unstable), producer.commitTransaction()]);
+  expect(stable.get('short-0')).toBeGreaterThanOrEqual(2);
+  expect(lookup.gaps).toEqual([]);
+});
