@@ -1,0 +1,35 @@
+/** The pages of a cluster with an offline partition. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
+import { type Degraded, startDegraded } from '../degraded/states.ts';
+import { expectAccessible, navigate, openDashboard } from './support.ts';
+
+let degraded: Degraded;
+let dashboard: Dashboard;
+
+beforeAll(async () => {
+  degraded = await startDegraded('offline partition');
+  const clusters = [{ name: 'c', settings: { bootstrapServers: degraded.bootstrap } }];
+  dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
+}, 300_000);
+
+afterAll(async () => {
+  await dashboard?.close();
+  await degraded?.close();
+});
+
+it('shows unknown figures and lower bounds, and says what is missing', async () => {
+  const base = `http://127.0.0.1:${dashboard.port}/clusters/c`;
+  await using browser = await openDashboard(`${base}/groups`);
+  const { page } = browser;
+  await page.getByText('The groups of __consumer_offsets-1 are not listed').waitFor();
+  expect(await page.getByRole('row', { name: 'shipping' }).innerText()).toMatch(/Unknown\s+Unknown/);
+  await expectAccessible(page);
+
+  await navigate(page, `${base}/topics/orders`);
+  await page.getByText('Messages of orders-1 were not read: the partition has no leader.').waitFor();
+  await page.getByText('11 messages').waitFor();
+  await page.getByText('≥ 12').waitFor();
+  expect(browser.errors).toEqual([]);
+});
