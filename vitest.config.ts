@@ -27,6 +27,8 @@ const LONG_TESTS = [
   'test/e2e/cluster/client-failover.test.ts',
   'test/e2e/cluster/share-group.test.ts',
   'test/e2e/cluster/three-nodes.test.ts',
+  'test/e2e/degraded/readers.test.ts',
+  'test/e2e/degraded/recovery.test.ts',
   'test/e2e/image/dashboard.test.ts',
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',
@@ -65,6 +67,7 @@ const LONG_TESTS = [
 ];
 
 const LONGEST = [
+  'test/e2e/degraded/readers.test.ts',
   ...['test/commands/transcripts/single-node.test.ts', 'test/simulation/simulation.test.ts'],
   ...[
     'test/simulation/more-canaries.test.ts',

@@ -89,6 +89,8 @@ export {
   unregisterBroker,
   unregisterController,
 } from '../admin/admin-functions.ts';
+export type { Gap } from '../admin/completeness/gap.ts';
+export type { Measured } from '../admin/completeness/measured.ts';
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
 export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
 export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';

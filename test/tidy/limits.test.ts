@@ -4,6 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import * as clusterFile from '../../src/admin/apply/yaml-tree.ts';
+import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
+import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
@@ -201,6 +203,9 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Files that a collector keeps open': MAX_OPEN_FILES,
   'Container log held while a line waits for its last part': MAX_JOINED_BYTES,
   "Wait for the last part of a container's line": PARTIAL_LINE_TIMEOUT_MS,
+  'Wait for a partition without a leader, or for an open transaction': ELECTION_MS,
+  'Wait for a failover from a leader that does not respond': FAILOVER_MS,
+  'Places that a message about missing data names': MAX_PLACES,
   'Stored failed notifications': MAX_UNDELIVERED,
   'Wait for a write to a hung disk (`kts.log.dir.stall.timeout.ms`)': Number(
     KTS_BROKER_KEYS.get(STALL_TIMEOUT)?.default,

@@ -4,7 +4,7 @@ import { compareNames } from '../partition-list.ts';
 import type { Gap, GapPlace } from './gap.ts';
 
 /** The number of places that a summary names. */
-const MAX_PLACES = 10;
+export const MAX_PLACES = 10;
 
 /** The gaps that have the same subject and reason. */
 export interface GapSummary extends Pick<Gap, 'what' | 'reason' | 'errorName'> {

@@ -8,7 +8,7 @@ import { causeOfCode, type Gap } from './gap.ts';
 /** A partition that is still without a leader after this time has no replica that could be elected. */
 export const ELECTION_MS = 3_000;
 /** Other brokers take over from a dead broker after 10 s, or after 15 s if it was also the active controller. */
-const FAILOVER_MS = 16_000;
+export const FAILOVER_MS = 16_000;
 
 export interface Waits {
   /** How long to wait for another broker to take over from one that does not respond. */

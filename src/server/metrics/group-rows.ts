@@ -43,10 +43,11 @@ function* partitionSamples(
 const perTopic = (name: string, help: string, value: Value): Metric<MeasuredGroups> =>
   gauge(`kafka_consumergroup_${name}{consumergroup,topic}`, help, async function* (groups) {
     for await (const [groupId, topics] of groups.offsets()) {
-      yield topics.map((topic): Sample => {
-        let sum = 0;
-        for (const [found] of partitionSamples(groups, groupId, [topic], value)) sum += found;
-        return [sum, groupId, topic.name];
+      yield topics.flatMap((topic): Sample[] => {
+        const samples = [...partitionSamples(groups, groupId, [topic], value)];
+        // A sum that lacks an offline partition would look like a group that is catching up.
+        if (samples.length < topic.partitions.filter(({ committedOffset }) => committedOffset >= 0).length) return [];
+        return [[samples.reduce((sum, [found]) => sum + found, 0), groupId, topic.name]];
       });
     }
   });
@@ -79,5 +80,5 @@ export const GROUP_ROWS: readonly Metric<MeasuredGroups>[] = [
   perPartition('current_offset', 'The offset that a group has committed.', committed),
   perPartition('lag', 'Lag of a group in a partition, in records.', lag),
   perTopic('current_offset_sum', 'Sum of the committed offsets of a group over all partitions of a topic.', committed),
-  perTopic('lag_sum', 'Total lag of a group in a topic, in records.', lag),
+  perTopic('lag_sum', 'Total lag of a group in a topic, in records. Absent while a partition is offline.', lag),
 ];

@@ -17,3 +17,14 @@ it('counts the members of every group type', async () => {
     [2, 'g'],
   ]);
 });
+
+it('omits the total lag of a topic while the lag of a partition is unknown', async () => {
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, committedOffset: 0 }));
+  const groups = {
+    offsets: () => [['g', ['healthy', 'degraded'].map((name) => ({ name, partitions }))]],
+    lag: (topic: string, partition: number) => (topic === 'degraded' && partition === 1 ? null : 5),
+  };
+  const sum = GROUP_ROWS.find(({ names }) => names.includes('kafka_consumergroup_lag_sum'));
+  const blocks = sum?.read(groups as unknown as MeasuredGroups) as AsyncIterable<unknown>;
+  expect(await Array.fromAsync(blocks)).toEqual([[[10, 'g', 'healthy']]]);
+});
