@@ -3,7 +3,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import * as clusterFile from '../../src/admin/apply/yaml-tree.ts';
+import * as clusterFile from '../../src/admin/apply/yaml-events.ts';
+import * as yamlTree from '../../src/admin/apply/yaml-tree.ts';
 import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
@@ -110,7 +111,9 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Line piped to `metadata-shell` or `zk-cli`': MAX_SHELL_LINE_BYTES,
   'JSON plan or offsets file': MAX_TEXT_FILE_BYTES,
   'Cluster file of `apply`': clusterFile.MAX_FILE_BYTES,
-  'Cluster file with its aliases expanded': clusterFile.MAX_EXPANDED_LENGTH,
+  'Cluster file with its aliases expanded': yamlTree.MAX_EXPANDED_LENGTH,
+  'List items and keys of a cluster file': clusterFile.MAX_INDICATORS,
+  'List items and keys with aliases expanded': yamlTree.MAX_EXPANDED_ITEMS,
   'Nesting of a cluster file': clusterFile.MAX_NESTING,
   'JSON that is coloured and indented': MAX_PRETTY_LENGTH,
   'Nesting of JSON that is indented': MAX_PRETTY_DEPTH,

@@ -102,7 +102,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],
-  yaml: ['admin'],
+  'js-yaml': ['admin'],
   '@msgpack/msgpack': ['admin'],
   '@bufbuild/protobuf': ['schemas'],
   '@bufbuild/protobuf/reflect': ['schemas'],

@@ -1,4 +1,6 @@
 /** The cluster file of `kts apply`: the desired topics, configs, ACLs and quotas. Parsing needs no cluster. */
+
+import { excerpt } from '../../base/excerpt.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Acl, AclResource, AclResourceType } from '../../client/admin/acls.ts';
 import type { QuotaEntityPart, QuotaEntityType } from '../../client/admin/quotas.ts';
@@ -8,7 +10,8 @@ import { supportedOperations } from '../acls.ts';
 import { expandUnit } from '../config-units.ts';
 import { IP_QUOTAS, QUOTAS } from '../known-configs.ts';
 import { choiceOf, entriesOf, Fields, textOf, textsOf } from './fields.ts';
-import { fileError, type Position, parseYamlTree, type YamlEntry, type YamlNode } from './yaml-tree.ts';
+import { fileError, type Position } from './file-error.ts';
+import { parseYamlTree, type YamlEntry, type YamlNode } from './yaml-tree.ts';
 
 export const FILE_VERSION = 1;
 const MAX_PARTITIONS = 2 ** 31 - 1;
@@ -111,7 +114,7 @@ function parseBrokerDefaults({ at, value }: YamlEntry): DesiredConfigs {
     // Brokers never return these values, so they could not be compared.
     if (hasPrintableValue(name)) continue;
     const hint = 'check the spelling, or set it with kts configs --alter --broker-defaults';
-    throw fileError(entry.at, `the broker config '${name}' is unknown or secret`, hint);
+    throw fileError(entry.at, `the broker config '${excerpt(name)}' is unknown or secret`, hint);
   }
   return parseConfigs(entries, at);
 }
@@ -133,7 +136,7 @@ function parseAcls(node: YamlNode): DesiredAcl[] {
   if (!/^[^:]+:./.test(principal)) {
     throw fileError(
       fields.required('principal').at,
-      `invalid principal '${principal}'`,
+      `invalid principal '${excerpt(principal)}'`,
       'write TYPE:NAME, as in User:alice',
     );
   }
@@ -169,9 +172,11 @@ function parseQuota(node: YamlNode): DesiredQuota {
   const known = entity[0]?.type === 'ip' ? IP_QUOTAS : QUOTAS;
   for (const [name, text] of limits.configs) {
     const at = limits.positions.get(name) as Position;
-    if (!known.includes(name)) throw fileError(at, `unknown limit '${name}'`, `use one of ${known.join(', ')}`);
+    if (!known.includes(name))
+      throw fileError(at, `unknown limit '${excerpt(name)}'`, `use one of ${known.join(', ')}`);
     const value = Number(text);
-    if (!(value > 0 && Number.isFinite(value))) throw fileError(at, `${name} must be a positive number, not '${text}'`);
+    if (!(value > 0 && Number.isFinite(value)))
+      throw fileError(at, `${name} must be a positive number, not '${excerpt(text)}'`);
   }
   const configs = new Map([...limits.configs].map(([name, text]) => [name, String(Number(text))]));
   return { ...limits, configs, entity };
@@ -202,7 +207,7 @@ function checkVersion(root: YamlNode): void {
   const version = textOf(entry, 'version');
   if (version === String(FILE_VERSION)) return;
   const hint = `this kts reads version ${FILE_VERSION}; upgrade kts to apply a later version`;
-  throw fileError(entry.at, `unsupported version '${version}'`, hint);
+  throw fileError(entry.at, `unsupported version '${excerpt(version)}'`, hint);
 }
 
 /** `name` is the file's name for error messages. */

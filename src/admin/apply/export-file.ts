@@ -1,5 +1,5 @@
 /** Writes the state of a cluster as a cluster file. Applying that file to the same cluster changes nothing. */
-import { stringify } from 'yaml';
+import { CORE_SCHEMA, dump, intCoreTag, realMapTag } from 'js-yaml';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Acl } from '../../client/admin/acls.ts';
@@ -18,13 +18,20 @@ import {
 import { type ClusterState, isServiceTopic, isThrottle, type QuotaState, type TopicState } from './cluster-state.ts';
 import { choiceText } from './fields.ts';
 import { aclSubject } from './plan.ts';
-import { MAX_FILE_BYTES, type YamlNode } from './yaml-tree.ts';
+import { MAX_FILE_BYTES } from './yaml-events.ts';
+import type { YamlNode } from './yaml-tree.ts';
 
 export interface ExportedFile {
   readonly text: string;
   /** One line for each item that the file omits, and for a file that is too large to apply. */
   readonly warnings: readonly string[];
 }
+
+/** Configs are maps, which keep the order of any key, and their integers may need 64 bits. */
+const SCHEMA = CORE_SCHEMA.withTags(realMapTag, {
+  ...intCoreTag,
+  identify: (value: unknown) => typeof value === 'bigint' || Number.isSafeInteger(value),
+});
 
 /** Returns a value that YAML writes without quotes, if that gives the same text. */
 function yamlValue(text: string): string | number | bigint | boolean {
@@ -108,7 +115,7 @@ export function exportClusterFile(state: ClusterState): ExportedFile {
     ...(acls && { acls: aclsData(acls) }),
   };
   const comments = warnings.map((warning) => `# ${warning}\n`).join('');
-  const text = stringify(file, { lineWidth: 0, aliasDuplicateObjects: false }) + comments;
+  const text = dump(file, { schema: SCHEMA, lineWidth: -1, noRefs: true, quoteStyle: 'double' }) + comments;
   if (Buffer.byteLength(text) > MAX_FILE_BYTES) {
     warnings.push(`the file exceeds the limit of ${MAX_FILE_BYTES >> 20} MiB; split it before you apply it`);
   }

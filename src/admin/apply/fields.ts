@@ -1,6 +1,9 @@
 /** Reads typed fields from a YAML map. Every error names the line and the field. */
+
+import { excerpt } from '../../base/excerpt.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import { fileError, type Position, type YamlEntry, type YamlNode } from './yaml-tree.ts';
+import { fileError, type Position } from './file-error.ts';
+import type { YamlEntry, YamlNode } from './yaml-tree.ts';
 
 export function entriesOf(node: YamlNode, what: string): ReadonlyMap<string, YamlEntry> {
   if (node.kind !== 'map') throw fileError(node.at, `${what} must be a map of 'name: value' pairs`);
@@ -23,7 +26,7 @@ export function choiceOf<T extends string>(at: Position, name: string, text: str
   const plain = (word: string) => word.toLowerCase().replace(/[-_]/g, '');
   const choice = choices.find((known) => plain(known) === plain(text));
   if (choice !== undefined) return choice;
-  throw fileError(at, `invalid ${name} '${text}'`, `use one of ${choices.map(choiceText).join(', ')}`);
+  throw fileError(at, `invalid ${name} '${excerpt(text)}'`, `use one of ${choices.map(choiceText).join(', ')}`);
 }
 
 /** Spells one of Kafka's constants as cluster files do: `DESCRIBE_CONFIGS` becomes `describe-configs`. */
@@ -45,7 +48,7 @@ export class Fields {
       if (known.includes(name) || name.startsWith('x-')) continue;
       const near = nearestWord(name, known);
       const hint = near === undefined ? `the fields are ${known.join(', ')}` : `did you mean ${near}?`;
-      throw fileError(at, `unknown field '${name}' in ${what}`, hint);
+      throw fileError(at, `unknown field '${excerpt(name)}' in ${what}`, hint);
     }
   }
 
@@ -71,7 +74,7 @@ export class Fields {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
-    throw fileError(this.required(name).at, `${name} must be a whole number from 1 to ${max}, not '${text}'`);
+    throw fileError(this.required(name).at, `${name} must be a whole number from 1 to ${max}, not '${excerpt(text)}'`);
   }
 
   choice<T extends string>(name: string, choices: readonly T[]): T | undefined {

@@ -8,7 +8,7 @@ import { hasPrintableValue } from '../../config/config-report.ts';
 import { type ClusterFile, type Configs, type DesiredConfigs, type DesiredTopic, entityText } from './cluster-file.ts';
 import { BROKER_DEFAULTS, type ClusterState, isServiceTopic, isThrottle, type TopicState } from './cluster-state.ts';
 import { choiceText } from './fields.ts';
-import { fileError, type Position } from './yaml-tree.ts';
+import { fileError, type Position } from './file-error.ts';
 
 /** The kinds of items that are deleted on request if the file does not list them. */
 export const PRUNABLE = ['topics', 'configs', 'acls', 'quotas'] as const;

@@ -3,7 +3,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { type ClusterFile, parseClusterFile } from './cluster-file.ts';
-import { MAX_FILE_BYTES, tooLargeError } from './yaml-tree.ts';
+import { MAX_FILE_BYTES, tooLargeError } from './yaml-events.ts';
 
 function readBytes(files: Files, path: string): Buffer {
   try {

@@ -1,32 +1,29 @@
 /**
  * Parses YAML into a tree of strings with line numbers. Scalars are never converted, so a 64-bit number keeps its digits
- * and a topic may be called `no`. The size, the nesting and the expansion of aliases are bounded.
+ * and a topic may be called `no`. The nesting and the expansion of aliases are bounded.
  */
 import {
-  type Alias,
-  Composer,
-  type CST,
-  isAlias,
-  isScalar,
-  isSeq,
-  Lexer,
-  LineCounter,
-  type ParsedNode,
-  Parser,
-} from 'yaml';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { printable } from '../../base/printable.ts';
+  type AliasEvent,
+  EVENT_ID,
+  type Event,
+  getScalarValue,
+  type MappingEvent,
+  SCALAR_STYLE,
+  type ScalarEvent,
+  type SequenceEvent,
+} from 'js-yaml';
+import { excerpt } from '../../base/excerpt.ts';
+import { fileError, type Position } from './file-error.ts';
+import { MAX_NESTING, nestingError, parseYamlEvents, type YamlEvents } from './yaml-events.ts';
 
-export const MAX_FILE_BYTES = 8 << 20;
 export const MAX_EXPANDED_LENGTH = 32 << 20;
-export const MAX_NESTING = 32;
-/** What a node counts towards `MAX_EXPANDED_LENGTH` in addition to its text, so that empty nodes are bounded too. */
-const NODE_LENGTH = 2;
+export const MAX_EXPANDED_ITEMS = 2_000_000;
 
-export interface Position {
-  readonly file: string;
-  readonly line: number;
-}
+/** The offset of a part that an event does not have. */
+const ABSENT = -1;
+/** The tags that do not convert their node. yq writes `!!merge` before a merge key. */
+const NEUTRAL_TAG = /^!(?:!(?:str|seq|map|merge)|<tag:yaml\.org,2002:(?:str|seq|map)>)?$/;
+const ITEM_LINE = /^ *-(?!\S)/gm;
 
 export interface YamlEntry {
   /** The position of the key. */
@@ -41,64 +38,147 @@ export type YamlNode = { readonly at: Position } & (
   | { readonly kind: 'map'; readonly entries: ReadonlyMap<string, YamlEntry> }
 );
 
-/** An error in a file, with the position in the form `file:line:` that editors recognise. */
-export function fileError(
-  { file, line }: Position,
-  message: string,
-  hint?: string,
-  exitCode: number = EXIT.usage,
-): KtsError {
-  return new KtsError(printable(`${file}:${line}: ${message}`), { exitCode, ...(hint === undefined ? {} : { hint }) });
+type NodeEvent = ScalarEvent | SequenceEvent | MappingEvent;
+
+interface Anchor {
+  readonly node: YamlNode;
+  readonly length: number;
+  readonly items: number;
 }
 
-type Locate = (offset: number) => Position;
+/** Finds the lines of offsets that are given in ascending order. The nodes of one line share their position. */
+class LineCursor {
+  at: Position;
+  readonly #source: string;
+  readonly #lineBreak = /\r\n?|\n/g;
+  #nextLineStart = 0;
 
-class TreeBuilder {
-  readonly #locate: Locate;
-  readonly #anchors = new Map<string, { readonly node: YamlNode; readonly length: number }>();
-  /** The expanded length of the nodes so far. */
-  #length = 0;
-
-  constructor(locate: Locate) {
-    this.#locate = locate;
+  constructor(source: string, file: string) {
+    this.#source = source;
+    this.at = { file, line: 0 };
+    this.moveTo(0);
   }
 
-  build(source: ParsedNode | null, parent: Position): YamlNode {
-    if (source === null) return { kind: 'null', at: parent };
-    const at = this.#locate(source.range[0]);
-    if (isAlias(source)) return this.#resolve(source.source, at);
-    const before = this.#length;
-    const node = this.#convert(source, at);
-    this.#length += NODE_LENGTH + (node.kind === 'text' ? node.text.length : 0);
+  moveTo(offset: number): Position {
+    let { line } = this.at;
+    for (; this.#nextLineStart <= offset; line++) {
+      this.#nextLineStart = this.#lineBreak.test(this.#source) ? this.#lineBreak.lastIndex : Number.POSITIVE_INFINITY;
+    }
+    if (line !== this.at.line) this.at = { file: this.at.file, line };
+    return this.at;
+  }
+
+  /** Moves to the next line that matches `pattern`, which must have the flags `g` and `m`. */
+  moveToNext(pattern: RegExp): Position {
+    pattern.lastIndex = this.#nextLineStart;
+    const match = pattern.exec(this.#source);
+    return this.moveTo(match?.index ?? this.#source.length);
+  }
+}
+
+class TreeBuilder {
+  readonly #source: string;
+  readonly #events: readonly Event[];
+  readonly #lines: LineCursor;
+  readonly #anchors = new Map<string, Anchor>();
+  /** The index of the next event. The first event starts the document. */
+  #next = 1;
+  /** The length of the text and the number of list items and keys so far, with aliases expanded. */
+  #length = 0;
+  #items = 0;
+
+  constructor({ source, events }: YamlEvents, file: string) {
+    this.#source = source;
+    this.#events = events;
+    this.#lines = new LineCursor(source, file);
+  }
+
+  document(): YamlNode {
+    if (this.#events.length === 0) return { kind: 'null', at: this.#lines.at };
+    const root = this.#node(0);
+    if (this.#next + 1 === this.#events.length) return root;
+    throw fileError(this.#lines.moveToNext(/^(?:---|\.\.\.)/gm), 'the file has more than one YAML document');
+  }
+
+  #node(depth: number): YamlNode {
+    const event = this.#events[this.#next++] as NodeEvent | AliasEvent;
+    const start = event.type === EVENT_ID.SCALAR ? event.valueStart : 'start' in event ? event.start : ABSENT;
+    const at = this.#lines.moveTo(Math.max(start, event.anchorStart));
+    const name = event.anchorStart === ABSENT ? undefined : this.#source.slice(event.anchorStart, event.anchorEnd);
+    if (event.type === EVENT_ID.ALIAS) return this.#resolve(name ?? '', at);
+    this.#checkTag(event);
+    const [length, items] = [this.#length, this.#items];
+    const node = this.#convert(event, at, depth);
     // The anchor is defined only after its node is complete, which rules out cycles.
-    if (source.anchor) this.#anchors.set(source.anchor, { node, length: this.#length - before });
+    if (name !== undefined)
+      this.#anchors.set(name, { node, length: this.#length - length, items: this.#items - items });
     return node;
+  }
+
+  #checkTag({ tagStart, tagEnd }: NodeEvent): void {
+    const tag = tagStart === ABSENT ? undefined : this.#source.slice(tagStart, tagEnd);
+    if (tag === undefined || NEUTRAL_TAG.test(tag)) return;
+    const at = new LineCursor(this.#source, this.#lines.at.file).moveTo(tagStart);
+    throw fileError(at, `invalid YAML: unknown tag ${excerpt(tag)}`, 'quote a value that starts with !');
   }
 
   #resolve(name: string, at: Position): YamlNode {
     const anchor = this.#anchors.get(name);
     if (anchor === undefined) {
-      throw fileError(at, `the alias *${name} has no complete anchor before it`, 'quote a value that starts with *');
+      const message = `the alias *${excerpt(name)} has no complete anchor before it`;
+      throw fileError(at, message, 'quote a value that starts with *');
     }
     this.#length += anchor.length;
-    if (this.#length <= MAX_EXPANDED_LENGTH) return anchor.node;
-    throw fileError(at, `aliases expand the file beyond the limit of ${MAX_EXPANDED_LENGTH >> 20} MiB`);
+    this.#items += anchor.items;
+    if (this.#length <= MAX_EXPANDED_LENGTH && this.#items <= MAX_EXPANDED_ITEMS) return anchor.node;
+    const limit =
+      this.#items > MAX_EXPANDED_ITEMS
+        ? `${MAX_EXPANDED_ITEMS.toLocaleString('en-US')} list items and keys`
+        : `${MAX_EXPANDED_LENGTH >> 20} MiB`;
+    throw fileError(at, `aliases expand the file beyond the limit of ${limit}`);
   }
 
-  #convert(source: Exclude<ParsedNode, Alias.Parsed>, at: Position): YamlNode {
-    if (isSeq(source)) return { kind: 'list', at, items: source.items.map((item) => this.build(item, at)) };
-    if (isScalar(source)) {
-      const text = String(source.value ?? '');
-      return source.type === 'PLAIN' && /^(?:|~|null)$/.test(text) ? { kind: 'null', at } : { kind: 'text', at, text };
+  #convert(event: NodeEvent, at: Position, depth: number): YamlNode {
+    if (event.type === EVENT_ID.SCALAR) {
+      const text = getScalarValue(this.#source, event);
+      this.#length += text.length;
+      const isNull = event.style === SCALAR_STYLE.PLAIN && (text === '' || text === '~' || text === 'null');
+      return isNull ? { kind: 'null', at } : { kind: 'text', at, text };
     }
+    if (depth >= MAX_NESTING) throw nestingError(at);
+    if (event.type === EVENT_ID.SEQUENCE) return { kind: 'list', at, items: this.#list(event, depth + 1) };
+    return { kind: 'map', at, entries: merged(this.#map(depth + 1)) };
+  }
+
+  /** Counts the next item of the current collection, or else skips the event that ends the collection. */
+  #hasItem(): boolean {
+    const hasItem = this.#events[this.#next]?.type !== EVENT_ID.POP;
+    if (hasItem) this.#items++;
+    else this.#next++;
+    return hasItem;
+  }
+
+  #list({ start }: SequenceEvent, depth: number): YamlNode[] {
+    const items: YamlNode[] = [];
+    while (this.#hasItem()) {
+      const event = this.#events[this.#next] as Event;
+      // An empty item has no offset, so its line is that of the next dash.
+      const isEmpty = event.type === EVENT_ID.SCALAR && event.valueStart === ABSENT;
+      if (isEmpty && items.length > 0 && this.#source[start] === '-') this.#lines.moveToNext(ITEM_LINE);
+      items.push(this.#node(depth));
+    }
+    return items;
+  }
+
+  #map(depth: number): Map<string, YamlEntry> {
     const entries = new Map<string, YamlEntry>();
-    for (const pair of source.items) {
-      const key = this.build(pair.key, at);
+    while (this.#hasItem()) {
+      const key = this.#node(depth);
       if (key.kind !== 'text') throw fileError(key.at, 'a key must be text');
-      if (entries.has(key.text)) throw fileError(key.at, `duplicate key '${key.text}'`);
-      entries.set(key.text, { at: key.at, value: this.build(pair.value, key.at) });
+      if (entries.has(key.text)) throw fileError(key.at, `duplicate key '${excerpt(key.text)}'`);
+      entries.set(key.text, { at: key.at, value: this.#node(depth) });
     }
-    return { kind: 'map', at, entries: merged(entries) };
+    return entries;
   }
 }
 
@@ -114,43 +194,7 @@ function merged(entries: Map<string, YamlEntry>): Map<string, YamlEntry> {
   return entries;
 }
 
-/** Checks the nesting while parsing, because the composer recurses. */
-function* boundedTokens(text: string, parser: Parser, locate: Locate): Generator<CST.Token> {
-  for (const lexeme of new Lexer().lex(text)) {
-    yield* parser.next(lexeme);
-    // The stack also holds the document and the current scalar.
-    if (parser.stack.length > MAX_NESTING + 2) {
-      throw fileError(locate(parser.offset), `the nesting exceeds the limit of ${MAX_NESTING} levels`);
-    }
-  }
-  yield* parser.end();
-}
-
-export function tooLargeError(file: string): KtsError {
-  return new KtsError(`${file} is larger than the limit of ${MAX_FILE_BYTES >> 20} MiB`, {
-    exitCode: EXIT.usage,
-    hint: 'check that this is the right file, or split it into smaller files',
-  });
-}
-
 /** `file` is the name for error messages. */
 export function parseYamlTree(text: string, file: string): YamlNode {
-  if (text.length > MAX_FILE_BYTES) throw tooLargeError(file);
-  const lines = new LineCounter();
-  lines.addNewLine(0);
-  const locate: Locate = (offset) => ({ file, line: lines.linePos(offset).line });
-  // The library's check for duplicate keys takes quadratic time.
-  const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, merge: false });
-  const [document, second] = composer.compose(
-    boundedTokens(text, new Parser(lines.addNewLine), locate),
-    true,
-    text.length,
-  );
-  const problem = document?.errors[0] ?? document?.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED');
-  if (problem !== undefined) {
-    const hint = problem.code === 'BAD_ALIAS' ? "quote a value that starts with *, as in '*'" : undefined;
-    throw fileError(locate(problem.pos[0]), `invalid YAML: ${problem.message.slice(0, 200)}`, hint);
-  }
-  if (second !== undefined) throw fileError(locate(second.range[0]), 'the file has more than one YAML document');
-  return new TreeBuilder(locate).build(document?.contents ?? null, locate(0));
+  return new TreeBuilder(parseYamlEvents(text, file), file).document();
 }

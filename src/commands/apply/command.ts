@@ -7,13 +7,15 @@ import { executePlan, preparePlan } from '../../admin/apply/execute.ts';
 import { exportClusterFile } from '../../admin/apply/export-file.ts';
 import { type Plan, PRUNABLE, type Prunable } from '../../admin/apply/plan.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
+import { MAX_FILE_BYTES } from '../../admin/apply/yaml-events.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import { decodeText } from '../../base/text-encoding.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
-import { readText } from '../../console/files/text-file.ts';
+import { readStandardInput } from '../../console/files/text-file.ts';
 import { counted } from '../../console/progress.ts';
 import { canPrompt, readLine } from '../../console/prompt.ts';
 import { formatOf } from '../../console/show/format.ts';
@@ -82,7 +84,7 @@ export default class Apply extends Command<void> {
     if (path === undefined) throw usageError('missing cluster file', 'usage: kts apply -f FILE, or kts apply --export');
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'apply one file at a time');
     if (path !== '-') return readClusterFile(context.runtime.files, path);
-    return parseClusterFile(await readText(context, path), 'stdin');
+    return parseClusterFile(decodeText(await readStandardInput(context, MAX_FILE_BYTES), 'utf8'), 'stdin');
   }
 
   async #printDiff({ changes }: Plan): Promise<void> {

@@ -26,17 +26,17 @@ export function readLimited({ runtime }: CommandContext, path: string, maxBytes:
   return content;
 }
 
-async function readStandardInput(context: CommandContext): Promise<Buffer> {
+export async function readStandardInput(context: CommandContext, maxBytes: number): Promise<Buffer> {
   const input = context.input();
   const chunk = Buffer.alloc(CHUNK_BYTES);
   const chunks: Buffer[] = [];
-  for (let total = input.bytes ?? 0, read = 0; total <= MAX_TEXT_FILE_BYTES; total = read) {
+  for (let total = input.bytes ?? 0, read = 0; total <= maxBytes; total = read) {
     const size = await input.read(chunk, 0);
     if (size === 0) return Buffer.concat(chunks);
     chunks.push(Buffer.from(chunk.subarray(0, size)));
     read += size;
   }
-  throw tooLarge('standard input', MAX_TEXT_FILE_BYTES, 'run');
+  throw tooLarge('standard input', maxBytes, 'run');
 }
 
 /** In default mode the path `-` means standard input. */
@@ -45,7 +45,8 @@ export async function readText(
   path: string,
   strictText = `Unable to read file ${path}`,
 ): Promise<string> {
-  if (path === '-' && context.mode === 'default') return decodeText(await readStandardInput(context), 'utf8');
+  if (path === '-' && context.mode === 'default')
+    return decodeText(await readStandardInput(context, MAX_TEXT_FILE_BYTES), 'utf8');
   try {
     return decodeText(readLimited(context, path, MAX_TEXT_FILE_BYTES, 'run'), 'utf8');
   } catch (error) {

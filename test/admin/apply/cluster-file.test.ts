@@ -35,6 +35,7 @@ it.each([
   ['topics:\n  - name: a\n    partitions: 0', '4: partitions must be a whole number'],
   ['topics:\n  - name: a\n    configs:\n      retention.ms:', '5: retention.ms has no value'],
   ['topics:\n  - name: a\n    configs:\n      retention.bytes: 1G', "5: invalid value '1G'"],
+  ['topics:\n  - name: a\n\n  -\n  - name: b', '5: a topic must be a map'],
   ['topics:', '2: topics must be a list'],
   ['topics:\n\t- name: a', '3: invalid YAML'],
   ['topics: !include other.yaml', '2: invalid YAML'],
@@ -53,11 +54,6 @@ it.each([
 it('checks the version before the fields', () => {
   expect(() => parseClusterFile('future: 1\nversion: 2', 'c.yaml')).toThrow("c.yaml:2: unsupported version '2'");
   expect(() => parseClusterFile('', 'c.yaml')).toThrow('c.yaml:1: the file has no version');
-});
-
-it('rejects aliases that expand exponentially', () => {
-  const levels = Array.from({ length: 12 }, (_, i) => `x-${i + 1}: &a${i + 1} [${`*a${i}, `.repeat(9)}]`);
-  expect(() => parse(['x-0: &a0 []', ...levels].join('\n'))).toThrow('aliases expand the file beyond the limit');
 });
 
 it('accepts or explains every truncation of a file', () => {
