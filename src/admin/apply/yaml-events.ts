@@ -17,6 +17,11 @@ const INDICATOR = /[,:?[{]|-(?!\S)|^\.\.\./gm;
 /** The position before a closing bracket that starts a line. */
 const CLOSING_LINE = /^ *(?=[\]}])/gm;
 const INNER_TABS = /(?<=\S) *\t[ \t]*/g;
+/** Replacements for the parser's messages that do not name the likely mistake. */
+const REASONS: ReadonlyMap<string, string> = new Map([
+  ['deficient indentation', 'the line is not indented enough, or a bracket or quote before it is not closed'],
+  ['end of the stream or a document separator is expected', "expected 'name: value' on this line or the one before it"],
+]);
 
 export interface YamlEvents {
   /** The text that the offsets of the events refer to. It has the same lines as the file. */
@@ -84,16 +89,16 @@ function parseLeniently(text: string): YamlEvents {
   }
 }
 
-function syntaxError({ reason, mark }: YAMLException, file: string): KtsError {
+function hintFor(reason: string, text: string): string | undefined {
+  if (reason.startsWith('name of an alias')) return "quote a value that starts with *, as in '*'";
+  if (/^```/m.test(text)) return 'remove the Markdown code fences (```)';
+  return text.includes('\u00a0') ? 'the file contains no-break spaces; replace them with spaces' : undefined;
+}
+
+function syntaxError({ reason, mark }: YAMLException, text: string, file: string): KtsError {
   const at = { file, line: (mark?.line ?? 0) + 1 };
   if (reason.includes('maxDepth')) return nestingError(at);
-  const hint = reason.startsWith('name of an alias') ? "quote a value that starts with *, as in '*'" : undefined;
-  // This reason is also given where a list in brackets or a quoted value has no end.
-  const explained =
-    reason === 'deficient indentation'
-      ? 'the line is not indented enough, or a bracket or quote before it is not closed'
-      : excerpt(reason, 120);
-  return fileError(at, `invalid YAML: ${explained}`, hint);
+  return fileError(at, `invalid YAML: ${REASONS.get(reason) ?? excerpt(reason, 120)}`, hintFor(reason, text));
 }
 
 /** `file` is the name for error messages. */
@@ -103,6 +108,6 @@ export function parseYamlEvents(text: string, file: string): YamlEvents {
   try {
     return parseLeniently(text);
   } catch (error) {
-    throw error instanceof YAMLException ? syntaxError(error, file) : error;
+    throw error instanceof YAMLException ? syntaxError(error, text, file) : error;
   }
 }

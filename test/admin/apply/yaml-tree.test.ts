@@ -53,6 +53,14 @@ it('does not read a stray bracket as part of the value before it', () => {
   expect(() => read('a: [\n  x\n]\nb: c\n]\n')).toThrow('f:5: invalid YAML');
 });
 
+it.each([
+  ['a: *\n', 'quote a value'],
+  ['```yaml\na: b\n```\n', 'code fences'],
+  ['a:\u00a0b\nc: d\n', 'no-break spaces'],
+])('names the mistake in %j', (text, hint) => {
+  expect(() => read(text)).toThrow(expect.objectContaining({ hint: expect.stringContaining(hint) }));
+});
+
 describe('limits', () => {
   it.each(['a,', '- a\n', 'a: b\n', '? a\n', '[', '{', '---\n', '...\n'])('counts %j before parsing', (item) => {
     // Parsing would stop at the first character.
