@@ -102,6 +102,8 @@ const CHEAP_MODULES = new Set(['node:path', 'node:buffer', 'node:util', 'node:ur
 function commonModules({ inputs, outputs }) {
   const small = Object.values(outputs).filter(({ entryPoint, bytes }) => !entryPoint && bytes < SMALL_CHUNK_BYTES);
   const common = new Set(small.flatMap((output) => Object.keys(output.inputs)));
+  // The help pages are filled in later, and are then larger than any other module.
+  common.delete('src/console/oclif/pages.ts');
   return closed(common, inputs, ({ path: file, external }) => external && CHEAP_MODULES.has(file)).sort();
 }
 
