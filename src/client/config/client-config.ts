@@ -4,6 +4,7 @@
  * reported as having no effect.
  */
 
+import { excerpt } from '../../base/excerpt.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ConfigKeys, ConfigValue, NamesOf } from '../../config/config-key.ts';
@@ -154,7 +155,7 @@ export function clientReport({ kind, values, properties }: ClientValues): string
       if (name === SECURITY_LEVEL || isOtherKind(name) || PLUGIN_PREFIX.test(name)) continue;
       const nearest = nearestWord(name, keys.keys());
       const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`;
-      lines.push(`unknown configuration ${name} is ignored${hint}`);
+      lines.push(`unknown configuration ${excerpt(name, 120)} is ignored${hint}`);
       continue;
     }
     // A key that is set to its default changes nothing.

@@ -2,6 +2,7 @@
  * Splits an input line into headers, key and value according to the reader properties. It works on byte ranges of the
  * input; only headers are copied and decoded.
  */
+import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { Bytes, EncodedHeader } from '../../client/producer/batch-writer.ts';
 import { CommandError } from '../../console/command-error.ts';
@@ -35,11 +36,6 @@ export interface RecordParser {
 }
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException: ';
-const MAX_EXCERPT_LENGTH = 120;
-
-function excerpt(text: string): string {
-  return text.length > MAX_EXCERPT_LENGTH ? `${text.slice(0, MAX_EXCERPT_LENGTH)}…` : text;
-}
 
 function parseError(message: string, strictText: string, hint: string): CommandError {
   return new CommandError(message, {

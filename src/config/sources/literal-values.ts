@@ -2,6 +2,7 @@
  * Java properties files do not support quotes, trailing comments or UTF-8, so these become part of the value. Like
  * Kafka, kts creates a directory named `"/data"`, including the quotes, but it also prints a warning.
  */
+import { excerpt } from '../../base/excerpt.ts';
 import { wideCharacterHint } from '../../base/wide-characters.ts';
 import { isSecretKey } from '../keys/secret-keys.ts';
 
@@ -13,7 +14,9 @@ function likelyMistake(value: string): string | undefined {
   if (/[\u00c2-\u00f4][\u0080-\u00bf]/.test(value))
     return wideCharacterHint(value) ?? 'Java reads properties files as ISO-8859-1; write \\u00E4 for ä';
   const [comment] = /\s#.*$/s.exec(value) ?? [];
-  return comment === undefined ? undefined : `'${comment.trim()}' is part of the value; put comments on their own line`;
+  return comment === undefined
+    ? undefined
+    : `'${excerpt(comment.trim())}' is part of the value; put comments on their own line`;
 }
 
 /**
@@ -29,7 +32,7 @@ export function literalValues(properties: Iterable<readonly [string, string]>): 
   const lines: string[] = [];
   for (const [name, value] of properties) {
     const part = isSecretKey(name) ? undefined : likelyMistake(value);
-    if (part !== undefined) lines.push(`${name}=${value}: ${part}`);
+    if (part !== undefined) lines.push(`${excerpt(name)}=${excerpt(value)}: ${part}`);
   }
   return lines;
 }

@@ -2,6 +2,7 @@
  * Parses and validates JSON input files. Strict mode reports errors with the messages of Jackson, the parser in Kafka's
  * tools. Default mode reports the file name, the position and a hint.
  */
+import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -78,12 +79,6 @@ function within<T>(place: string, read: () => T): T {
 // ---- type checks ----
 
 const INT32_MAX = 2_147_483_647;
-
-const MAX_EXCERPT_LENGTH = 120;
-
-function excerpt(json: string): string {
-  return json.length > MAX_EXCERPT_LENGTH ? `${json.slice(0, MAX_EXCERPT_LENGTH)}…` : json;
-}
 
 /** Kafka's tools print the whole value; default mode prints its beginning. */
 function wrongType(value: unknown, expected: string, javaExpected: string, hint?: string): CommandError {

@@ -5,6 +5,7 @@
  */
 
 import { withoutFormulaGuard } from '../../base/csv.ts';
+import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../command.ts';
@@ -58,7 +59,7 @@ function offsetOf({ line, cells }: CsvRow, columns: Columns, path: string, group
   const { [columns.topic]: topic, [columns.partition]: partition, [columns.offset]: offset } = cells;
   if (!topic || !/^\d+$/.test(partition ?? '') || !/^-?\d+$/.test(offset ?? '')) {
     const text = cells.join(',');
-    throw new CommandError(`line ${line} of ${path} is invalid: '${text}'`, {
+    throw new CommandError(`line ${line} of ${path} is invalid: '${excerpt(text)}'`, {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: `'${text}' is not a line of offsets`,

@@ -2,7 +2,9 @@
  * The cluster file, which describes a multi-host cluster (a fleet): shared settings, and one line per node. It holds no
  * runtime state; the hosts are queried to find out which nodes are running.
  */
+
 import { dirname, posix } from 'node:path';
+import { excerpt } from '../../../base/excerpt.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { nearestWord } from '../../../base/nearest.ts';
 import { shellWords } from '../../../console/shell-words.ts';
@@ -57,7 +59,7 @@ function settingsOf(words: readonly string[], lineError: ErrorFactory): Map<stri
       if (KNOWN.includes(key) && at > 0) return [key, word.slice(at + 1).trim()];
       const near = nearestWord(key, KNOWN);
       throw lineError(
-        at < 0 ? `expected key=value, found '${word}'` : `unknown setting '${key}'`,
+        at < 0 ? `expected key=value, found '${excerpt(word)}'` : `unknown setting '${excerpt(key)}'`,
         near === undefined ? `valid settings are ${KNOWN.join(', ')}` : `did you mean ${near}?`,
       );
     }),
