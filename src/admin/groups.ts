@@ -184,7 +184,8 @@ export async function deleteConsumerGroupOffsets(
     const view = cluster.metadata.topic(topic);
     if (partitions !== undefined) selected.push(...partitions.map((partition) => ({ topic, partition })));
     else if (view === undefined || view.errorCode !== 0) {
-      missing.push({ topic, partition: undefined, error: toKafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) });
+      const error = toKafkaError(view?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      missing.push({ topic, partition: undefined, error });
     } else selected.push(...view.partitions.map(({ partition }) => ({ topic, partition })));
   }
   const withError = (error: KafkaError | null) => [...missing, ...selected.map((one) => ({ ...one, error }))];

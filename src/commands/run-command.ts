@@ -5,9 +5,7 @@
 
 import { EXIT } from '../base/kts-error.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
-import { wideCharacterHint } from '../base/wide-characters.ts';
-import type { CommandClass, CommandContext } from '../console/command.ts';
-import { CommandError } from '../console/command-error.ts';
+import type { AddressSource, CommandClass, CommandContext } from '../console/command.ts';
 import { defaultModeNames, type OptionRow, type ToolTable } from '../console/options/table.ts';
 import { isClosedPipe } from '../console/output.ts';
 import { parseJoptsimple } from '../console/parser/joptsimple.ts';
@@ -27,7 +25,7 @@ async function parse(table: ToolTable, argv: readonly string[], context: Command
     table.parser === 'argparse4j'
       ? (await import('../console/parser/argparse4j.ts')).parseArgparse4j(accepted, argv, isStrict)
       : parseJoptsimple(accepted.options, argv, isStrict);
-  return options.expand('json', 'output', 'json');
+  return options.expand('json', 'output', 'json').expand('from-beginning', 'from', 'earliest').withArgumentOptions();
 }
 
 interface ParsedArguments {
@@ -77,29 +75,6 @@ function withoutKtsOptions(table: ToolTable): ToolTable {
     .filter((command) => command.ktsOnly !== true)
     .map((command) => ({ ...command, options: command.options.filter((row) => row.ktsOnly !== true) }));
   return { ...table, options: table.options.filter((row) => row.ktsOnly !== true), subcommands };
-}
-
-function withExitCode(error: CommandError, exitCode: number | undefined): CommandError {
-  if (exitCode === undefined) return error;
-  const { stage, hint, cause } = error;
-  return new CommandError(error.message, { stage, exitCode, cause, ...(hint === undefined ? {} : { hint }) });
-}
-
-function reportStrictFailure(
-  command: CommandClass,
-  error: CommandError,
-  context: CommandContext,
-  argv: readonly string[],
-): number {
-  const failure = command.strictFailure?.(error, argv) ?? { err: `${error.strictText}\n`, exitCode: 1 };
-  if (failure.out !== undefined) context.output.out(failure.out);
-  context.output.flush();
-  if (failure.err !== undefined) context.output.err(failure.err);
-  // Kafka's message gives no clue, because the character looks right.
-  const wide = wideCharacterHint(error.message);
-  if (wide !== undefined && wide === error.hint && !`${failure.out}${failure.err}`.includes(wide))
-    context.output.err(`kts: ${wide}\n`);
-  return failure.exitCode;
 }
 
 /** Prints the oclif help page in default mode. Strict mode prints a plain page on the same stream as Kafka's tool. */
@@ -175,38 +150,6 @@ async function runWithOptions(
   return command.exitCode;
 }
 
-/** Follows Kafka's message about a removed option with the equivalent current command. */
-async function printCurrentEquivalent(
-  table: ToolTable,
-  { cause }: CommandError,
-  argv: readonly string[],
-  { output }: CommandContext,
-): Promise<void> {
-  if (!(cause instanceof OptionError) || cause.kind !== 'unknown') return;
-  const { hasZookeeper, withoutZookeeper } = await import('../zookeeper/zookeeper-option.ts');
-  if (hasZookeeper(argv)) output.err(`kts: use instead: ${withoutZookeeper(`kafka-${table.name}.sh`, argv)}\n`);
-}
-
-/** Adds the corrected command line as the hint of a usage error, if the intent is clear. */
-async function withSuggestion(
-  error: CommandError,
-  { table, errorExitCode }: CommandClass,
-  argv: readonly string[],
-): Promise<CommandError> {
-  const known = withExitCode(error, errorExitCode);
-  const isParserError = table.parser === 'joptsimple' && error.cause instanceof OptionError;
-  if (error.stage !== 'usage' || argv.length === 0 || isParserError) return known;
-  const { suggestArguments } = await import('../console/errors/suggest-command.ts');
-  const suggestion = suggestArguments(table, argv);
-  const page = `kts ${table.name} --help`;
-  const subcommand = table.subcommands.find(({ name }) => name === argv[0])?.name;
-  const subcommandHint = known.hint?.replace(page, `kts ${table.name} ${subcommand} --help`);
-  const hint =
-    suggestion === undefined ? (subcommand === undefined ? undefined : subcommandHint) : `did you mean: ${suggestion}`;
-  if (hint === undefined) return known;
-  return new CommandError(known.message, { stage: 'usage', exitCode: known.exitCode, hint, cause: error });
-}
-
 /**
  * Runs a command and returns its exit code. Unexpected errors are always thrown. In default mode expected failures are
  * thrown too, and the executable prints them.
@@ -216,21 +159,16 @@ export async function runCommand(
   argv: readonly string[],
   context: CommandContext,
 ): Promise<number> {
+  const addressSources = new Map<string, AddressSource>();
   try {
     if (context.mode === 'strict') return await runParsed(commandClass, argv, context);
     const output = withTerminalEscaping(context.output);
     markUntrusted(argv.map((argument) => argument.replace(/^-[\w.-]+=/, '')));
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
-    return await Promise.race([runParsed(commandClass, argv, { ...context, output, giveUp }), givenUp]);
+    return await Promise.race([runParsed(commandClass, argv, { ...context, output, giveUp, addressSources }), givenUp]);
   } catch (error) {
     if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
-    const { toCommandError } = await import('../console/errors/to-command-error.ts');
-    const known = toCommandError(error, commandClass.table);
-    if (known === undefined) throw error;
-    context.output.flush();
-    if (context.mode !== 'strict') throw await withSuggestion(known, commandClass, argv);
-    const exitCode = reportStrictFailure(commandClass, known, context, argv);
-    await printCurrentEquivalent(commandClass.table, known, argv, context);
-    return exitCode;
+    const { reportFailure } = await import('./report-failure.ts');
+    return reportFailure(error, commandClass, argv, { ...context, addressSources });
   }
 }

@@ -26,6 +26,16 @@ export interface Terminal {
   readonly onKey?: (press: (key: string) => void) => () => void;
 }
 
+/** Where an address came from that is not on the command line. */
+export interface AddressSource {
+  /** Bootstrap servers, or the URLs of a schema registry. */
+  readonly addresses: string;
+  /** For example `the active profile 'test'`. */
+  readonly origin: string;
+  /** Whether the origin is a profile that the command line does not name. */
+  readonly isImplicitProfile?: boolean;
+}
+
 export interface CommandContext {
   /** `strict` behaves like Kafka's tools: the same streams, messages and exit codes, and no additions. */
   readonly mode: 'default' | 'strict';
@@ -38,6 +48,8 @@ export interface CommandContext {
   readonly onStop: (stop: (why: StopReason) => void) => () => void;
   /** Aborts the command with this error, even while it is waiting. Available only in default mode. */
   readonly giveUp?: (error: Error) => void;
+  /** The sources of the command's addresses by address, so that an error can name them. Only in default mode. */
+  readonly addressSources?: Map<string, AddressSource>;
   /** The node in this container, which commands use if they are given no address. Undefined outside the image. */
   readonly localNode?: { readonly address: string; readonly isController: boolean };
   /** The parsed options of the running command, which select the profile and the cluster. Set by the runner. */
@@ -76,6 +88,9 @@ export abstract class Command<Data = void> {
   /** Converts the result for tables, JSON, YAML and CSV. Returns undefined if the result has only a text form. */
   show?(data: Data): Promise<Shown | undefined>;
 
+  /** For a command that handles its own output: the notice for a terminal if it has printed nothing. */
+  emptyNotice?(): string | undefined;
+
   get strict(): boolean {
     return this.context.mode === 'strict';
   }
@@ -93,7 +108,9 @@ export interface CommandClass {
   readonly withNames?: (argv: readonly string[], context: CommandContext) => readonly string[];
   /** The command handles `--output` itself, because it prints records as they arrive. */
   readonly handlesOutput?: boolean;
-  /** The command changes nothing, so --watch may always repeat it. Its default format is a table, even in a pipe. */
+  /** The command has no action that changes anything, so --watch does not require --list or --describe. */
+  readonly canAlwaysWatch?: boolean;
+  /** Like `canAlwaysWatch`, for a command that Kafka lacks. Its default format is a table, even in a pipe. */
   readonly isReadOnly?: boolean;
   /** The exit code for every error in default mode, for commands that follow the codes of a well-known program. */
   readonly errorExitCode?: number;

@@ -25,6 +25,8 @@ export interface Output {
   readonly colour: boolean;
   /** Returns whether the reader of stdout has closed the pipe. The first call must precede the first write. */
   isAbandoned(): boolean;
+  /** Whether anything has been written to stdout. Known only on a terminal. */
+  readonly hasPrinted?: boolean;
   /** The file descriptor, for callers that write enough data to benefit from a thread. */
   readonly descriptor?: number;
 }

@@ -38,6 +38,7 @@ export function escapeForTerminal(text: string): string {
 }
 
 class TerminalOutput implements Output {
+  hasPrinted = false;
   readonly outIsTerminal: boolean;
   readonly errIsTerminal: boolean;
   readonly colour: boolean;
@@ -59,6 +60,7 @@ class TerminalOutput implements Output {
   }
 
   draw(text: string): void {
+    this.hasPrinted ||= text !== '';
     this.#writePending();
     draw(this.#target, text);
   }
@@ -70,6 +72,7 @@ class TerminalOutput implements Output {
 
   /** Record formats mix their own colours with payload bytes, so colour sequences pass while colours are enabled. */
   bytes(data: Uint8Array, start: number, end: number): void {
+    this.hasPrinted ||= end > start;
     if (!this.outIsTerminal) {
       this.#target.bytes(data, start, end);
       return;

@@ -187,7 +187,7 @@ describe('a dry run', () => {
     expect((await kts('consumer-groups --delete-offsets --group g --topic 1st --dry-run')).stdout).toBe(
       'Would delete the offset of 1st-0.\n',
     );
-    expect(await kts('consumer-groups --delete nope --dry-run')).toMatchObject({ exitCode: 4, stdout: '' });
+    expect(await kts('consumer-groups --delete nope --dry-run')).toMatchObject({ exitCode: 3, stdout: '' });
     expect(await json('consumer-groups --describe')).toMatchObject([
       { group: 'g', state: 'Empty', offsets: [{ topic: '1st', currentOffset: 4, logEndOffset: 4, lag: 0 }] },
     ]);

@@ -83,7 +83,7 @@ describe('a failure', () => {
     ['console-consumer orders! --from-beginning', 3, "there is no topic 'orders!'", 'did you mean orders?'],
     ['console-consumer orders --partition 9 --offset 0', 3, 'orders has no partition 9', '0 to 2'],
     ['consumer-groups --describe --group nope', 3, "there is no group 'nope'", ''],
-    ['consumer-groups --delete --group nope', 4, "group 'nope' was not deleted", ''],
+    ['consumer-groups --delete --group nope', 3, "group 'nope' was not deleted", ''],
     ['topics --list --bootstrap-server localhost', 2, "'localhost' is not an address", 'HOST:PORT'],
     ['topics --list --command-config /absent/file', 3, 'there is no file /absent/file', ''],
   ])('%s', async (line, exitCode, cause, wayOut) => {

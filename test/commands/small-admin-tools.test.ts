@@ -87,7 +87,7 @@ describe('transactions', () => {
     expect((await own(['transactions', 'find-hanging', ...words, '--output', 'json'])).stdout).toBe('[]\n');
     expect((await own(['transactions', 'abort', ...words, '--start-offset', '3'])).exitCode).toBe(3);
     const elsewhere = await own(['transactions', 'describe-producers', ...words, '--broker-id', '7']);
-    expect(elsewhere.stderr).toContain('Broker 7 is not in the cluster');
+    expect(elsewhere.stderr).toContain('there is no broker 7');
     const mistyped = await own(['transactions', 'find-hanging', '--topic', 'invoice', '--output', 'json']);
     expect(mistyped).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("there is no topic 'invoice'") });
   });

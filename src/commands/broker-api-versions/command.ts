@@ -16,6 +16,7 @@ const MISSING = 'Missing required argument "[bootstrap-server]"';
 
 export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
   static readonly table = brokerApiVersionsTable;
+  static readonly canAlwaysWatch = true;
 
   async run(): Promise<readonly BrokerApis[]> {
     const { context, options } = this;

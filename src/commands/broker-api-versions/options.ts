@@ -1,10 +1,10 @@
 /** `broker-api-versions`: the options of kafka-broker-api-versions.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, WATCH } from '../../console/options/table.ts';
 
 export const brokerApiVersionsTable = tool({
   name: 'broker-api-versions',
   parser: 'joptsimple',
   summary: 'list the APIs and API versions that each broker supports',
-  options: [BOOTSTRAP, COMMAND_CONFIG, OUTPUT, HELP, VERSION],
+  options: [BOOTSTRAP, COMMAND_CONFIG, OUTPUT, WATCH, HELP, VERSION],
   examples: [{ what: 'check that the brokers are up, and see what they support', line: 'kts broker-api-versions' }],
 });

@@ -14,6 +14,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { activeController } from '../../console/connection/connect-either.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
@@ -134,6 +135,7 @@ function unregisterError(controllerId: number, cause: unknown): unknown {
   const log = '[AdminClient clientId=adminclient-1] Unregister controller request for controller ID';
   return new CommandError(cause.message, {
     stage: 'run',
+    exitCode: exitCodeOf(cause),
     strictText: `ERROR ${log} ${controllerId} failed: ${cause.message}`,
   });
 }
@@ -144,7 +146,7 @@ export async function unregister(
   kind: 'broker' | 'controller',
 ): Promise<InspectionResult> {
   const id = options.integer('id') as number;
-  const shown: Shown = { data: { unregistered: id }, sheets: [] };
+  const shown: Shown = { data: { dryRun: options.has('dry-run'), unregistered: id }, sheets: [] };
   const connection = await open(context, options);
   let { cluster } = connection;
   try {

@@ -1,12 +1,14 @@
 /** Routes the subcommands that manage nodes to the local cluster, or to the hosts of a cluster file. */
+
 import type { Gap } from '../../admin/completeness/gap.ts';
 import type { CommandContext } from '../../console/command.ts';
+import { namesCluster } from '../../console/options/global-options.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { rolesOf } from './arguments.ts';
 import { localFleet, selectFleet } from './fleet/select-cluster.ts';
 import { LocalCluster } from './local/local-cluster.ts';
-import { showStatus, statusText } from './status.ts';
+import { type ClusterStatus, showStatus, statusText } from './status.ts';
 
 export interface ClusterResult {
   readonly exitCode?: number;
@@ -32,7 +34,10 @@ async function runLocally(cluster: LocalCluster, subcommand: string): Promise<Cl
       shown: { data: stopped, sheets: [] },
     };
   }
-  const status = await (subcommand === 'start' ? cluster.start() : cluster.status());
+  return statusResult(await (subcommand === 'start' ? cluster.start() : cluster.status()));
+}
+
+function statusResult(status: ClusterStatus): ClusterResult {
   return { text: statusText(status), shown: showStatus(status), gaps: status.gaps };
 }
 
@@ -41,6 +46,10 @@ export async function runNodeCommand(context: CommandContext, options: ParsedOpt
   if (subcommand === 'init') {
     const { initFleet } = await import('./fleet/init-command.ts');
     return initFleet(context, options, options.has('roles') ? rolesOf(options) : undefined);
+  }
+  if (namesCluster(options)) {
+    const { remoteStatus } = await import('./remote-status.ts');
+    return statusResult(await remoteStatus(context, options));
   }
   const local = new LocalCluster(context, options);
   const fleet = selectFleet(context, options, local);

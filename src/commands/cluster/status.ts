@@ -86,31 +86,41 @@ async function queryCluster(
       retries: 1,
     },
   });
-  const ignoreFailure = <T>(result: Promise<T>): Promise<T | undefined> => result.catch(() => undefined);
   try {
-    const cluster = await ignoreFailure(describeCluster(view, { includeFenced: true }));
-    let quorumGap: Gap | undefined;
-    const quorum = await ignoreFailure(
-      describeQuorum(view).catch((error: unknown) => {
-        if (cluster !== undefined) quorumGap = { what: 'quorum', ...causeOfError(error) };
-        throw error;
-      }),
-    );
-    const metadata = await ignoreFailure(view.refresh(null));
-    const partitions = metadata?.topics.flatMap((topic) => topic.partitions);
-    const led = new Map<number, number>();
-    for (const { leaderId } of partitions ?? []) led.set(leaderId, (led.get(leaderId) ?? 0) + 1);
-    return {
-      cluster,
-      quorum,
-      quorumGap,
-      led: metadata === undefined ? undefined : led,
-      underReplicated: partitions?.filter(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length).length,
-      leaderless: partitions?.filter(({ leaderId }) => leaderId < 0).length,
-    };
+    return await completeReport(view, await ignoreFailure(describeCluster(view, { includeFenced: true })));
   } finally {
     view.close();
   }
+}
+
+function ignoreFailure<T>(result: Promise<T>): Promise<T | undefined> {
+  return result.catch(() => undefined);
+}
+
+/** Adds the quorum and the partitions to the description of the brokers. */
+export async function completeReport(
+  view: ClusterClient,
+  cluster: ClusterDescription | undefined,
+): Promise<ClusterReport> {
+  let quorumGap: Gap | undefined;
+  const quorum = await ignoreFailure(
+    describeQuorum(view).catch((error: unknown) => {
+      if (cluster !== undefined) quorumGap = { what: 'quorum', ...causeOfError(error) };
+      throw error;
+    }),
+  );
+  const metadata = await ignoreFailure(view.refresh(null));
+  const partitions = metadata?.topics.flatMap((topic) => topic.partitions);
+  const led = new Map<number, number>();
+  for (const { leaderId } of partitions ?? []) led.set(leaderId, (led.get(leaderId) ?? 0) + 1);
+  return {
+    cluster,
+    quorum,
+    quorumGap,
+    led: metadata === undefined ? undefined : led,
+    underReplicated: partitions?.filter(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length).length,
+    leaderless: partitions?.filter(({ leaderId }) => leaderId < 0).length,
+  };
 }
 
 /** Returns the current time on the quorum leader's clock if it is known, because the clocks of the hosts may differ. */
@@ -119,7 +129,7 @@ function leaderTime({ leaderId, voters }: QuorumDescription, nowMs: number): num
   return leaderMs > 0 ? leaderMs : nowMs;
 }
 
-function followsQuorum({ id }: LocalNode, { quorum }: ClusterReport, nowMs: number): boolean {
+export function followsQuorum({ id }: LocalNode, { quorum }: ClusterReport, nowMs: number): boolean {
   if (quorum === undefined || quorum.leaderId < 0) return false;
   if (quorum.leaderId === id) return true;
   // A controller follows as an observer if it is not a voter, and also if it has a new directory id while its previous
@@ -155,7 +165,15 @@ export async function clusterStatus(
 ): Promise<ClusterStatus> {
   const brokers = nodes.flatMap(({ id, brokerAddress }) => (running.has(id) ? (brokerAddress ?? []) : []));
   const report = await queryCluster(runtime, brokers, settings);
-  const nowMs = runtime.clock.nowMs();
+  return statusOf(nodes, running, report, runtime.clock.nowMs());
+}
+
+export function statusOf(
+  nodes: readonly LocalNode[],
+  running: ReadonlyMap<number, number | undefined>,
+  report: ClusterReport,
+  nowMs: number,
+): ClusterStatus {
   return {
     clusterId: report.cluster?.clusterId,
     underReplicated: report.underReplicated,
@@ -246,7 +264,7 @@ export function showStatus(status: ClusterStatus): Shown {
       leads: leads ?? null,
       broker: node.brokerAddress ?? null,
       controller: node.controllerAddress ?? null,
-      properties: node.file,
+      properties: node.file || null,
     })),
   };
   const problems = [

@@ -1,14 +1,18 @@
 /** `kts configs`: kafka-configs.sh. */
+
 import type { ConfigChanges } from '../../admin/config-changes.ts';
 import type { EntityType } from '../../admin/config-entities.ts';
+import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
 import { startKeys, unknownKey } from '../../admin/known-configs.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, withException } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { redactArguments, redactValue } from '../../console/redact-secrets.ts';
@@ -93,7 +97,7 @@ export default class Configs extends Command<ConfigsResult> {
     try {
       if (task.action === 'describe') {
         const described = await describe(client, task, options.has('all'));
-        return { described: this.#checked(described) };
+        return { described: await this.#checked(client.cluster, described) };
       }
       changes = await changesOf(context, options);
       const dryRun = !this.strict && options.has('dry-run');
@@ -108,12 +112,13 @@ export default class Configs extends Command<ConfigsResult> {
   }
 
   /** In default mode an entity that does not exist is an error. */
-  #checked(described: DescribeConfigsResult): DescribeConfigsResult {
+  async #checked(cluster: ClusterClient, described: DescribeConfigsResult): Promise<DescribeConfigsResult> {
     const { missing, failure, quotas } = described;
     if (this.strict) return described;
     if (failure !== undefined && quotas.length === 0) throw failure;
     if (missing === undefined) return described;
     const { type, name, near } = missing;
+    if (type === 'topics') await rejectHiddenTopic(cluster, name);
     const what = type === 'topics' ? 'kts topics --list' : `kts configs --describe --entity-type ${type}`;
     throw new CommandError(`there is no ${singular(type)} '${name}'`, {
       stage: 'run',
@@ -148,7 +153,7 @@ export default class Configs extends Command<ConfigsResult> {
       : await rejectionHint(error, types, changes);
     return new CommandError(error.message, {
       stage: 'run',
-      exitCode: isMissing ? EXIT.notFound : EXIT.refused,
+      exitCode: exitCodeOf(error),
       cause: error,
       ...(hint === undefined ? {} : { hint }),
     });

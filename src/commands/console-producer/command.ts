@@ -10,6 +10,7 @@ import { CommandError, usageError, withException } from '../../console/command-e
 import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
@@ -199,7 +200,9 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const reason = firstError === undefined ? '' : `: ${firstError.message}`;
     throw new CommandError(`${recordsWere(undelivered, isCut)} not delivered${reason}`, {
       stage: 'run',
-      exitCode: this.exitCode || (partly ? EXIT.partial : (explained?.exitCode ?? EXIT.failed)),
+      exitCode:
+        this.exitCode ||
+        (partly ? EXIT.partial : firstError instanceof KafkaError || explained ? exitCodeOf(firstError) : EXIT.failed),
       hint: partly ? `${recordsWere(delivered)} delivered` : (explained?.hint ?? 'nothing was delivered'),
       cause: firstError,
     });
@@ -215,7 +218,7 @@ function notDelivered(error: Error): CommandError {
   const text = javaText(error);
   return new CommandError(`a record was not delivered: ${error.message}`, {
     stage: 'run',
-    exitCode: EXIT.refused,
+    exitCode: exitCodeOf(error),
     strictText: text,
     exception: 'java.util.concurrent.ExecutionException',
     cause: error,

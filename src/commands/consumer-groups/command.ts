@@ -9,17 +9,17 @@ import {
   type GroupsClient,
   listConsumerGroups,
 } from '../../admin/groups.ts';
-import { EXIT } from '../../base/kts-error.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
-import { aclHint } from '../../console/errors/acl-hint.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
+import { partialFailure } from '../../console/errors/partial-failure.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
+import { failureHint, requireGroup } from '../../console/groups/group-error.ts';
 import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
 import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import { counted, startProgress } from '../../console/progress.ts';
@@ -65,6 +65,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
       if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
       const how = { validateOnly: this.#dryRun };
       if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, how) };
+      if (this.#dryRun) await requireGroup(client, groups[0] as string);
       const topics = options.values('topic').map(parseTopicArgument);
       return { deletedOffsets: await deleteConsumerGroupOffsets(client, groups[0] as string, topics, how) };
     } finally {
@@ -119,7 +120,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   override async show(result: GroupsResult): Promise<Shown | undefined> {
     const show = await import('../../console/groups/show.ts');
     const { listed, described, reset, deleted, deletedOffsets } = result;
-    if (listed !== undefined) return show.showList(listed.groups);
+    if (listed !== undefined) return show.showList(listed.groups, listed.showState || listed.showType);
     if (described !== undefined) return show.showDescribed(described);
     if (reset !== undefined) return show.showReset(reset, this.#resetFailure(reset));
     if (deleted !== undefined) return this.#withDryRun(show.showDeleted(deleted, this.#deleteFailure(deleted)));
@@ -149,7 +150,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   }
 
   #resetFailure(reset: ResetResult): Error | undefined {
-    return this.#failure(reset.refused, reset.offsets.length > 0);
+    return this.#failure(reset.refused, reset.offsets.length > 0, []);
   }
 
   #renderDeleted(deleted: DeletedGroups | undefined): void {
@@ -163,7 +164,11 @@ export default class ConsumerGroups extends Command<GroupsResult> {
 
   #deleteFailure(deleted: DeletedGroups): Error | undefined {
     const lines = deleted.failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);
-    return this.#failure(lines, deleted.deleted.length > 0, deleted.failed[0]?.error);
+    return this.#failure(
+      lines,
+      deleted.deleted.length > 0,
+      deleted.failed.map(({ error }) => error),
+    );
   }
 
   #renderDeletedOffsets(deleted: DeletedOffsets | undefined): void {
@@ -182,19 +187,16 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     const lines = bad.map(
       (row) => `${row.topic}${row.partition === undefined ? '' : `-${row.partition}`}: ${row.error?.message}`,
     );
-    return this.#failure(lines, bad.length < deleted.partitions.length, bad[0]?.error);
+    return this.#failure(
+      lines,
+      bad.length < deleted.partitions.length,
+      bad.map(({ error }) => error),
+    );
   }
 
-  /** In default mode, prints all failures but the last to stderr, and returns the last one as the command's error. */
-  #failure(lines: readonly string[], partly: boolean, cause?: unknown): CommandError | undefined {
-    if (lines.length === 0) return undefined;
-    for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
-    return new CommandError(lines.at(-1) as string, {
-      stage: 'run',
-      exitCode: partly ? EXIT.partial : EXIT.refused,
-      hint: aclHint(cause) ?? 'kts consumer-groups --describe shows the group',
-      cause,
-    });
+  #failure(lines: readonly string[], partly: boolean, causes: readonly unknown[]): CommandError | undefined {
+    const hint = failureHint('consumer', causes);
+    return partialFailure(this.context, lines, { of: lines.length + (partly ? 1 : 0), hint, causes });
   }
 
   #throw(failure: Error | undefined): void {

@@ -1,4 +1,5 @@
 /** `kts copy`: copies a topic within a cluster or to another cluster, and resumes where an earlier copy ended. */
+
 import type { Gap } from '../../admin/completeness/gap.ts';
 import {
   type CopyPlan,
@@ -25,6 +26,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import { type RecordReader, withRecordReader } from '../../console/records/record-reader.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { sizeText } from '../../console/show/size.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -38,6 +40,12 @@ interface TopicNames {
   readonly to: string;
 }
 
+interface Summary extends TopicNames {
+  readonly dryRun: boolean;
+  /** In a dry run this is an upper bound, because compaction and transactions leave offsets without a record. */
+  readonly records: number;
+}
+
 interface Target {
   readonly cluster: ClusterClient;
   readonly topic: string;
@@ -46,11 +54,11 @@ interface Target {
   readonly group: string;
 }
 
-export default class Copy extends Command<void> {
+export default class Copy extends Command<Summary> {
   static readonly table = copyTable;
-  static readonly handlesOutput = true;
+  #records = 0;
 
-  async run(): Promise<void> {
+  async run(): Promise<Summary> {
     const names = this.#topicNames();
     const source = { topics: [names.from], clientId: 'kts-copy', settings: CONSUMER_SETTINGS };
     await withRecordReader(this, source, async (reader) => {
@@ -61,10 +69,13 @@ export default class Copy extends Command<void> {
         other?.cluster.close();
       }
     });
+    return { dryRun: this.options.has('dry-run'), ...names, records: this.#records };
   }
 
   #topicNames(): TopicNames {
     const { options } = this;
+    // Throws if --topic is repeated, because the second value would become the target.
+    options.value('topic');
     const [from, to, extra] = options.words;
     const hasTargetCluster = ['to-bootstrap-server', 'to-command-config', 'to-profile'].some((name) =>
       options.has(name),
@@ -142,11 +153,7 @@ export default class Copy extends Command<void> {
         : planCopy(await reader.range({ follows: false }), new Map());
     let offsets = 0;
     for (const [partition, end] of ends) offsets += Math.max(0, end - (copied.get(partition)?.next ?? end));
-    // Compaction and transactions leave offsets without a record.
-    const records = offsets === 0 ? 'no records' : `up to ${counted(offsets, 'record')}`;
-    this.print(
-      `Would copy ${records} to ${target.topic}${this.options.has('follow') ? ', then follow the source' : ''}.`,
-    );
+    this.#records = offsets;
   }
 
   #reportTarget(to: string, { partitions, created }: CopyTarget, sourcePartitions: number): void {
@@ -213,6 +220,7 @@ export default class Copy extends Command<void> {
       spinner.stop();
       release();
     }
+    this.#records = copy.records;
     const ms = clock.monotonicMs() - startMs;
     const rate = ` (${sizeText(copy.bytes)}) in ${spanText(ms)}, ${sizeText((copy.bytes / Math.max(1, ms)) * 1000)}/s`;
     this.#report(`copied ${counted(copy.records, 'record')} to ${to}${copy.records === 0 ? '' : rate}`);
@@ -229,7 +237,15 @@ export default class Copy extends Command<void> {
       this.#report('the copy is incomplete; run the same command again later to resume');
   }
 
-  render(): void {}
+  render({ dryRun, to, records }: Summary): void {
+    if (!dryRun) return;
+    const count = records === 0 ? 'no records' : `up to ${counted(records, 'record')}`;
+    this.print(`Would copy ${count} to ${to}${this.options.has('follow') ? ', then follow the source' : ''}.`);
+  }
+
+  override async show(summary: Summary): Promise<Shown> {
+    return { data: summary, sheets: [] };
+  }
 }
 
 /** Explains the failures that are specific to a copy, which writes transactions and commits offsets to a group. */

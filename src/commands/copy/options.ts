@@ -1,6 +1,17 @@
 /** The options of `kts copy`. */
 import { FROM, TO } from '../../console/options/records.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  argumentOption,
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  SUMMARY_OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const copyTable = tool({
   name: 'copy',
@@ -8,6 +19,7 @@ export const copyTable = tool({
   summary: 'copy a topic within a cluster or to another cluster',
   word: { name: 'FROM TO', help: 'the source and target topics; when copying to another cluster, TO defaults to FROM' },
   options: [
+    { ...argumentOption('--topic', 'the source topic, instead of the argument FROM'), many: false },
     FROM,
     TO,
     flag('--follow', 'keep copying new records until Ctrl-C', { short: '-f', ktsOnly: true }),
@@ -21,6 +33,7 @@ export const copyTable = tool({
     }),
     value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
     DRY_RUN,
+    SUMMARY_OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

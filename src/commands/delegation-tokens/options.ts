@@ -1,5 +1,15 @@
 /** `delegation-tokens`: the options of kafka-delegation-tokens.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, maybe, OUTPUT, tool, VERSION } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  OUTPUT,
+  tool,
+  VERSION,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const delegationTokensTable = tool({
   name: 'delegation-tokens',
@@ -23,6 +33,7 @@ export const delegationTokensTable = tool({
     maybe('--expiry-time-period', 'MS', 'time until the token expires; -1 expires it now', { type: 'int64' }),
     maybe('--hmac', 'HMAC', 'the secret of the token, as printed by --create and --describe'),
     OUTPUT,
+    WATCH,
     BOOTSTRAP,
     { ...COMMAND_CONFIG, required: true },
     HELP,

@@ -93,7 +93,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
       one.error === null ? [] : [`${partitionText(one)}: ${one.error.message.replace(/\.$/, '')}`],
     );
     const hint = 'run kts get-offsets to see the end offsets, or add --time earliest for the start offsets';
-    const cause = outcomes.find(({ error }) => error !== null)?.error;
-    return partialFailure(this.context, lines, { of: outcomes.length, hint, cause });
+    const causes = outcomes.flatMap(({ error }) => error ?? []);
+    return partialFailure(this.context, lines, { of: outcomes.length, hint, causes });
   }
 }

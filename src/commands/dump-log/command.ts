@@ -83,4 +83,9 @@ export default class DumpLog extends Command<void> {
   }
 
   render(): void {}
+
+  override emptyNotice(): string | undefined {
+    if (this.exitCode !== EXIT.ok) return undefined;
+    return RECORD_FILTERS.some((name) => this.options.has(name)) ? 'no matching records' : 'no records';
+  }
 }

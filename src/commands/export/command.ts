@@ -6,6 +6,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { counted } from '../../console/progress.ts';
 import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
+import { noRecordsNotice } from '../../console/records/selection-options.ts';
 import { ExportFile } from './export-file.ts';
 import { exportTable } from './options.ts';
 
@@ -93,4 +94,8 @@ export default class Export extends Command<void> {
   }
 
   render(): void {}
+
+  override emptyNotice(): string | undefined {
+    return this.options.has('file') ? undefined : noRecordsNotice(this);
+  }
 }

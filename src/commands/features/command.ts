@@ -1,12 +1,15 @@
 /** `kts features`: kafka-features.sh. */
+
 import { changeFeatures, type FeatureLevel, type FeatureLevels, featureLevels } from '../../admin/feature-levels.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { FeatureUpdate } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
+import { requireNode } from '../../console/cluster/require-node.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connection/connect-either.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -71,7 +74,10 @@ export default class Features extends Command<Result> {
   }
 
   async #describe(cluster: ClusterClient): Promise<Result> {
-    const levels = await featureLevels(cluster, this.options.integer('node-id'));
+    const nodeId = this.options.integer('node-id');
+    if (nodeId !== undefined && !this.strict)
+      await requireNode(cluster, nodeId, this.options.has('bootstrap-controller'));
+    const levels = await featureLevels(cluster, nodeId);
     const lines = levels.features.map((feature) => {
       const { name, minSupported, maxSupported, finalized } = feature;
       const [min, max, used] = [minSupported, maxSupported, finalized].map((level) =>
@@ -92,10 +98,11 @@ export default class Features extends Command<Result> {
       if (error === null) return `${name} ${isDryRun ? 'can be' : 'was'} ${DONE[kind]}${to}.`;
       return `${isDryRun ? 'Can' : 'Could'} not ${kind} ${name}${to}. ${error.message}`;
     });
-    if (error === null) return { lines };
+    const features = updates.map(({ name, level }) => ({ name, level }));
+    if (error === null) return { lines, shown: { data: { dryRun: isDryRun, features }, sheets: [] } };
     const failure = new CommandError(this.strict ? '' : `nothing was changed: ${error.message}`, {
       stage: 'run',
-      exitCode: EXIT.refused,
+      exitCode: exitCodeOf(error),
       strictText: `${updates.length} out of ${updates.length} operation(s) failed.`,
       hint: 'kts features describe shows the supported and finalized levels',
     });

@@ -1,6 +1,6 @@
 /** `features`: the options of kafka-features.sh. */
 import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/global-options.ts';
-import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.ts';
+import { DRY_RUN, flag, OUTPUT, SUMMARY_OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
 
 const FEATURE = value('--feature', 'NAME=LEVEL', 'a feature and its level; may be repeated', { many: true });
 const METADATA = value('--metadata', 'VERSION', 'the metadata.version, such as 4.3-IV0', { deprecated: true });
@@ -18,22 +18,28 @@ export const featuresTable = tool({
     withConnection({
       name: 'describe',
       summary: 'list the supported and finalized level of each feature',
-      options: [SHORT_HELP, value('--node-id', 'ID', 'query this node', { type: 'int32' }), OUTPUT],
+      options: [SHORT_HELP, value('--node-id', 'ID', 'query this node', { type: 'int32' }), OUTPUT, WATCH],
     }),
     withConnection({
       name: 'upgrade',
       summary: 'raise feature levels, after all nodes have been upgraded',
-      options: [SHORT_HELP, METADATA, RELEASE, FEATURE, KAFKA_DRY_RUN],
+      options: [SHORT_HELP, METADATA, RELEASE, FEATURE, KAFKA_DRY_RUN, SUMMARY_OUTPUT],
     }),
     withConnection({
       name: 'downgrade',
       summary: 'lower feature levels',
-      options: [SHORT_HELP, METADATA, RELEASE, FEATURE, UNSAFE, KAFKA_DRY_RUN],
+      options: [SHORT_HELP, METADATA, RELEASE, FEATURE, UNSAFE, KAFKA_DRY_RUN, SUMMARY_OUTPUT],
     }),
     withConnection({
       name: 'disable',
       summary: 'disable features',
-      options: [SHORT_HELP, { ...FEATURE, metavar: 'NAME', help: 'a feature; may be repeated' }, UNSAFE, KAFKA_DRY_RUN],
+      options: [
+        SHORT_HELP,
+        { ...FEATURE, metavar: 'NAME', help: 'a feature; may be repeated' },
+        UNSAFE,
+        KAFKA_DRY_RUN,
+        SUMMARY_OUTPUT,
+      ],
     }),
     {
       name: 'version-mapping',

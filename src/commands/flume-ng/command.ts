@@ -108,7 +108,7 @@ export default class FlumeNg extends Command<void> {
       throw new CommandError(isMissing ? `file not found: ${path}` : `cannot read ${path}: ${causeText(error)}`, {
         stage: 'start',
         hint: 'pass the agent file with --conf-file',
-        exitCode: isMissing ? EXIT.notFound : EXIT.failed,
+        exitCode: isMissing ? EXIT.notFound : EXIT.usage,
       });
     }
   }

@@ -1,4 +1,5 @@
 /** `kts generate`: writes seeded sample records to a topic, for demos and tests. */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Bytes } from '../../client/producer/batch-writer.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -7,11 +8,13 @@ import { usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { generateTable } from './options.ts';
 import { type GeneratedPart, planSamples, type Samples } from './samples.ts';
 
@@ -27,25 +30,36 @@ interface Plan {
   readonly seed: number;
 }
 
+interface Summary {
+  readonly topic: string;
+  readonly records: number;
+  readonly seed: number;
+}
+
 const rangeOf = ({ bytes }: GeneratedPart): Bytes => ({ source: bytes, start: 0, end: bytes.length });
 
-export default class Generate extends Command<void> {
+export default class Generate extends Command<Summary | undefined> {
   static readonly table = generateTable;
-  static readonly handlesOutput = true;
 
-  async run(): Promise<void> {
+  /** The result is undefined after a dry run, which prints the records themselves. */
+  async run(): Promise<Summary | undefined> {
     const { context, options } = this;
     const plan = this.#plan();
     const samples = await planSamples(context, options, plan);
     using stop = new StopRequest(context);
-    await (options.has('dry-run') ? this.#print(plan, samples, stop) : this.#produce(plan, samples, stop));
+    if (options.has('dry-run')) await this.#print(plan, samples, stop);
+    const records = options.has('dry-run') ? undefined : await this.#produce(plan, samples, stop);
     this.exitCode = stop.exitCode;
+    return records === undefined ? undefined : { topic: plan.topic, records, seed: plan.seed };
   }
 
   #plan(): Plan {
     const { context, options } = this;
     const topic = singleArgument(options, false) ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'usage: kts generate TOPIC');
+    if (options.has('dry-run') && options.has('output')) {
+      throw usageError('--output cannot be combined with --dry-run', 'a dry run prints the records themselves');
+    }
     const rateText = options.value('rate');
     const rate = rateText === undefined ? undefined : Number(rateText);
     if (rate !== undefined && !(rate > 0 && Number.isFinite(rate))) {
@@ -77,7 +91,8 @@ export default class Generate extends Command<void> {
     });
   }
 
-  async #produce(plan: Plan, samples: Samples, stop: StopRequest): Promise<void> {
+  /** Returns the number of records written. */
+  async #produce(plan: Plan, samples: Samples, stop: StopRequest): Promise<number> {
     const { context, options } = this;
     const { topic } = plan;
     const bootstrap = await bootstrapOf(context, options, '');
@@ -117,11 +132,18 @@ export default class Generate extends Command<void> {
     }
     if (written < sent) {
       const message = `${sent - written} of ${counted(sent, 'record')} could not be written to ${topic}`;
-      const exitCode = written > 0 ? EXIT.partial : EXIT.failed;
+      const exitCode = written > 0 ? EXIT.partial : failure === undefined ? EXIT.failed : exitCodeOf(failure);
       throw new KtsError(failure === undefined ? message : `${message}: ${failure.message}`, { exitCode });
     }
-    this.print(`Wrote ${counted(written, 'record')} to ${topic} with the seed ${plan.seed}.`);
+    return written;
   }
 
-  render(): void {}
+  render(summary: Summary | undefined): void {
+    if (summary === undefined) return;
+    this.print(`Wrote ${counted(summary.records, 'record')} to ${summary.topic} with the seed ${summary.seed}.`);
+  }
+
+  override async show(summary: Summary | undefined): Promise<Shown | undefined> {
+    return summary && { data: summary, sheets: [] };
+  }
 }

@@ -1,6 +1,15 @@
 /** The options of `kts generate`. */
 import { ENCODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  SUMMARY_OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const generateTable = tool({
   name: 'generate',
@@ -28,6 +37,7 @@ export const generateTable = tool({
     }),
     flag('--dry-run', 'print the records instead of writing them', { ktsOnly: true }),
     ...ENCODING,
+    SUMMARY_OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

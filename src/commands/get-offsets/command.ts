@@ -41,6 +41,7 @@ function inTextOrder(offsets: readonly TopicOffset[]): TopicOffset[] {
 
 export default class GetOffsets extends Command<readonly TopicOffset[]> {
   static readonly table = getOffsetsTable;
+  static readonly canAlwaysWatch = true;
 
   static strictFailure(error: CommandError): StrictFailure {
     const { cause, strictText } = error;
@@ -71,7 +72,8 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
         return this.strict ? inTextOrder(offsets) : inOrder(offsets);
       }
       if (!this.strict && topic !== undefined) await rejectHiddenTopic(cluster, topic);
-      throw new CommandError(topic === undefined ? 'no partition matches' : `there is no topic '${topic}'`, {
+      const isByName = topic !== undefined && !options.has('partitions');
+      throw new CommandError(isByName ? `there is no topic '${topic}'` : 'no partition matches', {
         stage: 'run',
         exitCode: EXIT.notFound,
         strictText: NOTHING,

@@ -1,5 +1,15 @@
 /** The options of kafka-get-offsets.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const getOffsetsTable = tool({
   name: 'get-offsets',
@@ -22,6 +32,7 @@ export const getOffsetsTable = tool({
     ),
     flag('--exclude-internal-topics', 'omit internal topics'),
     OUTPUT,
+    WATCH,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

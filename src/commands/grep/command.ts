@@ -32,14 +32,16 @@ export default class Grep extends Command<Found> {
 
   async run(): Promise<Found> {
     const { context, options } = this;
-    const isArgument = !options.has('regexp') && (!options.has('where') || options.words.length > 1);
+    const named = options.values('topic');
+    const words = options.words.slice(named.length);
+    const isArgument = !options.has('regexp') && (!options.has('where') || words.length > (named.length > 0 ? 0 : 1));
     const hasPattern = isArgument || options.has('regexp');
-    const [text, ...args] = isArgument ? options.words : ['', ...options.words];
+    const [text, ...args] = isArgument ? words : ['', ...words];
     const usage = "kts grep PATTERN TOPIC, for example kts grep timeout 'orders-*'";
     if (text === undefined) throw usageError('missing search pattern', `usage: ${usage}`);
     const pattern = this.#pattern(text);
     const search = new RecordSearch(pattern, this.#parts());
-    const topics = topicArguments(context, args, usage);
+    const topics = topicArguments(context, [...named, ...args], usage);
     return withRecordReader(this, { topics, clientId: 'kts-grep' }, async (reader) => {
       const range = await reader.range({ follows: options.has('follow') });
       const format = await this.#format(reader, hasPattern ? pattern : undefined);
@@ -125,6 +127,10 @@ export default class Grep extends Command<Found> {
     if (options.has('count') || options.has('quiet')) return { format: () => undefined, flush: () => undefined };
     const found = options.has('invert-match') ? undefined : pattern && new RegExp(pattern.source, `${pattern.flags}g`);
     return chooseFormat(context, options, reader.output, { withTopic: reader.hasManyTopics, found });
+  }
+
+  override emptyNotice(): string | undefined {
+    return this.exitCode === NOT_FOUND && !this.options.has('quiet') ? 'no matching records' : undefined;
   }
 
   render({ counts }: Found): void {

@@ -1,4 +1,5 @@
 /** `kts import`: restores topics from JSON lines. */
+
 import { expandUnits } from '../../admin/config-units.ts';
 import { CorruptInputError } from '../../admin/records/import/decompress.ts';
 import {
@@ -18,6 +19,7 @@ import { bootstrapOf, clientProperties } from '../../console/connection/target.t
 import { parsePairs } from '../../console/files/properties-file.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { noticeText } from './notice-text.ts';
 import { importTable } from './options.ts';
 import { type Source, sourcesOf } from './sources.ts';
@@ -26,7 +28,6 @@ type UserOptions = Pick<ImportOptions, 'topic' | 'partitions' | 'configs' | 'par
 
 export default class Import extends Command<Importer> {
   static readonly table = importTable;
-  static readonly handlesOutput = true;
   readonly #stop = new AbortController();
 
   async run(): Promise<Importer> {
@@ -122,11 +123,22 @@ export default class Import extends Command<Importer> {
   }
 
   render(importer: Importer): void {
-    const { invalidLines, rejectedRecords, storedCount } = importer;
+    if (!this.options.has('dry-run')) this.#report(storedText(importer));
+    else this.print(`Would store ${importer.storedCount === 0 ? 'nothing' : recordsByTopic(importer)}.`);
+    const failure = this.#failure(importer);
+    if (failure !== undefined) throw failure;
+  }
+
+  override async show(importer: Importer): Promise<Shown> {
+    const { stored, storedCount: records, invalidLines, rejectedRecords } = importer;
+    const topics = [...stored].map(([topic, count]) => ({ topic, records: count }));
+    const data = { dryRun: this.options.has('dry-run'), records, topics, invalidLines, rejectedRecords };
+    return { data, sheets: [], failure: this.#failure(importer) };
+  }
+
+  #failure({ invalidLines, rejectedRecords, storedCount }: Importer): CommandError | undefined {
+    if (invalidLines + rejectedRecords === 0) return undefined;
     const isDryRun = this.options.has('dry-run');
-    if (isDryRun) this.print(`Would store ${storedCount === 0 ? 'nothing' : recordsByTopic(importer)}.`);
-    else this.#report(storedText(importer));
-    if (invalidLines + rejectedRecords === 0) return;
     const rejected = isDryRun ? 'would be rejected' : `${rejectedRecords === 1 ? 'was' : 'were'} not acknowledged`;
     const failures = [
       ...(invalidLines === 0
@@ -137,7 +149,7 @@ export default class Import extends Command<Importer> {
     const isComplete = Math.max(invalidLines, rejectedRecords) <= MAX_REPORTED_LINES;
     const listed = isComplete ? 'the failed lines are listed above' : 'the first failed lines are listed above';
     const isPartial = storedCount > 0 && !isDryRun;
-    throw new CommandError(failures.join(', '), {
+    return new CommandError(failures.join(', '), {
       stage: 'run',
       exitCode: this.exitCode || (isPartial ? EXIT.partial : rejectedRecords === 0 ? EXIT.usage : EXIT.refused),
       hint: isPartial ? `${listed}; importing the whole input again would duplicate the stored records` : listed,

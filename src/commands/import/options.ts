@@ -1,5 +1,15 @@
 /** The options of `kts import`. */
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  SUMMARY_OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const importTable = tool({
   name: 'import',
@@ -26,6 +36,7 @@ export const importTable = tool({
       ktsOnly: true,
     }),
     DRY_RUN,
+    SUMMARY_OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -106,6 +106,7 @@ export default class LeaderElection extends Command<ShownElections> {
     const partition = options.integer('partition');
     if (partition !== undefined) return [{ topic, partition }];
     const found = (await describeTopics(cluster, [topic])).get(topic);
+    if (found instanceof KafkaError && found.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw found;
     if (found === undefined || found instanceof KafkaError) {
       throw new CommandError(`there is no topic '${topic}'`, {
         stage: 'run',

@@ -32,6 +32,7 @@ const NO_ACTION = 'Missing required argument "[describe]"';
 
 export default class LogDirs extends Command<LogDirectories> {
   static readonly table = logDirsTable;
+  static readonly canAlwaysWatch = true;
 
   static strictFailure(error: CommandError): StrictFailure {
     return { err: `${failureText(error)}\n`, exitCode: 1 };

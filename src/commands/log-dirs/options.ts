@@ -1,5 +1,15 @@
 /** `log-dirs`: the options of kafka-log-dirs.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
 
 export const logDirsTable = tool({
   name: 'log-dirs',
@@ -11,6 +21,7 @@ export const logDirsTable = tool({
     value('--topic-list', 'TOPIC,…', 'only these topics (default: all)', { default: '' }),
     value('--broker-list', 'ID,…', 'only these brokers (default: all)', { default: '' }),
     OUTPUT,
+    WATCH,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -1,4 +1,5 @@
 /** `kts metadata-quorum`: kafka-metadata-quorum.sh. */
+
 import { quorumStatus } from '../../admin/quorum.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { isUuid } from '../../base/uuid.ts';
@@ -8,6 +9,7 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connection/connect-either.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -28,7 +30,7 @@ function notRemoved(id: number, error: unknown): unknown {
   if (error.code !== ErrorCode.VOTER_NOT_FOUND && error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
   return new CommandError(`controller ${id} was not removed: ${error.message}`, {
     stage: 'run',
-    exitCode: EXIT.refused,
+    exitCode: exitCodeOf(error),
     strictText: `Failed to remove KRaft voter ${id}: ${error.message}. ${unregisterAdvice(id)}`,
     hint: `to only unregister it, run kts cluster unregister-controller --id ${id}`,
   });
@@ -104,9 +106,10 @@ export default class MetadataQuorum extends Command<QuorumResult> {
       throw usageError(NO_FILE, "pass the controller's server.properties with --command-config", NO_FILE);
     const { voter, endpoints } = await controllerOfFile(context, file);
     const what = `controller ${voter.id} with directory id ${voter.directoryId} and endpoints: ${endpointsText(endpoints)}`;
-    if (options.has('dry-run')) return { lines: [`DRY RUN of adding ${what}`] };
+    const shown = { data: { dryRun: options.has('dry-run'), added: voter }, sheets: [] };
+    if (options.has('dry-run')) return { lines: [`DRY RUN of adding ${what}`], shown };
     await this.#withConnection((cluster) => addVoter(cluster, voter, endpoints));
-    return { lines: [`Added ${what}`] };
+    return { lines: [`Added ${what}`], shown };
   }
 
   async #remove(): Promise<QuorumResult> {
@@ -131,21 +134,26 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     }
     const isUnregistered = options.has('unregister');
     const what = `KRaft controller ${voter.id} with directory id ${directoryId}`;
+    const shown = {
+      data: { dryRun: options.has('dry-run'), removed: voter, unregistered: isUnregistered },
+      sheets: [],
+    };
     if (options.has('dry-run')) {
       const more = isUnregistered ? [`DRY RUN of unregistering KRaft controller ${voter.id}`] : [];
-      return { lines: [`DRY RUN of removing ${what}`, ...more] };
+      return { lines: [`DRY RUN of removing ${what}`, ...more], shown };
     }
     return this.#withConnection(async (cluster) => {
       await removeVoter(cluster, voter).catch((error: unknown) => {
         throw isUnregistered ? notRemoved(voter.id, error) : error;
       });
       const lines = [`Removed ${what}`];
-      if (!isUnregistered) return { lines };
+      if (!isUnregistered) return { lines, shown };
       try {
         await unregisterController(cluster, voter.id);
-        return { lines: [...lines, `Unregistered KRaft controller ${voter.id}`] };
+        return { lines: [...lines, `Unregistered KRaft controller ${voter.id}`], shown };
       } catch (error) {
-        return { lines, failure: notUnregistered(voter.id, error as Error) };
+        const failure = notUnregistered(voter.id, error as Error);
+        return { lines, failure, shown: { ...shown, data: { ...shown.data, unregistered: false }, failure } };
       }
     });
   }

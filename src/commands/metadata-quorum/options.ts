@@ -1,6 +1,6 @@
 /** `metadata-quorum`: the options of kafka-metadata-quorum.sh. */
 import { IN_FRONT, ONE_BOOTSTRAP, SHORT_HELP, withConnection } from '../../console/options/global-options.ts';
-import { DRY_RUN, flag, OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
+import { DRY_RUN, flag, OUTPUT, SUMMARY_OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
 
 export const metadataQuorumTable = tool({
   name: 'metadata-quorum',
@@ -24,7 +24,7 @@ export const metadataQuorumTable = tool({
     withConnection({
       name: 'add-controller',
       summary: 'add a controller as a voter; --command-config is its server.properties',
-      options: [SHORT_HELP, { ...DRY_RUN, ktsOnly: false }],
+      options: [SHORT_HELP, { ...DRY_RUN, ktsOnly: false }, SUMMARY_OUTPUT],
     }),
     withConnection({
       name: 'remove-controller',
@@ -38,6 +38,7 @@ export const metadataQuorumTable = tool({
         }),
         { ...DRY_RUN, ktsOnly: false },
         flag('--unregister', 'also unregister the controller'),
+        SUMMARY_OUTPUT,
       ],
     }),
   ],

@@ -1,9 +1,11 @@
 /** `kts metadata-shell`: kafka-metadata-shell.sh. It reads metadata from files or from a running quorum. */
+
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { inputLines } from '../../console/input-lines.ts';
+import { namesCluster } from '../../console/options/global-options.ts';
 import { formatOf } from '../../console/show/format.ts';
 import type { Format } from '../../console/show/shown.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -57,7 +59,8 @@ export default class MetadataShellCommand extends Command<void> {
 
   async #image(): Promise<MetadataImage> {
     const { context, options } = this;
-    const isRemote = options.has('bootstrap-controller') || options.has('bootstrap-server');
+    const hasAddress = options.has('bootstrap-controller') || options.has('bootstrap-server');
+    const isRemote = hasAddress || (!options.has('snapshot') && namesCluster(options));
     if (!isRemote) {
       const path = options.value('snapshot') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
       return readImage(context.runtime.files, path);

@@ -1,6 +1,8 @@
 /** `kts profile`: manages the profiles in the user's configuration file, and preserves the file's other content. */
+
 import { dirname, resolve } from 'node:path';
 import { nearestWord } from '../../base/nearest.ts';
+import { printable } from '../../base/printable.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import {
@@ -57,7 +59,12 @@ export default class ProfileCommand extends Command<ProfileResult> {
     if (action === 'leave') return this.#leave(name, file);
     if (name === undefined || name === '') throw usageError('missing profile name', `kts profile ${action} NAME`);
     const changed = this.#change(action, name, file);
-    if (!this.options.has('dry-run')) this.#write(changed.file);
+    if (this.options.has('dry-run')) return { action, ...changed };
+    this.#write(changed.file);
+    if (action === 'set' && changed.file.active !== file.active) {
+      const notice = `the first profile, '${printable(name)}', is now active; kts profile leave deactivates it`;
+      this.context.output.err(`kts: ${notice}\n`);
+    }
     return { action, ...changed };
   }
 

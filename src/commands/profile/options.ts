@@ -12,10 +12,13 @@ export const profileTable = tool({
     value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),
     value('--topic', 'NAME', 'with set: the default topic', own),
     value('--schema-registry', 'URL', "with set: the schema registry of the profile's cluster", own),
-    value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", {
-      ktsOnly: true,
-      type: 'file',
-    }),
+    {
+      ...value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", {
+        ktsOnly: true,
+        type: 'file',
+      }),
+      ktsAlias: '--command-config',
+    },
     DRY_RUN,
     OUTPUT,
     HELP,

@@ -1,18 +1,21 @@
 /**
- * `kts ready`: waits until a broker responds with cluster metadata. It prints nothing and is meant for scripts and
+ * `kts ready`: waits until a broker responds with cluster metadata. It prints nothing by default, and is meant for scripts and
  * health checks.
  */
+
 import { parsePeriod } from '../../admin/records/time.ts';
-import { EXIT } from '../../base/kts-error.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { startProgress } from '../../console/progress.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { parseAddresses } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { Deadline, pause } from '../../runtime/deadline.ts';
 import { readyTable } from './options.ts';
 
@@ -46,10 +49,21 @@ export function lagOf(brokerId: number, { brokers, topics }: ReplicaMetadata): s
   return `${length === 1 ? '1 replica' : `${length} replicas`} on broker ${brokerId} did not join the ISR`;
 }
 
-export default class Ready extends Command<void> {
+export default class Ready extends Command<Error | undefined> {
   static readonly table = readyTable;
 
-  async run(): Promise<void> {
+  /** Returns why the check failed. */
+  run(): Promise<Error | undefined> {
+    return this.#wait().then(
+      () => undefined,
+      (error: unknown) => {
+        if (error instanceof KafkaError || (error instanceof KtsError && error.exitCode !== EXIT.usage)) return error;
+        throw error;
+      },
+    );
+  }
+
+  async #wait(): Promise<void> {
     const text = this.options.valueOrDefault('timeout') ?? '';
     const timeoutMs = parsePeriod(text);
     if (timeoutMs === undefined) throw usageError(`invalid --timeout '${text}'`, 'give a duration, such as 5s');
@@ -196,5 +210,11 @@ export default class Ready extends Command<void> {
     });
   }
 
-  render(): void {}
+  render(failure: Error | undefined): void {
+    if (failure !== undefined) throw failure;
+  }
+
+  override async show(failure: Error | undefined): Promise<Shown> {
+    return { data: { ready: failure === undefined, reason: failure?.message ?? null }, sheets: [], failure };
+  }
 }

@@ -1,5 +1,5 @@
 /** The options of `kts ready`. */
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, SUMMARY_OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const readyTable = tool({
   name: 'ready',
@@ -20,6 +20,7 @@ export const readyTable = tool({
       type: 'int32',
       ktsOnly: true,
     }),
+    { ...SUMMARY_OUTPUT, help: 'print whether the check passed, and why not, as json or yaml' },
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -100,7 +100,8 @@ function checkPermitted(context: CommandContext, options: ParsedOptions, action:
   const address = supportsControllers && options.has(CONTROLLER) ? CONTROLLER : SERVER;
   const allowed = new Set([action, address, 'command-config', ...required, ...permitted]);
   if (context.mode === 'default') for (const name of [...ktsOnly, 'output']) allowed.add(name);
-  const invalid = options.names().find((name) => !allowed.has(name));
+  // The common options apply to every action, except --topic, which is checked as an argument.
+  const invalid = options.names().find((name) => !allowed.has(name) && !options.row(name)?.isCommon);
   if (invalid === undefined) return;
   const text = `Option "[${invalid}]" can't be used with action "[${action}]"`;
   throw usageError(`--${invalid} cannot be combined with --${action}`, `remove --${invalid}`, text);

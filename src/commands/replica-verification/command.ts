@@ -6,8 +6,8 @@ import { EXIT } from '../../base/kts-error.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
+import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { counted } from '../../console/progress.ts';
 import { patternOf } from '../../console/topics/select.ts';
@@ -44,7 +44,9 @@ export default class ReplicaVerificationCommand extends Command {
     const isOnce = options.has('once');
     const time = isOnce && !options.has('time') ? OffsetSpec.earliest : options.integerOrDefault('time');
     const pattern = patternOf(options.valueOrDefault('topics-include') ?? '');
-    const cluster = connect(context, { bootstrap, clientId: 'ReplicaVerification' });
+    const properties = await clientProperties(context, options.value('command-config'), options.value('broker-list'));
+    const checked = await checkProperties(context, 'admin', properties);
+    const cluster = connect(context, { bootstrap, clientId: 'ReplicaVerification', checked });
     let isStopped = false;
     const release = context.onStop((why) => {
       isStopped = true;

@@ -1,5 +1,5 @@
 /** `replica-verification`: the options of kafka-replica-verification.sh. */
-import { BROKERS, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { BROKERS, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const replicaVerificationTable = tool({
   name: 'replica-verification',
@@ -22,6 +22,7 @@ export const replicaVerificationTable = tool({
     value('--max-wait-ms', 'MS', 'how long each fetch waits for new records', { type: 'int32', default: '1000' }),
     value('--broker-list', 'HOST:PORT,…', 'the brokers to connect to', { required: true }),
     { ...BROKERS, ktsOnly: true },
+    { ...COMMAND_CONFIG, ktsOnly: true },
     HELP,
     VERSION,
   ],

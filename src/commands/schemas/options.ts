@@ -8,6 +8,7 @@ import {
   type Subcommand,
   tool,
   value,
+  WATCH,
 } from '../../console/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
@@ -49,13 +50,18 @@ export const schemasTable = tool({
       'list',
       'list the subjects, or the versions of a subject',
       ['[SUBJECT]', 'the subject whose versions to list'],
-      [DELETED, OUTPUT],
+      [DELETED, OUTPUT, WATCH],
     ),
     subcommand(
       'get',
       'print a schema',
       ['SUBJECT [VERSION]', 'the subject, and its version (default: latest)'],
-      [value('--id', 'ID', 'print the schema with this id instead', { ktsOnly: true, type: 'int32' }), DELETED, OUTPUT],
+      [
+        value('--id', 'ID', 'print the schema with this id instead', { ktsOnly: true, type: 'int32' }),
+        DELETED,
+        OUTPUT,
+        WATCH,
+      ],
     ),
     subcommand(
       'register',
@@ -117,7 +123,10 @@ export const schemasTable = tool({
       'register the schemas of an export under the same ids and versions',
       ['FILE', 'a file from kts schemas export, or - for stdin'],
       [
-        flag('--drop-rules', 'leave out the data contract rules, for a registry that does not store them'),
+        {
+          ...flag('--drop-rules', 'leave out the data contract rules, for a registry that does not store them'),
+          isExact: true,
+        },
         DRY_RUN,
         OUTPUT,
       ],

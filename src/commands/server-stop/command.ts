@@ -7,6 +7,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { type KtsProcess, ktsNodes, nodeArguments } from '../../console/nodes/kts-processes.ts';
+import type { Shown } from '../../console/show/shown.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { serverStopTable } from './options.ts';
 
@@ -62,6 +63,10 @@ export default class ServerStop extends Command<readonly number[]> {
   #propertiesOf(node: KtsProcess): Map<string, string> {
     const given = nodeArguments(node, this.context.runtime.files);
     return new Map(given === undefined ? [] : [...DEFAULTS, ...(given.fileProperties ?? []), ...given.overrides]);
+  }
+
+  override async show(pids: readonly number[]): Promise<Shown> {
+    return { data: { dryRun: this.#dryRun, pids }, sheets: [] };
   }
 
   render(pids: readonly number[]): void {

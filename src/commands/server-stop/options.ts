@@ -1,5 +1,5 @@
 /** The options of `kts server-stop`. */
-import { DRY_RUN, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { DRY_RUN, HELP, SUMMARY_OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const serverStopTable = tool({
   name: 'server-stop',
@@ -10,6 +10,7 @@ export const serverStopTable = tool({
     value('--process-role', 'ROLE', 'stop only nodes with this role: broker or controller'),
     value('--node-id', 'ID', 'stop only the node with this id', { type: 'int32' }),
     DRY_RUN,
+    SUMMARY_OUTPUT,
     HELP,
     VERSION,
   ],

@@ -1,4 +1,5 @@
 /** The actions of `share-groups` that make changes: resetting offsets, deleting offsets and deleting groups. */
+
 import type { GroupsClient } from '../../admin/groups.ts';
 import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/share-groups.ts';
 import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
@@ -8,6 +9,7 @@ import { partialFailure } from '../../console/errors/partial-failure.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteText } from '../../console/groups/delete.ts';
+import { failureHint, withDenials } from '../../console/groups/group-error.ts';
 import { resetOffsets, resetText } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
@@ -50,14 +52,13 @@ export async function removeShareGroups(
   const result = await deleteShareGroups(client, isAll ? undefined : groupsOf(context, options), {
     isStrict: context.mode === 'strict',
   });
-  const { deleted, failed } = result;
-  if (context.mode === 'strict' || failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
+  const { deleted } = result;
+  if (context.mode === 'strict' || result.failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
+  const failed = await withDenials(client, result.failed);
   const lines = failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`);
-  const failure = partialFailure(context, lines, {
-    of: deleted.length + failed.length,
-    hint: HINT,
-    cause: failed[0]?.error,
-  });
+  const causes = failed.map(({ error }) => error);
+  const hint = failureHint('share', causes);
+  const failure = partialFailure(context, lines, { of: deleted.length + failed.length, hint, causes });
   return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'share') }], failure };
 }
 
@@ -72,11 +73,12 @@ export async function removeShareOffsets(
   const rows = topics
     .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
     .map((one) => [one.topic, one.error === null ? 'Successful' : `Error: ${one.error.message}`]);
-  const cause = topics.find((one) => one.error !== null)?.error;
+  const causes = topics.flatMap((one) => one.error ?? []);
+  const hint = failureHint('share', causes);
   const lines = topics.flatMap((one) => (one.error === null ? [] : [`${one.topic}: ${one.error.message}`]));
   return {
     texts: [{ out: `${head}\n${columns([['TOPIC', 'STATUS'], ...rows], [15, 0])}` }],
     failure:
-      context.mode === 'strict' ? undefined : partialFailure(context, lines, { of: topics.length, hint: HINT, cause }),
+      context.mode === 'strict' ? undefined : partialFailure(context, lines, { of: topics.length, hint, causes }),
   };
 }

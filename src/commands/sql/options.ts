@@ -1,6 +1,6 @@
 /** The options of `kts sql`. */
 import { DECODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
 
 export const sqlTable = tool({
   name: 'sql',
@@ -20,6 +20,7 @@ export const sqlTable = tool({
     }),
     value('--max-time', 'TIME', 'stop the query after this time', { default: '30s', ktsOnly: true }),
     { ...OUTPUT, help: 'table, json, yaml or csv' },
+    WATCH,
     ...DECODING,
     BOOTSTRAP,
     COMMAND_CONFIG,

@@ -163,7 +163,7 @@ export default class Storage extends Command<StorageResult> {
     const lines = this.options.values('feature').map((pair) => {
       const [name = '', text = ''] = pair.split('=');
       const range = supportedRange(name);
-      if (range === undefined) throw new KtsError(`Unknown feature: ${name}`);
+      if (range === undefined) throw new KtsError(`Unknown feature: ${name}`, { exitCode: EXIT.usage });
       const level = Number(text);
       if (name === 'metadata.version') {
         if (!METADATA_VERSIONS.some((version) => version.level === level)) {

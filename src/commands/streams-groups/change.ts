@@ -2,6 +2,7 @@
  * The actions of `streams-groups` that make changes: resetting offsets, and deleting offsets, groups and internal
  * topics.
  */
+
 import { deleteConsumerGroupOffsets, type GroupsClient, type TopicSelection } from '../../admin/groups.ts';
 import type { PlannedOffset, ResetPlan, ResetTarget } from '../../admin/offset-reset.ts';
 import { partitionText } from '../../admin/partition-list.ts';
@@ -16,12 +17,15 @@ import {
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets } from '../../client/admin/groups.ts';
+import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
+import { failureHint, withDenials } from '../../console/groups/group-error.ts';
+import { missingGroup } from '../../console/groups/missing-group.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
 import { parseTopicArgument, targetOf } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
@@ -184,17 +188,16 @@ export async function removeStreamsGroups(change: StreamsChange): Promise<GroupA
   const { client, context, options, groups } = change;
   const withTopics = options.has('delete-all-internal-topics');
   const result = await deleteStreamsGroups(client, groups, { withTopics, isStrict: context.mode === 'strict' });
-  const { deleted, failed, kept } = result;
+  const { deleted, kept } = result;
+  const failed = context.mode === 'strict' ? result.failed : await withDenials(client, result.failed);
   if (context.mode === 'strict' || failed.length + kept.length === 0) return { texts: [{ out: deletedText(result) }] };
   const lines = [
     ...failed.map(({ group, error }) => `group '${group}' was not deleted: ${error.message}`),
     ...kept.map((one) => keptText(change, one.group, one)),
   ];
-  const failure = partialFailure(context, lines, {
-    of: lines.length + deleted.length,
-    hint: HINT,
-    cause: failed[0]?.error,
-  });
+  const causes = failed.map(({ error }) => error);
+  const hint = failureHint('streams', causes);
+  const failure = partialFailure(context, lines, { of: lines.length + deleted.length, hint, causes });
   return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'streams') }], failure };
 }
 
@@ -233,12 +236,17 @@ export async function removeStreamsOffsets({
   const [group = ''] = groups;
   const all = options.has('all-input-topics');
   const topics = all ? await inputTopics(client, group) : options.values('input-topic').map(parseTopicArgument);
+  if (topics.length === 0 && context.mode !== 'strict') {
+    await describeStreamsGroup(client.cluster, client.coordinators, group).catch((error: unknown) => {
+      throw missingGroup('streams', group, error);
+    });
+  }
   const result = await deleteConsumerGroupOffsets(client, group, topics);
   const lines = result.partitions.flatMap(({ topic, error }) => (error === null ? [] : [`${topic}: ${error.message}`]));
-  const cause = result.partitions.find(({ error }) => error !== null)?.error;
+  const causes = result.partitions.flatMap(({ error }) => error ?? []);
   const failure =
     context.mode === 'strict'
       ? undefined
-      : partialFailure(context, lines, { of: result.partitions.length, hint: HINT, cause });
+      : partialFailure(context, lines, { of: result.partitions.length, hint: failureHint('streams', causes), causes });
   return { texts: [{ out: deleteOffsetsText(result) }], failure };
 }

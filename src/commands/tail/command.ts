@@ -3,6 +3,7 @@ import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { chooseFormat } from '../../console/records/line-format.ts';
 import { topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
+import { noRecordsNotice } from '../../console/records/selection-options.ts';
 import { tailTable } from './options.ts';
 
 export default class Tail extends Command<void> {
@@ -29,4 +30,8 @@ export default class Tail extends Command<void> {
   }
 
   render(): void {}
+
+  override emptyNotice(): string | undefined {
+    return this.options.integer('lines') === 0 ? undefined : noRecordsNotice(this);
+  }
 }

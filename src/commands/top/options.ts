@@ -1,5 +1,5 @@
 /** The options of `kts top`. */
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
 
 export const topTable = tool({
   name: 'top',
@@ -11,6 +11,7 @@ export const topTable = tool({
       ktsOnly: true,
     }),
     { ...OUTPUT, help: 'print a single sample as table, json, yaml or csv' },
+    { ...WATCH, help: 'print a sample at this interval, also to a pipe (default: 2)' },
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

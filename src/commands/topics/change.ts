@@ -9,6 +9,7 @@ import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -27,7 +28,7 @@ function brokerError(error: KafkaError, hints: Hints): CommandError {
   const hint = hints[error.code];
   return new CommandError(error.message, {
     stage: 'run',
-    exitCode: error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? EXIT.notFound : EXIT.refused,
+    exitCode: exitCodeOf(error),
     cause: error,
     ...(hint === undefined ? {} : { hint }),
   });
@@ -53,7 +54,7 @@ function checkOutcomes(outcomes: Outcomes, { context, what, hints }: Changed): v
   if (context.mode === 'strict' || outcomes.size === 1) throw brokerError(first.error, hints);
   const lines = failed.map(({ name, error }) => `topic ${name} was not ${what}: ${error.message}`);
   const hint = hints[first.error.code] ?? 'kts topics --describe shows the current state';
-  throw partialFailure(context, lines, { of: outcomes.size, hint, cause: first.error });
+  throw partialFailure(context, lines, { of: outcomes.size, hint, causes: failed.map(({ error }) => error) });
 }
 
 /** Parses the broker ids of each partition: `1:2,2:3`. */

@@ -127,10 +127,13 @@ export default class Topics extends Command<TopicsResult> {
 
   override async show({ listed, described, changed }: TopicsResult): Promise<Shown> {
     const { showDescribed, showList } = await import('./show.ts');
-    if (listed !== undefined) return showList(listed);
-    if (described !== undefined) return showDescribed(described);
-    return { data: changed, sheets: [] };
+    const shown = listed === undefined ? described && showDescribed(described) : showList(listed);
+    if (shown === undefined) return { data: changed, sheets: [] };
+    const { options } = this;
+    const isFiltered = options.words.length > 0 || TOPIC_FILTERS.some((name) => options.has(name));
+    return isFiltered && described?.show.topics !== false ? { ...shown, empty: 'no matching topics' } : shown;
   }
 }
 
+const TOPIC_FILTERS = ['topic', 'topic-id', 'topics-with-overrides'];
 const MISSING = '--bootstrap-server must be specified';

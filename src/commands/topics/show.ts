@@ -122,7 +122,7 @@ export function showDescribed({ topics, show }: DescribeResult): Shown {
     data: kept.map((topic) => topicData(topic, show)),
     sheets: kept.map((topic) => topicSheet(topic, show)),
     csv,
-    empty: show.topics ? 'no topics; create one with: kts topics --create NAME' : 'no such partitions',
+    empty: show.topics ? 'no topics; create one with: kts topics --create NAME' : 'no matching partitions',
   };
 }
 

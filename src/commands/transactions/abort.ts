@@ -19,6 +19,12 @@ interface Mode {
   readonly isDryRun: boolean;
 }
 
+export interface Aborted {
+  /** The planned action in a dry run, otherwise none. */
+  readonly lines: readonly string[];
+  readonly data: unknown;
+}
+
 async function transactionToAbort(
   { cluster }: TransactionsClient,
   options: ParsedOptions,
@@ -51,29 +57,31 @@ async function transactionToAbort(
   });
 }
 
-/** Returns the lines to print: the planned action in a dry run, otherwise none. */
-async function abort(client: TransactionsClient, options: ParsedOptions, isDryRun: boolean): Promise<string[]> {
+async function abort(client: TransactionsClient, options: ParsedOptions, isDryRun: boolean): Promise<Aborted> {
   const one = await transactionToAbort(client, options);
   const name = partitionText(one);
-  if (isDryRun) return [`Would abort the transaction of producer ${one.producerId} in ${name}.`];
+  const data = { dryRun: isDryRun, topic: one.topic, partition: one.partition, producerId: one.producerId };
+  if (isDryRun) return { lines: [`Would abort the transaction of producer ${one.producerId} in ${name}.`], data };
   const spec = `AbortTransactionSpec(topicPartition=${name}, producerId=${one.producerId}, producerEpoch=${one.producerEpoch}, coordinatorEpoch=${one.coordinatorEpoch})`;
   await withFailureMessage(`Failed to abort transaction ${spec}`, abortTransaction(client.cluster, one));
-  return [];
+  return { lines: [], data };
 }
 
 /** Kafka's tool also accepts an unknown id, and thereby creates it. Default mode rejects it. */
-async function terminate(client: TransactionsClient, id: string, { isStrict, isDryRun }: Mode): Promise<string[]> {
+async function terminate(client: TransactionsClient, id: string, { isStrict, isDryRun }: Mode): Promise<Aborted> {
   const known = isStrict ? undefined : await transactionOf(client, id);
+  const data = { dryRun: isDryRun, transactionalId: id, producerId: known?.producerId };
   if (isDryRun && known !== undefined) {
-    return [`Would fence producer ${known.producerId} of ${id}, whose transaction is in the state ${known.state}.`];
+    const line = `Would fence producer ${known.producerId} of ${id}, whose transaction is in the state ${known.state}.`;
+    return { lines: [line], data };
   }
   const request = fenceProducer(client.cluster, client.coordinators, id);
   const reason = () => `InitProducerId request for transactionalId \`${id}\` failed due to unexpected error`;
   await withFailureMessage(`Failed to force terminate transactionalId \`${id}\``, request, reason);
-  return [];
+  return { lines: [], data };
 }
 
-export function runAbort(client: TransactionsClient, options: ParsedOptions, mode: Mode): Promise<string[]> {
+export function runAbort(client: TransactionsClient, options: ParsedOptions, mode: Mode): Promise<Aborted> {
   if (options.subcommand === 'abort') return abort(client, options, mode.isDryRun);
   return terminate(client, options.value('transactionalId') ?? options.value('transactional-id') ?? '', mode);
 }

@@ -13,6 +13,8 @@ import { showTable, type TransactionTable, tableLines } from './show.ts';
 interface Result {
   readonly table?: TransactionTable;
   readonly lines: readonly string[];
+  /** The result of a change. */
+  readonly data?: unknown;
 }
 
 export default class Transactions extends Command<Result> {
@@ -33,7 +35,7 @@ export default class Transactions extends Command<Result> {
       const table = await describe(client, this);
       if (table !== undefined) return { table, lines: tableLines(table) };
       const mode = { isStrict: this.strict, isDryRun: !this.strict && options.has('dry-run') };
-      return { lines: await runAbort(client, options, mode) };
+      return await runAbort(client, options, mode);
     } finally {
       cluster.close();
     }
@@ -43,7 +45,7 @@ export default class Transactions extends Command<Result> {
     for (const line of lines) this.print(line);
   }
 
-  override async show({ table }: Result): Promise<Shown | undefined> {
-    return table === undefined ? undefined : showTable(table);
+  override async show({ table, data }: Result): Promise<Shown> {
+    return table === undefined ? { data, sheets: [] } : showTable(table);
   }
 }

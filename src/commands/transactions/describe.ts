@@ -13,6 +13,7 @@ import {
 } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { requireNode } from '../../console/cluster/require-node.ts';
 import type { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
@@ -74,9 +75,13 @@ async function producersOf(
   return producers;
 }
 
-async function describeOne({ cluster }: TransactionsClient, options: ParsedOptions): Promise<TransactionTable> {
+async function describeOne(
+  { cluster }: TransactionsClient,
+  { options, strict }: Command<unknown>,
+): Promise<TransactionTable> {
   const partition = partitionOf(options);
   const brokerId = options.integer('broker-id');
+  if (brokerId !== undefined && !strict) await requireNode(cluster, brokerId);
   const where = brokerId === undefined ? 'leader' : `broker ${brokerId}`;
   const what = `Failed to describe producers for partition ${partitionText(partition)} on ${where}`;
   return producersTable(await withFailureMessage(what, producersOf(cluster, partition, brokerId)));
@@ -103,6 +108,9 @@ async function findHanging(client: TransactionsClient, command: Command<unknown>
   const { found, gaps } = isWholeTopic
     ? await withTopic(topic, request)
     : await withFailureMessage('Failed to find hanging transactions', request);
+  // A mistyped id must not look like a broker without hanging transactions.
+  if (brokerId !== undefined && !isStrict && found.length + gaps.length === 0)
+    await requireNode(client.cluster, brokerId);
   reportGaps(command, gaps);
   return hangingTable(found, client.cluster.runtime.clock.nowMs());
 }
@@ -146,7 +154,7 @@ export async function describe(
       return describedTable(described, client.cluster.runtime.clock.nowMs());
     }
     case 'describe-producers':
-      return describeOne(client, options);
+      return describeOne(client, command);
     case 'find-hanging':
       return findHanging(client, command);
     default:

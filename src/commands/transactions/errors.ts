@@ -1,7 +1,9 @@
 /** Converts failed transaction requests to errors that have a message for each mode. */
-import { EXIT, KtsError } from '../../base/kts-error.ts';
+
+import { KtsError } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { CommandError } from '../../console/command-error.ts';
+import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -30,7 +32,7 @@ export async function withFailureMessage<T>(
     const hint = known instanceof KtsError ? known.hint : undefined;
     throw new CommandError(known.message, {
       stage: 'run',
-      exitCode: known instanceof KtsError ? known.exitCode : EXIT.refused,
+      exitCode: exitCodeOf(known),
       strictText: `${what}: ${message}. Enable debug logging for additional detail.`,
       ...(hint === undefined ? {} : { hint }),
       cause: error,

@@ -8,6 +8,7 @@ import {
   flag,
   type OptionRow,
   OUTPUT,
+  SUMMARY_OUTPUT,
   type Subcommand,
   tool,
   value,
@@ -61,6 +62,7 @@ export const transactionsTable = tool({
       number('--producer-epoch', 'int16', 'the producer epoch; required with --producer-id'),
       number('--coordinator-epoch', 'int32', 'the coordinator epoch; required with --producer-id'),
       DRY_RUN,
+      SUMMARY_OUTPUT,
     ]),
     command('find-hanging', 'find open transactions that their coordinator does not know about', [
       number('--broker-id', 'int32', 'search the partitions of this broker'),
@@ -71,15 +73,18 @@ export const transactionsTable = tool({
       value('--topic', 'TOPIC', 'search this topic'),
       number('--partition', 'int32', 'search this partition of the topic'),
       OUTPUT,
+      WATCH,
     ]),
     command('forceTerminateTransaction', 'abort the open transaction of a transactional id, and fence its producer', [
       value('--transactionalId', 'ID', ID, { required: true }),
       DRY_RUN,
+      SUMMARY_OUTPUT,
     ]),
     {
       ...command('force-terminate', 'same as forceTerminateTransaction, with consistent option names', [
         value('--transactional-id', 'ID', ID, { required: true }),
         DRY_RUN,
+        SUMMARY_OUTPUT,
       ]),
       ktsOnly: true,
     },

@@ -21,7 +21,14 @@ import { readLocalSchemas } from './schema-files.ts';
 
 const DEFAULT_PORT = 8048;
 const DEFAULT_SERVERS = 'localhost:9092';
-const CLUSTER_OPTIONS = ['cluster', 'bootstrap-server', 'command-config', 'profile', 'schema-registry'];
+const CLUSTER_OPTIONS = [
+  'cluster',
+  'bootstrap-server',
+  'command-config',
+  'command-property',
+  'profile',
+  'schema-registry',
+];
 
 export default class Ui extends Command<void> {
   static readonly table = uiTable;

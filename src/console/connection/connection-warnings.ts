@@ -35,8 +35,12 @@ export class ConnectionWarnings {
     const warn = () => {
       this.#failing.set(text, undefined);
       const why = reasonOf(error);
+      const source = this.#context.addressSources
+        ?.values()
+        .find((one) => one.isImplicitProfile && one.addresses.includes(text));
+      const named = source === undefined ? text : `${text} of ${source.origin}`;
       this.#warn(
-        isTokenFailure(error) ? `${why}; retrying` : `${text} cannot be reached: ${why}; retrying`,
+        isTokenFailure(error) ? `${why}; retrying` : `${named} cannot be reached: ${why}; retrying`,
         `Connection to node ${text} could not be established. Node may not be available. (${why})`,
       );
     };

@@ -3,7 +3,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { decodeText } from '../../base/text-encoding.ts';
-import type { CommandContext } from '../command.ts';
+import type { AddressSource, CommandContext } from '../command.ts';
 
 export interface Profile {
   readonly bootstrapServer?: string;
@@ -111,6 +111,13 @@ export function selectedProfile(context: CommandContext, { isRequired = true } =
   if (!isRequired) return undefined;
   const hint = "select another one with 'kts profile use NAME', or none with 'kts profile leave'";
   throw new KtsError(`the active profile '${file.active}' does not exist`, { hint, exitCode: EXIT.usage });
+}
+
+/** Describes how the selected profile, which supplies `addresses`, was selected. */
+export function profileSource({ options, env }: CommandContext, name: string, addresses: string): AddressSource {
+  if (options?.has('profile')) return { addresses, origin: `the profile '${name}'` };
+  const origin = env['KTS_PROFILE'] ? `the profile '${name}' of KTS_PROFILE` : `the active profile '${name}'`;
+  return { addresses, origin, isImplicitProfile: true };
 }
 
 export function defaultTopic(context: CommandContext): string | undefined {

@@ -13,7 +13,7 @@
 import { printable } from '../../base/printable.ts';
 import type { RegistryClient, RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { CommandContext } from '../command.ts';
-import { type NamedProfile, selectedProfile } from './profiles.ts';
+import { type NamedProfile, profileSource, selectedProfile } from './profiles.ts';
 import { commandLineProperties, profileProperties, usesProfileServers, withProviders } from './target.ts';
 
 type Properties = ReadonlyMap<string, string>;
@@ -85,6 +85,11 @@ export async function registryOptions(
     defaultUrl;
   if (url === undefined) return undefined;
   const isOwn = own?.url?.replace(/\/+$/, '') === url.replace(/\/+$/, '');
+  if (!options?.has('schema-registry')) {
+    const origin = 'KTS_SCHEMA_REGISTRY';
+    if (url === env[origin]) context.addressSources?.set(url, { addresses: url, origin });
+    else if (profile && isOwn) context.addressSources?.set(url, profileSource(context, profile.name, url));
+  }
   return optionsOf(context, url, new Map([...(file ?? (isOwn ? own?.properties : undefined) ?? []), ...pairs]));
 }
 

@@ -12,11 +12,11 @@
  *
  * A profile's client properties usually hold credentials, so they are used only with that profile's own servers.
  */
-import type { CommandContext } from '../command.ts';
+import type { AddressSource, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { type NamedProfile, type Profile, selectedProfile } from './profiles.ts';
+import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -64,11 +64,6 @@ export async function profileServers(context: CommandContext, profile: Profile):
   return profile.bootstrapServer ?? serversIn(context, profile.clientConfig);
 }
 
-async function selectedProfileServers(context: CommandContext): Promise<string | undefined> {
-  const profile = selectedProfile(context);
-  return profile === undefined ? undefined : profileServers(context, profile);
-}
-
 function clientFileOf(options: ParsedOptions): string | undefined {
   // --config is a deprecated name of --command-config in one tool, and something else in others.
   const isClientFile = (name: string) => name !== 'config' || options.row(name)?.replacedBy === '--command-config';
@@ -88,16 +83,27 @@ export async function commandLineProperties(
   };
 }
 
+/** Servers from the command line have no origin. */
+type Servers = AddressSource | { readonly addresses: string; readonly origin?: undefined };
+
+async function selectedProfileServers(context: CommandContext): Promise<AddressSource | undefined> {
+  const profile = selectedProfile(context);
+  const servers = profile && (await profileServers(context, profile));
+  return profile && servers !== undefined ? profileSource(context, profile.name, servers) : undefined;
+}
+
 /** Returns the servers from sources 1 to 5, or undefined if none of them names any. */
-async function requestedServers(context: CommandContext, options?: ParsedOptions): Promise<string | undefined> {
+async function requestedServers(context: CommandContext, options?: ParsedOptions): Promise<Servers | undefined> {
   const pairs = parsePairs(PROPERTY_OPTIONS.flatMap((name) => options?.values(name) ?? []));
-  return (
-    options?.value('bootstrap-server') ??
-    (pairs.get(SERVERS_KEY) || undefined) ??
-    (options?.has('profile') ? await selectedProfileServers(context) : undefined) ??
-    (await serversIn(context, options && clientFileOf(options))) ??
-    (context.env['KTS_BOOTSTRAP_SERVER'] || undefined)
-  );
+  const given = options?.value('bootstrap-server') ?? (pairs.get(SERVERS_KEY) || undefined);
+  if (given !== undefined) return { addresses: given };
+  const named = options?.has('profile') ? await selectedProfileServers(context) : undefined;
+  if (named !== undefined) return named;
+  const file = options && clientFileOf(options);
+  const inFile = await serversIn(context, file);
+  if (inFile !== undefined) return { addresses: inFile, origin: `the file ${file}` };
+  const variable = context.env['KTS_BOOTSTRAP_SERVER'];
+  return variable ? { addresses: variable, origin: 'KTS_BOOTSTRAP_SERVER' } : undefined;
 }
 
 /** Returns the bootstrap servers. `strictMissing` is the message of Kafka's tool for a missing --bootstrap-server. */
@@ -112,7 +118,8 @@ export async function bootstrapOf(
     return given;
   }
   const servers = (await requestedServers(context, options)) ?? (await selectedProfileServers(context));
-  return servers ?? context.localNode?.address ?? DEFAULT_BOOTSTRAP;
+  if (servers?.origin !== undefined) context.addressSources?.set(servers.addresses, servers);
+  return servers?.addresses ?? context.localNode?.address ?? DEFAULT_BOOTSTRAP;
 }
 
 function addressesOf(servers: string): string[] {
@@ -132,7 +139,7 @@ async function foreignAddress(context: CommandContext, profile: Profile, servers
 
 /** Whether the command connects to the cluster of `profile`. */
 export async function usesProfileServers(context: CommandContext, profile: Profile): Promise<boolean> {
-  const servers = await requestedServers(context, context.options);
+  const servers = (await requestedServers(context, context.options))?.addresses;
   return servers === undefined || (await foreignAddress(context, profile, servers)) === undefined;
 }
 
@@ -157,14 +164,30 @@ export async function profileProperties(
   return new Map();
 }
 
-/** Returns the client properties from `file`. Without a file, default mode uses those of the selected profile. */
-export async function clientProperties(
+async function storedProperties(
   context: CommandContext,
   file: string | undefined,
+  given?: string,
 ): Promise<Map<string, string>> {
   if (file !== undefined) return loadProperties(context, file);
   const { options } = context;
-  const servers = options?.value('bootstrap-controller') ?? (await requestedServers(context, options));
+  const servers =
+    given ?? options?.value('bootstrap-controller') ?? (await requestedServers(context, options))?.addresses;
   const profile = selectedProfile(context, { isRequired: servers === undefined });
   return profile === undefined ? new Map() : profileProperties(context, profile, servers);
+}
+
+/**
+ * Returns the client properties from `file`. Without a file, default mode uses those of the selected profile. The
+ * common --command-property overrides them; Kafka's tools that define this option apply it in their own order.
+ * `given` is the value of a tool's own option for the servers.
+ */
+export async function clientProperties(
+  context: CommandContext,
+  file: string | undefined,
+  given?: string,
+): Promise<Map<string, string>> {
+  const { options } = context;
+  const pairs = options?.row('command-property')?.ktsOnly ? options.values('command-property') : [];
+  return new Map([...(await storedProperties(context, file, given)), ...parsePairs(pairs)]);
 }

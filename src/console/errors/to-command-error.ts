@@ -12,6 +12,7 @@ import { CommandError } from '../command-error.ts';
 import type { ToolTable } from '../options/table.ts';
 import { OptionError, type OptionErrorKind } from '../parser/option-error.ts';
 import { optionNames } from '../parser/parsed-options.ts';
+import { exitCodeOf, NO_COORDINATOR_HINT } from './exit-code.ts';
 
 /** The joptsimple exception classes, which some tools print. */
 const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
@@ -23,6 +24,16 @@ const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
   usage: '',
   choice: '',
 };
+
+/** Options that Kafka's tools and the programs that kts follows name differently, in order of preference. */
+const SYNONYMS: readonly (readonly string[])[] = [
+  ['max-messages', 'num-records', 'max-count', 'max-rows', 'lines', 'count', 'limit'],
+  ['follow', 'watch'],
+  ['force', 'yes'],
+  ['timeout', 'timeout-ms', 'max-time'],
+  ['topic', 'input-topic', 'input-topics', 'topics-include'],
+  ['group', 'application-id', 'group-id'],
+];
 
 /** Builds the default-mode message for a parser error. */
 function describeOptionError(error: OptionError, table: ToolTable): CommandError {
@@ -41,7 +52,8 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
       const { option } = error;
       const names = optionNames(table);
       const longer = names.filter((name) => name.startsWith(option));
-      const near = nearestWord(option, names) ?? (longer.length === 1 ? longer[0] : undefined);
+      const synonym = SYNONYMS.find((group) => group.includes(option))?.find((name) => names.includes(name));
+      const near = synonym ?? nearestWord(option, names) ?? (longer.length === 1 ? longer[0] : undefined);
       const typed = option.length === 1 ? `-${option}` : `--${option}`;
       return say(`unknown option ${typed}`, near === undefined ? help : `did you mean --${near}?`);
     }
@@ -72,9 +84,6 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
   }
 }
 
-export const NO_COORDINATOR_HINT =
-  'kts topics --describe --unavailable-partitions shows whether a partition of an internal topic is offline';
-
 /** Converts an expected error to a CommandError. Returns undefined for an unexpected error, which indicates a bug. */
 export function toCommandError(error: unknown, table: ToolTable): CommandError | undefined {
   if (error instanceof CommandError) return error;
@@ -104,7 +113,7 @@ export function toCommandError(error: unknown, table: ToolTable): CommandError |
   }
   if (error instanceof KafkaError) {
     const silent = error.cause instanceof UnreachableError ? error.cause : null;
-    const exitCode = silent?.exitCode ?? EXIT.refused;
+    const exitCode = exitCodeOf(error);
     const hint = error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? NO_COORDINATOR_HINT : undefined;
     return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint ?? hint });
   }

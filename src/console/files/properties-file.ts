@@ -51,7 +51,7 @@ export async function readProperties(context: CommandContext, path: string): Pro
         strictText: path,
         exception: 'java.nio.file.NoSuchFileException',
         hint: 'pass a properties file with key=value lines',
-        ...(absent ? { exitCode: EXIT.notFound } : {}),
+        exitCode: absent ? EXIT.notFound : EXIT.usage,
         cause: error,
       },
     );

@@ -1,7 +1,8 @@
 /** Converts broker errors about a consumer group to command errors. */
 
 import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
-import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
+import { type DeletedGroups, deleteConsumerGroups, type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
+import { inSlices } from '../../base/in-slices.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
@@ -9,8 +10,8 @@ import { isCoordinatorGone } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
+import { exitCodeOf, NO_COORDINATOR_HINT } from '../errors/exit-code.ts';
 import { javaText } from '../errors/java-exceptions.ts';
-import { NO_COORDINATOR_HINT } from '../errors/to-command-error.ts';
 
 export function noCoordinator(group: string, error: KafkaError): CommandError {
   return new CommandError(`the coordinator of group '${group}' is not available`, {
@@ -35,11 +36,35 @@ export async function groupError(client: GroupsClient, group: string, error: unk
   if (isCoordinatorGone(error.code)) return noCoordinator(group, error);
   return new CommandError(missing ? `there is no group '${group}'` : error.message, {
     stage: 'run',
-    exitCode: missing ? EXIT.notFound : EXIT.refused,
+    exitCode: exitCodeOf(error),
     strictText: javaText(error),
     cause: error,
     ...(missing ? { hint } : {}),
   });
+}
+
+/** For changes that would not reach the coordinator, and so would not notice a missing or denied group. */
+export async function requireGroup(client: GroupsClient, group: string): Promise<void> {
+  const { failed } = await deleteConsumerGroups(client, [group], { validateOnly: true });
+  const error = failed[0]?.error;
+  if (error !== undefined && error.code !== ErrorCode.NON_EMPTY_GROUP) throw await groupError(client, group, error);
+}
+
+/** A listing omits the groups that the user may not describe. Reports those as denied instead of missing. */
+export function withDenials(client: GroupsClient, failed: DeletedGroups['failed']): Promise<DeletedGroups['failed']> {
+  return inSlices(failed, async (one) => {
+    if (one.error.code !== ErrorCode.GROUP_ID_NOT_FOUND) return one;
+    const [predicted] = (await deleteConsumerGroups(client, [one.group], { validateOnly: true })).failed;
+    return predicted?.error.code === ErrorCode.GROUP_AUTHORIZATION_FAILED ? predicted : one;
+  });
+}
+
+/** Returns the command that explains a failed change. `kind` is the group type, such as `consumer`. */
+export function failureHint(kind: string, [cause]: readonly unknown[]): string {
+  const code = cause instanceof KafkaError ? cause.code : undefined;
+  if (code === ErrorCode.GROUP_ID_NOT_FOUND) return `kts ${kind}-groups --list shows the groups`;
+  if (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return 'kts topics --describe shows the topics and partitions';
+  return `kts ${kind}-groups --describe shows the group`;
 }
 
 /** Rejects a group that is not a consumer group. Kafka's tool wraps the exception when it resets offsets. */

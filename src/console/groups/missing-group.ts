@@ -1,11 +1,11 @@
 /** Converts a failure to describe a share group or a streams group to a command error. */
 
-import { EXIT } from '../../base/kts-error.ts';
 import { isCoordinatorGone } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 import { aclHint } from '../errors/acl-hint.ts';
+import { exitCodeOf } from '../errors/exit-code.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import { noCoordinator } from './group-error.ts';
 
@@ -16,7 +16,7 @@ export function missingGroup(kind: string, group: string, error: unknown): unkno
   const isMissing = error.code === ErrorCode.GROUP_ID_NOT_FOUND;
   return new CommandError(isMissing ? `there is no ${kind} group '${group}'` : error.message, {
     stage: 'run',
-    exitCode: isMissing ? EXIT.notFound : EXIT.refused,
+    exitCode: exitCodeOf(error),
     strictText: javaText(error),
     hint: aclHint(error) ?? `kts ${kind}-groups --list shows the groups`,
     cause: error,

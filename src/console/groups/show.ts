@@ -23,11 +23,11 @@ const TOPIC: Column = { head: 'TOPIC', key: 'topic' };
 const PARTITION: Column = { head: 'PARTITION', key: 'partition', right: true };
 
 /** A result that uses the same columns for tables and CSV. */
-function one(data: unknown, sheet: Sheet, empty = ''): Shown {
+function one(data: unknown, sheet: Sheet, empty?: string): Shown {
   return { data, sheets: [sheet], empty };
 }
 
-export function showList(groups: readonly ListedGroup[]): Shown {
+export function showList(groups: readonly ListedGroup[], isFiltered = false): Shown {
   const rows = groups.map((group) => ({
     group: group.id,
     type: group.type,
@@ -38,7 +38,7 @@ export function showList(groups: readonly ListedGroup[]): Shown {
     columns: [GROUP, { head: 'TYPE', key: 'type' }, STATE],
     rows: rows.map((row) => [row.group, row.type, row.state]),
   };
-  return one(rows, sheet, NO_GROUPS);
+  return one(rows, sheet, isFiltered ? 'no matching groups' : NO_GROUPS);
 }
 
 function lagMark(cell: Cell): Mark | undefined {
@@ -209,7 +209,7 @@ export function showReset({ offsets }: ResetResult, failure: Error | undefined):
     columns: [GROUP, TOPIC, PARTITION, { head: 'NEW OFFSET', key: 'new_offset', right: true }],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.newOffset]),
   };
-  return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
+  return { ...one(rows, sheet, 'no offsets to reset'), ...(failure === undefined ? {} : { failure }) };
 }
 
 export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error | undefined): Shown {

@@ -1,6 +1,7 @@
 /**
  * Options that Kafka's tools with subcommands accept only before the subcommand. Default mode accepts them anywhere.
  */
+import type { ParsedOptions } from '../parser/parsed-options.ts';
 import {
   BROKERS,
   COMMAND_CONFIG,
@@ -23,4 +24,10 @@ export const ONE_BOOTSTRAP: Exclusive = {
 export function withConnection(command: Omit<Subcommand, 'exclusive'>): Subcommand {
   const anywhere = CONNECTION.map((row) => ({ ...row, ktsOnly: true }));
   return { ...command, options: [...command.options, ...anywhere], exclusive: [] };
+}
+
+/** For commands that work on local files or processes unless an option names a cluster. */
+export function namesCluster(options: ParsedOptions): boolean {
+  const names = ['bootstrap-server', 'bootstrap-controller', 'profile', 'command-config', 'command-property'];
+  return names.some((name) => options.has(name));
 }

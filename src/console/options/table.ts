@@ -3,6 +3,8 @@
  * it. Names, arity, types and defaults match Kafka's tools; the descriptions are our own. `ktsOnly` rows exist only in
  * default mode.
  */
+import type { Format } from '../show/shown.ts';
+
 export type OptionType = 'string' | 'int16' | 'int32' | 'int64' | 'double' | 'boolean' | 'file';
 
 export interface OptionRow {
@@ -33,8 +35,16 @@ export interface OptionRow {
   readonly takesAll: boolean;
   /** The option is only valid together with one of these (without dashes), like joptsimple's availableIf. */
   readonly onlyWith: readonly string[];
-  /** A short name that only default mode accepts. */
-  readonly ktsShort?: string;
+  /** Another name that only default mode accepts. */
+  readonly ktsAlias?: string;
+  /** The option cannot be abbreviated, because it would make a released abbreviation of another option ambiguous. */
+  readonly isExact?: boolean;
+  /** The option is one of those that `tool` adds to many commands. */
+  readonly isCommon?: boolean;
+  /** The option's values count as positional arguments, and precede the others. */
+  readonly isArgument?: boolean;
+  /** The only formats that an `--output` option accepts. */
+  readonly formats?: readonly Format[];
 }
 
 export interface Exclusive {
@@ -137,43 +147,68 @@ interface ToolOptions extends Omit<ToolTable, 'subcommands' | 'word' | 'options'
   readonly word?: { readonly name: string; readonly help: string };
 }
 
-const PROFILE = value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile', {
-  ktsOnly: true,
-});
-const RAW_CSV = flag('--raw-csv', 'do not protect CSV cells against being read as spreadsheet formulas', {
-  ktsOnly: true,
-});
-
-const JSON_OUTPUT = flag('--json', 'same as --output json', { ktsOnly: true });
-
 /** Returns the names of an option in default mode. */
-export function defaultModeNames({ names, ktsShort }: OptionRow): readonly string[] {
-  return ktsShort === undefined ? names : [...names, ktsShort];
+export function defaultModeNames({ names, ktsAlias }: OptionRow): readonly string[] {
+  return ktsAlias === undefined ? names : [...names, ktsAlias];
+}
+
+function common(row: OptionRow): OptionRow {
+  return { ...row, ktsOnly: true, isCommon: true, isExact: true };
+}
+
+/** An option that can take the place of the positional arguments, as Kafka's tools require it to. */
+export function argumentOption(name: string, help = 'same as the argument; may be repeated'): OptionRow {
+  return { ...common(value(name, name.slice(2).toUpperCase(), help, { many: true })), isArgument: true };
+}
+
+const PROFILE = common(value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile'));
+const COMMAND_PROPERTY = common(
+  value('--command-property', 'KEY=VALUE', 'a client property, which overrides the file; may be repeated', {
+    many: true,
+  }),
+);
+const RAW_CSV = common(flag('--raw-csv', 'do not protect CSV cells against being read as spreadsheet formulas'));
+const JSON_OUTPUT = common(flag('--json', 'same as --output json'));
+const FROM_BEGINNING = common(flag('--from-beginning', 'same as --from earliest'));
+const ALIASES: Readonly<Record<string, string>> = {
+  '--help': '-h',
+  '--bootstrap-server': '-b',
+  '--group-id': '--group',
+};
+
+/** Returns the options that every command with `row` also has. `target` is the option that names what it connects to. */
+function companionsOf({ names: [name], help }: OptionRow, target: string | undefined): readonly OptionRow[] {
+  if (name === target) return [PROFILE];
+  if (name === '--command-config') return [COMMAND_PROPERTY];
+  if (name === '--from') return [FROM_BEGINNING];
+  if (name !== '--output') return [];
+  return [...(/\bjson\b/i.test(help) ? [JSON_OUTPUT] : []), ...(/\bcsv\b/i.test(help) ? [RAW_CSV] : [])];
 }
 
 /**
- * Adds --profile to every command that connects to a cluster or a registry, -b to --bootstrap-server, and --json and
- * --raw-csv to every command that can print those formats.
+ * Adds the options and aliases that follow from a command's own options and from its argument. This is the only place
+ * that defines them, so that all commands agree. A command's own option of the same name takes precedence.
  */
-function withCompanions(rows: readonly OptionRow[], hasProfile: boolean): OptionRow[] {
-  const target = rows.some(({ names }) => names[0] === '--bootstrap-server')
-    ? '--bootstrap-server'
-    : '--schema-registry';
-  const isFree = (name: string) => !rows.some(({ names }) => names.includes(name));
-  return rows.flatMap((given) => {
-    const isBootstrap = given.names[0] === '--bootstrap-server' && given.arg !== 'none';
-    const row = isBootstrap && isFree('-b') ? { ...given, ktsShort: '-b' } : given;
-    if (row.names[0] === target && row.arg !== 'none' && hasProfile) return [row, PROFILE];
-    if (row.names[0] !== '--output') return [row];
-    const json = /\bjson\b/i.test(row.help) && isFree('--json') ? [JSON_OUTPUT] : [];
-    return [row, ...json, ...(/\bcsv\b/i.test(row.help) ? [RAW_CSV] : [])];
+function withCommonOptions({ options, word }: Pick<ToolOptions, 'options' | 'word'>, connects = true): OptionRow[] {
+  const rows = options ?? [];
+  const taken = new Set(rows.flatMap(defaultModeNames));
+  const isFree = ({ names: [name = ''] }: OptionRow) => !taken.has(name);
+  const target = taken.has('--bootstrap-server') ? '--bootstrap-server' : '--schema-registry';
+  const noun = /\b(?:TOPIC|GROUP)\b(?!:)/.exec(word?.name ?? '')?.[0];
+  const named = noun === undefined ? [] : [argumentOption(`--${noun.toLowerCase()}`)].filter(isFree);
+  const all = rows.flatMap((row) => {
+    const alias = ALIASES[row.names[0] as string];
+    const companions = companionsOf(row, connects && row.arg !== 'none' ? target : undefined).filter(isFree);
+    return [alias === undefined || taken.has(alias) ? row : { ...row, ktsAlias: alias }, ...companions];
   });
+  return [...named, ...all];
 }
 
 export function tool(table: ToolOptions): ToolTable {
-  const subcommands = (table.subcommands ?? []).map((sub) => ({ ...sub, options: withCompanions(sub.options, true) }));
+  const subcommands = (table.subcommands ?? []).map((sub) => ({ ...sub, options: withCommonOptions(sub) }));
   // The --bootstrap-server of `kts profile` is a value to store, not a cluster to connect to.
-  const options = withCompanions(table.options ?? [], table.name !== 'profile');
+  const options = withCommonOptions(table, table.name !== 'profile');
+  if (!options.some(({ names }) => names[0] === '--version')) options.push(common(VERSION));
   return { ...table, options, subcommands, word: table.word };
 }
 
@@ -204,6 +239,12 @@ export const OUTPUT = value(
     ktsOnly: true,
   },
 );
+/** For results that have no rows. */
+export const SUMMARY_OUTPUT: OptionRow = {
+  ...OUTPUT,
+  help: 'print the result as text, json or yaml (default: text)',
+  formats: ['text', 'json', 'yaml'],
+};
 export const WATCH = maybe('--watch', 'SECONDS', 'repeat the command at this interval (default: 2)', {
   ktsOnly: true,
 });

@@ -16,9 +16,6 @@ const JAVA_TYPES: Readonly<Partial<Record<OptionType, string>>> = {
 const INTEGER = /^[+-]?\d+$/;
 const DOUBLE = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
 
-/** Options that every tool shares. They must not make an abbreviation of a tool's own option ambiguous. */
-const NEVER_ABBREVIATED = ['--profile', '--raw-csv', '--json'];
-
 function usage(message: string): OptionError {
   return new OptionError('usage', '', message);
 }
@@ -45,9 +42,7 @@ function findLong(rows: readonly OptionRow[], name: string): OptionRow | undefin
   const exact = rows.find((row) => row.names.includes(name));
   if (exact !== undefined) return exact;
   const candidates = rows.filter(
-    (row) =>
-      !NEVER_ABBREVIATED.includes(row.names[0] as string) &&
-      row.names.some((other) => other.startsWith('--') && other.startsWith(name)),
+    (row) => !row.isExact && row.names.some((other) => other.startsWith('--') && other.startsWith(name)),
   );
   if (candidates.length > 1) {
     throw usage(`ambiguous option: ${name} could match ${candidates.map((row) => row.names[0]).join(', ')}`);
@@ -126,6 +121,7 @@ class ArgparseParse {
     // In default mode an argument that contains a space is a value, as in `--ssh '-p 2222'`.
     const isOption = value !== undefined && /^-(?!\d+$)./s.test(value) && (this.#isStrict || !/\s/.test(value));
     if (value === undefined || (attached === undefined && isOption)) {
+      if (row.arg === 'optional') return;
       throw usage(`argument ${displayName(row)}: expected one argument`);
     }
     if (attached === undefined) this.#next++;
@@ -158,7 +154,7 @@ class ArgparseParse {
   }
 
   #check(): void {
-    if (this.#given.has('help')) return;
+    if (this.#given.has('help') || (this.#given.has('version') && !this.#isStrict)) return;
     // In default mode, tools without subcommands have defaults for required options and validate them later.
     if (this.#words !== undefined && !this.#isStrict) return;
     for (const row of this.#rows) {

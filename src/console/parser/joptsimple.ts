@@ -57,8 +57,10 @@ class JoptsimpleParse {
     const row = this.#byName.get(name);
     if (row === undefined) {
       if (!token.startsWith('--') && this.#combinedShortOptions(token.slice(1))) return;
-      // A single dash starts a group of short options, so the first letter is reported as unknown.
-      const unknown = token.startsWith('--') ? name : ([...name][0] ?? '');
+      // A single dash starts a group of short options, so the first letter is reported as unknown. If that letter
+      // is an option, as in `-host`, default mode reports the whole name.
+      const [letter = ''] = name;
+      const unknown = token.startsWith('--') || (!this.#isStrict && this.#byName.has(letter)) ? name : letter;
       throw new OptionError('unknown', unknown, `${unknown} is not a recognized option`);
     }
     this.#take(row, name, attached);
@@ -74,7 +76,7 @@ class JoptsimpleParse {
     if (row === undefined || !row.names.includes(`-${first}`)) return false;
     const remaining = rest.join('');
     // `-broker-list` is a long option with one dash, not `-b` with an address.
-    if (row.ktsShort !== undefined && remaining !== '' && !/^[^=]*:\d/.test(remaining)) return false;
+    if (row.ktsAlias === `-${first}` && remaining !== '' && !/^[^=]*:\d/.test(remaining)) return false;
     if (row.arg !== 'none') this.#take(row, first, remaining || undefined);
     else if (remaining === '' || this.#combinedShortOptions(remaining)) this.#take(row, first, '');
     else return false;

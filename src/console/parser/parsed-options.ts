@@ -49,9 +49,9 @@ export class ParsedOptions {
     return this.#rows.get(name);
   }
 
-  /** Replaces a shorthand flag, if it was given, with the option and value that it stands for. */
+  /** Replaces a common shorthand flag, if it was given, with the option and value that it stands for. */
   expand(shorthand: string, name: string, value: string): ParsedOptions {
-    if (!this.has(shorthand) || !this.#rows.has(name)) return this;
+    if (!this.has(shorthand) || !this.row(shorthand)?.isCommon) return this;
     const other = this.value(name) ?? value;
     if (other.toLowerCase() !== value) {
       throw new OptionError('usage', shorthand, `--${shorthand} cannot be combined with --${name} ${other}`);
@@ -60,6 +60,14 @@ export class ParsedOptions {
     given.delete(shorthand);
     const sequence = this.sequence.map((typed) => (typed === shorthand ? name : typed));
     return new ParsedOptions([...this.#rows.values()], given, this.words, this.subcommand, sequence);
+  }
+
+  /** Adds the values of an option that stands for the positional arguments to `words`. */
+  withArgumentOptions(): ParsedOptions {
+    const named = this.names().flatMap((name) => (this.row(name)?.isArgument ? this.values(name) : []));
+    if (named.length === 0) return this;
+    const words = [...named, ...this.words];
+    return new ParsedOptions([...this.#rows.values()], this.#given, words, this.subcommand, this.sequence);
   }
 
   has(name: string): boolean {

@@ -1,6 +1,7 @@
 /** The `--key`, `--partitioner` and `--isolation-level` options of tail and grep. */
 import type { RecordBrowser } from '../../admin/records/browser.ts';
 import type { KeyLookup } from '../../admin/records/key-lookup.ts';
+import type { Command } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -26,6 +27,13 @@ export function isolationOption(options: ParsedOptions): { readonly readCommitte
   const match = /^(?:read[_-])?(un)?committed$/i.exec(text);
   if (match !== null) return { readCommitted: match[1] === undefined };
   throw usageError(`invalid value '${text}' for --isolation-level`, 'use read_committed or read_uncommitted');
+}
+
+/** Returns undefined if the read was incomplete or interrupted, which does not show that there are no records. */
+export function noRecordsNotice({ options, exitCode }: Command<unknown>): string | undefined {
+  if (exitCode !== 0) return undefined;
+  const isFiltered = ['from', 'to', 'partition', 'key', 'where'].some((name) => options.has(name));
+  return isFiltered ? 'no matching records' : 'no records';
 }
 
 /** Explains an empty lookup, because the key may have a schema, or be in a partition that was not read. */

@@ -4,7 +4,11 @@ import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { FORMATS, type Format } from './shown.ts';
 
-export function formatOf(context: CommandContext, options: ParsedOptions, known: readonly Format[] = FORMATS): Format {
+export function formatOf(
+  context: CommandContext,
+  options: ParsedOptions,
+  known: readonly Format[] = options.row('output')?.formats ?? FORMATS,
+): Format {
   const word = options.value('output');
   if (word === undefined) return context.output.outIsTerminal ? 'table' : 'text';
   const found = known.find((format) => format === word.toLowerCase());

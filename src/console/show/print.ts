@@ -2,7 +2,7 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Command, CommandContext } from '../command.ts';
-import { draw } from '../output.ts';
+import { draw, type Output } from '../output.ts';
 import { paints } from './paint.ts';
 import type { Format, Mark, Sheet, Shown } from './shown.ts';
 import { wrapWords } from './wrap-words.ts';
@@ -11,7 +11,7 @@ function withPipedHeads(sheet: Sheet): Sheet {
   return { ...sheet, columns: sheet.columns.map((column) => ({ ...column, head: column.pipedHead ?? column.head })) };
 }
 
-async function tablesText(context: CommandContext, sheets: readonly Sheet[], empty: string): Promise<string> {
+async function tablesText(context: CommandContext, sheets: readonly Sheet[]): Promise<string> {
   const { drawTable } = await import('./table.ts');
   const paint = await paints(context.output.colour);
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
@@ -28,8 +28,7 @@ async function tablesText(context: CommandContext, sheets: readonly Sheet[], emp
     const body = sheet.rows.length === 0 ? '' : drawTable(sheet, { paint, columns }).text;
     return title + detail + body + note;
   });
-  const text = parts.filter((part) => part !== '').join('\n');
-  return text === '' && empty !== '' && context.output.outIsTerminal ? `${paint('dim', printable(empty))}\n` : text;
+  return parts.filter((part) => part !== '').join('\n');
 }
 
 async function shownText(shown: Shown, format: 'json' | 'yaml' | 'csv', isRawCsv: boolean): Promise<string> {
@@ -39,17 +38,26 @@ async function shownText(shown: Shown, format: 'json' | 'yaml' | 'csv', isRawCsv
   return sheet === undefined ? '' : (await import('./csv.ts')).csvText(sheet, isRawCsv);
 }
 
+/** Tells a person at a terminal that the result is empty. A script gets no output, as from Kafka's tools. */
+export function reportEmpty(output: Output, notice: string | undefined): void {
+  if (notice && output.outIsTerminal) output.err(`kts: ${printable(notice)}\n`);
+}
+
 export async function printData<Data>(command: Command<Data>, data: Data, format: Format): Promise<void> {
   const { context } = command;
   const shown = format === 'text' ? undefined : await command.show?.(data);
   const drawn = format === 'table' || format === 'csv';
+  // A failed or partial result that is empty does not show that nothing exists.
+  const isComplete = command.exitCode !== EXIT.partial && shown?.failure === undefined;
   if (shown === undefined || format === 'text' || (drawn && shown.sheets.length === 0)) {
     command.render(data);
+    if (isComplete) reportEmpty(context.output, shown?.empty);
     return;
   }
-  // A partial result that is empty does not show that nothing exists.
-  const empty = command.exitCode === EXIT.partial ? '' : (shown.empty ?? '');
-  if (format === 'table') draw(context.output, await tablesText(context, shown.sheets, empty));
-  else context.output.out(await shownText(shown, format, command.options.has('raw-csv')));
+  if (format === 'table') {
+    const text = await tablesText(context, shown.sheets);
+    draw(context.output, text);
+    if (text === '' && isComplete) reportEmpty(context.output, shown.empty ?? 'nothing to show');
+  } else context.output.out(await shownText(shown, format, command.options.has('raw-csv')));
   if (shown.failure !== undefined) throw shown.failure;
 }

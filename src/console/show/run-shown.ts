@@ -3,7 +3,7 @@ import type { CommandClass, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { formatOf } from './format.ts';
-import { printData } from './print.ts';
+import { printData, reportEmpty } from './print.ts';
 
 export async function runShown(
   commandClass: CommandClass,
@@ -16,7 +16,9 @@ export async function runShown(
   const format = commandClass.isReadOnly && asked === 'text' ? 'table' : asked;
   if (options.has('watch')) {
     const isReadOnly =
-      commandClass.isReadOnly || ['list', 'describe', 'verify', 'clients'].some((action) => options.has(action));
+      commandClass.isReadOnly ||
+      commandClass.canAlwaysWatch ||
+      ['list', 'describe', 'verify', 'clients'].some((action) => options.has(action));
     if (!isReadOnly && options.subcommand === undefined) {
       throw usageError('--watch requires a read-only action such as --list or --describe', 'remove --watch');
     }
@@ -33,5 +35,6 @@ async function runPlain(commandClass: CommandClass, options: ParsedOptions, cont
   const command = new commandClass(context, options);
   command.render(await command.run());
   context.output.flush();
+  if (!context.output.hasPrinted) reportEmpty(context.output, command.emptyNotice?.());
   return command.exitCode;
 }

@@ -40,7 +40,7 @@ export interface Shown {
   readonly sheets: readonly Sheet[];
   /** The sheet to print as CSV. Defaults to the first of `sheets`. */
   readonly csv?: Sheet;
-  /** Printed instead of an empty table. */
+  /** Printed on stderr of a terminal if there are no tables, or only empty ones. */
   readonly empty?: string;
   /** An error to throw after the result has been printed. */
   readonly failure?: Error;

@@ -1,4 +1,5 @@
 /** Selects the topics that match a pattern. */
+import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
 import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
@@ -50,7 +51,10 @@ export function noSuchTopic(pattern: string, names: Iterable<string>): CommandEr
 interface SelectOptions {
   readonly ifExists: boolean;
   readonly excludeInternal: boolean;
-  /** Whether the name of an existing topic matches only that topic. Kafka's tools always treat it as a regex. */
+  /**
+   * Whether the name of an existing topic matches only that topic, and a topic that the user may not describe is
+   * reported as denied. Kafka's tools always treat the name as a regex.
+   */
   readonly prefersExactNames?: boolean;
 }
 
@@ -64,6 +68,7 @@ export async function selectTopics(
   const meant = options.prefersExactNames && pattern !== undefined ? escapeExistingNames(pattern, all) : pattern;
   const found = matching(all, meant, options.excludeInternal);
   if (found.length === 0 && pattern !== undefined && pattern !== '' && !options.ifExists) {
+    if (options.prefersExactNames) await rejectHiddenTopic(cluster, pattern);
     throw noSuchTopic(
       pattern,
       all.map((topic) => topic.name),

@@ -33,7 +33,7 @@ it('is added even if the command has its own message for the error', () => {
 it('takes precedence over the general hint of a partial failure', () => {
   const context = commandContext();
   const hintFor = (code: number) =>
-    partialFailure(context, ['g was not deleted'], { of: 1, hint: 'see the group', cause: new KafkaError(code, '') })
+    partialFailure(context, ['g was not deleted'], { of: 1, hint: 'see the group', causes: [new KafkaError(code, '')] })
       ?.hint;
   expect(hintFor(ErrorCode.GROUP_AUTHORIZATION_FAILED)).toContain('kts acls --add');
   expect(hintFor(ErrorCode.NON_EMPTY_GROUP)).toBe('see the group');

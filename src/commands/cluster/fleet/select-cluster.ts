@@ -21,7 +21,11 @@ export function fleetPath({ env }: CommandContext, options: ParsedOptions): stri
 }
 
 export function readFleet({ runtime: { files } }: CommandContext, path: string): Fleet | undefined {
-  if (files.statSync(path) === null) return undefined;
+  const stat = files.statSync(path);
+  if (stat === null) return undefined;
+  if (stat.isDirectory) {
+    throw new KtsError(`${path} is a directory`, { hint: 'name a local cluster with --dir', exitCode: EXIT.usage });
+  }
   return parseFleet(decodeText(files.readFileSync(path), 'utf8'), path);
 }
 
