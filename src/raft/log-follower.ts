@@ -30,8 +30,6 @@ import { downloadSnapshot } from './snapshot-download.ts';
 
 /** How long the leader may park a fetch when there are no new records. Kafka uses the same value. */
 const MAX_WAIT_MS = 500;
-/** A voter whose sync takes longer than this is of no use to the quorum anyway. */
-const STALLED_SYNC_MS = 5000;
 const DEFAULT_MAX_BYTES = 1 << 20;
 /** The delay after a rejected fetch. It equals the maximum backoff for reconnecting to an unreachable node. */
 const REJECTED_BACKOFF_MS = 200;
@@ -102,7 +100,7 @@ export class LogFollower {
   /** A node whose disk hangs must still learn who leads its partitions, or it would send clients to itself. */
   async #whenDurableOrStalled(): Promise<void> {
     const { sync } = this.#parts;
-    const leftMs = STALLED_SYNC_MS - sync.waitedMs();
+    const leftMs = sync.stallTimeoutMs - sync.waitedMs();
     if (leftMs <= 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = this.#state.options.timers.after(leftMs, resolve, { unref: true });
@@ -195,6 +193,8 @@ export class LogFollower {
   #write(fetched: Fetched): boolean {
     const state = this.#state;
     if (fetched.diverging !== null) {
+      // A truncation waits for the disk on the event loop.
+      if (this.#parts.sync.isStalled) return false;
       this.#truncate(fetched.diverging);
       // The remaining log may still diverge from the leader's. The next response will show whether it does.
       return true;

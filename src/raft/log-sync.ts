@@ -4,6 +4,9 @@
  */
 import type { RaftState } from './raft-state.ts';
 
+/** A voter whose sync takes this many fetch timeouts is of no use to the quorum. */
+const STALL_FACTOR = 1.5;
+
 export class LogSync {
   readonly #state: RaftState;
   /** Called when everything before `offset` is durable. */
@@ -36,6 +39,15 @@ export class LogSync {
   /** How long the current fsync has been running. */
   waitedMs(): number {
     return this.#syncing === null ? 0 : this.#state.nowMs() - this.#sinceMs;
+  }
+
+  get stallTimeoutMs(): number {
+    return this.#state.timeouts.fetchMs * STALL_FACTOR;
+  }
+
+  /** Whether the disk hangs, and other voters can continue without this one. */
+  get isStalled(): boolean {
+    return this.#state.quorum.voters.length > 1 && this.waitedMs() >= this.stallTimeoutMs;
   }
 
   truncated(offset: number): void {

@@ -22,7 +22,7 @@ import type { BeginQuorumEpochRequest, NodeAddress, RaftRequest, RaftResponse } 
 import type { Quorum } from './quorum.ts';
 import { checkKraftVersion, loadQuorumLog } from './quorum-log.ts';
 import type { QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
-import { QuorumStateFile } from './quorum-state.ts';
+import { type ElectionState, QuorumStateFile } from './quorum-state.ts';
 import {
   type LeaderAndEpoch,
   NotLeaderError,
@@ -43,8 +43,6 @@ import type { Voter } from './voters.ts';
 const CLEAN_INTERVAL_MS = 60_000;
 /** How long a stopping leader waits for the voters to acknowledge its resignation. */
 const RESIGNATION_TIMEOUT_MS = 500;
-/** A leader resigns if an fsync takes longer than this many fetch timeouts, because it blocks all writes. */
-const STALL_FACTOR = 1.5;
 
 export class RaftNode implements RaftClient {
   readonly #state: RaftState;
@@ -60,6 +58,7 @@ export class RaftNode implements RaftClient {
   readonly #timer: DeadlineTimer;
   #onResigned: (() => void) | null = null;
   #started = false;
+  #unwrittenElection: ElectionState | null = null;
 
   constructor(options: RaftNodeOptions) {
     const state = new RaftState(options);
@@ -120,10 +119,8 @@ export class RaftNode implements RaftClient {
     const { timers, logger } = this.#options;
     const { timeouts } = this.#state;
     this.#voterUpdates.start();
-    const stallTimeoutMs = timeouts.fetchMs * STALL_FACTOR;
     repeat(timers, Math.max(1, timeouts.fetchMs), () => {
-      const isAlone = this.#quorum.voters.length <= 1;
-      if (this.#quorum.isLeader && !isAlone && this.#sync.waitedMs() > stallTimeoutMs) {
+      if (this.#quorum.isLeader && this.#sync.isStalled) {
         logger.warn('The metadata log cannot be written: this node resigns, so that another voter can lead');
         this.resign(this.#quorum.epoch);
       }
@@ -160,6 +157,7 @@ export class RaftNode implements RaftClient {
 
   /** Called when everything before `offset` is durable on this node. */
   #durable(offset: number): void {
+    if (this.#unwrittenElection !== null && !this.#state.isClosed) this.#writeElection(this.#unwrittenElection);
     if (this.#quorum.localLogIsDurable(offset)) this.#committed();
     // Records that other voters have already committed may have been waiting for this log to become readable.
     else if (!this.#state.isClosed) this.#delivery.deliver();
@@ -169,10 +167,7 @@ export class RaftNode implements RaftClient {
 
   /** Persists the election state, then performs the step's other actions. */
   #take(step: QuorumStep): void {
-    if (step.election !== null) {
-      const voterIds = this.#quorum.voters.map((voter) => voter.id);
-      this.#quorumState.write(step.election, this.#state.history.latest.kraftVersion, voterIds);
-    }
+    if (step.election !== null) this.#persist(step.election);
     if (step.lostLeadership) {
       this.#writer.queue.drop(this.#options.log.endOffset());
       this.#membership.lostLeadership();
@@ -190,6 +185,22 @@ export class RaftNode implements RaftClient {
     if (!this.#state.isClosed) this.#timer.arm(this.#quorum.deadlineMs());
   }
 
+  /**
+   * Writing to a disk that hangs would block the whole node. A new epoch or leader can wait for the disk, because a
+   * stalled voter neither votes nor confirms records; a vote or this node's own leadership cannot.
+   */
+  #persist(election: ElectionState): void {
+    const mayWait = this.#sync.isStalled && election.votedId < 0 && election.leaderId !== this.nodeId;
+    if (mayWait) this.#unwrittenElection = election;
+    else this.#writeElection(election);
+  }
+
+  #writeElection(election: ElectionState): void {
+    this.#unwrittenElection = null;
+    const voterIds = this.#quorum.voters.map((voter) => voter.id);
+    this.#quorumState.write(election, this.#state.history.latest.kraftVersion, voterIds);
+  }
+
   #logRole(): void {
     const { role, epoch, leaderId } = this.#quorum;
     const { logger, nodeId } = this.#options;
@@ -199,9 +210,10 @@ export class RaftNode implements RaftClient {
   #send({ to, request }: QuorumSend): void {
     const { logger } = this.#options;
     const address = this.#state.addresses.voter(to);
+    const isWithheld = request.kind === 'vote' && this.#sync.isStalled;
     const sent =
-      address === null
-        ? Promise.reject(new Error(`the address of node ${to} is unknown`))
+      address === null || isWithheld
+        ? Promise.reject(new Error(isWithheld ? "this node's disk hangs" : `the address of node ${to} is unknown`))
         : this.#state.send(address, request);
     sent.then(
       (response) =>
@@ -226,6 +238,7 @@ export class RaftNode implements RaftClient {
     if (this.#state.isClosed || !this.#started) return this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE);
     switch (request.kind) {
       case 'vote':
+        if (this.#sync.isStalled) return this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE);
         return this.#respondAfterStep(() => this.#quorum.vote(request, this.#state.nowMs()));
       case 'begin':
         return this.#respondAfterStep(() => this.#handleBeginEpoch(request));

@@ -159,6 +159,19 @@ describe('three voters', () => {
     expect(fresh.watcher.state.at(-1)).toBe('b');
   });
 
+  it('make no blocking write while their sync hangs, and follow the new leader meanwhile', async () => {
+    const world = await started();
+    const stuck = leaderOf(world);
+    const stored = () => String([...stuck.files.content].find(([path]) => path.endsWith('quorum-state'))?.[1]);
+    const before = stored();
+    stuck.log.isStuck = true;
+    write(stuck, 'a');
+    await world.run(8_000);
+    expect(stuck.node.leaderAndEpoch()).toEqual(leaderOf(world).node.leaderAndEpoch());
+    expect(leaderOf(world).id).not.toBe(stuck.id);
+    expect([stored(), before]).toEqual([before, expect.stringContaining('leaderEpoch')]);
+  });
+
   it('do not disrupt a leader that one of them cannot reach', async () => {
     const world = await started({ prompt: false });
     const leader = leaderOf(world);

@@ -87,7 +87,7 @@ export class Partition implements Wakeable {
   readonly settings: () => TopicSettings;
   /** The topic's metrics, set when the broker starts hosting the partition. */
   metrics = new TopicMetrics();
-  /** Set while this replica stays out of the ISR of its own accord, and does not fetch. See Withdrawals. */
+  /** Set while this replica voluntarily stays out of the ISR, and does not fetch. See Withdrawals. */
   withdrawal: WithdrawalReason | null = null;
   #log: UnifiedLog;
   readonly #context: PartitionContext;
@@ -244,7 +244,7 @@ export class Partition implements Wakeable {
    * check the write batch for an error first.
    */
   append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
-    // A leader that is handing over a stalled partition sends producers away, instead of queueing their records.
+    // A leader that is handing over a stalled partition rejects produce requests, instead of queueing their records.
     if (!this.isLeader || this.withdrawal === 'stalled') {
       const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
       throw new KafkaError(code, `this broker is not the leader of partition ${this.name}`);

@@ -1,5 +1,5 @@
 /**
- * Withdraws replicas that cannot do their job: their disk is full or has stalled, or their topic has become tiered.
+ * Withdraws replicas that cannot replicate: their disk is full or has stalled, or their topic has become tiered.
  * Otherwise acks=all writes would wait for such a replica, or fail while it leads. No request exists for this, so the
  * broker reports the replica's directory as lost (AssignReplicasToDirs), which removes it from the ISR and moves
  * leadership. The replica does not fetch while it is withdrawn, because a leader takes back any follower that has caught
@@ -43,6 +43,8 @@ export interface WithdrawalsOptions {
   readonly stallTimeoutMs: number;
   /** `replica.lag.time.max.ms` */
   readonly maxLagMs: () => number;
+  /** Whether the controller accepts AssignReplicasToDirs, which needs metadata.version 3.7-IV2. */
+  readonly canAssignDirectories: () => boolean;
   readonly assignDirectory: (topicId: Uuid, partition: number, directoryId: Uuid) => void;
 }
 
@@ -72,6 +74,7 @@ export class Withdrawals {
   #rejectedWrites = 0;
   /** A broker may have many thousands of partitions, so they are scanned only while there may be a reason to leave. */
   #needsScan = true;
+  #hasWarnedOfVersion = false;
   #timer: TimerHandle | null = null;
 
   constructor(options: WithdrawalsOptions) {
@@ -116,9 +119,18 @@ export class Withdrawals {
     for (const partition of replicas.all()) {
       const reason = partition.isClosed || partition.withdrawal !== null ? null : this.#reasonOf(partition);
       if (reason === null) continue;
+      if (!this.#options.canAssignDirectories()) return this.#warnOfOldVersion();
       this.#needsScan = true;
       if (this.#mayLeave(partition, reason, nowMs)) this.#leaveInTurn(partition, reason, waiting.get(partition));
     }
+  }
+
+  #warnOfOldVersion(): void {
+    if (this.#hasWarnedOfVersion) return;
+    this.#hasWarnedOfVersion = true;
+    this.#options.logger.warn(
+      'Replicas on a full or stalled disk, or of a tiered topic, cannot leave the ISR, because metadata.version is below 3.7-IV2. Raise it with kts features upgrade',
+    );
   }
 
   #reasonOf(partition: Partition): WithdrawalReason | null {

@@ -2,6 +2,7 @@
  * The broker half of a node: log manager, partitions, handlers, coordinators and the lifecycle with the controller. It
  * serves clients only between `start` and `stop`.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -40,7 +41,7 @@ import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
 import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts';
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
-import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import { MV, SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import type { Address } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
@@ -164,6 +165,7 @@ export class BrokerNode {
       runtime,
       logger: logger.named('kafka.server.ReplicaManager'),
       stallTimeoutMs: config.stallTimeoutMs,
+      canAssignDirectories: () => metadataVersionOf(options.quorum.loader.image) >= MV.directoryAssignment,
       maxLagMs: () => this.#config['replica.lag.time.max.ms'],
       assignDirectory: this.#assignDirectory,
     });

@@ -11,9 +11,12 @@ import type { UnsyncedLog } from '../log/log-closing.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
 import { writeCleanShutdownFile } from './clean-shutdown-file.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 const CLOSE_CONCURRENCY = 16;
+/** A healthy disk may need this long to write the whole page cache, and shows no progress meanwhile. */
+const FILE_SYSTEM_SYNC_MS = 60_000;
 
 type ClosingRuntime = Pick<Runtime, 'files' | 'clock' | 'timers'>;
 
@@ -27,7 +30,7 @@ export async function closeDirectory(
   const { path, disk } = directory;
   await disk.whenWritten();
   if (directory.offline) return;
-  await closeLogs(runtime, path, [...directory.logs]);
+  await closeLogs(runtime, disk, [...directory.logs]);
   await directory.writeOffsetCheckpoints();
   await directory.writeHighWatermarks();
   if (directory.offline) return;
@@ -42,14 +45,14 @@ export async function closeDirectory(
 }
 
 /** Closes all logs, then throws the first error, if any. */
-async function closeLogs(runtime: ClosingRuntime, directory: string, logs: readonly UnifiedLog[]): Promise<void> {
+async function closeLogs(runtime: ClosingRuntime, disk: DiskMonitor, logs: readonly UnifiedLog[]): Promise<void> {
   const errors: unknown[] = [];
   const changed: UnifiedLog[] = [];
   await inSlices(runtime, logs, (log) => {
     if (!log.closing.closeIfUnchanged()) changed.push(log);
   });
-  const fileSystem = (await runtime.files.fileSystemOf?.(directory, changed.length)) ?? null;
-  if (fileSystem !== null) await closeTogether(runtime, fileSystem, changed, errors);
+  const fileSystem = (await runtime.files.fileSystemOf?.(disk.directory, changed.length)) ?? null;
+  if (fileSystem !== null) await closeTogether(runtime, { fileSystem, disk }, changed, errors);
   // Closing a closed log does nothing.
   const closer = async () => {
     for (let log = changed.pop(); log !== undefined; log = changed.pop()) {
@@ -63,7 +66,7 @@ async function closeLogs(runtime: ClosingRuntime, directory: string, logs: reado
 /** The logs are closed before the first sync, so a failed sync is not retried and advances no recovery point. */
 async function closeTogether(
   runtime: ClosingRuntime,
-  fileSystem: FileSystem,
+  { fileSystem, disk }: { readonly fileSystem: FileSystem; readonly disk: DiskMonitor },
   logs: readonly UnifiedLog[],
   errors: unknown[],
 ): Promise<void> {
@@ -78,10 +81,10 @@ async function closeTogether(
     }
   });
   try {
-    await fileSystem.sync();
+    await disk.watchSync(fileSystem.sync(), FILE_SYSTEM_SYNC_MS);
     const renames = unsynced.flatMap(({ renameEpochs }) => renameEpochs ?? []);
     await inSlices(runtime, renames, (rename) => rename(fileSystem));
-    if (renames.length > 0) await fileSystem.sync();
+    if (renames.length > 0) await disk.watchSync(fileSystem.sync(), FILE_SYSTEM_SYNC_MS);
     for (const log of unsynced) log.markSynced();
   } catch (error) {
     errors.push(error);

@@ -47,11 +47,12 @@ export class DirectoryTasks {
     }
   }
 
-  /** Applies retention. Logs that are being cleaned, or whose disk might block the node, wait for the next run. */
+  /** Applies retention. It waits while the disk might block the node. Logs that are being cleaned wait for the next run. */
   async deleteOldSegments(path?: string): Promise<void> {
-    await this.#eachLog(path, (log, { disk }) => {
-      if (!disk.mayBlock && !this.#options.isCleaning(log)) log.deleteOldSegments();
-    });
+    const applyRetention = (log: UnifiedLog): void => {
+      if (!this.#options.isCleaning(log)) log.deleteOldSegments();
+    };
+    await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
   }
 
   /** Flushes the logs whose `flush.ms` has elapsed. */
@@ -119,18 +120,22 @@ export class DirectoryTasks {
 
   async #eachLog(
     path: string | undefined,
-    work: (log: UnifiedLog, directory: LogDirectory) => Promise<void> | void,
+    work: (log: UnifiedLog) => Promise<void> | void,
+    { avoidsBlocking = false } = {},
   ): Promise<void> {
     const { runtime, logger, isInService } = this.#options;
-    for (const directory of this.#online(path)) {
-      await inSlices(runtime, [...directory.logs], (log) => {
+    for (const { logs, disk } of this.#online(path)) {
+      const visit = (log: UnifiedLog): Promise<void> | void => {
+        // A pass that began before the shutdown must not roll or delete segments of a log that is being closed.
+        if (!isInService(log)) return;
+        if (avoidsBlocking && disk.mayBlock) return disk.whenCallEnds().then(() => visit(log));
         try {
-          // A pass that began before the shutdown must not roll or delete segments of a log that is being closed.
-          return isInService(log) ? work(log, directory) : undefined;
+          return work(log);
         } catch (error) {
           return logger.error(`Background work on ${log.name} failed`, error);
         }
-      });
+      };
+      await inSlices(runtime, [...logs], visit);
     }
   }
 

@@ -37,7 +37,9 @@ export class DiskMonitor {
   readonly #running = new Map<object, number>();
   /** The start times of the flushes and checkpoint writes in progress, oldest first. */
   readonly #syncs = new Map<object, number>();
+  #lastWriteEndMs = Number.NEGATIVE_INFINITY;
   #lastSyncEndMs = Number.NEGATIVE_INFINITY;
+  #whenCallEnds: PromiseWithResolvers<void> | null = null;
   #whenWritten: PromiseWithResolvers<void> | null = null;
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #stalledMs = 0;
@@ -63,6 +65,8 @@ export class DiskMonitor {
 
   threadedWriteEnded(write: object): void {
     this.#running.delete(write);
+    this.#lastWriteEndMs = this.#clock.monotonicMs();
+    this.#callEnded();
     if (this.#running.size > 0) return;
     this.#whenWritten?.resolve();
     this.#whenWritten = null;
@@ -76,21 +80,22 @@ export class DiskMonitor {
     }
   }
 
-  /** Counts the work as a sync in progress until it settles. */
-  async watchSync<T>(sync: Promise<T>): Promise<T> {
-    this.#syncs.set(sync, this.#clock.monotonicMs());
+  /** Counts the work as a sync in progress until it settles. Its first `expectedMs` do not count as a stall. */
+  async watchSync<T>(sync: Promise<T>, expectedMs = 0): Promise<T> {
+    this.#syncs.set(sync, this.#clock.monotonicMs() + expectedMs);
     try {
       return await sync;
     } finally {
       this.#syncs.delete(sync);
       this.#lastSyncEndMs = this.#clock.monotonicMs();
+      this.#callEnded();
     }
   }
 
-  /** How long the oldest threaded write has been waiting. */
+  /** How long threaded writes have been waiting without any of them ending. A disk that works through a queue is only slow. */
   get writeStallMs(): number {
     const [startMs] = this.#running.values();
-    return startMs === undefined ? 0 : this.#clock.monotonicMs() - startMs;
+    return startMs === undefined ? 0 : this.#clock.monotonicMs() - Math.max(startMs, this.#lastWriteEndMs);
   }
 
   /** How long syncs have been running without any of them ending. Thousands may queue on a healthy disk. */
@@ -102,6 +107,17 @@ export class DiskMonitor {
   /** Whether a call on the event loop, or waiting for this disk's threads, might block indefinitely. */
   get mayBlock(): boolean {
     return Math.max(this.writeStallMs, this.syncStallMs) >= BLOCKED_MS;
+  }
+
+  /** Resolves when the next threaded write or sync ends. */
+  whenCallEnds(): Promise<void> {
+    this.#whenCallEnds ??= Promise.withResolvers();
+    return this.#whenCallEnds.promise;
+  }
+
+  #callEnded(): void {
+    this.#whenCallEnds?.resolve();
+    this.#whenCallEnds = null;
   }
 
   /** Waits for work on this disk during a stop. Resolves with false if the disk stalls first. */

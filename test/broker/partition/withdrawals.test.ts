@@ -1,8 +1,9 @@
 /** Replicas that cannot do their job leave the ISR one at a time, and stay away without making leadership rotate. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { Withdrawals } from '../../../src/broker/partition/withdrawals.ts';
 import { RESERVED_BYTES } from '../../../src/storage/directories/space-guard.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import {
   BrokerHarness,
@@ -29,11 +30,13 @@ let broker: BrokerHarness;
 let withdrawals: Withdrawals;
 /** The number of scans over all partitions. */
 let scans: number;
+let canAssign: boolean;
 
 beforeEach(async () => {
   disk = new SmallDisk();
   broker = await BrokerHarness.start({ files: disk, directories: 2 });
   scans = 0;
+  canAssign = true;
   withdrawals = new Withdrawals({
     nodeId: 1,
     replicas: {
@@ -51,6 +54,7 @@ beforeEach(async () => {
     logger: broker.logger,
     stallTimeoutMs: 10_000,
     maxLagMs: () => 30_000,
+    canAssignDirectories: () => canAssign,
     assignDirectory: (...assignment) => broker.assigned.push(assignment),
   });
   withdrawals.start();
@@ -186,6 +190,26 @@ describe('a replica on a stalled disk', () => {
     expect([reported(), broker.followed.has('t-0')]).toEqual([[], false]);
     recover();
     expect([reported(), broker.followed.has('t-0')]).toEqual([[OWN, OWN], true]);
+  });
+
+  it('stays, and says why, if the metadata version has no directory assignments', () => {
+    canAssign = false;
+    broker.withTopics({ t: THREE });
+    stall();
+    broker.time.advance(60_000);
+    expect([reported(), broker.logger.matching(/below 3.7-IV2/).length]).toEqual([[], 1]);
+  });
+
+  it('resumes retention as soon as the disk responds', async () => {
+    broker.withTopics({ t: THREE });
+    stall();
+    broker.time.advance(2_000);
+    const retention = vi.spyOn([...(broker.logs.directories[0]?.logs ?? [])][0] as UnifiedLog, 'deleteOldSegments');
+    const pass = broker.logs.tasks.deleteOldSegments();
+    expect(retention).not.toHaveBeenCalled();
+    recover();
+    await pass;
+    expect(retention).toHaveBeenCalled();
   });
 
   it('waits twice as long after each stall that has ended, until the disk has been quiet', () => {

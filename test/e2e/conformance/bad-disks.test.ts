@@ -61,9 +61,9 @@ describe.skipIf(typeof stalls === 'string')('a disk that hangs', () => {
     const cluster = await make({ nodes: THREE, properties: PROPERTIES, env: disks.env });
     const [sick, { probe }] = [cluster.node(1), cluster];
     await cluster.startAll();
-    // The quorum leader writes its state on the event loop when it resigns, and the whole node would then be fenced.
-    while ((await cluster.controller()) === sick) {
-      await sick.stop();
+    // The hardest case is the active controller, which has to resign without writing to its disk.
+    while ((await cluster.controller()) !== sick) {
+      await (await cluster.controller()).stop();
       await cluster.startAll();
     }
     await probe.createTopics([TOPIC]);

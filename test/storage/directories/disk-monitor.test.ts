@@ -11,7 +11,7 @@ function monitored() {
     disk.recordWrite(tookMs);
     return disk.isSlow;
   };
-  return { disk, logger, write };
+  return { clock, disk, logger, write };
 }
 
 it('ignores fast writes and occasional slow ones', () => {
@@ -51,4 +51,17 @@ it('does not recover while a write hangs', () => {
   expect(write(1, 60_000)).toBe(true);
   disk.threadedWriteEnded(hanging);
   expect(write(1)).toBe(false);
+});
+
+it('does not count a long queue as a stall while its writes keep ending', () => {
+  const { clock, disk } = monitored();
+  const queue = Array.from({ length: 100 }, () => ({}));
+  for (const write of queue) disk.threadedWriteStarted(write);
+  for (const write of queue.slice(0, -1)) {
+    clock.ms += 150;
+    expect(disk.writeStallMs).toBe(150);
+    disk.threadedWriteEnded(write);
+  }
+  clock.ms += 10_000;
+  expect(disk.writeStallMs).toBe(10_000);
 });
