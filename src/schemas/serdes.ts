@@ -1,6 +1,6 @@
 /** The serializers and deserializers of `kts/schemas`. */
 import { KtsError } from '../base/kts-error.ts';
-import { SchemaDataError } from './errors.ts';
+import { AmbiguousMessageError, SchemaDataError } from './errors.ts';
 import { ensureSchema, findSchema, registeredEncoder, withReferences } from './record-encoder.ts';
 import { RegistryClient, type RegistryClientOptions } from './registry-client.ts';
 import { parseSchema, type SchemaSource } from './schema.ts';
@@ -47,6 +47,8 @@ export interface DeserializeOptions {
   readonly subject?: string | undefined;
   /** The default is `value`. */
   readonly part?: SchemaPart | undefined;
+  /** The Protobuf message. By default the record's message indexes select it. */
+  readonly message?: string | undefined;
   /** The headers of the record, as a list or as kafkajs's object. They may hold the schema id. */
   readonly headers?:
     | readonly { readonly key: string; readonly value: Uint8Array | null }[]
@@ -99,8 +101,13 @@ export class SchemaRegistry {
     const encoder = await registeredEncoder(client, found, { part, subject, message, isIdInHeader });
     const serialize = (value: T | null) => (value === null ? null : encoder.encode(value));
     // A producer calls a serializer with the topic first, and finds this form under `withTopic`. It cannot add headers.
-    if (!isIdInHeader) Object.assign(serialize, { withTopic: (_topic: string, value: T | null) => serialize(value) });
-    return { id: found.id, headers: encoder.headers, serialize };
+    const withTopic = (_topic: string, value: T | null) => {
+      if (!isIdInHeader) return serialize(value);
+      throw new KtsError("serialize cannot be a producer's serializer if idLocation is 'header'", {
+        hint: "call serialize for each record, and send the record with the serializer's headers",
+      });
+    };
+    return { id: found.id, headers: encoder.headers, serialize: Object.assign(serialize, { withTopic }) };
   }
 
   /**
@@ -123,7 +130,13 @@ export class SchemaRegistry {
       part,
     );
     if (frame === undefined) throw new SchemaDataError(`the ${part} has no schema id in a prefix or a ${key} header`);
-    const { codec, payload } = unframe(bytes, frame, await this.#cache.load(frame.id, subjectOf(options)));
-    return codec.decode(payload) as T;
+    const schema = await this.#cache.load(frame.id, subjectOf(options));
+    try {
+      const { codec, payload } = unframe(bytes, frame, schema, options.message);
+      return codec.decode(payload) as T;
+    } catch (error) {
+      if (!(error instanceof AmbiguousMessageError)) throw error;
+      throw new SchemaDataError(`${error.message}; name the message with the option message`);
+    }
   }
 }

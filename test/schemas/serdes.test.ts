@@ -1,7 +1,7 @@
 /** The serializers and deserializers of `kts/schemas`, against a registry. */
 import { describe, expect, it, vi } from 'vitest';
 import { EXIT } from '../../src/base/kts-error.ts';
-import { checkedSerializer } from '../../src/client/producer/serializers.ts';
+import { checkedSerializer } from '../../src/client/serde-checks.ts';
 import { RegistryError } from '../../src/schemas/registry-api.ts';
 import type { SchemaSource } from '../../src/schemas/schema.ts';
 import { SchemaRegistry } from '../../src/schemas/serdes.ts';
@@ -42,6 +42,15 @@ it.each<SchemaSource>([
     });
     expect(() => serialize({ item: { n: 'seven' } })).toThrow("field 'item.n'");
   }
+});
+
+it('takes the name of the message if the indexes of a Protobuf record are ambiguous', async () => {
+  const { registry } = await setUp();
+  const nested = 'message A { optional int32 a = 1; } message B { optional int32 b = 1; }';
+  const schema = { type: 'PROTOBUF', schema: `message M { optional group G = 1 {} ${nested} }` } as const;
+  const bytes = (await registry.serializer({ topic: 'orders', schema, message: 'M.B' })).serialize({ b: 7 });
+  await expect(registry.deserialize(bytes)).rejects.toThrow('name the message with the option message');
+  expect(await registry.deserialize(bytes, { message: 'M.B' })).toEqual({ b: 7 });
 });
 
 describe('contexts', () => {
@@ -149,7 +158,7 @@ describe('as an option of a client', () => {
       schema: avro('"string"'),
       idLocation: 'header',
     });
-    expect(() => checkedSerializer('valueSerializer', serialize)).toThrow('valueSerializer is called with the topic');
+    expect(() => checkedSerializer('valueSerializer', serialize)?.('guests', 'ada')).toThrow("idLocation is 'header'");
   });
 
   it('explains why deserialize cannot take a topic', async () => {

@@ -18,6 +18,7 @@ import {
   type TopicPartition,
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
+import { checkDeserializers } from '../serde-checks.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { checkedPartitions, checkOffset, checkTopics } from './argument-checks.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
@@ -80,6 +81,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.cluster = cluster;
     const exclusive = settings.exclusive ?? settings.isAlone ?? DEFAULT_CONSUMER_SETTINGS.exclusive;
     this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings, exclusive, isAlone: exclusive };
+    checkDeserializers(this.settings);
     this.#pollTimes = new PollTimes(cluster.runtime.clock);
     const { takeIdleRatio } = this.#pollTimes;
     const labels = consumerLabels(this.settings);

@@ -15,6 +15,7 @@ import { ConsumerInTransaction, type GroupMetadata } from '../consumer/transacti
 import { describeValue } from '../describe-value.ts';
 import { toKafkaError } from '../error-text.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
+import { checkedSerializer } from '../serde-checks.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { Accumulator, type NewRecord, type TopicState, type Waiter } from './accumulator.ts';
@@ -25,7 +26,6 @@ import { partitionForKey } from './partitioner.ts';
 import type { BulkResult, Data, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
 import { ScratchBuffers } from './scratch-buffers.ts';
 import { Sender } from './sender.ts';
-import { checkedSerializer } from './serializers.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from './settings.ts';
 import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction/transaction.ts';
 import { TransactionManager } from './transaction/transaction-manager.ts';

@@ -15,6 +15,7 @@ import { WakeupError } from '../consumer/wakeup-error.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
+import { checkDeserializers } from '../serde-checks.ts';
 import { isRetriable, isUnreachable } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import {
@@ -82,6 +83,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   ) {
     this.cluster = cluster;
     this.settings = { ...DEFAULT_SHARE_CONSUMER_SETTINGS, ...settings };
+    checkDeserializers(this.settings);
     this.#pollTimes = new PollTimes(cluster.runtime.clock);
     const { takeIdleRatio } = this.#pollTimes;
     const labels = { group_id: settings.groupId, client_rack: this.settings.rack ?? undefined };
