@@ -94,7 +94,7 @@ export async function startRegistry(given: RegistryOptions): Promise<RunningRegi
     const parser = new SchemaParser(state);
     const registration = new Registration({ state, parser, defaultLevel, runtime });
     const clusterId = cluster.metadata.clusterId ?? '';
-    const deps = { state, log, parser, registration, defaultLevel, isModeMutable, clusterId, runtime };
+    const deps = { state, log, parser, registration, defaultLevel, isModeMutable, clusterId, runtime, warn };
     const throttle = new LoginThrottle(runtime.clock);
     for (const listener of config.listeners) servers.push(await listen(listener, deps, throttle, options));
     return { url: servers.map(({ url }) => url).join(','), close };

@@ -29,18 +29,27 @@ export function notPermitted(message: string): RegistryError {
 
 /**
  * As in Confluent's registry, the most specific config applies as a whole. If it has no compatibility level, the level is
- * the server's default, not that of the next scope.
+ * the server's default, not that of the next scope. Only the configs of earlier releases inherit.
  */
 export function effectiveConfig(state: RegistryState, scope: string, defaultLevel: string): SubjectConfig {
-  return { compatibilityLevel: defaultLevel, ...scopesOf(scope).flatMap((each) => state.config(each) ?? [])[0] };
+  let config: SubjectConfig = {};
+  for (const each of scopesOf(scope)) {
+    config = { ...state.config(each), ...config };
+    if (!state.inheritsConfig(each)) break;
+  }
+  return { compatibilityLevel: defaultLevel, ...config };
 }
 
 /** Returns a warning if a config without a level hides another level, which is rarely intended. */
-export function hiddenLevelWarning(state: RegistryState, defaultLevel: string): string | undefined {
-  const scopes = state.configScopes.filter((scope) => {
-    const { compatibilityLevel, alias } = state.config(scope) ?? {};
+export function hiddenLevelWarning(
+  state: RegistryState,
+  defaultLevel: string,
+  checked = state.configScopes,
+): string | undefined {
+  const scopes = checked.filter((scope) => {
     const hidden = scopesOf(scope).flatMap((each) => state.config(each)?.compatibilityLevel ?? [])[0];
-    return compatibilityLevel === undefined && !alias && (hidden ?? defaultLevel) !== defaultLevel;
+    const { compatibilityLevel } = effectiveConfig(state, scope, defaultLevel);
+    return !state.config(scope)?.alias && (hidden ?? defaultLevel) !== compatibilityLevel;
   });
   if (scopes.length === 0) return undefined;
   return (
@@ -84,7 +93,9 @@ export function tombstones(state: RegistryState, versions: readonly StoredVersio
 export function planConfigUpdate(state: RegistryState, scope: string, update: SubjectConfig): Change<SubjectConfig> {
   checkWritable(state, scope);
   const config = { ...state.config(scope), ...update };
-  return { records: settingRecords(state, 'CONFIG', scope, config), result: config };
+  const inherits = state.config(scope) !== undefined && state.inheritsConfig(scope);
+  const records = settingRecords(state, 'CONFIG', scope, config);
+  return { records: inherits ? records.map((record) => ({ ...record, inherits })) : records, result: config };
 }
 
 /** The result is the config that applied before. */

@@ -169,6 +169,38 @@ describe('the topic', () => {
     ]);
   });
 
+  it("keeps the configs of an earlier release inheriting, unlike new ones and Confluent's", async () => {
+    const topic = newTopic();
+    await (await start({}, topic)).close();
+    const configOf = (subject: string | undefined, fields: object) => ({
+      key: Buffer.from(JSON.stringify({ keytype: 'CONFIG', subject, magic: 0 })),
+      value: Buffer.from(JSON.stringify({ subject, ...fields })),
+      timestamp: Date.now(),
+    });
+    const global = { compatibilityLevel: 'FULL', normalize: true };
+    const own = { compatibilityPolicy: 'LENIENT' };
+    const records = buildBatch([configOf(undefined, global), configOf('earlier', own)], {
+      producerId: PRODUCER_ID,
+      producerEpoch: 0,
+      baseSequence: 0,
+    });
+    const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
+    const { cluster } = await startLog(topic);
+    const request = { acks: -1, timeoutMs: 30_000, topicData };
+    await cluster.call(api(produceRequest, produceResponse), request, { maxVersion: 12 });
+    await using client = connect({ bootstrapServers: broker.bootstrapServers });
+    await client.producer().send({ topic, ...configOf('confluent', own) });
+
+    await using registry = await start({}, topic);
+    expect(registry.log.join('\n')).toContain('the config of confluent has no compatibility level');
+    for (const subject of ['earlier', 'new']) await registry.call('PUT', `/config/${subject}`, own);
+    expect(registry.log.at(-1)).toContain('the config of new has no compatibility level');
+    const whole = { ...own, compatibilityLevel: 'BACKWARD' };
+    expect(
+      await Promise.all(['earlier', 'new', 'confluent'].map((subject) => registry.call('GET', `/config/${subject}`))),
+    ).toEqual([{ ...global, ...own }, whole, whole]);
+  });
+
   it('must be compacted and have one partition', async () => {
     await using client = connect({ bootstrapServers: broker.bootstrapServers });
     await client.createTopics([{ name: 'deleting' }, { name: 'wide', partitions: 2 }]);

@@ -31,11 +31,11 @@ interface MemoryRegistryOptions {
 export async function startMemoryRegistry(options: MemoryRegistryOptions = {}): Promise<MemoryRegistry> {
   const state = new RegistryState();
   const records: LogRecord[] = [];
-  const append = ({ key, value }: LogRecord): void => {
+  const append = ({ key, value, inherits }: LogRecord): void => {
     const kept = (name: string, field: unknown) => (options.drops?.includes(name) ? undefined : field);
     const record = { key, value: value && options.drops ? JSON.stringify(JSON.parse(value), kept) : value };
     records.push(record);
-    state.replay(record.key, record.value);
+    state.replay(record.key, record.value, inherits);
   };
   for (const record of options.records ?? []) append(record);
   const log: Pick<SchemaLog, 'change' | 'refresh'> = {
@@ -46,7 +46,13 @@ export async function startMemoryRegistry(options: MemoryRegistryOptions = {}): 
       return change.result;
     },
   };
-  const shared = { state, parser: new SchemaParser(state), defaultLevel: options.defaultLevel ?? 'BACKWARD', runtime };
+  const shared = {
+    state,
+    parser: new SchemaParser(state),
+    defaultLevel: options.defaultLevel ?? 'BACKWARD',
+    runtime,
+    warn: () => {},
+  };
   const app = createApp(
     { ...shared, log: log as SchemaLog, registration: new Registration(shared), isModeMutable: true, clusterId: '' },
     {

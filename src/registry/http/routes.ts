@@ -16,6 +16,7 @@ import type { SchemaParser } from '../schema-parser.ts';
 import {
   effectiveConfig,
   effectiveMode,
+  hiddenLevelWarning,
   notPermitted,
   planConfigRemoval,
   planConfigUpdate,
@@ -54,6 +55,7 @@ export interface RouteDeps {
   readonly isModeMutable: boolean;
   readonly clusterId: string;
   readonly runtime: WorkRuntime;
+  readonly warn: (message: string) => void;
 }
 
 /** Returns the body of the response: a string is sent as it is, and anything else as JSON. */
@@ -169,12 +171,14 @@ const CONFIG: Routes[string] = {
     const message = `Subject '${scope}' does not have subject-level compatibility configured`;
     throw new RegistryError(RegistryErrorCode.SUBJECT_CONFIG_NOT_FOUND, message);
   },
-  async PUT(http, { state, log }) {
+  async PUT(http, { state, log, defaultLevel, warn }) {
     const scope = checkSubject(scopeOf(http), { isScope: true });
     const update = await configRequestOf(http);
     const { compatibilityLevel: compatibility, ...others } = await log.change(() =>
       planConfigUpdate(state, scope, update),
     );
+    const warning = hiddenLevelWarning(state, defaultLevel, [scope]);
+    if (warning !== undefined) warn(warning);
     return { compatibility, ...others };
   },
   DELETE: (http, { state, log, defaultLevel }) =>

@@ -8,6 +8,8 @@ import type { RegistrySchema, SubjectConfig } from '../../schemas/registry-api.t
 export interface LogRecord {
   readonly key: string;
   readonly value: string | null;
+  /** Set for a config that inherits each setting that it lacks, as those of earlier releases of kts do. */
+  readonly inherits?: boolean;
 }
 
 export type RecordKey =
@@ -40,6 +42,15 @@ const PLAIN_SCHEMA_KEY = /^\{"keytype":"SCHEMA","subject":"([ !#-[\]-~]+)","vers
  */
 export const MAX_IDS_KEY = '{"magic":0,"keytype":"NOOP"}';
 export const MAX_IDS_VERSION = 1;
+
+/**
+ * Marks a config that applies as a whole, as in Confluent's registry, which ignores headers. Earlier releases of kts wrote
+ * none, and their configs keep inheriting, so that an upgrade changes no subject's compatibility level.
+ */
+export const CONFIG_HEADER = { key: 'kts.config.version', value: Buffer.from('2') };
+
+/** Whether a key that kts has written is that of a config. */
+export const isConfigKey = (text: string): boolean => text.startsWith('{"keytype":"CONFIG"');
 
 /** The record that Confluent's registry writes to find the end of the topic. It does not affect the state. */
 export const NOOP_RECORD: LogRecord = { key: '{"keytype":"NOOP","magic":0}', value: null };

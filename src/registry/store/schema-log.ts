@@ -25,11 +25,12 @@ import {
 } from '../../protocol/batch/batch.ts';
 import { buildBatch } from '../../protocol/batch/batch-builder.ts';
 import { useNativeCrc } from '../../protocol/batch/crc32c.ts';
+import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
 import { type Deadline, pause } from '../../runtime/deadline.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
-import { type LogRecord, NOOP_RECORD } from './records.ts';
+import { CONFIG_HEADER, isConfigKey, type LogRecord, NOOP_RECORD } from './records.ts';
 import type { RegistryState } from './state.ts';
 
 const PRODUCE = api(produceRequest, produceResponse);
@@ -170,9 +171,10 @@ export class SchemaLog {
     const { cluster } = this.#options;
     const timestamp = cluster.runtime.clock.nowMs();
     const batch = buildBatch(
-      records.map(({ key, value }) => ({
+      records.map(({ key, value, inherits }) => ({
         key: Buffer.from(key),
         value: value === null ? null : Buffer.from(value),
+        headers: isConfigKey(key) && !inherits ? [CONFIG_HEADER] : [],
         timestamp,
       })),
       { producerId: PRODUCER_ID, producerEpoch: 0, baseSequence: sequence },
@@ -281,16 +283,23 @@ export class SchemaLog {
       }
     }
     const textOf = textDecoder(fetched.records);
-    visitRecords(fetched, true, (record) => {
+    let isFromKts = false;
+    const onBatch = (batches: Buffer, at: number): boolean => {
+      isFromKts = producerIdAt(batches, at) === PRODUCER_ID;
+      return true;
+    };
+    const onRecord = (record: RecordCursor): void => {
       const key = textOf(record.key) ?? '';
       const value = textOf(record.value);
       this.#unconfirmed?.delete(recordText({ key, value }));
       try {
-        state.replay(key, value);
+        const inherits = isFromKts && isConfigKey(key) && !record.headers.some((h) => h.key === CONFIG_HEADER.key);
+        state.replay(key, value, inherits);
       } catch (error) {
         warn(`skipping the invalid record at offset ${record.offset} of ${topic}: ${(error as Error).message}`);
       }
-    });
+    };
+    visitRecords(fetched, true, onRecord, onBatch);
     this.#learnSequence(fetched.records);
     this.#position = fetched.nextOffset;
     this.#readFailure = undefined;

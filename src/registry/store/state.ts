@@ -51,7 +51,7 @@ export class RegistryState {
   /** Built on first use, because hashing every schema would delay the start. */
   #byGuid: VersionIndex<string> | undefined;
   readonly #withReferences = new Set<StoredVersion>();
-  readonly #configs = new Map<string, SubjectConfig>();
+  readonly #configs = new Map<string, { readonly config: SubjectConfig; readonly inherits: boolean }>();
   readonly #modes = new Map<string, string>();
   readonly #contexts = new Set<string>();
   readonly #maxIds = new Map<string, number>();
@@ -110,7 +110,12 @@ export class RegistryState {
   }
 
   config(scope: string): SubjectConfig | undefined {
-    return this.#configs.get(scope);
+    return this.#configs.get(scope)?.config;
+  }
+
+  /** Whether the settings of the next scope apply too: the scope has no config, or one of an earlier release. */
+  inheritsConfig(scope: string): boolean {
+    return this.#configs.get(scope)?.inherits ?? true;
   }
 
   mode(scope: string): string | undefined {
@@ -138,7 +143,7 @@ export class RegistryState {
   }
 
   /** Throws, without changing the state, if the record is invalid. */
-  replay(text: string, value: string | null): void {
+  replay(text: string, value: string | null, inherits = false): void {
     const plainKey = decodePlainKey(text);
     if (plainKey !== undefined) {
       this.#apply(plainKey, value);
@@ -151,7 +156,7 @@ export class RegistryState {
     }
     const key = decodeKey(text);
     if (key === undefined) return;
-    this.#apply(key, value);
+    this.#apply(key, value, inherits);
     const canonical = encodeKey(key);
     if (canonical === text) return;
     const variants = this.#keyVariants.get(canonical) ?? new Set();
@@ -159,14 +164,14 @@ export class RegistryState {
     else this.#keyVariants.set(canonical, variants.add(text));
   }
 
-  #apply(key: RecordKey, value: string | null): void {
+  #apply(key: RecordKey, value: string | null, inherits = false): void {
     switch (key.keytype) {
       case 'SCHEMA':
         this.#replace(this.version(key.subject, key.version), value === null ? undefined : decodeVersion(key, value));
         break;
       case 'CONFIG':
         if (value === null) this.#configs.delete(key.subject);
-        else this.#configs.set(key.subject, decodeConfig(value));
+        else this.#configs.set(key.subject, { config: decodeConfig(value), inherits });
         break;
       case 'MODE':
         if (value === null) this.#modes.delete(key.subject);
