@@ -208,10 +208,13 @@ export class Registration {
     const schema = { schemaType, schema: text, references, metadata, ruleSet };
     // A registration must not return a version that lacks what the config adds.
     const mayMatchAsSent = source === request && (purpose === 'lookup' || !(isImport || addsToContracts(config)));
-    const hasNoContract = request.metadata === undefined && request.ruleSet === undefined;
+    // A rule set without rules removes those of the latest version. If there are none, it need not match.
+    const isRuleSetMoot = !isImport && hasSameRules(ruleSet, undefined) && hasSameRules(latest?.ruleSet, undefined);
+    const hasNoContract = request.metadata === undefined && (request.ruleSet === undefined || isRuleSetMoot);
     const contractTests = [
       (stored: StoredVersion) => mayMatchAsSent && hasContract(stored, request, request),
       (stored: StoredVersion) => hasContract(stored, schema, request),
+      (stored: StoredVersion) => isRuleSetMoot && hasContract(stored, { metadata }, request),
       // Unlike in Confluent's registry, a producer of an older version keeps finding it when the metadata changes.
       (stored: StoredVersion) => mayMatchAsSent && hasNoContract && hasSameRules(stored.ruleSet, ruleSet),
     ];
@@ -244,15 +247,20 @@ export class Registration {
     const exact = similar.findLast((stored) => stored.schema === schema.schema && hasReferences(stored));
     if (exact !== undefined) return exact;
     // Another registry may have printed the text differently, and Java's generated classes inline their references.
-    const digest = digestOf(candidate.parsed.lookupText({ isNormalized, isResolved: false }));
+    const digests = (isNormalized && schema.schemaType === 'AVRO' ? [false, true] : [false]).map((isLossy) =>
+      digestOf(candidate.parsed.lookupText({ isNormalized, isResolved: false, isLossy })),
+    );
+    let lossy: StoredVersion | undefined;
     for (const stored of similar.toReversed()) {
       const isInlined =
         schema.schemaType === 'AVRO' && schema.references === undefined && stored.references !== undefined;
       if (!isInlined && !hasReferences(stored)) continue;
       await candidate.limit.next();
-      if ((await this.#digest(stored, { isNormalized, isResolved: isInlined })) === digest) return stored;
+      const digest = await this.#digest(stored, { isNormalized, isResolved: isInlined });
+      if (digest === digests[0]) return stored;
+      if (digest !== undefined && digest === digests[1]) lossy ??= stored;
     }
-    return undefined;
+    return lossy;
   }
 
   /** The digest of a version as kts prints it, or undefined if kts cannot parse it. */

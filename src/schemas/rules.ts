@@ -77,8 +77,13 @@ export function rulesOf(ruleSet: unknown): Rule[] {
   return RULE_LISTS.flatMap((list) => canonical?.[list] ?? []);
 }
 
+/** Whether the same rules run in the same places. */
 export function hasSameRules(a: unknown, b: unknown): boolean {
-  return JSON.stringify(rulesOf(a)) === JSON.stringify(rulesOf(b));
+  const textOf = (ruleSet: unknown): string => {
+    const { enableAt = 'ALL', ...lists } = mergeRuleSets(ruleSet) ?? {};
+    return Object.keys(lists).length === 0 ? '' : JSON.stringify([lists, enableAt]);
+  };
+  return textOf(a) === textOf(b);
 }
 
 /** The enabled rules of one list that a client applies when it writes. */

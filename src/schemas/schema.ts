@@ -90,6 +90,8 @@ export interface LookupForm {
   readonly isNormalized: boolean;
   /** Whether referenced Avro types count as if they were written inline. */
   readonly isResolved: boolean;
+  /** Whether to leave out the Avro defaults that Confluent's normalization loses. */
+  readonly isLossy?: boolean;
 }
 
 /** A valid schema with its references resolved. */

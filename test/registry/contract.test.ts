@@ -82,3 +82,21 @@ it.each([
 ])('rejects the rule set %j', async (ruleSet, code) => {
   expect(await (await setUp()).register({ ...V1, ruleSet })).toBe(code);
 });
+
+it('finds a version without rules for a request with an empty rule set', async () => {
+  const { register, call } = await setUp();
+  const empty = { ruleSet: { domainRules: [] } };
+  const owned = { ...V2, metadata: { properties: { owner: 'ann' } } };
+  for (const request of [V1, owned]) await register(request);
+  expect(await call('POST', '/subjects/s', { ...V1, ...empty })).toMatchObject({ version: 1 });
+  expect(await register({ ...owned, ...empty })).toMatchObject({ version: 2 });
+  await register({ ruleSet: ENCRYPTION });
+  expect(await register({ ...owned, ...empty })).toMatchObject({ version: 4 });
+});
+
+it('does not return an older version whose rules are turned off', async () => {
+  const { register } = await setUp();
+  await register({ ...V1, ruleSet: { ...ENCRYPTION, enableAt: 'NONE' } });
+  await register({ ...V2, ruleSet: ENCRYPTION });
+  expect(await register(V1)).toMatchObject({ version: 3 });
+});

@@ -31,3 +31,14 @@ it('finds a schema whose references exist only in its own context', async () => 
   expect(await call('POST', '/subjects/s', outer)).toMatchObject({ subject: ':.c:s' });
   expect(await call('POST', '/subjects/s', { schema: '{' })).toBe(42201);
 });
+
+it("distinguishes the defaults that Confluent's normalization loses, but finds a version that has lost one", async () => {
+  const { client } = await startMemoryRegistry();
+  const register = (subject: string, fallback?: string) => {
+    const fields = [{ name: 'f', type: ['null', 'string'], default: fallback }];
+    const schema = JSON.stringify({ type: 'record', name: 'R', fields });
+    return client.register(subject, { schemaType: 'AVRO', schema }, { normalize: true });
+  };
+  expect([await register('s', 'a'), await register('s', 'b'), await register('s')]).toEqual([1, 2, 3]);
+  expect([await register('lost'), await register('lost', 'a')]).toEqual([3, 3]);
+});

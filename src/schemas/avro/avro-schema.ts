@@ -47,8 +47,9 @@ class AvroSchema implements ParsedSchema {
     return printAvro(this.#root, this.#referenced, 'normalized');
   }
 
-  lookupText({ isNormalized, isResolved }: LookupForm): string {
-    return printAvro(this.#root, isResolved ? [] : this.#referenced, isNormalized ? 'lossy' : 'sorted');
+  lookupText({ isNormalized, isResolved, isLossy }: LookupForm): string {
+    const normalized = isLossy ? 'lossy' : 'normalized';
+    return printAvro(this.#root, isResolved ? [] : this.#referenced, isNormalized ? normalized : 'sorted');
   }
 
   serialized(): string {

@@ -13,7 +13,7 @@ type Entry = readonly [string, Json | undefined];
 
 /**
  * `stored` and `normalized` are the texts that a registry stores. `sorted` removes the order of properties and aliases,
- * which Confluent's lookups ignore, and `lossy` is what a lookup with normalization compares.
+ * which Confluent's lookups ignore, and `lossy` is Confluent's normalized text, which lacks some defaults.
  */
 export type AvroForm = 'stored' | 'sorted' | 'normalized' | 'lossy';
 

@@ -41,7 +41,7 @@ it('keeps a default that Confluent loses, but ignores it in a lookup', async () 
   ];
   expect(given.normalizedText()).toContain('"default":"x"');
   for (const isNormalized of [true, false]) {
-    const form = { isNormalized, isResolved: false };
+    const form = { isNormalized, isResolved: false, isLossy: true };
     expect(given.lookupText(form) === stored.lookupText(form)).toBe(isNormalized);
   }
 });
