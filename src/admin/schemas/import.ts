@@ -145,12 +145,20 @@ async function importVersion(client: RegistryClient, entry: Entry, mode: string 
   }
 }
 
-async function importConfig(client: RegistryClient, scope: string | undefined, config: SubjectConfig): Promise<void> {
-  await client.setConfig(scope, config);
+/** With `isSkipped`, the registry's config stays as it is, and rules that it lacks are reported. */
+async function importConfig(
+  client: RegistryClient,
+  scope: string | undefined,
+  config: SubjectConfig,
+  { isSkipped, warn }: Pick<ImportOptions, 'warn'> & { readonly isSkipped: boolean },
+): Promise<void> {
+  if (!isSkipped) await client.setConfig(scope, config);
   const keys = (['defaultRuleSet', 'overrideRuleSet'] as const).filter((key) => config[key]);
   const stored = keys.length === 0 ? undefined : await client.config(scope);
   if (keys.every((key) => hasSameRules(config[key], stored?.[key]))) return;
-  throw rulesDropped(client, scope === undefined ? 'the global config' : `the config of '${scope}'`);
+  const owner = scope === undefined ? 'the global config' : `the config of '${scope}'`;
+  if (!isSkipped) throw rulesDropped(client, owner);
+  warn(`the rules of ${owner} were not imported, because it is in use or read-only; set them with PUT /config`);
 }
 
 /** Returns what the registry has changed in a version, apart from the layout of its text. */
@@ -188,10 +196,10 @@ export async function importSchemas(
   const result = { imported: entries.length - existing.size, skipped: existing.size };
   if (isDryRun) return result;
   const live = await client.subjects();
-  if (file.config && live.length === 0) await importConfig(client, undefined, file.config);
+  if (file.config) await importConfig(client, undefined, file.config, { isSkipped: live.length > 0, warn });
   for (const { context, config } of file.contexts ?? []) {
     const isInUse = live.some((subject) => context === GLOBAL_CONTEXT || contextOf(subject) === context);
-    if (config && !isInUse) await importConfig(client, scopeOf(context), config);
+    if (config) await importConfig(client, scopeOf(context), config, { isSkipped: isInUse, warn });
   }
   const changed = new Map<string, Set<string>>();
   for (const entry of entries.filter((each) => !existing.has(each))) {
@@ -213,7 +221,7 @@ export async function importSchemas(
   }
   for (const { subject, config, mode } of file.subjects) {
     const isLocked = (config || mode) && (await client.mode(subject))?.startsWith('READONLY');
-    if (config && !isLocked) await importConfig(client, subject, config);
+    if (config) await importConfig(client, subject, config, { isSkipped: Boolean(isLocked), warn });
     if (mode && !isLocked) await client.setMode(subject, mode, { force: true });
   }
   return result;

@@ -3,6 +3,7 @@ import { isFromOtherContext } from '../../schemas/contexts.ts';
 import {
   RegistryError,
   RegistryErrorCode,
+  type RegistrySchema,
   type SubjectConfig,
   type SubjectVersion,
 } from '../../schemas/registry-api.ts';
@@ -39,8 +40,24 @@ export async function ownVersion(
 ): Promise<SubjectVersion> {
   const found = await client.version(subject, version, { deleted });
   if (!isFromOtherContext(client, subject, found)) return found;
-  const message = `subject '${subject}' has no version ${version}; there is one in subject '${found.subject}'`;
+  const wanted = version === 'latest' ? 'version' : `version ${version}`;
+  const message = `subject '${subject}' has no ${wanted}; there is one in subject '${found.subject}'`;
   throw new RegistryError(RegistryErrorCode.VERSION_NOT_FOUND, message);
+}
+
+/** Registers a schema, and returns the version that has the returned id. */
+export async function registerVersion(
+  client: RegistryClient,
+  subject: string,
+  schema: RegistrySchema,
+  normalize: boolean,
+): Promise<Pick<SubjectVersion, 'id' | 'version'>> {
+  const id = await client.register(subject, schema, { normalize });
+  const found = await client.lookup(subject, schema, { normalize });
+  if (found.id === id) return found;
+  // The config has added metadata or rules, and the lookup has found an older version with the same text.
+  const users = (await client.versionsWithId(id, found.subject)).filter((user) => user.subject === found.subject);
+  return { id, version: Math.max(found.version, ...users.map(({ version }) => version)) };
 }
 
 /** Returns the config that applies to a subject: its own, that of its context, or the global one. */

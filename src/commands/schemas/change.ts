@@ -2,7 +2,7 @@
 
 import { exportSchemas, parseSchemaExport, withoutRules } from '../../admin/schemas/export.ts';
 import { importSchemas } from '../../admin/schemas/import.ts';
-import { deleteSubject, ownVersion, updateConfig } from '../../admin/schemas/subjects.ts';
+import { deleteSubject, ownVersion, registerVersion, updateConfig } from '../../admin/schemas/subjects.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -31,8 +31,7 @@ export async function register(invocation: Invocation): Promise<Result> {
     ...(compatibilityPolicy && { compatibilityPolicy }),
   };
   if (Object.keys(config).length > 0) await updateConfig(client, subject, config);
-  const id = await client.register(subject, schema, { normalize });
-  const { version } = await client.lookup(subject, schema, { normalize });
+  const { id, version } = await registerVersion(client, subject, schema, normalize);
   const line = context.output.outIsTerminal ? `${subject} version ${version} has id ${id}` : String(id);
   return plainResult([line], { subject, version, id });
 }

@@ -50,7 +50,7 @@ export async function get({ options, client }: Invocation): Promise<Result> {
   const [subject, version] = wordsOf(options, id === undefined ? ['subject'] : [], 1);
   const schema =
     id === undefined
-      ? await client.version(subject as string, parseVersion(version), { deleted: options.has('deleted') })
+      ? await ownVersion(client, subject as string, parseVersion(version), { deleted: options.has('deleted') })
       : { id, ...(await client.schemaById(id, subject)) };
   return plainResult(readableSchema(schema).split('\n'), schema);
 }

@@ -68,3 +68,11 @@ it("does not take another context's version for an existing one", async () => {
   for (const schema of ['"float"', '"double"']) await target.client.register(':.c:s', { schemaType: 'AVRO', schema });
   expect(await importInto(target, await exportSchemas(source.client))).toMatchObject({ imported: 1, skipped: 1 });
 });
+
+it('warns if it skips a config that has rules', async () => {
+  const [source, target] = [await startMemoryRegistry(), await startMemoryRegistry()];
+  await source.client.setConfig(undefined, { overrideRuleSet: ENCRYPTION });
+  await target.client.register('other', SCHEMA);
+  const { warnings } = await importInto(target, await exportSchemas(source.client));
+  expect(warnings).toEqual([expect.stringContaining('the rules of the global config were not imported')]);
+});

@@ -143,3 +143,13 @@ it('imports rules unless it is told to drop them, and shows them in a diff', asy
     expect((await schemas(target, 'diff s')).stdout.includes('+// rule: {"name":"hide"')).toBe(!dropsRules);
   }
 });
+
+it('prints the version that it has registered, and no subject of another context', async () => {
+  await using registry = await start();
+  await schemas(registry, 'register s -', V1);
+  await registry.call('PUT', '/config/s', { defaultMetadata: { properties: { owner: 'ann' } } });
+  const { stdout } = await schemas(registry, 'register s - --output json', V1);
+  expect(JSON.parse(stdout)).toEqual({ subject: 's', version: 2, id: 2 });
+  await schemas(registry, 'register :.staging:only -', V1);
+  expect(await schemas(registry, 'get only')).toMatchObject({ stdout: '', exitCode: 3 });
+});
