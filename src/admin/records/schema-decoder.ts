@@ -19,6 +19,8 @@ import type { PartDecoding, RecordDecoder, RecordView } from './record-view.ts';
 export const SCHEMA_RETRY_MS = 30_000;
 /** Binary data can resemble a schema id, so the failed lookups within SCHEMA_RETRY_MS are limited. */
 export const MAX_FAILED_SCHEMA_REQUESTS = 1_000;
+/** Status 500 may concern only one schema. After this many in a row, it is taken to concern the registry. */
+const MAX_SERVER_ERRORS = 3;
 
 /** Whether records have a schema id as in Confluent's wire format, or are only the payload. */
 export type Framing = 'confluent' | 'bare';
@@ -52,10 +54,9 @@ interface DecodedPart {
 
 const failed = (bytes: Buffer, error: string): DecodedPart => ({ bytes, decoding: { error } });
 
-/** Whether the other schemas would fail to load too. Status 500 may concern only one schema. */
+/** Whether the request has failed only after retries or a timeout. */
 function isOutage(error: KtsError): boolean {
-  if (error instanceof RegistryError) return isTemporaryStatus(error.status) && error.status !== 500;
-  return error.exitCode === EXIT.unreachable;
+  return error instanceof RegistryError ? isTemporaryStatus(error.status) : error.exitCode === EXIT.unreachable;
 }
 
 export class SchemaDecoder implements RecordDecoder {
@@ -68,6 +69,7 @@ export class SchemaDecoder implements RecordDecoder {
   /** The reason why no schema is requested until the retry time. */
   #suspension: string | undefined;
   #retryAtMs = 0;
+  #serverErrors = 0;
 
   constructor(options: SchemaDecoderOptions) {
     this.#options = options;
@@ -109,6 +111,7 @@ export class SchemaDecoder implements RecordDecoder {
     if (this.#failures.size > 0 && this.#options.clock.monotonicMs() >= this.#retryAtMs) {
       this.#failures.clear();
       this.#suspension = undefined;
+      this.#serverErrors = 0;
     }
     return this.#failures.has(`${id} ${subject}`) || this.#suspension !== undefined ? undefined : id;
   }
@@ -116,13 +119,21 @@ export class SchemaDecoder implements RecordDecoder {
   async #load(cache: SchemaCache, id: SchemaId, subject: string): Promise<void> {
     try {
       await cache.load(id, subject);
+      this.#serverErrors = 0;
     } catch (error) {
       if (!(error instanceof KtsError)) throw error;
       const isUnknown = error instanceof RegistryError && error.status === 404;
       const reason = isUnknown ? `the registry has no schema ${id}` : `cannot load schema ${id}: ${error.message}`;
-      if (this.#failures.size === 0) this.#retryAtMs = this.#options.clock.monotonicMs() + SCHEMA_RETRY_MS;
+      // Slow failures must not use up the time until their own retry, or no record would ever pass without a wait.
+      if (this.#failures.size === 0 || isOutage(error)) {
+        this.#retryAtMs = this.#options.clock.monotonicMs() + SCHEMA_RETRY_MS;
+      }
       this.#failures.set(`${id} ${subject}`, printable(reason));
-      if (isOutage(error)) this.#suspension = printable(error.message);
+      const isServerError = error instanceof RegistryError && error.status === 500;
+      this.#serverErrors = isServerError ? this.#serverErrors + 1 : 0;
+      if (isServerError ? this.#serverErrors >= MAX_SERVER_ERRORS : isOutage(error)) {
+        this.#suspension = printable(error.message);
+      }
       if (this.#failures.size >= MAX_FAILED_SCHEMA_REQUESTS) this.#suspension = 'too many unknown schema ids';
     }
   }

@@ -25,10 +25,11 @@ const recordOf = (value: Buffer): RecordView => ({
   value,
 });
 
-function setUp(failure: Error) {
+function setUp(failure: Error, requestMs = 0) {
   const state = { nowMs: 0, requests: 0, failure: failure as Error | undefined };
   const schemaById = async () => {
     state.requests++;
+    state.nowMs += requestMs;
     if (state.failure !== undefined) throw state.failure;
     return { schemaType: 'AVRO', schema: '"int"' };
   };
@@ -64,6 +65,19 @@ it('sends no further request after the retries of a rate limit have failed', asy
   const { state, read } = setUp(new RegistryError(42901, 'slow down'));
   expect([await read(1), await read(2)]).toEqual(['cannot load schema 1: slow down', 'slow down']);
   expect(state.requests).toBe(1);
+});
+
+it('does not wait for the retries of every record if the registry responds with status 500', async () => {
+  const { state, read } = setUp(new RegistryError(50001, 'store failed'), 7_000);
+  for (let record = 0; record < 100; record++) expect(await read(1 + (record % 10))).toContain('store failed');
+  expect(state.requests).toBe(3);
+});
+
+it('loads other schemas after status 500 for one', async () => {
+  const { state, read } = setUp(new RegistryError(50001, 'store failed'));
+  await read(1);
+  state.failure = undefined;
+  expect(await read(2)).toBe('7');
 });
 
 async function decoded(options: Omit<SchemaDecoderOptions, 'clock'> | SchemaDecoder, value: Buffer, topic = 'orders') {
