@@ -40,12 +40,14 @@ export function decideRetry(error: Error, attempt: Attempt): Verdict {
 
 /**
  * Returns the indexes of the records that are known to cause the error, or undefined if the error is not about the
- * content of the batch.
+ * content of the batch, or does not prove that the earlier attempts were rejected too.
  */
-export function invalidRecords(error: Error, faulty: RecordErrors): number[] | undefined {
+export function invalidRecords(error: Error, faulty: RecordErrors, mayBeInLog: boolean): number[] | undefined {
   if (!(error instanceof KafkaError && INVALID_CONTENT_CODES.has(error.code))) return undefined;
-  // A response has one error code, but lists the records with invalid timestamps together with those with other faults.
   const isAboutTime = error.code === ErrorCode.INVALID_TIMESTAMP;
+  // A timestamp may have become too old since an attempt that was appended.
+  if (isAboutTime && mayBeInLog) return undefined;
+  // A response has one error code, but lists the records with invalid timestamps together with those with other faults.
   return faulty
     .filter(({ batchIndexErrorMessage }) => /^timestamp/i.test(batchIndexErrorMessage ?? '') === isAboutTime)
     .map(({ batchIndex }) => batchIndex);

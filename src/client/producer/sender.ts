@@ -485,9 +485,10 @@ export class Sender {
 
   /** Fails only the independent sends that have invalid records. Returns false if the whole batch must fail. */
   #isolate(queue: PartitionQueue, out: Outgoing, error: Error, faulty: RecordErrors): boolean {
-    const invalid = out.mayBeInLog || out.settled || this.#transaction ? undefined : invalidRecords(error, faulty);
+    const invalid = out.settled || this.#transaction ? undefined : invalidRecords(error, faulty, out.mayBeInLog);
     const plan = invalid && planIsolation(out.batch, invalid);
     if (plan === undefined) return false;
+    out.mayBeInLog = false;
     for (const [index, part] of this.#split(queue, out, plan.starts).entries()) {
       if (plan.isInvalid[index]) this.#giveUp(queue, part, error);
       else queue.putBack(part);

@@ -5,6 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { Producer } from '../../../src/client/producer/producer.ts';
+import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster, type Fate } from '../support/fake-cluster.ts';
 
@@ -24,14 +25,14 @@ const REFUSALS: readonly Fate[] = [
   { code: ErrorCode.INVALID_RECORD },
 ];
 
-function faults(cluster: FakeCluster, share: number): void {
+function faults(cluster: FakeCluster, share: number, rejectsContent = true): void {
   cluster.fate = ({ name }) => {
     if (name === 'Metadata' || cluster.random.int(100) >= share) return 'answer';
     const kind = cluster.random.int(10);
     if (kind < 3) return 'loseAnswer';
     if (kind < 5) return 'lose';
     if (kind === 5) return 'hang';
-    return REFUSALS[cluster.random.int(REFUSALS.length - (name === 'Produce' ? 0 : 1))] as Fate;
+    return REFUSALS[cluster.random.int(REFUSALS.length - (name === 'Produce' && rejectsContent ? 0 : 1))] as Fate;
   };
 }
 
@@ -94,5 +95,47 @@ describe('an idempotent producer', () => {
       }
     }
     expect(acknowledged.length).toBeGreaterThan(RECORDS / 2);
+  });
+});
+
+describe('independent sends', () => {
+  async function start(seed: number, code: number) {
+    const cluster = new FakeCluster({ seed });
+    const { log } = cluster.topic('t', 1).partitions[0]!;
+    const append = log.append.bind(log);
+    log.append = (records, epoch) =>
+      readRecords(records).some(({ value }) => String(value) === 'bad') ? { code, offset: -1 } : append(records, epoch);
+    const settings = { batchBytes: 200, requestTimeoutMs: 3_000, deliveryTimeoutMs: 3_600_000 };
+    const producer = new Producer(cluster.view({ requestTimeoutMs: 3_000 }), settings);
+    await cluster.until(producer.partitionsOf('t'));
+    const send = (value: string) =>
+      new Promise<string | number>((resolve) =>
+        producer.submit('t', [{ partition: 0, value: Buffer.from(value) }], {
+          isIndependent: true,
+          ended: (error, _, offset) => resolve(error === null ? offset : 'failed'),
+        }),
+      );
+    const sendAll = (values: readonly string[]) =>
+      cluster.until(Promise.all(values.map(send)), 3_600_000, 100).finally(() => producer.abort(new Error('over')));
+    return { cluster, log, sendAll };
+  }
+
+  it.each(SEEDS.slice(0, 10))('are written once and in order beside invalid ones (seed %i)', async (seed) => {
+    const { cluster, log, sendAll } = await start(seed, ErrorCode.INVALID_RECORD);
+    faults(cluster, 20, false);
+    const values = Array.from({ length: 100 }, (_, index) => (cluster.random.int(20) === 0 ? 'bad' : String(index)));
+    const valid = values.filter((value) => value !== 'bad');
+    expect(await sendAll(values)).toEqual(values.map((value) => (value === 'bad' ? 'failed' : valid.indexOf(value))));
+    expect(log.values()).toEqual(valid);
+  });
+
+  it('are not written again if a lost attempt had timestamps that are too old by now', async () => {
+    const { cluster, log, sendAll } = await start(1, ErrorCode.INVALID_TIMESTAMP);
+    const fates: Fate[] = ['loseAnswer', { code: ErrorCode.INVALID_TIMESTAMP }];
+    cluster.fate = ({ name }) => (name === 'Produce' && fates.shift()) || 'answer';
+    expect([await sendAll(['1', '2']), log.values()]).toEqual([
+      ['failed', 'failed'],
+      ['1', '2'],
+    ]);
   });
 });
