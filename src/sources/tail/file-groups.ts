@@ -107,7 +107,10 @@ export function compileExclusions(globs: readonly string[]): (path: string) => b
   const tests = globs.map(pathTest);
   return (path) => {
     const name = basename(path);
-    const originals = hasPortNumber(name) ? [] : originalNames(name).map((original) => join(dirname(path), original));
+    // logrotate's counter reaches three digits, as in debug.log.365, but it follows the whole name.
+    const originals = originalNames(name)
+      .filter((original) => name.startsWith(original) || !hasPortNumber(name))
+      .map((original) => join(dirname(path), original));
     return [path, ...originals].some((candidate) => tests.some((test) => test(candidate)));
   };
 }

@@ -178,11 +178,7 @@ export class PositionStore {
     }
     return {
       files,
-      start: new StartPositions(
-        this.formats,
-        [...foreign.values()],
-        ({ key }) => skipToEnd && this.#newGroups.has(key),
-      ),
+      start: new StartPositions(this.formats, [...foreign.values()], ({ key }) => this.#newGroups.has(key), skipToEnd),
     };
   }
 

@@ -271,7 +271,7 @@ class Planner {
   /** Returns `missed` also for a file that is new for another reason than its name. */
   async #judge(candidate: Candidate): Promise<Verdict> {
     const { rotation, isSelected, stat, path } = candidate;
-    const { start, ignored, candidates } = this.#input;
+    const { log, start, ignored, candidates } = this.#input;
     if (rotation === undefined || isSelected || start.has(stat.inode)) return 'missed';
     const active = candidates.find((other) => this.#isActive(other));
     const [current] = this.#places.entries().find(([, place]) => place && this.#isActive(place)) ?? [];
@@ -279,6 +279,7 @@ class Planner {
       rotations: [...this.#places.values()].flatMap((place) => place?.rotation ?? []),
       unknown: this.#free.flatMap((other) => other.rotation ?? []),
       isUnrotated: current !== undefined,
+      isNewlyFollowed: log.files.length === 0 && start.beginsWith(log, active?.stat),
       emptySinceMs: active?.stat.size === 0 ? active.stat.modifiedMs : undefined,
     };
     const evidence = {

@@ -2,6 +2,7 @@
  * Where files without a fingerprint start: at a position that another program wrote to the position file, or at their
  * end. It applies only to the files that exist when the collector starts.
  */
+import type { FollowedStat } from '../../runtime/followed-files.ts';
 import { type Content, readBytes } from './content.ts';
 import type { Group } from './file-groups.ts';
 import type { LineFormats } from './line-format.ts';
@@ -15,17 +16,31 @@ export class StartPositions {
   readonly #formats: LineFormats;
   readonly #byInode: ReadonlyMap<string, FlumePosition>;
   readonly #byPath: ReadonlyMap<string, FlumePosition>;
-  readonly #skipsToEnd: (group: Group) => boolean;
+  readonly #isNew: (group: Group) => boolean;
+  readonly #skipsToEnd: boolean;
 
-  constructor(formats: LineFormats, positions: readonly FlumePosition[] = [], skipsToEnd = (_: Group) => false) {
+  /** `isNew` tells whether a group is followed for the first time. `skipsToEnd` applies only to such groups. */
+  constructor(
+    formats: LineFormats,
+    positions: readonly FlumePosition[] = [],
+    isNew = (_: Group) => false,
+    skipsToEnd = false,
+  ) {
     this.#formats = formats;
     this.#byInode = new Map(positions.map((position) => [position.inode, position]));
     this.#byPath = new Map(positions.map((position) => [position.file, position]));
+    this.#isNew = isNew;
     this.#skipsToEnd = skipsToEnd;
   }
 
   has(inode: string): boolean {
     return this.#byInode.has(inode);
+  }
+
+  /** Whether the log is to be read from its active file on, so that no generation can have been missed. */
+  beginsWith({ group }: Log, active: FollowedStat | undefined): boolean {
+    if (this.#byInode.size === 0) return group !== undefined && this.#isNew(group);
+    return active !== undefined && (this.#byInode.get(active.inode)?.pos ?? Number.POSITIVE_INFINITY) <= active.size;
   }
 
   /** `files` are the new generations of a log, the oldest first. Those that start at their beginning are omitted. */
@@ -49,7 +64,7 @@ export class StartPositions {
         if (original !== undefined) found.set(original, 0);
       }
     }
-    if (active !== undefined || log.group === undefined || !this.#skipsToEnd(log.group)) return found;
+    if (active !== undefined || !this.#skipsToEnd || log.group === undefined || !this.#isNew(log.group)) return found;
     for (const file of files) if (!found.has(file)) found.set(file, await this.#endOfLastLine(open(file), file));
     return found;
   }

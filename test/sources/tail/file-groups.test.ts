@@ -25,6 +25,7 @@ it.each([
   ['debug*.log', '/logs/a/debug-1.log', true],
   ['debug.log', '/logs/debug.log.2.gz', true],
   ['debug.log', '/logs/debug.1.log', true],
+  ['debug.log', '/logs/debug.log.365.gz', true],
   ['gate.log', '/logs/gate.8443.log', false],
   ['logs', '/logs/a.log', false],
   ['/logs/old', '/logs/old/x/a.log', true],

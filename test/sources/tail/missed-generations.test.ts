@@ -43,6 +43,26 @@ it('does not send a sibling of a log that is still empty', async () => {
   expect(await logs.collect()).toEqual([]);
 });
 
+it('does not send a sibling that is written during the first start', async () => {
+  const logs = new LogDirectory('gate.log');
+  logs.append('gate.log', '1\n');
+  logs.append('gate.1.log', 'private\n', Date.now() + 600_000);
+  expect([await logs.collect(), await logs.collect()]).toEqual([['1'], []]);
+});
+
+it.each([
+  ['a sibling', '1\n2\n', 'private\n', ['2']],
+  ['the copy of a truncated log', '', '1\n2\n', ['2']],
+])("recognizes %s when it takes over Flume's positions", async (_, active, other, expected) => {
+  const logs = new LogDirectory('gate.log');
+  logs.append('gate.1.log', other);
+  logs.append('gate.log', active);
+  const file = logs.at('gate.log');
+  const position = `[{"inode":${fs.statSync(file, { bigint: true }).ino},"pos":2,"file":${JSON.stringify(file)}}]`;
+  logs.append('state/positions.json', position, Date.now() - 60_000);
+  expect(await logs.collect()).toEqual(expected);
+});
+
 it('sends a sibling that the glob selects', async () => {
   const logs = await started('*.log');
   logs.append('gate.8443.log', 'selected\n');
@@ -51,6 +71,7 @@ it('sends a sibling that the glob selects', async () => {
 
 it.each([
   ['gate.3.log', 'gate.2.log', 'gate.1.log'],
+  ['gate.log.03', 'gate.log.17', 'gate.log.18'],
   ['gate.157.log', 'gate.158.log', 'gate.159.log'],
   ['gate-2026-01-31.0.log', 'gate-2026-01-31.1.log', 'gate-2026-02-01.0.log'],
 ])('sends the generations that follow %s', async (first, ...missed) => {
@@ -58,6 +79,12 @@ it.each([
   logs.rename('gate.log', first);
   for (const name of [...missed, 'gate.log']) logs.append(name, `${name}\n`);
   expect(await logs.collect()).toEqual([...missed, 'gate.log']);
+});
+
+it('sends the first generation of a log that is rotated to the hour', async () => {
+  const logs = await started('gate.log', '');
+  logs.append('gate.log.21', '1\n');
+  expect([await logs.collect(), logs.warnings]).toEqual([['1'], []]);
 });
 
 it('sends the copy of a truncated file that has the same header again', async () => {
