@@ -10,7 +10,7 @@ import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts'
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
-import { MAX_FAILED_SCHEMA_REQUESTS } from '../../src/admin/records/schema-decoder.ts';
+import { MAX_FAILED_SCHEMA_REQUESTS, MAX_SERVER_ERRORS } from '../../src/admin/records/schema-decoder.ts';
 import { MAX_OPENED_PER_TURN } from '../../src/broker/partition/deferred-partitions.ts';
 import {
   MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
@@ -207,6 +207,7 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Wait for a failover from a leader that does not respond': FAILOVER_MS,
   'Places that a message about missing data names': MAX_PLACES,
   'Stored failed notifications': MAX_UNDELIVERED,
+  'Consecutive schemas for which the registry responds with status 500': MAX_SERVER_ERRORS,
   'Wait for a write to a hung disk (`kts.log.dir.stall.timeout.ms`)': Number(
     KTS_BROKER_KEYS.get(STALL_TIMEOUT)?.default,
   ),

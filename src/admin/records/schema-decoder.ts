@@ -20,7 +20,7 @@ export const SCHEMA_RETRY_MS = 30_000;
 /** Binary data can resemble a schema id, so the failed lookups within SCHEMA_RETRY_MS are limited. */
 export const MAX_FAILED_SCHEMA_REQUESTS = 1_000;
 /** Status 500 may concern only one schema. After this many in a row, it is taken to concern the registry. */
-const MAX_SERVER_ERRORS = 3;
+export const MAX_SERVER_ERRORS = 3;
 
 /** Whether records have a schema id as in Confluent's wire format, or are only the payload. */
 export type Framing = 'confluent' | 'bare';

@@ -119,7 +119,10 @@ export class Withdrawals {
     for (const partition of replicas.all()) {
       const reason = partition.isClosed || partition.withdrawal !== null ? null : this.#reasonOf(partition);
       if (reason === null) continue;
-      if (!this.#options.canAssignDirectories()) return this.#warnOfOldVersion();
+      if (!this.#options.canAssignDirectories()) {
+        this.#warnOfOldVersion();
+        return;
+      }
       this.#needsScan = true;
       if (this.#mayLeave(partition, reason, nowMs)) this.#leaveInTurn(partition, reason, waiting.get(partition));
     }
