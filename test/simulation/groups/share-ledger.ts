@@ -213,9 +213,13 @@ export class ShareLedger {
   #heard({ session, sentMs }: ShareRequest, { partition, offset, type, lock }: Said): void {
     const record = this.#record(partition, offset);
     const nowMs = this.#options.nowMs();
+    // When the last lock expires, the leader archives the record before that is stored. As in Kafka, a late
+    // acknowledgement then succeeds without a write.
+    const { limit, lockMs } = this.#options;
+    if (lock !== null && lock.deliveryCount >= limit && nowMs >= lock.sentMs + lockMs) return;
     if (type === AcknowledgeType.renew) {
       if (lock !== null && !session.isOver) record.lock = { ...lock, sentMs, answeredMs: nowMs };
-    } else if (type !== AcknowledgeType.release || (lock !== null && lock.deliveryCount >= this.#options.limit)) {
+    } else if (type !== AcknowledgeType.release || (lock !== null && lock.deliveryCount >= limit)) {
       if (record.finishedMs === Number.POSITIVE_INFINITY) this.finished++;
       record.finishedMs = Math.min(record.finishedMs, nowMs);
     } else if (lock !== null) {
