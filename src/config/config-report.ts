@@ -4,10 +4,12 @@
  */
 
 import { nearestWord } from '../base/nearest.ts';
+import { wideCharacterHint } from '../base/wide-characters.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import { brokerKey } from './config-layers.ts';
 import type { Properties } from './config-values.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
+import { CONTROLLER_ONLY_KEYS, usesEnsemble } from './keys/controller-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
 import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
 import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
@@ -60,14 +62,13 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
     }
   }
   for (const { name, nearest } of unknown) {
-    warnings.push(
-      `unknown configuration ${name} is ignored${nearest === undefined ? '' : `; did you mean ${nearest}?`}`,
-    );
+    const hint = wideCharacterHint(name) ?? (nearest === undefined ? undefined : `did you mean ${nearest}?`);
+    warnings.push(`unknown configuration ${name} is ignored${hint === undefined ? '' : `; ${hint}`}`);
   }
   if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts: ${withoutEffect.join(', ')}`);
   if (config.isBroker)
     warnings.push(...heartbeatWarning(config), ...coordinatorWarnings(config), ...logWarnings(config));
-  warnings.push(...listenerWarnings(config), ...clientAuthWarnings(config));
+  warnings.push(...controllerKeyWarnings(config, explicit), ...listenerWarnings(config), ...clientAuthWarnings(config));
   return { withoutEffect, unknown, warnings };
 }
 
@@ -87,6 +88,13 @@ function clientAuthWarnings(config: BrokerConfig): string[] {
     if (securityProtocol !== 'SASL_SSL' || config.values.given.has(key)) return [];
     return `ssl.client.auth does not apply to the SASL_SSL listener ${listener}: set ${key} to request client certificates`;
   });
+}
+
+function controllerKeyWarnings(config: BrokerConfig, explicit: Properties): string[] {
+  if (config.isController || usesEnsemble(config)) return [];
+  const names = CONTROLLER_ONLY_KEYS.filter((name) => explicit.has(name) && !config.values.isDefault(name));
+  if (names.length === 0) return [];
+  return [`the controllers do not see this broker's file, so these keys must also be in theirs: ${names.join(', ')}`];
 }
 
 function nearestKey(name: string): string | undefined {

@@ -88,6 +88,9 @@ function check(path: string, properties: MetaProperties, first: MetaProperties, 
       `Stored node id ${properties.nodeId} doesn't match previous node id ${nodeId} in ${path}. If you moved your data, ` +
         'make sure your configured node id matches. If you intend to create a new node, you should remove all data in ' +
         'your data directories.',
+      {
+        hint: `The directory belongs to node ${properties.nodeId}, and the file now sets the id ${nodeId}. If you have just corrected the id of a new node, empty its data directories.`,
+      },
     );
   }
 }

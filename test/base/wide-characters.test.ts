@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
 import { parseProperties } from '../../src/config/sources/properties.ts';
+import { tidyOldProperties } from '../../src/zookeeper/config/copied-properties.ts';
 import { runTool } from '../support/run-tool.ts';
 
 const HINT = "'：' is a full-width character; type ':' instead";
@@ -27,3 +28,9 @@ it.each(['listeners=PLAINTEXT://localhost：9092', 'controller.quorum.voters=1@l
     );
   },
 );
+
+it.each(['delete.topic.enable：false', 'delete.topic.enable＝false'])('reads %s in a ZooKeeper-era file', (line) => {
+  expect([...tidyOldProperties(parseProperties(Buffer.from(line))).properties]).toEqual([
+    ['delete.topic.enable', 'false'],
+  ]);
+});

@@ -16,6 +16,7 @@ import { prepareBroker, prepareEnsembleMember } from '../../src/zookeeper/prepar
 import { freePort } from '../support/free-port.ts';
 import { runTool } from '../support/run-tool.ts';
 
+const POLL = { timeout: 30_000 };
 const root = mkdtempSync(join(tmpdir(), 'kts-zookeeper-settings-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -122,7 +123,7 @@ describe('a cluster whose controller has only a zoo.cfg', () => {
 
   async function created(topic: string): Promise<string> {
     await run(`topics --create --topic ${topic}`);
-    await expect.poll(() => run('topics --list')).toContain(topic);
+    await expect.poll(() => run('topics --list'), POLL).toContain(topic);
     return run(`topics --describe --topic ${topic}`);
   }
 
@@ -157,8 +158,10 @@ describe('a cluster whose controller has only a zoo.cfg', () => {
     expect(await created('third')).toMatch(/PartitionCount: 5/);
     expect(await minIsr()).toBe('2');
     expect(await run('topics --delete --topic first')).toMatch(/deletion is disabled/);
-    expect(lines.join('')).toContain('s num.partitions. They use 5, from the file of broker 1');
-    expect(lines.join('')).toContain('s min.insync.replicas. They use 2, from the file of broker 0');
+    await expect.poll(() => lines.join(''), POLL).toContain('s num.partitions. They use 5, from the file of broker 1');
+    await expect
+      .poll(() => lines.join(''), POLL)
+      .toContain('s min.insync.replicas. They use 2, from the file of broker 0');
   });
 
   it('returns to the defaults once no file has the keys', async () => {

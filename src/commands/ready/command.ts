@@ -121,8 +121,11 @@ export default class Ready extends Command<void> {
     const { stopRisks } = await import('./stop-risks.ts');
     const deadline = new Deadline(runtime, timeoutMs);
     for (;;) {
-      const risks = await stopRisks(cluster, nodeId, runtime);
-      if (risks.length === 0) return;
+      const { avoidable: risks, unavoidable } = await stopRisks(cluster, nodeId, runtime);
+      if (risks.length === 0) {
+        for (const harm of unavoidable) this.context.output.err(`kts: while node ${nodeId} is down, ${harm}\n`);
+        return;
+      }
       if (deadline.passed) {
         throw new CommandError(`node ${nodeId} cannot stop now: ${risks.join('; ')}`, {
           stage: 'run',

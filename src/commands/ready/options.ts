@@ -16,10 +16,15 @@ export const readyTable = tool({
       type: 'int32',
       ktsOnly: true,
     }),
-    value('--to-stop', 'NODE_ID', 'wait instead until this node can stop without an outage; exit with 4 if it cannot', {
-      type: 'int32',
-      ktsOnly: true,
-    }),
+    value(
+      '--to-stop',
+      'NODE_ID',
+      'wait instead until the other nodes are healthy enough for this one to stop; exit with 4 if they are not',
+      {
+        type: 'int32',
+        ktsOnly: true,
+      },
+    ),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -1,6 +1,6 @@
 /**
- * Finds out what stopping a node would take down. Only harm that comes from other nodes being down or behind counts: a
- * topic with one replica, or a quorum of one, never prevents a stop.
+ * Finds out what stopping a node would take down. Only harm that comes from other nodes being down or behind prevents a
+ * stop. A topic with one replica, or a quorum of one, is only reported, because waiting would not help.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { describeQuorum, type QuorumDescription } from '../../client/admin/cluster.ts';
@@ -46,8 +46,25 @@ async function liveVoters(cluster: ClusterClient, before: QuorumDescription, run
   return new Set(live.map(({ replicaId }) => replicaId));
 }
 
-/** Returns one reason for each kind of harm. Throws if the cluster cannot be described, or has no such node. */
-export async function stopRisks(cluster: ClusterClient, nodeId: number, runtime: Runtime): Promise<string[]> {
+export interface StopRisks {
+  /** The harm that bringing other nodes back would avoid. */
+  readonly avoidable: readonly string[];
+  readonly unavoidable: readonly string[];
+}
+
+interface NamedReplicas extends Replicas {
+  readonly topic: string;
+  readonly partitionIndex: number;
+}
+
+/** Returns `t-0`, or `t-0 and 2 more partitions`. */
+function partitionsText([first, ...others]: readonly NamedReplicas[]): string {
+  const more = others.length === 0 ? '' : ` and ${others.length} more partition${others.length === 1 ? '' : 's'}`;
+  return `${first?.topic}-${first?.partitionIndex}${more}`;
+}
+
+/** Throws if the cluster cannot be described, or has no such node. */
+export async function stopRisks(cluster: ClusterClient, nodeId: number, runtime: Runtime): Promise<StopRisks> {
   const quorum = await describeQuorum(cluster);
   const voters = quorum.voters.map(({ replicaId }) => replicaId);
   const { topics, brokers } = await cluster.refresh(null);
@@ -62,28 +79,42 @@ export async function stopRisks(cluster: ClusterClient, nodeId: number, runtime:
       hint: 'kts cluster list-endpoints lists the brokers',
     });
   }
-  const ofQuorum = voters.includes(nodeId)
-    ? quorumRisk(nodeId, voters, await liveVoters(cluster, quorum, runtime))
-    : undefined;
-  const short = topics.filter(({ partitions }) =>
-    partitions.some((one) => dependsOn(nodeId, one, Number.POSITIVE_INFINITY)),
+  const isVoter = voters.includes(nodeId);
+  const ofQuorum = isVoter ? quorumRisk(nodeId, voters, await liveVoters(cluster, quorum, runtime)) : undefined;
+  const own = topics.flatMap(({ name, partitions }) =>
+    partitions.filter(({ isrNodes }) => isrNodes.includes(nodeId)).map((one) => ({ ...one, topic: name ?? '' })),
   );
-  const resources = short.map(({ name }) => ({ type: ResourceType.topic, name: name ?? '' }));
-  const minIsrs = new Map(
-    (await describeConfigs(cluster, resources)).map(({ resource, entries }) => [
+  const minIsrOf = await minIsrs(cluster, new Set(own.map(({ topic }) => topic)));
+  const short = own.filter((one) => dependsOn(nodeId, one, minIsrOf(one.topic)));
+  const missing = new Set(
+    short.flatMap(({ replicaNodes, isrNodes }) => replicaNodes.filter((id) => !isrNodes.includes(id))),
+  );
+  const unreplicated = own.filter(({ replicaNodes, topic }) => replicaNodes.length <= minIsrOf(topic));
+  const ofShort = `${partitionsText(short)} would have too few in-sync replicas, because broker ${[...missing].sort().join(', ')} is down or behind`;
+  return {
+    avoidable: [...(ofQuorum === undefined ? [] : [ofQuorum]), ...(short.length === 0 ? [] : [ofShort])],
+    unavoidable: [
+      ...(isVoter && voters.length <= 2
+        ? ['the quorum will have no leader, because it has fewer than three controllers']
+        : []),
+      ...(unreplicated.length === 0
+        ? []
+        : [`${partitionsText(unreplicated)} will be offline or reject acks=all, for lack of replicas`]),
+    ],
+  };
+}
+
+/** If a topic's minimum is unknown, no replica can be spared. */
+async function minIsrs(cluster: ClusterClient, topics: ReadonlySet<string>): Promise<(topic: string) => number> {
+  const described = await describeConfigs(
+    cluster,
+    [...topics].map((name) => ({ type: ResourceType.topic, name })),
+  );
+  const values = new Map(
+    described.map(({ resource, entries }) => [
       resource.name,
-      entries.find((entry) => entry.name === 'min.insync.replicas')?.value,
+      entries.find(({ name }) => name === 'min.insync.replicas')?.value,
     ]),
   );
-  // If the minimum is unknown, no replica can be spared.
-  const minIsrOf = (name: string | null) => Number(minIsrs.get(name ?? '') ?? Number.POSITIVE_INFINITY);
-  const { length } = short.flatMap(({ name, partitions }) =>
-    partitions.filter((one) => dependsOn(nodeId, one, minIsrOf(name))),
-  );
-  return [
-    ...(ofQuorum === undefined ? [] : [ofQuorum]),
-    ...(length === 0
-      ? []
-      : [`${length === 1 ? '1 partition' : `${length} partitions`} would have too few in-sync replicas`]),
-  ];
+  return (topic) => Number(values.get(topic) ?? Number.POSITIVE_INFINITY);
 }

@@ -97,6 +97,11 @@ clientPort=2181
 #server.3=host3:2888:3888
 `;
 
+const ON_CONTROLLERS_TOO = `# The controllers create and delete topics. If you change num.partitions, default.replication.factor,
+# min.insync.replicas or delete.topic.enable, change it in their files too.
+
+`;
+
 interface KraftSample {
   readonly name: string;
   readonly summary: string;
@@ -133,7 +138,7 @@ controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
 ${isBroker ? broker : ''}
 ${storage(directory)}
-${TOPICS}${isBroker ? `\n${RETENTION}` : ''}`;
+${roles === 'broker' ? ON_CONTROLLERS_TOO : ''}${TOPICS}${isBroker ? `\n${RETENTION}` : ''}`;
   return { name: path, text };
 }
 
@@ -141,7 +146,7 @@ const BOOTSTRAP = `# Some brokers of the cluster, as HOST:PORT,HOST:PORT.
 bootstrap.servers=localhost:9092
 `;
 
-const PRODUCER = `# For bin/kafka-console-producer.sh --producer.config config/producer.properties.
+const PRODUCER = `# For bin/kafka-console-producer.sh --bootstrap-server HOST:PORT --topic NAME --command-config config/producer.properties.
 
 ${BOOTSTRAP}
 # One of none, gzip, snappy, lz4 and zstd.
@@ -155,7 +160,7 @@ compression.type=none
 #batch.size=16384
 `;
 
-const CONSUMER = `# For bin/kafka-console-consumer.sh --consumer.config config/consumer.properties.
+const CONSUMER = `# For bin/kafka-console-consumer.sh --bootstrap-server HOST:PORT --topic NAME --command-config config/consumer.properties.
 
 ${BOOTSTRAP}
 # Consumers with the same group id share the partitions of a topic.

@@ -24,6 +24,17 @@ export const CLUSTER_KEYS: ReadonlySet<string> = new Set([
   'unclean.leader.election.interval.ms',
 ]);
 
+/** The cluster keys whose loss nothing else would reveal, if only a KRaft broker's file has them. */
+export const CONTROLLER_ONLY_KEYS: readonly string[] = [
+  'auto.leader.rebalance.enable',
+  'default.replication.factor',
+  'delete.topic.enable',
+  'leader.imbalance.check.interval.seconds',
+  'num.partitions',
+  'unclean.leader.election.enable',
+  'unclean.leader.election.interval.ms',
+];
+
 /** A controller reads these once, when its listeners open, so a broker cannot change them. */
 export const CONTROLLER_START_KEYS: readonly string[] = [
   'controller.quota.window.num',

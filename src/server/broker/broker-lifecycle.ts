@@ -223,7 +223,10 @@ export class BrokerLifecycle {
       }
       if (runtime.clock.monotonicMs() >= giveUpAtMs) {
         throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#lastFailure}.`, {
-          hint: `Check the controllers: ${describeQuorum()}.`,
+          hint:
+            code === ErrorCode.DUPLICATE_BROKER_REGISTRATION
+              ? `Another running broker has the id ${this.#options.registration.brokerId}. Give each broker its own broker.id or node.id.`
+              : `Check the controllers: ${describeQuorum()}.`,
         });
       }
       await this.#pause(backoffMs(BACKOFF, failures));

@@ -374,7 +374,9 @@ function listenFailure(endpoint: Endpoint, error: unknown, isEnsembleMember: boo
   const where = `${endpoint.host === '' ? '0.0.0.0' : endpoint.host}:${endpoint.port}`;
   if ((error as { code?: string }).code === 'EADDRINUSE') {
     return new KtsError(`Socket server failed to bind to ${where}: Address already in use.`, {
-      hint: `Stop the program that listens there, or choose another port for listener ${endpoint.listener}.`,
+      hint: isEnsembleMember
+        ? 'Check that each member has its own myid and ports, or stop the program that listens there.'
+        : `Stop the program that listens there, or choose another port for listener ${endpoint.listener}.`,
       cause: error,
     });
   }

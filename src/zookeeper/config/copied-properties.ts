@@ -35,11 +35,11 @@ export function tidyOldProperties(properties: Properties): Tidied {
   return { properties: tidied, warnings };
 }
 
-/** The parser does not recognize a full-width equals sign, and leaves the whole line in the key. */
+/** The parser does not recognize a full-width equals sign or colon, and leaves the whole line in the key. */
 function entryOf(rawKey: string, raw: string): { readonly key: string; readonly text: string } {
   const key = plainKey(rawKey);
   const text = asUtf8(raw).trim();
-  const equals = text === '' && !rawKey.includes('=') ? key.indexOf('=') : -1;
+  const equals = text === '' && !rawKey.includes('=') ? key.search(/[=:]/) : -1;
   return equals < 0 ? { key, text } : { key: key.slice(0, equals).trim(), text: key.slice(equals + 1).trim() };
 }
 

@@ -61,6 +61,15 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     expect(configReport(BrokerConfig.from(properties), properties).warnings).toEqual([]);
   });
 
+  it("warns if a controller's key is changed in the sample of a broker", () => {
+    const { text = '' } = SAMPLE_CONFIGS.find(({ name }) => name.endsWith('broker.properties')) ?? {};
+    const properties = parseProperties(
+      Buffer.from(text.replace('#delete.topic.enable=true', 'delete.topic.enable=false')),
+    );
+    const { warnings } = configReport(BrokerConfig.from(properties));
+    expect(warnings).toEqual([expect.stringContaining('must also be in theirs: delete.topic.enable')]);
+  });
+
   it("says how to get ahead of a JDK's jps", () => {
     const [jdk, bin] = [path.join(root, 'jdk'), path.join(root, 'bin')];
     fs.mkdirSync(jdk);

@@ -94,6 +94,8 @@ function withoutTrace(lines: readonly string[]): readonly string[] {
 
 /** Matches the log lines of a running node. */
 const NODE_LOG = /^\[\d{4}-\d\d-\d\d [\d:,]+\] (?:INFO|WARN) /;
+/** Matches the hint that a failed start prints in place of Kafka's stack trace. */
+const START_HINT = /(ERROR Exiting Kafka due to fatal exception\n(?:.*\n)+?)\t.*\n$/;
 
 export async function replay(test: TranscriptCase, values: Substitutions): Promise<ReplayDifference | undefined> {
   const found = difference(test, await play(test, values), values);
@@ -106,7 +108,7 @@ export async function replay(test: TranscriptCase, values: Substitutions): Promi
 }
 
 export function difference(test: TranscriptCase, run: ToolRun, values: Substitutions): ReplayDifference | undefined {
-  const printed = linesOf(run.stdout).filter((line) => !NODE_LOG.test(line));
+  const printed = linesOf(run.stdout.replace(START_HINT, '$1')).filter((line) => !NODE_LOG.test(line));
   const isHelp = test.stdout.length > 0 && test.stdout.every((line) => /^<(?:USAGE|HELP|DESCRIPTION)/.test(line));
   // Help text differs from Kafka's, so only its stream is compared.
   const stdout =
