@@ -2,6 +2,7 @@
  * Measures the lag of consumer, streams and share groups: in records, in time (the age of the next unread record) and,
  * from the second sample on, as a growth rate. A sample costs a few requests per broker, however many groups there are.
  */
+
 import type { ListedGroup } from '../client/admin/groups.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../client/group-offsets.ts';
@@ -19,6 +20,7 @@ import {
   type Waits,
 } from './completeness/offset-lookup.ts';
 import { partitionLag } from './partition-lag.ts';
+import { partitionText } from './partition-list.ts';
 
 export interface SampleOptions extends Omit<ListingOptions, 'isStrict'> {
   /** Selects the groups to measure. By default all groups are measured. */
@@ -58,8 +60,6 @@ interface Sample extends RecordTimes {
   readonly ends: FoundOffsets;
 }
 
-const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition);
-
 /** Sorts by lag in time, then by lag in records. */
 function furthestFirst(a: Delay, b: Delay): number {
   return rankOf(b.behindMs) - rankOf(a.behindMs) || rankOf(b.lag) - rankOf(a.lag);
@@ -96,7 +96,7 @@ async function logOffsets(
   timestamp: number,
   { waits, gaps }: { readonly waits: Waits | undefined; readonly gaps: readonly Gap[] },
 ): Promise<FoundOffsets> {
-  const partitions = [...new Map(positions.map((one) => [keyOf(one), one])).values()];
+  const partitions = [...new Map(positions.map((one) => [partitionText(one), one])).values()];
   const viewOf = ({ topic, partition }: TopicPartition) => cluster.metadata.partition(topic, partition);
   if (partitions.some((one) => viewOf(one) === undefined)) {
     await cluster.refresh([...new Set(partitions.map(({ topic }) => topic))]);
@@ -115,18 +115,18 @@ async function logOffsets(
 function ageOf(group: string, place: TopicPartition & { readonly offset: number }, sample: Sample): Measured {
   const time = sample.times.get(placeKey(place));
   if (typeof time === 'number' && time >= 0) return exact(Math.max(0, sample.nowMs - time));
-  const code = sample.errors.get(keyOf(place)) ?? ErrorCode.OFFSET_NOT_AVAILABLE;
+  const code = sample.errors.get(partitionText(place)) ?? ErrorCode.OFFSET_NOT_AVAILABLE;
   const cause = time === undefined ? causeOfCode(code) : ({ reason: 'no-timestamp' } as const);
   return unknown([{ what: 'lag-age', group, topic: place.topic, partition: place.partition, ...cause }]);
 }
 
 function partitionDelay(group: string, position: GroupPosition, sample: Sample): PartitionDelay {
   const { topic, partition, offset } = position;
-  const end = sample.ends.get(keyOf(position)) as number | Gap;
+  const end = sample.ends.get(partitionText(position)) as number | Gap;
   const place = offset === undefined ? undefined : { topic, partition, offset };
   // A consumer that commits "last record + 1" stays before the commit marker of the last transaction forever.
   const isAtEnd = place !== undefined && sample.times.get(placeKey(place)) === null;
-  const lag = isAtEnd ? exact(0) : partitionLag(group, position, sample.starts.get(keyOf(position)), end);
+  const lag = isAtEnd ? exact(0) : partitionLag(group, position, sample.starts.get(partitionText(position)), end);
   const behindMs = place !== undefined && exactValue(lag) ? ageOf(group, place, sample) : undefined;
   return {
     topic,
@@ -169,10 +169,10 @@ export class GroupDelays {
 
   /** The partitions of the previous sample that the coordinator no longer reports. */
   #vanishedPositions({ group, offsets }: GroupOffsets): GroupPosition[] {
-    const current = new Set(offsets.map(keyOf));
+    const current = new Set(offsets.map(partitionText));
     const previous = this.#previous?.groups.get(group.id)?.partitions ?? [];
     return previous
-      .filter((one) => !current.has(keyOf(one)))
+      .filter((one) => !current.has(partitionText(one)))
       .map(({ topic, partition }) => ({ topic, partition, offset: undefined }));
   }
 
@@ -182,9 +182,11 @@ export class GroupDelays {
     sample: Sample,
   ): GroupDelay {
     const previous = this.#previous;
-    const lags = new Map(previous?.groups.get(group.id)?.partitions.map((one) => [keyOf(one), exactValue(one.lag)]));
+    const lags = new Map(
+      previous?.groups.get(group.id)?.partitions.map((one) => [partitionText(one), exactValue(one.lag)]),
+    );
     const withGrowth = (delay: PartitionDelay): PartitionDelay => {
-      const [now, before = null] = [exactValue(delay.lag), lags.get(keyOf(delay))];
+      const [now, before = null] = [exactValue(delay.lag), lags.get(partitionText(delay))];
       if (previous === undefined || now === null || before === null) return delay;
       return { ...delay, growth: ((now - before) * 1000) / (sample.atMs - previous.atMs) };
     };

@@ -40,6 +40,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'no-committed-offset': 'a member holds the partition but has not committed an offset',
   'no-timestamp': 'the record has no timestamp',
   deleted: 'the topic was deleted',
+  'records-deleted': 'they were deleted during the read',
   error: 'the broker returned',
 };
 
@@ -74,6 +75,7 @@ export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
 /** The error for a gap that leaves no useful result. */
 export function gapError(gap: Gap): KtsError {
   const isRejected = gap.reason === 'denied' || gap.reason === 'error';
-  const exitCode = isRejected ? EXIT.refused : gap.reason === 'deleted' ? EXIT.notFound : EXIT.unreachable;
+  const isGone = gap.reason === 'deleted' || gap.reason === 'records-deleted';
+  const exitCode = isRejected ? EXIT.refused : isGone ? EXIT.notFound : EXIT.unreachable;
   return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode });
 }

@@ -30,6 +30,7 @@ export const GAP_REASONS = [
   'no-committed-offset',
   'no-timestamp',
   'deleted',
+  'records-deleted',
   'error',
 ] as const;
 

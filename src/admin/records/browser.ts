@@ -2,13 +2,15 @@
  * Reads the records of topics without joining a group or committing offsets. It reads what is available, and collects
  * the rest as gaps, which the caller must report.
  */
+
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Gap } from '../completeness/gap.ts';
 import type { Waits } from '../completeness/offset-lookup.ts';
+import { partitionText } from '../partition-list.ts';
 import type { KeyLookup } from './key-lookup.ts';
 import { visitNewestRecords } from './newest-records.ts';
 import { PartitionWatcher, type PartitionWatcherOptions } from './partition-watcher.ts';
@@ -53,7 +55,7 @@ export interface BrowserOptions {
   readonly onGaps?: ((gaps: readonly Gap[]) => void) | undefined;
 }
 
-type ReadOptions = Omit<ScanOptions, 'ends' | 'visit'> & { readonly visit: RecordVisitor };
+type ReadOptions = Omit<ScanOptions, 'starts' | 'ends' | 'visit'> & { readonly visit: RecordVisitor };
 
 /** Records are rewritten after they are decoded, so that a rewriter sees their fields. */
 function viewOf({ decoder, rewrite }: BrowserOptions): RecordDecoder['decode'] | undefined {
@@ -138,9 +140,9 @@ export class RecordBrowser {
 
   async #scan(range: PlannedRange, options: ReadOptions): Promise<void> {
     const isReadable = (one: TopicPartition) =>
-      !this.#deniedTopics.has(one.topic) && !this.#unavailable.has(keyOf(one));
+      !this.#deniedTopics.has(one.topic) && !this.#unavailable.has(partitionText(one));
     const starts = range.starts.filter(isReadable);
-    const keys = new Set(starts.map(keyOf));
+    const keys = new Set(starts.map(partitionText));
     const ends = range.ends && new Map([...range.ends].filter(([key]) => keys.has(key)));
     this.consumer.assign(starts);
     this.consumer.resume(starts);
@@ -150,7 +152,9 @@ export class RecordBrowser {
         ...options,
         accepts: this.#withKey(options.accepts),
         prepare: this.decoder?.prepare,
+        starts,
         ends,
+        onDeleted: (gaps) => this.addGaps(gaps),
         onUnavailable: (gap) => this.#skipUnavailable(gap),
         onDenied: (topic, error) => this.#skipDenied(topic, error),
       });
@@ -160,7 +164,7 @@ export class RecordBrowser {
   }
 
   #skipUnavailable(gap: PartitionGap): void {
-    this.#unavailable.add(keyOf(gap));
+    this.#unavailable.add(partitionText(gap));
     this.addGaps([gap]);
   }
 
@@ -205,10 +209,6 @@ export class RecordBrowser {
   }
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
-  return partitionKey(topic, partition);
-}
-
 function offsetsOf(offsets: readonly PartitionOffset[]): Offsets {
-  return new Map(offsets.map((one) => [keyOf(one), one.offset]));
+  return new Map(offsets.map((one) => [partitionText(one), one.offset]));
 }

@@ -1,10 +1,12 @@
 /** Looks up the offsets that limit a read. A partition that fails a lookup gets a gap, and is left out from then on. */
+
 import { inSlices } from '../../base/in-slices.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordRange } from '../../client/record-times.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { lookUpOffsets, type Waits } from '../completeness/offset-lookup.ts';
+import { partitionText } from '../partition-list.ts';
 import { mayHoldCommittedRecords } from './open-transactions.ts';
 
 export class LogBoundsLookup {
@@ -32,7 +34,7 @@ export class LogBoundsLookup {
       if (typeof offset === 'number') offsets.set(key, offset);
       else this.gaps.push(offset);
     }
-    this.available = this.available.filter((one) => typeof found.get(keyOf(one)) !== 'object');
+    this.available = this.available.filter((one) => typeof found.get(partitionText(one)) !== 'object');
     return offsets;
   }
 
@@ -44,8 +46,9 @@ export class LogBoundsLookup {
   async awaitTransactions(unstable: readonly RecordRange[]): Promise<ReadonlyMap<string, number>> {
     const cluster = this.#cluster;
     const stable = new Map<string, number>();
+    const searchUntil = cluster.deadline(this.#waits.failoverMs);
     const holdingBack = async (ranges: readonly RecordRange[]) => {
-      const holds = await inSlices(ranges, (range) => mayHoldCommittedRecords(cluster, range));
+      const holds = await inSlices(ranges, (range) => mayHoldCommittedRecords(cluster, range, searchUntil));
       return ranges.filter((_, index) => holds[index]);
     };
     let open = await holdingBack(unstable);
@@ -55,23 +58,19 @@ export class LogBoundsLookup {
       await cluster.pause(attempt, deadline);
       const offsets = await this.offsetsAt(OffsetSpec.latest, { readCommitted: true, partitions: open });
       open = open.flatMap((range) => {
-        const offset = offsets.get(keyOf(range));
+        const offset = offsets.get(partitionText(range));
         if (offset === undefined) return [];
-        stable.set(keyOf(range), offset);
-        if (offset > range.offset) hasMoved.add(keyOf(range));
+        stable.set(partitionText(range), offset);
+        if (offset > range.offset) hasMoved.add(partitionText(range));
         return offset < range.end ? [{ ...range, offset: Math.max(offset, range.offset) }] : [];
       });
     }
     const { moved = [], stuck = [] } = Object.groupBy(open, (range) =>
-      hasMoved.has(keyOf(range)) ? 'moved' : 'stuck',
+      hasMoved.has(partitionText(range)) ? 'moved' : 'stuck',
     );
     for (const { topic, partition, offset: fromOffset, end: toOffset } of [...stuck, ...(await holdingBack(moved))]) {
       this.gaps.push({ what: 'records', reason: 'open-transaction', topic, partition, fromOffset, toOffset });
     }
     return stable;
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return partitionKey(topic, partition);
 }

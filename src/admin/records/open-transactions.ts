@@ -15,21 +15,27 @@ import {
   producerIdAt,
   wholeBatchSize,
 } from '../../protocol/batch/batch.ts';
+import type { Deadline } from '../../runtime/deadline.ts';
 
 const FETCH_BYTES = 1 << 20;
-/** The search in one partition ends after this many fetches, and then assumes that records are held back. */
-const MAX_FETCHES = 32;
 
-/** Whether the offsets after the last stable offset may hold records that are not in an open or aborted transaction. */
-export async function mayHoldCommittedRecords(cluster: ClusterClient, range: RecordRange): Promise<boolean> {
+/**
+ * Whether the offsets after the last stable offset may hold records that are not in an open or aborted transaction. A
+ * search that needs another fetch after the deadline assumes that they do.
+ */
+export async function mayHoldCommittedRecords(
+  cluster: ClusterClient,
+  range: RecordRange,
+  deadline: Deadline,
+): Promise<boolean> {
   const { topic, partition, end } = range;
   const node = cluster.metadata.partition(topic, partition)?.leader ?? -1;
   const options = { node, maxBytes: FETCH_BYTES, maxWaitMs: 0, asConsumer: true };
   /** The producers that have written records since their last marker. */
   const writers = new Set<number>();
   let { offset } = range;
-  for (let fetches = 0; offset < end; fetches++) {
-    if (node < 0 || fetches === MAX_FETCHES) return true;
+  while (offset < end) {
+    if (node < 0 || (offset > range.offset && deadline.passed)) return true;
     const fetched = await fetchReplicas(cluster, [{ topic, partition, offset }], options).catch((error: unknown) => {
       if (!isUnreachable(error)) throw error;
     });

@@ -2,11 +2,13 @@
  * Polls the partitions of topics that are followed. It assigns new partitions from their first offset and partitions
  * that were unavailable at the start, and reports those that lose their leader.
  */
+
 import type { Consumer } from '../../client/consumer/consumer.ts';
-import { isLeaderless, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { isLeaderless, type TopicPartition } from '../../client/offsets.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
+import { partitionText } from '../partition-list.ts';
 import { type LatePartitions, type PartitionOffset, planRange } from './range.ts';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -36,7 +38,7 @@ export class PartitionWatcher {
 
   constructor(options: PartitionWatcherOptions) {
     this.#options = options;
-    this.#known = new Set(options.known.map(keyOf));
+    this.#known = new Set(options.known.map(partitionText));
     this.#late = options.late?.partitions ?? [];
     this.#schedule();
   }
@@ -58,14 +60,14 @@ export class PartitionWatcher {
     const selected = (await this.#options.find?.()) ?? [];
     this.#reportLeaderless();
     await this.#startLate();
-    await this.#startAdded(selected.filter((partition) => !this.#known.has(keyOf(partition))));
+    await this.#startAdded(selected.filter((partition) => !this.#known.has(partitionText(partition))));
   }
 
   #reportLeaderless(): void {
     const { consumer, onGaps } = this.#options;
     const leaderless = consumer.assignment.filter((one) => isLeaderless(consumer.cluster, one));
-    const lost = leaderless.filter((one) => !this.#leaderless.has(keyOf(one)));
-    this.#leaderless = new Set(leaderless.map(keyOf));
+    const lost = leaderless.filter((one) => !this.#leaderless.has(partitionText(one)));
+    this.#leaderless = new Set(leaderless.map(partitionText));
     if (lost.length === 0 || this.#isStopped) return;
     onGaps?.(lost.map(({ topic, partition }) => ({ what: 'records', reason: 'no-leader', topic, partition })));
   }
@@ -90,7 +92,7 @@ export class PartitionWatcher {
     const { starts } = await planRange(consumer, added, { from: undefined, to: undefined }, BRIEF_WAITS);
     if (this.#isStopped) return;
     this.#assign(starts);
-    for (const partition of starts) this.#known.add(keyOf(partition));
+    for (const partition of starts) this.#known.add(partitionText(partition));
   }
 
   #assign(starts: readonly PartitionOffset[]): void {
@@ -98,8 +100,4 @@ export class PartitionWatcher {
     // Partitions that are assigned without an offset keep their position.
     consumer.assign([...consumer.assignment, ...starts]);
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return partitionKey(topic, partition);
 }

@@ -153,15 +153,19 @@ export async function planRange(
   const wantedStarts = await resolve(lookup, from, logs);
   const wantedEnds = await resolve(lookup, to ?? { kind: 'latest' }, logs);
   const unstable = lookup.available
-    .map((one) => ({ ...one, offset: offsetIn(readable, one), end: offsetIn(wantedEnds, one) }))
-    .filter((one) => Math.max(one.offset, offsetIn(wantedStarts, one)) < one.end);
+    .map((one) => {
+      const offset = Math.max(offsetIn(readable, one), offsetIn(wantedStarts, one));
+      return { ...one, offset, end: offsetIn(wantedEnds, one) };
+    })
+    .filter(({ offset, end }) => offset < end);
   for (const [key, offset] of await lookup.awaitTransactions(unstable)) readable.set(key, offset);
   const spans = lookup.available.map(({ topic, partition }) => {
     const one = { topic, partition };
     const limit = offsetIn(readable, one);
     // A high watermark can lie within a transaction, so `latest` is the last stable offset even if that is higher.
     const endOffset = to?.kind === 'latest' ? limit : Math.min(limit, offsetIn(wantedEnds, one));
-    return { one, start: Math.min(limit, offsetIn(wantedStarts, one)), endOffset, limit };
+    const start = offsetIn(wantedStarts, one);
+    return { one, start: from.kind === 'latest' ? Math.min(limit, start) : start, endOffset, limit };
   });
   const nonEmpty = spans.filter(({ start, endOffset }) => to === undefined || start < endOffset);
   const { gaps } = lookup;

@@ -10,7 +10,9 @@ import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { Offsets } from './range.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { DeletionWatch } from './deletion-watch.ts';
+import type { Offsets, PartitionOffset } from './range.ts';
 import type { RecordDecoder, RecordView } from './record-view.ts';
 import { type PartitionGap, StallWatch } from './stall-watch.ts';
 
@@ -49,6 +51,10 @@ export interface ScanOptions {
   readonly onIdle?: () => void;
   /** If given, a scan with an end skips the rest of a partition that stays unavailable, instead of waiting for it. */
   readonly onUnavailable?: ((gap: PartitionGap) => void) | undefined;
+  /** The offsets that the consumer was assigned. `onDeleted` needs them to notice a deletion before the first fetch. */
+  readonly starts?: readonly PartitionOffset[] | undefined;
+  /** Receives the records that were deleted before the scan reached them. */
+  readonly onDeleted?: ((gaps: readonly Gap[]) => void) | undefined;
   /** If given, the scan skips a topic that the user may not read, instead of failing. */
   readonly onDenied?: ((topic: string, error: KafkaError) => void) | undefined;
 }
@@ -81,12 +87,15 @@ class RemainingPartitions {
   }
 
   /** Finishes partitions whose remaining records were deleted during the scan, so that no fetch reaches their end. */
-  async finishDeleted(consumer: Consumer): Promise<void> {
+  async finishDeleted(consumer: Consumer, deletions: DeletionWatch | undefined): Promise<void> {
     for (const assigned of this.#keys.size === 0 ? [] : consumer.assignment) {
       const { topic, partition } = assigned;
       const hasPosition = consumer.currentLag(topic, partition) !== undefined;
       if (!hasPosition || !this.#keys.has(partitionKey(topic, partition))) continue;
-      if ((await consumer.position(topic, partition)) >= this.endOf(assigned)) this.finish(consumer, assigned);
+      const end = this.endOf(assigned);
+      if ((await consumer.position(topic, partition)) < end) continue;
+      deletions?.onRead(assigned, end, end);
+      this.finish(consumer, assigned);
     }
   }
 }
@@ -105,6 +114,7 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
   let lastRecordAtMs = clock.monotonicMs();
   const isDone = () => progress.stopped || progress.count >= maxRecords;
   const stalls = options.ends && options.onUnavailable && new StallWatch(consumer.cluster);
+  const deletions = options.onDeleted && new DeletionWatch(options.starts ?? [], options.onDeleted);
   const skipDenied = (error: unknown): undefined => {
     const isDenied = error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     if (!isDenied || error.topic === undefined || options.onDenied === undefined) throw error;
@@ -128,7 +138,7 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
     }
     if (fetched === undefined) {
       options.onIdle?.();
-      if (!progress.stopped) await remaining.finishDeleted(consumer);
+      if (!progress.stopped) await remaining.finishDeleted(consumer, deletions);
       for (const gap of stalls?.onIdle(() => remaining.among(consumer.assignment)) ?? []) {
         if (remaining.among([gap]).length === 0) continue;
         remaining.finish(consumer, gap);
@@ -138,6 +148,7 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
     }
     stalls?.onRecords();
     const end = remaining.endOf(fetched);
+    deletions?.onRead(fetched, Math.min(fetched.offset, end), fetched.nextOffset);
     const { topic, partition } = fetched;
     let hasRecords = false;
     // The first offset that was decoded but not visited. Committing a later offset would skip that record.

@@ -3,6 +3,8 @@
  * starts fetching before it has joined.
  */
 import type { Gap } from '../../admin/completeness/gap.ts';
+import type { ResolvedRange } from '../../admin/records/range.ts';
+import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
@@ -10,12 +12,12 @@ import { type CommandError, withException } from '../../console/command-error.ts
 import { connect } from '../../console/connection/connect.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { consumeTo } from '../../console/consumer/consume.ts';
+import { type ConsumeOptions, consumeTo } from '../../console/consumer/consume.ts';
 import { consumerOptionNames, planConsumer } from '../../console/consumer/consumer-settings.ts';
 import { type FormatterOptions, makeFormatter } from '../../console/consumer/formatter.ts';
 import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
+import { printGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties } from '../../console/parser/property-options.ts';
 import { counted, startProgress } from '../../console/progress.ts';
@@ -137,13 +139,13 @@ export default class ConsoleConsumer extends Command<void> {
     try {
       const printed = new PrintedOffsets(work.output, consumer, work.bufferedFormat);
       const listener = { onRevoked: () => printed.flush() };
-      const onGaps = (gaps: readonly Gap[]) => reportGaps(this, gaps);
-      const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener, onGaps });
+      const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
       // If no broker responds, starting can take a minute. A stop signal must not wait for that.
-      const ends = await Promise.race([starting, stopping.promise]);
+      const range = await Promise.race([starting, stopping.promise]);
       const skipErrors = options.has('skip-message-on-error');
-      const reading = { printed, context, consumer, progress, skipErrors, onUnavailable: (gap: Gap) => onGaps([gap]) };
-      if (ends !== 'late') await consumeTo({ ...work, ...reading, ends });
+      const reading = { ...work, printed, context, consumer, progress, skipErrors };
+      if (range === undefined) await consumeTo(reading);
+      else if (range !== 'late') await this.#consumeRange(reading, range);
       await consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
     } catch (error) {
       if (isClosedPipe(error)) progress.quiet = true;
@@ -157,6 +159,22 @@ export default class ConsoleConsumer extends Command<void> {
       cluster.close();
       if (!progress.quiet) this.#totals(progress.count);
     }
+  }
+
+  /** A range without an end reports its gaps at once. They do not make the result partial if --max-messages is reached. */
+  async #consumeRange(reading: ConsumeOptions, { starts, ends, gaps: planned }: ResolvedRange): Promise<void> {
+    const { progress, maxMessages } = reading;
+    const follows = ends === undefined;
+    let gaps: readonly Gap[] = [];
+    const onGaps = (found: readonly Gap[]) => {
+      gaps = [...gaps, ...found];
+      if (follows) printGaps(this.context.output, found, { follows });
+    };
+    onGaps(planned);
+    await consumeTo({ ...reading, starts, ends, onUnavailable: (gap) => onGaps([gap]), onDeleted: onGaps });
+    if (gaps.length === 0 || progress.count === maxMessages || progress.quiet) return;
+    if (!follows) printGaps(this.context.output, gaps);
+    this.exitCode ||= EXIT.partial;
   }
 
   /** Kafka's tool parses this option after it has started, so it prints the totals before the error. */

@@ -1,7 +1,6 @@
 /** Positions the consumer: it subscribes to a group, is assigned one partition, or is assigned a range. */
 
-import type { Gap } from '../../admin/completeness/gap.ts';
-import type { Range } from '../../admin/records/range.ts';
+import type { Range, ResolvedRange } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
@@ -60,26 +59,21 @@ async function partitionsOf(
   }
 }
 
-/** The end offset of each partition, or undefined if reading has no end. */
-type EndOffsets = ReadonlyMap<string, number> | undefined;
-
 interface StartOptions {
   /** Limits how long strict mode waits for the topic. A negative value means no limit. */
   readonly waitMs: number;
   /** Is notified when the group revokes partitions. */
   readonly listener: RebalanceListener;
-  /** Receives the parts of a range that cannot be read. */
-  readonly onGaps: (gaps: readonly Gap[]) => void;
 }
 
-/** Returns `late` if the wait for the topic times out. */
+/** Returns the range if the plan has one, or `late` if the wait for the topic times out. */
 export async function startConsumer(
   context: CommandContext,
   consumer: Consumer,
   plan: ConsumePlan,
-  { waitMs, listener, onGaps }: StartOptions,
-): Promise<EndOffsets | 'late'> {
-  if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range, onGaps);
+  { waitMs, listener }: StartOptions,
+): Promise<ResolvedRange | undefined | 'late'> {
+  if (plan.range !== undefined) return startRange(context, consumer, plan, plan.range);
   if (plan.include === undefined) return startTopic(context, consumer, plan, { waitMs, listener });
   consumer.subscribe(plan.include, listener);
   return undefined;
@@ -91,8 +85,7 @@ async function startRange(
   consumer: Consumer,
   plan: ConsumePlan,
   range: Range,
-  onGaps: StartOptions['onGaps'],
-): Promise<EndOffsets> {
+): Promise<ResolvedRange> {
   const { planRange } = await import('../../admin/records/range.ts');
   const { warnIfBeyondEnd } = await import('../../console/records/range-options.ts');
   const partitions =
@@ -101,14 +94,13 @@ async function startRange(
       : await matching(consumer, plan.include);
   const planned = await planRange(consumer, partitions, range);
   warnIfBeyondEnd(context.output, planned);
-  onGaps(planned.gaps);
   consumer.assign(planned.starts);
   if (planned.late !== undefined) {
     const { PartitionWatcher } = await import('../../admin/records/partition-watcher.ts');
     // It ends with the cluster client.
     new PartitionWatcher({ consumer, known: partitions, late: planned.late });
   }
-  return planned.ends;
+  return planned;
 }
 
 async function rangePartitions(context: CommandContext, consumer: Consumer, plan: ConsumePlan) {
@@ -131,7 +123,7 @@ async function startTopic(
   context: CommandContext,
   consumer: Consumer,
   plan: ConsumePlan,
-  { waitMs, listener }: { readonly waitMs: number; readonly listener: RebalanceListener },
+  { waitMs, listener }: StartOptions,
 ): Promise<undefined | 'late'> {
   const topic = plan.topic as string;
   const count = await partitionsOf(context, consumer, topic, waitMs);

@@ -180,11 +180,12 @@ export default class Copy extends Command<void> {
         `the earlier copy skipped ${counted(plan.beforeEarlierCopy, 'older record')}; use --again to include them`,
       );
     }
-    // Without --from, a gap consists of records that have been deleted.
     if (plan.gap > 0 && hasFrom) {
       this.#report(
         'the earlier copy ended before --from, so the records in between are skipped; use --again to include them',
       );
+    } else if (plan.gap > 0) {
+      this.#report(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
     }
     return plan;
   }
@@ -225,8 +226,9 @@ export default class Copy extends Command<void> {
       });
     }
     if (copy.isStopped && copy.remaining) this.#report('stopped; run the same command again to resume');
-    else if (browser.gaps.length > 0 && !copy.isStopped)
+    else if (!copy.isStopped && browser.gaps.some(({ reason }) => reason !== 'records-deleted')) {
       this.#report('the copy is incomplete; run the same command again later to resume');
+    }
   }
 
   render(): void {}

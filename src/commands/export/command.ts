@@ -65,8 +65,10 @@ export default class Export extends Command<void> {
       await this.#write(reader, bulk);
       bulk.flush();
       // A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may,
-      // because no earlier export could read further.
-      const hasAllPartitions = reader.browser.gaps.every(({ reason }) => reason === 'open-transaction');
+      // because no earlier export could read further, and so may one that lacks records which no later export can read.
+      const hasAllPartitions = reader.browser.gaps.every(
+        ({ reason }) => reason === 'open-transaction' || reason === 'records-deleted',
+      );
       isComplete = !reader.progress.stopped && hasAllPartitions;
     } finally {
       file.close(isComplete);

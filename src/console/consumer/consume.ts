@@ -13,7 +13,10 @@ export interface ConsumeProgress extends ScanProgress {
 }
 
 export interface ConsumeOptions
-  extends Pick<ScanOptions, 'ends' | 'prepare' | 'accepts' | 'acceptsBatch' | 'onUnavailable'> {
+  extends Pick<
+    ScanOptions,
+    'starts' | 'ends' | 'prepare' | 'accepts' | 'acceptsBatch' | 'onUnavailable' | 'onDeleted'
+  > {
   readonly context: CommandContext;
   readonly consumer: Consumer;
   readonly formatter: FormatRecord;
@@ -52,11 +55,13 @@ export async function consumeTo(options: ConsumeOptions): Promise<void> {
   try {
     await scanRecords(consumer, {
       progress,
+      starts: options.starts,
       ends: options.ends,
       prepare: options.prepare,
       accepts: options.accepts,
       acceptsBatch: options.acceptsBatch,
       onUnavailable: options.onUnavailable,
+      onDeleted: options.onDeleted,
       maxRecords: maxMessages === -1 ? undefined : maxMessages,
       idleTimeoutMs: timeoutMs < 0 ? undefined : timeoutMs,
       visit: (record, partition, topic) => print(options, record, partition, topic),

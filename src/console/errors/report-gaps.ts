@@ -13,9 +13,12 @@ const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
   'open-transaction': 'see kts transactions list, and try again when it has ended',
 };
 
-export function printGaps(output: Output, gaps: readonly Gap[]): void {
+const FOLLOWING_HINTS: typeof HINTS = { ...HINTS, 'open-transaction': 'reading continues when it has ended' };
+
+/** With `follows`, the command keeps reading. */
+export function printGaps(output: Output, gaps: readonly Gap[], { follows = false } = {}): void {
   for (const { reason, message } of summarizeGaps(gaps)) {
-    const hint = HINTS[reason];
+    const hint = (follows ? FOLLOWING_HINTS : HINTS)[reason];
     output.err(`${lineStart(output)}kts: ${printable(message)}${hint === undefined ? '' : `; ${hint}`}\n`);
   }
 }

@@ -182,7 +182,7 @@ export async function withRecordReader<Result>(
       lookup,
       decoder,
       settings: { ...configured.settings, ...isolation, ...settings },
-      onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps) : undefined,
+      onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps, { follows }) : undefined,
     };
     reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions), filter);
     const result = await work(reader);

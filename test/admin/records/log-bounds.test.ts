@@ -59,6 +59,14 @@ it.each([
   expect(lookup.gaps).toMatchObject(isIncomplete ? [{ reason: 'open-transaction', fromOffset: 0, toOffset: end }] : []);
 });
 
+it('does not take a large transaction for committed records', async () => {
+  const { producer, lookup, unstable } = await prepare('large', 'nothing', 1, 0);
+  // Each of these takes a fetch of its own.
+  for (let i = 0; i < 40; i++) await producer.send({ topic: 'large', value: Buffer.alloc(600_000) });
+  await lookup.awaitTransactions(unstable.map((range) => ({ ...range, end: 41 })));
+  expect(lookup.gaps).toEqual([]);
+});
+
 it('waits for a transaction that ends soon', async () => {
   const { producer, lookup, unstable } = await prepare('short', 'a plain record', 2, 60_000);
   const [stable] = await Promise.all([lookup.awaitTransactions(unstable), producer.commitTransaction()]);

@@ -15,7 +15,7 @@ it.each([
   const offsetReset = offset === 'earliest' ? 'latest' : 'earliest';
   const consumer = new Consumer(cluster.view({ apiTimeoutMs: 2_000 }), { offsetReset });
   const plan = { topic: 't', include: undefined, partition: 0, offset, range: undefined };
-  await cluster.until(startConsumer(commandContext(), consumer, plan, { waitMs: 0, listener: {}, onGaps: () => {} }));
+  await cluster.until(startConsumer(commandContext(), consumer, plan, { waitMs: 0, listener: {} }));
   partition.leader = 1;
   expect(await cluster.until(consumer.position('t', 0))).toBe(position);
   consumer.abort();

@@ -235,8 +235,9 @@ describe('copy', () => {
     await using consumer = client.consumer({ offsetReset: 'earliest' });
     await using producer = client.producer({ transactionalId: 'kts-copy.fading' });
     await producer.initTransactions();
+    const onGaps = vi.fn();
     const copy = new TopicCopy({
-      onGaps: (gaps) => expect.unreachable(`unexpected gaps: ${JSON.stringify(gaps)}`),
+      onGaps,
       ...{
         consumer,
         producer,
@@ -251,6 +252,7 @@ describe('copy', () => {
     });
     await copy.run();
     expect([copy.remaining, copy.records]).toEqual([0, ends[1]]);
+    expect(onGaps.mock.calls).toMatchObject([[[{ reason: 'records-deleted', partition: 0, toOffset: ends[0] }]]]);
   });
 
   it('warns if the target keeps records for less time than the source', async () => {

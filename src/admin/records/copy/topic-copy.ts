@@ -24,6 +24,7 @@ import {
 import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import type { Gap } from '../../completeness/gap.ts';
+import { deletedRecords } from '../deletion-watch.ts';
 import type { PartitionOffset } from '../range.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
@@ -50,7 +51,10 @@ export interface TopicCopyOptions {
   readonly copied: CopiedRanges;
   /** The exclusive end offset of each partition, or undefined to follow the source. */
   readonly ends: ReadonlyMap<number, number> | undefined;
-  /** Receives the partitions that stay unavailable during a copy with an end. The next copy resumes them. */
+  /**
+   * Receives the records that are deleted before they are copied, and the partitions that stay unavailable during a copy
+   * with an end. The next copy resumes those partitions.
+   */
   readonly onGaps: (gaps: readonly Gap[]) => void;
 }
 
@@ -155,9 +159,17 @@ export class TopicCopy {
     const { consumer } = this.#options;
     for (const { topic, partition } of consumer.assignment) {
       if (consumer.currentLag(topic, partition) === undefined) continue;
-      const position = Math.min(this.#endOf(partition), await consumer.position(topic, partition));
-      if (position > this.#position(partition)) this.#positions.set(partition, position);
+      this.#skipTo(partition, await consumer.position(topic, partition));
     }
+  }
+
+  #skipTo(partition: number, consumerOffset: number): void {
+    const { source: topic, onGaps } = this.#options;
+    const offset = Math.min(this.#endOf(partition), consumerOffset);
+    const gaps = deletedRecords({ topic, partition }, this.#position(partition), offset);
+    if (gaps.length === 0) return;
+    onGaps(gaps);
+    this.#positions.set(partition, offset);
   }
 
   #skipUnavailable(stalls: StallWatch): void {
@@ -176,6 +188,7 @@ export class TopicCopy {
   async #copyFetched(fetched: FetchedPartition): Promise<void> {
     const { consumer } = this.#options;
     const { partition, records } = fetched;
+    this.#skipTo(partition, fetched.offset);
     const end = this.#endOf(partition);
     const batches: number[] = [];
     // Collects batches without decoding records. Checksums are verified, because the batches will get new ones, and

@@ -1,4 +1,5 @@
 /** Streams the committed messages of a topic as a download. The next part is read only when the client has taken the last. */
+import type { Gap } from '../../../admin/completeness/gap.ts';
 import { gapError } from '../../../admin/completeness/gap-summary.ts';
 import { decodedText } from '../../../admin/records/decode.ts';
 import { rangeOf } from '../../../admin/records/message-page.ts';
@@ -70,8 +71,11 @@ async function* parts(cluster: Cluster, reader: TopicReader, topic: string, enco
       if (text !== '') yield Buffer.from(text);
     }
   }
-  // The headers have been sent, so only a failed download can show that a partition was lost on the way.
-  const lost = browser.gaps[announced];
+  // A partition that retention shortened before its turn is as complete as in an export that started later.
+  const isShortened = ({ reason, partition, fromOffset }: Gap) =>
+    reason === 'records-deleted' && spans.some((span) => span.partition === partition && span.start === fromOffset);
+  // The headers have been sent, so only a failed download can show that records were lost on the way.
+  const lost = browser.gaps.slice(announced).find((gap) => !isShortened(gap));
   if (lost !== undefined) throw gapError(lost);
 }
 
@@ -102,7 +106,7 @@ export async function exportMessages(
     release();
     throw error;
   });
-  const gaps = [...reader.browser.gaps];
+  const gaps = reader.browser.gaps.filter(({ reason }) => reason !== 'records-deleted');
   const ended = new AbortController();
   const end = () => {
     if (ended.signal.aborted) return;

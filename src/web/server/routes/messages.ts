@@ -127,7 +127,8 @@ export const messageRoutes = [
         const query = { ...input, limit: body.limit, spans: intersect(all, unseen), filter, toItem, progress };
         const page = await findMessagePage(browser, { ...query, order: 'newest', budgetMs: SEARCH_BUDGET_MS });
         // A partition that is unavailable keeps its position, so that it continues there when it is back.
-        const unread = new Set(browser.gaps.map(({ partition }) => partition));
+        const unavailable = browser.gaps.filter(({ reason }) => reason !== 'records-deleted');
+        const unread = new Set(unavailable.map(({ partition }) => partition));
         const reached = all.map(({ partition, end }) => ({ partition, offset: end }));
         return {
           messages: page.items,

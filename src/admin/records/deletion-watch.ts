@@ -1,0 +1,32 @@
+/**
+ * Finds the records that retention or DeleteRecords removes before a read reaches them. The consumer then moves to the
+ * log start offset without notice. Compaction does not look like this, because the fetch offset stays in range.
+ */
+import type { TopicPartition } from '../../client/offsets.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { partitionText } from '../partition-list.ts';
+import type { PartitionOffset } from './range.ts';
+
+/** Returns the gap between the offset at which a read should have continued and the one at which it did, if any. */
+export function deletedRecords({ topic, partition }: TopicPartition, expected: number, actual: number): Gap[] {
+  if (actual <= expected) return [];
+  return [{ what: 'records', reason: 'records-deleted', topic, partition, fromOffset: expected, toOffset: actual }];
+}
+
+export class DeletionWatch {
+  readonly #expected: Map<string, number>;
+  readonly #onGaps: (gaps: readonly Gap[]) => void;
+
+  constructor(starts: readonly PartitionOffset[], onGaps: (gaps: readonly Gap[]) => void) {
+    this.#expected = new Map(starts.map((start) => [partitionText(start), start.offset]));
+    this.#onGaps = onGaps;
+  }
+
+  /** Call this when the read of a partition continues at `offset`, and has advanced to `nextOffset`. */
+  onRead(partition: TopicPartition, offset: number, nextOffset: number): void {
+    const key = partitionText(partition);
+    const gaps = deletedRecords(partition, this.#expected.get(key) ?? offset, offset);
+    this.#expected.set(key, nextOffset);
+    if (gaps.length > 0) this.#onGaps(gaps);
+  }
+}
