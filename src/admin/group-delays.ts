@@ -19,7 +19,7 @@ import {
   lookUpOffsets,
   type Waits,
 } from './completeness/offset-lookup.ts';
-import { partitionLag } from './partition-lag.ts';
+import { isRebalancing, partitionLag, rebalanceGaps } from './partition-lag.ts';
 import { partitionText } from './partition-list.ts';
 
 export interface SampleOptions extends Omit<ListingOptions, 'isStrict'> {
@@ -73,6 +73,17 @@ function hasGap({ lag }: Delay, reason: Gap['reason']): boolean {
 function positionGap(group: string, errorCode: number): Gap {
   const cause = errorCode === ErrorCode.REQUEST_TIMED_OUT ? ({ reason: 'pending' } as const) : causeOfCode(errorCode);
   return { what: 'lag', group, ...cause };
+}
+
+/** Whether a console consumer has generated the group. By default it never commits, so its lag is never known. */
+export function isConsoleGroup({ id, partitions }: Pick<GroupDelay, 'id' | 'partitions'>): boolean {
+  return /^console-consumer-\d+$/.test(id) && partitions.every(({ committed }) => committed === undefined);
+}
+
+/** The lag stays unknown, but is not reported as missing. */
+function withoutCommitGap(delay: PartitionDelay): PartitionDelay {
+  if (delay.lag.state === 'exact' || !hasGap(delay, 'no-committed-offset')) return delay;
+  return { ...delay, lag: { ...delay.lag, gaps: [] }, behindMs: unknown([]) };
 }
 
 /** Adds up partitions of a group. Offsets that remain from a deleted topic do not count. */
@@ -192,15 +203,14 @@ export class GroupDelays {
     };
     // A coordinator omits the topics that the user may not describe, and the assignment during a rebalance. Neither
     // means that the lag is gone.
-    const isRebalancing = /Rebalance$|^Assigning$|^Reconciling$/.test(group.state);
     const hidden = vanished
       .map((position) => partitionDelay(group.id, position, sample))
-      .filter((delay) => hasGap(delay, 'denied') || (isRebalancing && hasGap(delay, 'no-committed-offset')));
-    const partitions = [
-      ...offsets.map((position) => withGrowth(partitionDelay(group.id, position, sample))),
-      ...hidden,
-    ];
-    const positionGaps = errorCode === undefined ? [] : [positionGap(group.id, errorCode)];
+      .filter((delay) => hasGap(delay, 'denied') || (isRebalancing(group) && hasGap(delay, 'no-committed-offset')));
+    const found = [...offsets.map((position) => withGrowth(partitionDelay(group.id, position, sample))), ...hidden];
+    const isConsole = isConsoleGroup({ id: group.id, partitions: found });
+    const partitions = isConsole ? found.map(withoutCommitGap) : found;
+    const unassigned = isConsole ? [] : rebalanceGaps(group, partitions.length);
+    const positionGaps = errorCode === undefined ? unassigned : [positionGap(group.id, errorCode)];
     return {
       ...group,
       ...totalDelay(partitions, positionGaps),

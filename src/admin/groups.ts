@@ -20,9 +20,9 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { type ListingOptions, listFromCoordinators } from './completeness/coordinator-listing.ts';
 import { type Gap, isDeleted, type Listing, numberOf } from './completeness/gap.ts';
-import { type Measured, sumOf } from './completeness/measured.ts';
+import { type Measured, measured, sumOf } from './completeness/measured.ts';
 import { lookUpOffsets } from './completeness/offset-lookup.ts';
-import { partitionLag } from './partition-lag.ts';
+import { partitionLag, rebalanceGaps } from './partition-lag.ts';
 import { inOrder } from './partition-list.ts';
 
 /** The connection that the group functions use. Pass `client.admin`. */
@@ -104,7 +104,8 @@ async function partitionLags(client: GroupsClient, group: GroupDescription): Pro
     const lag = lagOf(currentOffset, logEndOffset);
     return { ...one, currentOffset, logEndOffset, lag, leaderEpoch, member: members.get(key) };
   });
-  return { total: sumOf(lags), partitions: inOrder(rows) };
+  const total = sumOf([...lags, ...rebalanceGaps(group, rows.length).map(measured)]);
+  return { total, partitions: inOrder(rows) };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The lag of a group in one partition, for every command and page that shows lag. */
+import { isOfConsumers, type ListedGroup } from '../client/admin/groups.ts';
 import type { GroupPosition } from '../client/group-offsets.ts';
 import { causeOfCode, type Gap } from './completeness/gap.ts';
 import { exact, type Measured, unknown } from './completeness/measured.ts';
@@ -21,4 +22,15 @@ export function partitionLag(
   if (typeof start !== 'number') return unknown([gap]);
   if (start >= end) return exact(0);
   return { state: 'unknown', atMost: end - start, gaps: [{ ...gap, fromOffset: start, toOffset: end }] };
+}
+
+export function isRebalancing({ state }: Pick<ListedGroup, 'state'>): boolean {
+  return /Rebalance$|^Assigning$|^Reconciling$/.test(state);
+}
+
+/** A coordinator omits the assignment during a rebalance, so a group without offsets then seems to read nothing. */
+export function rebalanceGaps(group: ListedGroup, knownPartitions: number): Gap[] {
+  const consumes = group.type === 'Streams' || isOfConsumers(group);
+  if (knownPartitions > 0 || !consumes || !isRebalancing(group)) return [];
+  return [{ what: 'lag', group: group.id, reason: 'rebalancing' }];
 }

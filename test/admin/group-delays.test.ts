@@ -80,6 +80,17 @@ it('reports a group whose offsets cannot be fetched with an unknown lag', async 
   expect((await sample()).found).toMatchObject([{ lag: { state: 'unknown', gaps: [{ reason: 'denied' }] } }]);
 });
 
+it.each([
+  ['a new consumer group', 'consumer', [], { state: 'unknown', gaps: [{ reason: 'rebalancing', group: 'billing' }] }],
+  ['a group with offsets', 'consumer', BOTH, { state: 'exact', value: 5 }],
+  ['a Kafka Connect group', 'connect', [], { state: 'exact', value: 0 }],
+])('measures %s while it rebalances', async (_, protocolType, committed, lag) => {
+  const { cluster, sample } = clusterWith(committed);
+  const listed = { groupId: 'billing', protocolType, groupState: 'PreparingRebalance', groupType: 'classic' };
+  cluster.answers.set('ListGroups', ({ broker }) => ({ errorCode: 0, groups: broker === 1 ? [listed] : [] }));
+  expect((await sample()).found).toMatchObject([{ lag }]);
+});
+
 it('returns the offsets of the other brokers when one broker does not respond', async () => {
   const { cluster, sample } = clusterWith(BOTH);
   cluster.fate = ({ broker }) => (broker === 2 ? 'hang' : 'answer');

@@ -150,6 +150,11 @@ describe('a transaction that is open at offset 10 of 21', () => {
     expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('held-0 (offsets 15 to 20)') });
   });
 
+  it.concurrent('is reported in strict mode too, by a command that Kafka does not have', async ({ expect }) => {
+    const run = await kts(`export held --bootstrap-server ${broker.bootstrapServers}`, { mode: 'strict' });
+    expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('held-0 (offsets 10 to 20)') });
+  });
+
   it.concurrent('does not move the start of a command that follows', async ({ expect }) => {
     const producer = await hold('followed');
     // The last record of this topic is printed when the command has chosen its start offsets.

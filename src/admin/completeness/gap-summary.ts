@@ -38,6 +38,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   denied: 'permission denied',
   'open-transaction': 'an open transaction holds back the committed records after it',
   'no-committed-offset': 'a member holds the partition but has not committed an offset',
+  rebalancing: 'the group is rebalancing and has not committed an offset',
   'no-timestamp': 'the record has no timestamp',
   deleted: 'the topic was deleted',
   'records-deleted': 'they were deleted during the read',

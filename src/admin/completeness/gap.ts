@@ -28,6 +28,7 @@ export const GAP_REASONS = [
   'denied',
   'open-transaction',
   'no-committed-offset',
+  'rebalancing',
   'no-timestamp',
   'deleted',
   'records-deleted',

@@ -5,8 +5,8 @@
 import type { Gap } from './gap.ts';
 
 /**
- * A quantity that is `exact`, known in part, or `unknown`. `gaps` says what is missing; it is empty for a rate that
- * needs another sample. `atLeast` is greater than 0, and `atMost` is set if an upper bound is known.
+ * A quantity that is `exact`, known in part, or `unknown`. `gaps` says what is missing; it is empty if nothing is amiss,
+ * as for a rate that needs another sample. `atLeast` is greater than 0, and `atMost` is set if an upper bound is known.
  */
 export type Measured =
   | { readonly state: 'exact'; readonly value: number }

@@ -75,10 +75,10 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   async #describe(client: GroupsClient, groups: readonly string[]): Promise<DescribeGroupsResult> {
     const described = await describeGroups(client, groups, this.options);
     const gaps = described.groups.flatMap(({ total }) => (total === undefined ? [] : gapsOf(total)));
-    // A partition without a committed offset is described completely: its row shows that there is none.
+    // The description itself shows that a partition has no committed offset, or that the group is rebalancing.
     reportGaps(
       this,
-      gaps.filter(({ reason }) => reason !== 'no-committed-offset'),
+      gaps.filter(({ reason }) => reason !== 'no-committed-offset' && reason !== 'rebalancing'),
     );
     return described;
   }

@@ -4,7 +4,7 @@ import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listi
 import { gapError, summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, gapsOf, lowerBound, type Measured, upperBound } from '../../admin/completeness/measured.ts';
 import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
-import { type Delay, type GroupDelay, GroupDelays } from '../../admin/group-delays.ts';
+import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { parseSpan } from '../../admin/records/time.ts';
 import { wordPattern } from '../../admin/topic-arguments.ts';
@@ -14,7 +14,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
+import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import { counted } from '../../console/progress.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
@@ -75,8 +75,9 @@ export default class Lag extends Command<readonly GroupDelay[]> {
         else gaps.push(gap);
       }
       if (this.#missing !== undefined && groups.length === 0) throw this.#missing;
-      const isOverLimit = limit !== undefined && (gaps.length > 0 || groups.some((group) => mayExceed(group, limit)));
-      reportGaps(this, [...gaps, ...groups.flatMap(({ lag, behindMs }) => gapsOf(lag, behindMs))]);
+      const judged = groups.filter((group) => !isConsoleGroup(group) || options.words.includes(group.id));
+      const isOverLimit = limit !== undefined && (gaps.length > 0 || judged.some((group) => mayExceed(group, limit)));
+      reportFigureGaps(this, [...gaps, ...groups.flatMap(({ lag, behindMs }) => gapsOf(lag, behindMs))]);
       if (limit !== undefined) this.exitCode = isOverLimit ? EXIT.failed : EXIT.ok;
       this.isSettled = limit !== undefined && !isOverLimit;
       return groups;

@@ -9,7 +9,7 @@ import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
+import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { pause } from '../../runtime/deadline.ts';
 import { topTable } from './options.ts';
@@ -58,7 +58,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
       await watch.sample({ filter });
       await pause(runtime, (seconds ?? TABLE_SECONDS) * 1000);
       const activity = await watch.sample({ filter, isFinal: true });
-      reportGaps(this, activity.gaps);
+      reportFigureGaps(this, activity.gaps);
       return activity;
     } finally {
       cluster.close();

@@ -23,9 +23,27 @@ export function printGaps(output: Output, gaps: readonly Gap[], { follows = fals
   }
 }
 
-/** Does nothing in strict mode, which has the output and the exit codes of Kafka's tools. */
-export function reportGaps(command: Pick<Command<unknown>, 'context' | 'exitCode'>, gaps: readonly Gap[]): void {
-  if (gaps.length === 0 || command.context.mode === 'strict') return;
+type Reporter = Pick<Command<unknown>, 'context' | 'exitCode'>;
+
+/** For a command that Kafka does not have. It has no output to reproduce, so it reports gaps in strict mode too. */
+export function reportGapsInAnyMode(command: Reporter, gaps: readonly Gap[]): void {
   printGaps(command.context.output, gaps);
-  if (command.exitCode === EXIT.ok) command.exitCode = EXIT.partial;
+  if (gaps.length > 0 && command.exitCode === EXIT.ok) command.exitCode = EXIT.partial;
+}
+
+/** Does nothing in strict mode, which has the output and the exit codes of Kafka's tools. */
+export function reportGaps(command: Reporter, gaps: readonly Gap[]): void {
+  if (command.context.mode !== 'strict') reportGapsInAnyMode(command, gaps);
+}
+
+/** Whether a lasting property of the user or the cluster hides a figure other than lag and message rates. */
+function isByDesign({ what, reason, errorName }: Gap): boolean {
+  const isLasting = reason === 'denied' || reason === 'no-timestamp' || errorName === 'UNSUPPORTED_VERSION';
+  return isLasting && (what === 'lag-age' || what === 'size' || what === 'quorum');
+}
+
+/** For `lag` and `top`. Ages, sizes and a quorum that the user can never see get a note, but no exit code. */
+export function reportFigureGaps(command: Reporter, gaps: readonly Gap[]): void {
+  if (gaps.every(isByDesign)) printGaps(command.context.output, gaps);
+  else reportGapsInAnyMode(command, gaps);
 }

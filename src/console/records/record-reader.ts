@@ -15,7 +15,7 @@ import { BulkOutput } from '../consumer/bulk-output.ts';
 import { type ConsumeProgress, outputCallbacks } from '../consumer/consume.ts';
 import { PrintedOffsets } from '../consumer/printed-offsets.ts';
 import type { RecordFormat } from '../consumer/record-formats.ts';
-import { printGaps, reportGaps } from '../errors/report-gaps.ts';
+import { printGaps, reportGapsInAnyMode } from '../errors/report-gaps.ts';
 import { isClosedPipe } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { counted, startProgress } from '../progress.ts';
@@ -188,7 +188,7 @@ export async function withRecordReader<Result>(
     const result = await work(reader);
     spinner?.stop();
     const { browser, progress, isSatisfied } = reader;
-    if (!follows && !isSatisfied && !progress.quiet) reportGaps(command, browser.gaps);
+    if (!follows && !isSatisfied && !progress.quiet) reportGapsInAnyMode(command, browser.gaps);
     if (!progress.stopped && browser.gaps.length === 0) warnIfKeyMissed(context.output, options, browser);
     return result;
   } catch (error) {

@@ -2,7 +2,7 @@
 import { exactValue, lowerBound, type Measured } from '../../admin/completeness/measured.ts';
 import type { Delay } from '../../admin/group-delays.ts';
 
-/** `>=` marks a lower bound and `<=` an upper bound. Null is a rate that needs another sample. */
+/** `>=` marks a lower bound and `<=` an upper bound. Null is unknown without a gap, as a rate in the first sample. */
 export function measuredText(quantity: Measured, format: (value: number) => string): string | null {
   if (quantity.state === 'exact') return format(quantity.value);
   if (quantity.state === 'partial') return `>=${format(quantity.atLeast)}`;

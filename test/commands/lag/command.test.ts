@@ -104,6 +104,18 @@ describe('lag', () => {
     expect((await kts('lag fresh --max 3h')).exitCode).toBe(1);
   });
 
+  it('shows a console consumer, which never commits, without failing the other groups for it', async () => {
+    await using consumer = client.consumer({ groupId: 'console-consumer-4711', autoCommit: false });
+    consumer.subscribe(['orders']);
+    while (consumer.assignment.length === 0) await consumer.poll(50);
+    const run = await kts('lag');
+    expect(run).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(run.stdout).toMatch(/^console-consumer-4711 +<=10 /m);
+    expect(await kts('top -d 0.1')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect((await kts('lag --max 3h')).exitCode).toBe(0);
+    expect((await kts('lag console-consumer-4711 --max 9')).exitCode).toBe(1);
+  });
+
   it('reports an unknown group and suggests a similar name', async () => {
     const run = await kts('lag biling');
     expect(run).toMatchObject({ exitCode: 3, stdout: '' });

@@ -81,7 +81,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
     except: {
       ...withoutBroker2(6, 'group shipping in orders-1', /"state":"Empty","lag":null,"behindMs":null/),
       'missing permission': {
-        code: 6,
+        code: 0,
         says: /age of the unread records .* permission denied/,
         has: /"lag":15,"behindMs":null/,
       },
@@ -105,7 +105,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
     right: /^billing +15 /m,
     except: {
       ...withoutBroker2(6, 'groups of __consumer_offsets-1', /^shipping +unknown +unknown/m),
-      ...denied(6),
+      ...denied(0),
       'uncommitted partition': { code: 6, says: /audit-0/, has: /^shipping +>=15 /m },
     },
   },
@@ -119,7 +119,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
         /"topic":"orders",[^}]*"messagesPerSecond":null,"bytesPerSecond":null,"sizeBytes":null/,
       ),
       'missing permission': {
-        code: 6,
+        code: 0,
         says: /log sizes .* permission denied/,
         has: /"messagesPerSecond":0,"bytesPerSecond":null,"sizeBytes":null/,
       },
