@@ -9,6 +9,8 @@ import { causeOfError, type Gap } from './completeness/gap.ts';
 
 /** After a request has been pending for this long, the previous result no longer counts. */
 const OVERDUE_MS = 2_000;
+/** A quorum that can elect a leader does so within this time. */
+const TIMEOUT_MS = 8_000;
 
 export interface QuorumLeader {
   readonly leaderId: number;
@@ -49,11 +51,17 @@ export class QuorumWatch {
   }
 
   async #describe(): Promise<void> {
-    const { brokers } = this.#cluster.metadata;
+    const cluster = this.#cluster;
+    const { brokers } = cluster.metadata;
+    const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
     const broker = brokers[this.#turn % brokers.length]?.id;
     try {
       // A separate connection keeps a slow response from delaying the other requests.
-      const { leaderId, voters } = await describeQuorum(this.#cluster, { node: broker ?? 'any', purpose: 'quorum ' });
+      const { leaderId, voters } = await describeQuorum(cluster, {
+        node: broker ?? 'any',
+        purpose: 'quorum ',
+        deadline,
+      });
       this.#isAbsent = false;
       this.#latest = { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };
     } catch (error) {

@@ -17,3 +17,12 @@ it('reports a request without a response as overdue, even if timers fire early, 
   await fake.run(4_000, 50);
   expect(await fake.until(watch.sample(), 3_000, 50)).toEqual({ what: 'quorum', reason: 'no-controller' });
 });
+
+it('reports a lost quorum without waiting for the default API timeout', async () => {
+  const fake = new FakeCluster();
+  fake.fate = ({ name }) => (name === 'DescribeQuorum' ? 'hang' : 'answer');
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  const sample = new QuorumWatch(cluster).sample(2 * cluster.settings.apiTimeoutMs);
+  expect(await fake.until(sample, 12_000, 50)).toEqual({ what: 'quorum', reason: 'no-controller' });
+});

@@ -219,9 +219,11 @@ export class StoredHistory {
       ...[kind, name, kind + BOUND, name],
       ...[cluster, stepMs, nowMs - rangeMs, first === undefined ? nowMs : first[0] - stepMs],
     );
-    const stored = rows.map(
-      ({ atMs, value, atLeast }): Point => [atMs, value ?? (atLeast === null ? null : { atLeast })],
-    );
+    const stored = rows.map(({ atMs, value, atLeast }): Point => {
+      // The peak lag of a step may have been reached while only a lower bound was known.
+      const isBound = atLeast !== null && (value === null || (kind === 'group' && atLeast > value));
+      return [atMs, isBound ? { atLeast } : value];
+    });
     const points = [...stored, ...recent.slice(0, 1)];
     const withGaps = points.flatMap((point, index): Point[] => {
       const previousMs = points[index - 1]?.[0] ?? point[0];

@@ -36,6 +36,17 @@ it('stores the mean rate and the peak lag of each minute, and reports downtime a
   ]);
 });
 
+it('shows a lower bound that exceeds the exact peak lag of its step', () => {
+  const history = new StoredHistory(new Database());
+  const lags = [group('g', 10), group('g', 5_000, true), group('g', 10), group('g', 7, true)];
+  for (const [i, lag] of lags.entries()) history.add('c', snapshot((i * MINUTE) / 2, { groups: [lag] }));
+  history.flush();
+  expect(history.series('c', 'lag', 'g', 2 * MINUTE, DAY)).toEqual([
+    [0, { atLeast: 5_000 }],
+    [MINUTE, 10],
+  ]);
+});
+
 it('deletes points and names after the retention period', () => {
   const database = new Database();
   const history = new StoredHistory(database, 15);
