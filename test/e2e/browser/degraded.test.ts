@@ -33,3 +33,19 @@ it('shows unknown figures and lower bounds, and says what is missing', async () 
   await page.getByText('≥ 12').waitFor();
   expect(browser.errors).toEqual([]);
 });
+
+it('marks the value of an alert that can no longer be measured', async () => {
+  const base = `http://127.0.0.1:${dashboard.port}`;
+  const rule = { name: 'lag', kind: 'lag-records', pattern: 'shipping', threshold: 10, forSeconds: 0, channelIds: [] };
+  const headers = { 'content-type': 'application/json' };
+  await fetch(`${base}/api/clusters/c/alerts/rules`, { method: 'POST', headers, body: JSON.stringify(rule) });
+  await degraded.cluster.startAll();
+  await using browser = await openDashboard(`${base}/clusters/c/alerts`);
+  const alert = browser.page.getByRole('row', { name: 'The lag of group shipping is 15' }).first();
+  await alert.waitFor();
+  expect(await alert.innerText()).not.toContain('Last known value');
+  await degraded.cluster.node(2).stop();
+  await alert.getByText('Last known value').waitFor();
+  await expectAccessible(browser.page);
+  expect(browser.errors).toEqual([]);
+});

@@ -7,6 +7,7 @@ import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/group-delays.ts';
 import type { QuorumSample } from '../../../admin/quorum-watch.ts';
+import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
 import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../snapshot.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
@@ -17,7 +18,7 @@ const WINDOW_MS = 55_000;
 const MAX_WINDOW_MS = 300_000;
 const BASELINE_INTERVAL_MS = 20_000;
 
-type Values = [subject: string, value: number | null][];
+type Values = [subject: string, value: Reading][];
 
 interface Baseline {
   readonly atMs: number;
@@ -67,7 +68,7 @@ export class Conditions {
   }
 
   /** Returns the value of every subject that the rule selects. */
-  measure(rule: RuleSettings): Map<string, number | null> {
+  measure(rule: RuleSettings): Map<string, Reading> {
     if (this.#snapshot === undefined) return new Map(rule.kind === 'broker-down' ? [['', 1]] : []);
     const { selects } = RULE_KINDS[rule.kind];
     const inaccessible = selects === undefined ? [] : this.#snapshot.inaccessible[`${selects}s`];
@@ -87,18 +88,20 @@ export class Conditions {
     const elapsedMs = atMs - (baseline?.atMs ?? atMs);
     const perSecond = (now: number | null, before: number | null = null) =>
       now === null || before === null || elapsedMs < WINDOW_MS ? null : ((now - before) * 1000) / elapsedMs;
-    const ofTopics = (measure: (topic: TopicSnapshot) => number | null, skipsInternal = false): Values =>
+    const ofTopics = (measure: (topic: TopicSnapshot) => Reading, skipsInternal = false): Values =>
       [...topics.values()]
         .filter(({ name, isInternal }) =>
           skipsInternal && isInternal ? name === rule.pattern : matchesPattern(rule.pattern, name),
         )
         .map((topic) => [topic.name, measure(topic)]);
     // A lower bound can prove a breach, but not a recovery.
-    const provable = (bound: number | null, isExact: boolean) =>
-      isExact || isBreached(rule, bound ?? 0) ? bound : null;
+    const provable = (bound: number | null, isExact: boolean): Reading => {
+      if (isExact || bound === null) return bound;
+      return isBreached(rule, bound) ? { atLeast: bound } : null;
+    };
     const ofPartitions = (isAffected: (partition: PartitionSnapshot) => boolean) =>
       ofTopics(({ partitions, isHealthUnknown }) => provable(partitions.filter(isAffected).length, !isHealthUnknown));
-    const ofGroups = (measure: (group: GroupDelay) => number | null): Values =>
+    const ofGroups = (measure: (group: GroupDelay) => Reading): Values =>
       [...groups.values()]
         .filter(({ id }) => matchesPattern(rule.pattern, id))
         .map((group) => [group.id, measure(group)]);

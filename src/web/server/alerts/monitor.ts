@@ -4,6 +4,7 @@
  * notifications are stored in one transaction, so a restart neither repeats nor loses a notification.
  */
 import type { Database } from '../database.ts';
+import type { Reading } from '../history.ts';
 import type { Names, Snapshot } from '../snapshot.ts';
 import { Conditions, isBreached } from './conditions.ts';
 import type { Outbox } from './outbox.ts';
@@ -20,6 +21,9 @@ interface Alert {
   readonly subject: string;
   readonly sinceMs: number;
   readonly value: number;
+  readonly isLowerBound: boolean;
+  /** The latest sample did not measure the condition, so `value` is the last known one. */
+  readonly isUnknown: boolean;
   /** The condition has held for the duration of the rule. */
   readonly isDue?: boolean;
   readonly isFiring: boolean;
@@ -62,7 +66,13 @@ export class Monitor {
           'SELECT subject, value, since_ms AS sinceMs, is_notified AS isNotified FROM alert_firing WHERE rule = ?',
           ruleId,
         )
-        .map((row) => ({ ...row, isFiring: true, isNotified: row.isNotified === 1 }));
+        .map((row) => ({
+          ...row,
+          isLowerBound: false,
+          isUnknown: true,
+          isFiring: true,
+          isNotified: row.isNotified === 1,
+        }));
     return this.#alerts.get(ruleId) ?? stored();
   }
 
@@ -130,7 +140,9 @@ export class Monitor {
     const notify = (status: AlertEvent['status'], changes: readonly Change[]) => {
       if (changes.length === 0) return;
       const { id, name, kind, threshold } = rule;
-      const listed = changes.map(({ subject, value, sinceMs }) => ({ subject, value, sinceMs }));
+      const listed = changes.map(({ subject, value, sinceMs, isLowerBound }) => {
+        return { subject, value, sinceMs, ...(isLowerBound && { isLowerBound }) };
+      });
       const notification = { status, atMs: nowMs, cluster, rule: { id, name, kind, threshold }, alerts: listed };
       for (const channelId of rule.channelIds) this.#outbox.add(channelId, notification);
     };
@@ -159,11 +171,18 @@ export class Monitor {
   }
 }
 
+/** Returns undefined if the value is unknown. */
+function measurementOf(reading: Reading | undefined): Pick<Alert, 'value' | 'isLowerBound' | 'isUnknown'> | undefined {
+  if (reading == null) return undefined;
+  const isExact = typeof reading === 'number';
+  return { value: isExact ? reading : reading.atLeast, isLowerBound: !isExact, isUnknown: false };
+}
+
 /** Returns the alerts that continue or begin, and the firing alerts that have ended. */
 function planAlerts(
   rule: Rule,
   previous: readonly Alert[],
-  values: ReadonlyMap<string, number | null>,
+  readings: ReadonlyMap<string, Reading>,
   isComplete: boolean,
   nowMs: number,
 ): { alerts: Alert[]; resolved: (Change & { isNotified: boolean })[] } {
@@ -171,17 +190,19 @@ function planAlerts(
   const resolved: (Change & { isNotified: boolean })[] = [];
   const breached = (alert: Alert) => alerts.push({ ...alert, isDue: nowMs - alert.sinceMs >= rule.forSeconds * 1000 });
   for (const alert of previous) {
-    const value = values.get(alert.subject);
-    const missingSinceMs = value === undefined && isComplete ? (alert.missingSinceMs ?? nowMs) : undefined;
-    if (value == null && nowMs - (missingSinceMs ?? nowMs) < MISSING_MS) alerts.push({ ...alert, missingSinceMs });
-    else if (value != null && isBreached(rule, value)) breached({ ...alert, value, missingSinceMs });
-    else if (alert.isFiring) resolved.push({ ...alert, value: value ?? null });
+    const measured = measurementOf(readings.get(alert.subject));
+    const missingSinceMs = isComplete && !readings.has(alert.subject) ? (alert.missingSinceMs ?? nowMs) : undefined;
+    const isGone = nowMs - (missingSinceMs ?? nowMs) >= MISSING_MS;
+    if (measured === undefined && !isGone) alerts.push({ ...alert, missingSinceMs, isUnknown: true });
+    else if (measured && isBreached(rule, measured.value)) breached({ ...alert, ...measured, missingSinceMs });
+    else if (alert.isFiring) resolved.push({ ...alert, value: measured?.value ?? null, isLowerBound: false });
   }
   const known = new Set(previous.map(({ subject }) => subject));
-  for (const [subject, value] of values) {
-    if (value === null || !isBreached(rule, value) || known.has(subject)) continue;
+  for (const [subject, reading] of readings) {
+    const measured = measurementOf(reading);
+    if (measured === undefined || !isBreached(rule, measured.value) || known.has(subject)) continue;
     if (alerts.length >= MAX_ALERTS_PER_RULE) break;
-    breached({ subject, value, sinceMs: nowMs, isFiring: false, isNotified: false });
+    breached({ subject, ...measured, sinceMs: nowMs, isFiring: false, isNotified: false });
   }
   return { alerts, resolved };
 }

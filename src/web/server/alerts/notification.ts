@@ -60,8 +60,9 @@ export function renderNotification(notification: Notification, language: Languag
   const title = `[kts] ${words[status]}: ${rule.name} (${printable(cluster, 80)})`;
   const lines: string[] = [];
   let bytes = 0;
-  for (const { subject, value } of alerts) {
-    const line = describeMeasurement(rule.kind, { subject: printable(subject, MAX_SUBJECT_LENGTH), value }, language);
+  for (const alert of alerts) {
+    const subject = printable(alert.subject, MAX_SUBJECT_LENGTH);
+    const line = describeMeasurement(rule.kind, { ...alert, subject }, language);
     // A `<` takes three bytes once it is replaced for WeCom.
     bytes += Buffer.byteLength(line.replaceAll('<', '＜')) + 1;
     if (bytes > MAX_LIST_BYTES) break;

@@ -113,12 +113,15 @@ export interface Measurement {
   readonly subject: string;
   /** Null if the subject no longer exists. */
   readonly value: number | null;
+  /** Only a part could be measured, so the true value may be higher. */
+  readonly isLowerBound?: boolean | undefined;
 }
 
-export function describeMeasurement(kind: RuleKind, { subject, value }: Measurement, language: Language): string {
+export function describeMeasurement(kind: RuleKind, measurement: Measurement, language: Language): string {
+  const { subject, value, isLowerBound } = measurement;
   if (value === null) return language === 'zh' ? `${subject} 已不存在` : `${subject} no longer exists`;
   const number = value.toLocaleString('en-US', { maximumFractionDigits: Math.abs(value) < 10 ? 2 : 0 });
-  return RULE_KINDS[kind][language].describe(subject, number);
+  return RULE_KINDS[kind][language].describe(subject, isLowerBound ? `≥${number}` : number);
 }
 
 /** Returns the comparison with the threshold, such as `> 300 seconds`, or an empty string if there is none. */

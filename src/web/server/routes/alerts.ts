@@ -61,6 +61,8 @@ export const alertRoutes = [
       alerts: z.array(
         z.object({
           ...measurement,
+          isLowerBound: z.boolean().describe('Only a part could be measured, so the true value may be higher'),
+          isUnknown: z.boolean().describe('The condition cannot be measured now, and value is the last known one'),
           ruleId: z.number(),
           sinceMs: z.number(),
           isFiring: z.boolean(),
@@ -89,13 +91,15 @@ export const alertRoutes = [
       const canView = viewerOf(access);
       const alerts = rules
         .flatMap(({ id, name: ruleName, kind }) =>
-          storage.monitor.alertsOf(id).map(({ subject, value, sinceMs, isFiring }) => {
+          storage.monitor.alertsOf(id).map(({ subject, value, isLowerBound, isUnknown, sinceMs, isFiring }) => {
             return {
               ruleId: id,
               ruleName,
               kind,
               subject,
               value,
+              isLowerBound,
+              isUnknown,
               sinceMs,
               isFiring,
               isSilenced: isSilenced(silences, id, subject),

@@ -1,6 +1,7 @@
 /** An alert resolves only on a complete measurement, and a lower bound can fire one. */
 import { expect, it } from 'vitest';
 import type { Gap } from '../../../../src/admin/completeness/gap.ts';
+import { renderNotification } from '../../../../src/web/server/alerts/notification.ts';
 import { ruleSchema } from '../../../../src/web/server/alerts/schemas.ts';
 import { Database } from '../../../../src/web/server/database.ts';
 import { Storage } from '../../../../src/web/server/storage.ts';
@@ -61,4 +62,27 @@ it('does not take an outage for a change of the lag', () => {
 
 it('fires a lag-unknown rule for as long as a part of the lag is unknown', () => {
   expect(eventsOf('lag-unknown', [lag(5), lag(5, true), lag(0, true), lag(5)])).toEqual(['firing 1', 'resolved 0']);
+});
+
+it('marks a lower bound, and the last value of an alert that cannot be measured', () => {
+  const time = new ManualTime();
+  const database = new Database();
+  const open = () => new Storage({ clock: time, timers: time }, database, () => {});
+  const { alerts, monitor } = open();
+  const channelIds = [alerts.saveChannel({ type: 'webhook', name: 'hook', language: 'en', url: 'http://127.0.0.1/' })];
+  alerts.saveRule('c', ruleSchema.parse({ name: 'r', kind: 'lag-records', threshold: 10, forSeconds: 0, channelIds }));
+  const { id } = alerts.rules('c')[0] ?? expect.unreachable();
+  const after = (contents: Contents | undefined) => {
+    monitor.evaluate('c', contents && snapshot(time.nowMs(), contents), time.nowMs());
+    return monitor.alertsOf(id);
+  };
+  expect(after(lag(20, true))).toMatchObject([{ value: 20, isLowerBound: true, isUnknown: false }]);
+  const [queued] = database.all<{ notification: string }>('SELECT notification FROM alert_outbox');
+  expect(renderNotification(JSON.parse(queued?.notification ?? ''), 'en').text).toContain('group g is ≥20');
+  expect(after(lag(30))).toMatchObject([{ value: 30, isLowerBound: false, isUnknown: false }]);
+  for (const unknown of [lag(5, true), undefined]) {
+    expect(after(unknown)).toMatchObject([{ value: 30, isUnknown: true }]);
+    expect(after(lag(30))).toMatchObject([{ isUnknown: false }]);
+  }
+  expect(open().monitor.alertsOf(id)).toMatchObject([{ isUnknown: true }]);
 });

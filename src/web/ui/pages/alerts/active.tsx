@@ -52,11 +52,12 @@ function targetText(ruleName: string | undefined, subject: string | null | undef
   return [ruleName ?? text.allRules, subject].filter(Boolean).join(' · ');
 }
 
-function Description({ kind, subject, value }: Measurement & { kind: RuleKind }) {
+function Description(props: Measurement & { kind: RuleKind; isUnknown?: boolean }) {
+  const { kind, subject, isUnknown } = props;
   const { selects } = RULE_KINDS[kind];
   return (
     <a class="alert-text" href={href(selects ? [`${selects}s`, subject] : ['brokers'])}>
-      {describeMeasurement(kind, { subject, value }, language)}
+      {describeMeasurement(kind, props, language)} {isUnknown && <Tag>{text.lastKnown}</Tag>}
     </a>
   );
 }

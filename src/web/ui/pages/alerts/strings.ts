@@ -15,6 +15,7 @@ export const text = defineStrings({
     allClear: 'No active alerts',
     allClearHint: 'The rules are checked about every 30 seconds, even while no page is open.',
     more: (count: number) => `${count} more are not shown.`,
+    lastKnown: 'Last known value',
     states: {
       firing: 'Firing',
       pending: 'Pending',
@@ -117,6 +118,7 @@ export const text = defineStrings({
     allClear: '当前没有告警',
     allClearHint: '即使没有打开页面，也会大约每 30 秒检查一次规则。',
     more: (count) => `另有 ${count} 条未显示。`,
+    lastKnown: '最后已知值',
     states: { firing: '告警中', pending: '待触发', silenced: '已静默', resolved: '已恢复', ok: '正常', off: '已停用' },
     state: '状态',
     alert: '告警内容',
