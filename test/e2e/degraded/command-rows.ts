@@ -211,6 +211,15 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
   'features describe': { right: /metadata\.version/ },
   'broker-api-versions': API_VERSIONS,
   'cluster api-versions': API_VERSIONS,
+  'cluster status --output json': {
+    right: /"offlinePartitions":0,"gaps":\[\],(?!.*"state":"(?!ready))/,
+    except: {
+      'offline partition': { right: /"offlinePartitions":4,.*"state":"ready".*"state":"stopped"/ },
+      ...withoutQuorum(6, /"quorum":null/),
+      ...denied(6),
+    },
+  },
+  'delegation-tokens --describe': { right: /Total number of tokens : 1\n.*User:alice/s },
   'cluster cluster-id': { right: /Cluster ID: \S{22}/ },
   'cluster list-endpoints --include-fenced-brokers': {
     right: /^2 .* unfenced/m,
@@ -246,12 +255,12 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   ],
   'runs a server': ['ui', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
   'manages the processes of a cluster that it has created': [
-    ...['cluster start', 'cluster stop', 'cluster status', 'cluster init', 'cluster restart'],
+    ...['cluster start', 'cluster stop', 'cluster init', 'cluster restart'],
     ...['cluster rolling-restart', 'cluster logs', 'cluster exec', 'cluster doctor'],
   ],
   'works on this machine only': [
     ...['ui-access', 'dump-log', 'certificates', 'storage', 'server-stop', 'zookeeper-server-stop', 'profile'],
     ...['completion', 'shims', 'jps', 'features version-mapping', 'features feature-dependencies'],
   ],
-  'needs another service or listener: a registry, a ZooKeeper port or SASL': ['schemas', 'zk-cli', 'delegation-tokens'],
+  'sends its requests to a schema registry or a ZooKeeper port, not to the brokers': ['schemas', 'zk-cli'],
 };

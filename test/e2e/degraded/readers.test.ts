@@ -4,20 +4,32 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, type ExpectStatic, it } from 'vitest';
+import { afterAll, beforeAll, describe, type ExpectStatic, it, vi } from 'vitest';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { COMMAND_ROWS } from './command-rows.ts';
 import { ROUTE_ROWS, type RouteRow } from './route-rows.ts';
 import type { Pattern, Row } from './row.ts';
-import { type Degraded, STATES, type State, startDegraded, until } from './states.ts';
+import { type Degraded, PLAIN_MODULE, STATES, type State, startDegraded, until } from './states.ts';
 
 /** A request that only an outage keeps from succeeding waits this long. */
 const TIMEOUT_MS = 8_000;
 /** Lines on stderr that do not concern the completeness of a result. */
 const REMARKS =
   /^(?:Processed a total.*|Consumer group .* has no active members\.|Share group .*|.*cannot be reached.*; retrying|)\n/gm;
+
+const SASL = `security.protocol=SASL_PLAINTEXT
+sasl.mechanism=PLAIN
+sasl.jaas.config=${PLAIN_MODULE} required username="alice" password="secret";
+`;
+
+// The nodes of a test cluster do not look like those of kts, so `cluster status` cannot find their processes.
+const pids = vi.hoisted(() => new Map<number, number>());
+vi.mock(import('../../../src/commands/cluster/local/node-processes.ts'), async (original) => ({
+  ...(await original()),
+  runningNodes: () => pids,
+}));
 
 interface Answer {
   readonly code: number;
@@ -33,11 +45,17 @@ function compact(output: string): string {
   }
 }
 
-async function runCommand({ cluster, bootstrap }: Degraded, line: string): Promise<Answer> {
+function connectionOf({ cluster, bootstrap, saslBootstrap }: Degraded, line: string): string[] {
+  const config = (name: string) => ['--command-config', path.join(cluster.directory, `${name}.properties`)];
+  if (line.startsWith('cluster status')) return ['--dir', cluster.directory];
+  if (line.startsWith('delegation-tokens')) return ['--bootstrap-server', saslBootstrap, ...config('sasl')];
+  return ['--bootstrap-server', bootstrap, ...(line.startsWith('replica-verification') ? [] : config('client'))];
+}
+
+async function runCommand(degraded: Degraded, line: string): Promise<Answer> {
   const args = line.split(' ').map((word) => word.replaceAll('_', ' '));
   const [name = '', ...rest] = args;
-  const config = ['--command-config', path.join(cluster.directory, 'client.properties')];
-  const connection = ['--bootstrap-server', bootstrap, ...(name === 'replica-verification' ? [] : config)];
+  const connection = connectionOf(degraded, line);
   const run = await runTool(name === 'metadata-shell' ? [name, ...connection, ...rest] : [...args, ...connection]);
   return { code: run.exitCode, output: compact(run.stdout), notes: run.stderr.replace(REMARKS, '') };
 }
@@ -86,6 +104,9 @@ describe.each(STATES)('%s', (state) => {
     degraded = await startDegraded(state);
     const properties = `default.api.timeout.ms=${TIMEOUT_MS}\nrequest.timeout.ms=${TIMEOUT_MS}\n`;
     fs.writeFileSync(path.join(degraded.cluster.directory, 'client.properties'), properties);
+    fs.writeFileSync(path.join(degraded.cluster.directory, 'sasl.properties'), properties + SASL);
+    pids.clear();
+    for (const node of degraded.cluster.nodes) if (node.isRunning) pids.set(node.id, node.pid);
     const clusters = [{ name: 'c', settings: { bootstrapServers: degraded.bootstrap } }];
     dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
     // The dashboard needs a timeout to tell a lost quorum from a slow controller.
@@ -101,7 +122,9 @@ describe.each(STATES)('%s', (state) => {
   });
 
   it.concurrent.for(Object.entries(COMMAND_ROWS))('kts %s', async ([line, row], context) => {
-    check(context.expect, await runCommand(degraded, line), row, state, degraded, 0);
+    const run = async () => check(context.expect, await runCommand(degraded, line), row, state, degraded, 0);
+    // `cluster status` gives each request only 1.5 s, which a loaded machine can exceed.
+    await (line.startsWith('cluster status') ? vi.waitFor(run, { timeout: 30_000, interval: 500 }) : run());
   });
 
   it.concurrent.for(ROUTE_ROWS)('$path $parameters', async (row, context) => {

@@ -5,7 +5,14 @@
 
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Acl, alterShareGroupOffsets, type Client, connect, OffsetSpec } from '../../../src/entry/client.ts';
+import {
+  type Acl,
+  alterShareGroupOffsets,
+  type Client,
+  connect,
+  createDelegationToken,
+  OffsetSpec,
+} from '../../../src/entry/client.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { type Engine, type Roles, TestCluster } from '../cluster/support/nodes.ts';
 
@@ -33,9 +40,12 @@ export interface Facts {
 export interface Degraded extends Facts {
   readonly cluster: TestCluster;
   readonly bootstrap: string;
+  /** The SASL listener of broker 1, which accepts PLAIN with the user `alice` and the password `secret`. */
+  readonly saslBootstrap: string;
   close(): Promise<void>;
 }
 
+export const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const HOUR_MS = 3_600_000;
 const ROLES: Readonly<Partial<Record<State, readonly Roles[]>>> = {
   'lost quorum': ['broker,controller', 'broker', 'controller'],
@@ -49,6 +59,7 @@ const PROPERTIES = {
   'offsets.topic.num.partitions': '2',
   'transaction.state.log.num.partitions': '2',
   'share.coordinator.state.topic.num.partitions': '1',
+  'delegation.token.secret.key': 'secret',
 };
 
 export async function until(condition: () => Promise<boolean>): Promise<void> {
@@ -57,6 +68,20 @@ export async function until(condition: () => Promise<boolean>): Promise<void> {
     if (Date.now() > deadline) throw new Error(`the cluster did not reach the state ${condition}`);
     await sleep(50);
   }
+}
+
+/** Starts the nodes, and returns the address of a SASL listener that it adds to broker 1. */
+async function startWithSasl(cluster: TestCluster): Promise<string> {
+  const node = cluster.node(1);
+  const address = `${cluster.network.hostOf(1)}:${await cluster.network.freePort(1)}`;
+  cluster.writeProperties(node, {
+    listeners: `PLAINTEXT://${node.brokerAddress},CONTROLLER://${node.controllerAddress},SASL://${address}`,
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL:SASL_PLAINTEXT',
+    'listener.name.sasl.sasl.enabled.mechanisms': 'PLAIN',
+    'listener.name.sasl.plain.sasl.jaas.config': `${PLAIN_MODULE} required user_alice="secret";`,
+  });
+  await cluster.startAll();
+  return address;
 }
 
 async function createData(client: Client, coordinators: readonly number[]): Promise<void> {
@@ -71,6 +96,14 @@ async function createData(client: Client, coordinators: readonly number[]): Prom
     })),
     { name: '__share_group_state', assignment: [[1]] },
   ]);
+}
+
+async function createToken(bootstrapServers: string): Promise<void> {
+  await using alice = connect({
+    bootstrapServers,
+    sasl: { mechanism: 'PLAIN', username: 'alice', password: 'secret' },
+  });
+  await createDelegationToken(alice.admin);
 }
 
 function send(client: Client, topic: string, partition: number, count: number): Promise<unknown> {
@@ -143,7 +176,7 @@ export async function startDegraded(state: State, coordinators = [1, 2]): Promis
   }));
   // Until an authorizer has read the metadata log, it rejects the votes that several controllers need to start.
   const properties = { ...PROPERTIES, ...(!(state in ROLES) && AUTHORIZER) };
-  const cluster = await TestCluster.start({ nodes, properties, quorum: 'static' });
+  const cluster = await TestCluster.make({ nodes, properties, quorum: 'static' });
   const bootstrap = cluster.node(1).brokerAddress;
   const client = connect({ bootstrapServers: bootstrap, logger: null });
   const close = async () => {
@@ -151,6 +184,8 @@ export async function startDegraded(state: State, coordinators = [1, 2]): Promis
     await cluster.close();
   };
   try {
+    const saslBootstrap = await startWithSasl(cluster);
+    await createToken(saslBootstrap);
     await createData(client, coordinators);
     await Promise.all([send(client, 'orders', 0, 5), send(client, 'orders', 1, 20), send(client, 'audit', 0, 3)]);
     const writer = client.producer({ transactionalId: 'payments', transactionTimeoutMs: 900_000 });
@@ -172,6 +207,7 @@ export async function startDegraded(state: State, coordinators = [1, 2]): Promis
     return {
       cluster,
       bootstrap,
+      saslBootstrap,
       close,
       end0,
       groups: state === 'missing permission' ? ['shipping'] : ['billing', 'shipping'],
