@@ -28,8 +28,10 @@ export const GAP_REASONS = [
   'denied',
   'open-transaction',
   'no-committed-offset',
+  'rebalancing',
   'no-timestamp',
   'deleted',
+  'records-deleted',
   'error',
 ] as const;
 
