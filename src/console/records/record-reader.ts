@@ -15,7 +15,7 @@ import { BulkOutput } from '../consumer/bulk-output.ts';
 import { type ConsumeProgress, outputCallbacks } from '../consumer/consume.ts';
 import { PrintedOffsets } from '../consumer/printed-offsets.ts';
 import type { RecordFormat } from '../consumer/record-formats.ts';
-import { printGaps, reportGaps } from '../errors/report-gaps.ts';
+import { printGaps, reportGapsInAnyMode } from '../errors/report-gaps.ts';
 import { isClosedPipe } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { counted, startProgress } from '../progress.ts';
@@ -182,13 +182,13 @@ export async function withRecordReader<Result>(
       lookup,
       decoder,
       settings: { ...configured.settings, ...isolation, ...settings },
-      onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps) : undefined,
+      onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps, { follows }) : undefined,
     };
     reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions), filter);
     const result = await work(reader);
     spinner?.stop();
     const { browser, progress, isSatisfied } = reader;
-    if (!follows && !isSatisfied && !progress.quiet) reportGaps(command, browser.gaps);
+    if (!follows && !isSatisfied && !progress.quiet) reportGapsInAnyMode(command, browser.gaps);
     if (!progress.stopped && browser.gaps.length === 0) warnIfKeyMissed(context.output, options, browser);
     return result;
   } catch (error) {
