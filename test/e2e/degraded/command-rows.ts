@@ -176,11 +176,11 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
   },
   'transactions describe --transactional-id payments': {
     right: /payments/,
-    except: { ...NO_COORDINATOR, 'offline partition': { code: 4, says: /coordinator/ } },
+    except: { ...NO_COORDINATOR, 'offline partition': { code: 5, says: /coordinator/ } },
   },
   'transactions describe-producers --topic orders --partition 1': {
     right: /^ProducerId.*\n\d/,
-    except: { ...withoutBroker2(4, 'orders-1'), ...denied() },
+    except: { ...withoutBroker2(5, 'orders-1'), ...denied() },
   },
   'transactions find-hanging --topic orders --max-transaction-timeout 0': {
     right: lines(1),
