@@ -124,7 +124,7 @@ describe('kts sql', () => {
   });
 
   it('skips records only where the result cannot change', () => {
-    const plan = (rest: string, columns = '*') => planPushdown(parseStatement(`select ${columns} from t ${rest}`));
+    const plan = (rest: string, columns = '*') => planPushdown(parseStatement(`select ${columns} from t ${rest}`), 0);
     expect(plan('where offset between 5 and 9 and partition = 1 limit 3')).toMatchObject({
       offset: { min: 5, max: 9 },
       partitions: [1],

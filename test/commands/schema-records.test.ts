@@ -26,6 +26,16 @@ const FILES = {
   'order.proto':
     'syntax = "proto3"; import "common/place.proto"; message Key { int32 id = 1; } message Order { common.Place to = 1; }',
   'escape.proto': 'syntax = "proto3"; import "../order.proto"; message A {}',
+  'ring.avsc': JSON.stringify({
+    type: 'record',
+    name: 'Ring',
+    fields: [
+      { name: 'at', type: { type: 'long', logicalType: 'timestamp-micros' } },
+      { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 2 } },
+    ],
+  }),
+  'ring.proto': `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "confluent/type/decimal.proto";
+    message Ring { google.protobuf.Timestamp at = 1; confluent.type.Decimal amount = 2; }`,
   'order.json': '{"type":"object","properties":{"id":{"type":"integer"}},"required":["id"]}',
 };
 
@@ -54,6 +64,20 @@ beforeAll(async () => {
 afterAll(async () => {
   await registry[Symbol.asyncDispose]();
   await broker.stop();
+});
+
+it.each(['ring.avsc', 'ring.proto'] as const)('compares the timestamps and decimals of %s by value', async (name) => {
+  const lines = [
+    '{"at":"2026-03-01T12:00:00Z","amount":12345678901234567.89}',
+    '{"at":"2026-03-01T12:00:00.000001Z","amount":12345678901234567.88}',
+  ];
+  await produce(name, lines.join('\n'), '--value-schema', file(name));
+  const [time, amount] = ["<= '2026-03-01T20:00+08:00'", '> 12345678901234567.88'];
+  for (const where of [`value.at ${time}`, `value.amount ${amount}`]) {
+    expect(await output('tail', name, '--format', '%o', '--where', where)).toBe('0');
+  }
+  const query = `select sum(JSON(msg, 'at') ${time}) a, sum(JSON(msg, 'amount') ${amount}) b, sum(JSON(msg, 'amount')) c from ${name}`;
+  expect(await output('sql', query, '--output', 'csv')).toBe('a,b,c\n1,1,24691357802469135.77\n');
 });
 
 it('decodes values exactly in tail, grep, sql and console-consumer', async () => {

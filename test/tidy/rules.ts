@@ -127,8 +127,6 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
  * need `require`.
  */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
-  // SQL over topics uses an in-memory database, which touches no file.
-  'src/admin/records/sql/query-worker.ts': ['node:sqlite'],
   'src/console/input.ts': ['node:fs'],
   'src/console/consumer/bulk-output.ts': ['node:fs'],
   'src/protocol/compression/native.ts': ['node:module'],

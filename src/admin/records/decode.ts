@@ -5,7 +5,8 @@
 import { isUtf8 } from 'node:buffer';
 import { decode as decodeMessagePack } from '@msgpack/msgpack';
 import { decodeInternal } from './internal-topics.ts';
-import { parseJson, rawJSON } from './json-path.ts';
+import { parseJson } from './json-path.ts';
+import { rawJSON } from './values/number.ts';
 
 export const FORMATS = ['internal', 'json', 'text', 'msgpack', 'binary'] as const;
 export type Format = (typeof FORMATS)[number];

@@ -3,6 +3,7 @@
  * reading starts. The start is inclusive and the end is exclusive.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import type { TimeZone } from '../../base/time-zone.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { Gap } from '../completeness/gap.ts';
@@ -34,7 +35,7 @@ const KEYWORDS: ReadonlyMap<string, 'earliest' | 'latest'> = new Map([
 ]);
 
 /** Parses `120`, `offset:120`, `-10`, `earliest`, `latest`, or any form of `parseTime`. Returns undefined if invalid. */
-export function parseBound(text: string, nowMs: number): Bound | undefined {
+export function parseBound(text: string, nowMs: number, zone?: TimeZone): Bound | undefined {
   const keyword = KEYWORDS.get(text.toLowerCase());
   if (keyword !== undefined) return { kind: keyword };
   const [, prefix, digits] = /^(-|offset:)?(\d+)$/.exec(text) ?? [];
@@ -45,7 +46,7 @@ export function parseBound(text: string, nowMs: number): Bound | undefined {
     if (prefix === undefined && looksLikeEpochMillis(number)) return { kind: 'time', ms: number, mayBeOffset: true };
     return { kind: 'offset', offset: number };
   }
-  const ms = parseTime(text, nowMs);
+  const ms = parseTime(text, nowMs, zone);
   return ms === undefined || ms < 0 ? undefined : { kind: 'time', ms };
 }
 

@@ -1,5 +1,6 @@
 /** The fields of a consumed record, and their JSON form. */
 import { isUtf8 } from 'node:buffer';
+import { MAX_DATE_MS } from '../../base/time-zone.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 
 /** The schema with which a key or value was decoded to JSON text, or the reason why it still has its stored bytes. */
@@ -74,8 +75,6 @@ export interface RecordJson {
   readonly key: JsonBytes;
   readonly value: JsonBytes;
 }
-
-const MAX_DATE_MS = 8.64e15;
 
 function jsonBytes(bytes: Buffer | null): JsonBytes {
   if (bytes === null) return null;

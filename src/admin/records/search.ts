@@ -1,4 +1,5 @@
 /** Search patterns for records. */
+import { type TextTest, withUnescaped } from '../../base/json-escapes.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { RecordView } from './record-view.ts';
 
@@ -72,9 +73,15 @@ export function ignoringCase({ source, flags }: RegExp): RegExp {
   return new RegExp(source, `${needsUnicode(source) ? others : others.replace('u', '')}i`);
 }
 
+/** Returns a test for text that matches the pattern as it is stored, or with its JSON escapes resolved. */
+export function grepTest(text: string): TextTest {
+  const pattern = grepPattern(text);
+  return withUnescaped((stored) => pattern.test(stored));
+}
+
 /** Returns a filter for records whose key or value matches the pattern. */
 export function grepFilter(text: string): (record: Pick<RecordView, 'key' | 'value'>) => boolean {
-  const pattern = grepPattern(text);
-  const matches = (bytes: Buffer | null) => bytes !== null && pattern.test(bytes.toString());
+  const test = grepTest(text);
+  const matches = (bytes: Buffer | null) => bytes !== null && test(bytes.toString());
   return (record) => matches(record.value) || matches(record.key);
 }

@@ -2,8 +2,9 @@
  * The parser for every time and duration that users give to kts. It accepts only forms that have a single meaning:
  * `01/12/2026` is rejected, because it is January in some countries and December in others.
  */
+import { DAY_MS, instantOf, LOCAL_ZONE, MAX_DATE_MS, parseOffset, type TimeZone, UTC } from '../../base/time-zone.ts';
 
-const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const;
+const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: DAY_MS, w: 604_800_000 } as const;
 
 /** The absolute forms that `parseDateTime` accepts, for error messages. */
 export const DATE_TIME_FORMS = '2026-01-31, 2026-01-31T12:00, 2026-01-31T12:00:00Z, or milliseconds since 1970';
@@ -58,9 +59,10 @@ export function looksLikeEpochSeconds(value: number): boolean {
 
 const MONTHS = 'january february march april may june july august september october november december'.split(' ');
 
-const CLOCK = String.raw`(?<hour>\d{1,2}):(?<minute>\d{2})(?::(?<second>\d{2})(?:[.,](?<fraction>\d{1,9}))?)?(?: ?(?<half>[AP]M))?`;
+/** Kafka's performance tests put a colon before the milliseconds. */
+const CLOCK = String.raw`(?<hour>\d{1,2}):(?<minute>\d{2})(?::(?<second>\d{2})(?:(?:[.,]|:(?=\d{3}))(?<fraction>\d{1,9}))?)?(?: ?(?<half>[AP]M))?`;
 /** Abbreviations such as CST and IST are not accepted, because each of them names several time zones. */
-const ZONE = String.raw`(?: ?(?<zone>Z|(?:UTC|GMT)?[+-]\d{2}(?::?\d{2})?|UTC|GMT))?`;
+const ZONE = String.raw`(?: ?(?<zone>Z|(?:UTC|GMT)?[+-](?:[01]\d|2[0-3])(?::?[0-5]\d)?|(?:UTC|GMT)(?:[+-]\d(?::[0-5]\d)?)?))?`;
 /** Java appends `[Europe/Berlin]` to the offset, and JavaScript `(Central European Standard Time)`. */
 const ZONE_NAME = String.raw`(?:(?<=Z|[+-]\d{2}:?\d{2}) ?(?:\[[\w/+-]+\]|\([\w ]+\)))?`;
 const TIME = `(?:(?:T|,? )${CLOCK}${ZONE}${ZONE_NAME})?`;
@@ -75,78 +77,116 @@ const DATE_FORMS = [
   String.raw`${WEEKDAY}(?<month>[a-z]{3}) {1,2}(?<day>\d{1,2}) ${CLOCK}${ZONE} (?<year>\d{4})`,
 ].map((form) => new RegExp(`^${form}$`, 'i'));
 
-/** The form of `Date.toISOString`, which every exported record has. */
-const CANONICAL = /^\d{4}-\d{2}-(?:[01]\d|2[0-8])T\d{2}:\d{2}:\d{2}\.\d{3}Z$/;
+const TIME_OF_DAY = new RegExp(`^${CLOCK}${ZONE}$`, 'i');
 
-/** The time zone of a time that does not name one. */
-export type DefaultZone = 'local' | 'utc';
+/** The form that programs write. Filters read one from each record, so it has a faster parser. */
+const ISO =
+  /^[1-9]\d{3}-(?:0[1-9]|1[0-2])-[0-3]\d[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)?$/;
 
-/**
- * Parses an absolute time to milliseconds since 1970: a date with an optional time and zone, 13 digits of milliseconds,
- * or `@` followed by seconds. Returns undefined for an ambiguous form and for a date that does not exist.
- */
-export function parseDateTime(input: string, defaultZone: DefaultZone): number | undefined {
-  if (CANONICAL.test(input)) return validTime(Date.parse(input));
-  const text = input.trim();
-  if (/^\d+$/.test(text)) return looksLikeEpochMillis(Number(text)) ? Number(text) : undefined;
-  if (/^@\d{1,11}(?:\.\d+)?$/.test(text)) return Math.round(Number(text.slice(1)) * 1000);
-  for (const form of DATE_FORMS) {
-    const fields = form.exec(text)?.groups;
-    if (fields !== undefined) return toEpochMillis(fields, defaultZone);
-  }
-  return undefined;
+/** A date and time, or a time of day, as it was written. */
+export interface WrittenTime {
+  /** The clock reading in milliseconds, counted from 1970 as if it were UTC. A time of day counts from midnight. */
+  readonly wallMs: number;
+  /** The nanoseconds within the millisecond. */
+  readonly nanos: number;
+  /** Undefined if the text names no zone. */
+  readonly offsetMs: number | undefined;
 }
 
 type DateFields = Readonly<Record<string, string | undefined>>;
 
-function toEpochMillis(fields: DateFields, defaultZone: DefaultZone): number | undefined {
-  const { year = '', month = '', day = '', minute = '00', second = '00', fraction = '' } = fields;
-  const monthNumber = /^\d/.test(month) ? month : MONTHS.findIndex((name) => name.startsWith(month.toLowerCase())) + 1;
-  const date = `${year}-${twoDigits(monthNumber)}-${twoDigits(day)}`;
-  // Date.parse accepts June 31 as July 1.
-  const midnightMs = Date.parse(`${date}T00:00Z`);
-  if (new Date(midnightMs).getUTCDate() !== Number(day)) return undefined;
-  const hour = hourOfDay(fields);
-  if (hour === undefined) return undefined;
-  const time = `${twoDigits(hour)}:${minute}:${second}.${fraction.padEnd(3, '0').slice(0, 3)}`;
-  return validTime(Date.parse(`${date}T${time}${zoneSuffix(fields['zone'], defaultZone)}`));
+function clockOf(fields: DateFields, midnightMs: number): WrittenTime | undefined {
+  const { hour = '0', minute = '0', second = '0', fraction = '', half, zone } = fields;
+  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toUpperCase() === 'PM' ? 12 : 0);
+  const nanos = Number(fraction.padEnd(9, '0'));
+  const ms = hours * UNIT_MS.h + Number(minute) * UNIT_MS.m + Number(second) * UNIT_MS.s + Math.floor(nanos / 1e6);
+  // ISO 8601 allows 24:00 for the end of a day.
+  if (ms > DAY_MS || Number(minute) > 59 || Number(second) > 59 || (half && Number(hour) > 12)) return undefined;
+  return { wallMs: midnightMs + ms, nanos: nanos % 1e6, offsetMs: zone === undefined ? undefined : parseOffset(zone) };
 }
 
-function hourOfDay({ hour = '0', half }: DateFields): number | undefined {
-  if (half === undefined) return Number(hour);
-  return Number(hour) > 12 ? undefined : (Number(hour) % 12) + (half.toUpperCase() === 'PM' ? 12 : 0);
+function midnightOf({ year = '', month = '', day = '' }: DateFields): number | undefined {
+  const index = /^\d/.test(month)
+    ? Number(month) - 1
+    : MONTHS.findIndex((name) => name.startsWith(month.toLowerCase()));
+  const date = new Date(0);
+  const ms = date.setUTCFullYear(Number(year), index, Number(day));
+  // A date that does not exist, such as June 31, moves to another month.
+  return date.getUTCMonth() === index ? ms : undefined;
 }
 
-function zoneSuffix(zone: string | undefined, defaultZone: DefaultZone): string {
-  if (zone === undefined) return defaultZone === 'utc' ? 'Z' : '';
-  const offset = /([+-]\d{2}):?(\d{2})?$/.exec(zone);
-  return offset === null ? 'Z' : `${offset[1]}:${offset[2] ?? '00'}`;
+function readIso(text: string): WrittenTime | undefined {
+  const two = (at: number) => (text.charCodeAt(at) - 0x30) * 10 + text.charCodeAt(at + 1) - 0x30;
+  const year = two(0) * 100 + two(2);
+  const month = two(5) - 1;
+  const day = two(8);
+  const ms = Date.UTC(year, month, day, two(11), two(14), two(17));
+  if (day === 0 || (day > 28 && ms >= Date.UTC(year, month + 1))) return undefined;
+  const sign = text[text.length - 6];
+  const hasOffset = sign === '+' || sign === '-';
+  const end = text.length - (hasOffset ? 6 : text.endsWith('Z') ? 1 : 0);
+  const nanos = end > 20 ? Number(text.slice(20, end)) * 10 ** (29 - end) : 0;
+  const offsetMs = hasOffset ? (two(end + 1) * UNIT_MS.h + two(end + 4) * UNIT_MS.m) * (sign === '-' ? -1 : 1) : 0;
+  return {
+    wallMs: ms + Math.floor(nanos / 1e6),
+    nanos: nanos % 1e6,
+    offsetMs: end < text.length ? offsetMs : undefined,
+  };
 }
 
-function twoDigits(value: string | number): string {
-  return String(value).padStart(2, '0');
+/** Reads a date with an optional time and zone. Returns undefined for an ambiguous form or a date that does not exist. */
+export function readDateTime(text: string): WrittenTime | undefined {
+  if (ISO.test(text)) return readIso(text);
+  for (const form of DATE_FORMS) {
+    const fields = form.exec(text)?.groups;
+    if (fields === undefined) continue;
+    const midnightMs = midnightOf(fields);
+    return midnightMs === undefined ? undefined : clockOf(fields, midnightMs);
+  }
+  return undefined;
 }
 
-function validTime(ms: number): number | undefined {
-  return Number.isNaN(ms) ? undefined : ms;
+/** Reads a time without a date, such as `14:30` or `14:30:05.250+08:00`. */
+export function readTimeOfDay(text: string): WrittenTime | undefined {
+  const fields = TIME_OF_DAY.exec(text)?.groups;
+  const time = fields && clockOf(fields, 0);
+  return time !== undefined && time.wallMs < DAY_MS ? time : undefined;
 }
 
 /**
- * Parses a time that may be relative to `nowMs`: any form of `parseDateTime` (local time by default), an age such as
- * `10m`, the start of `today` or `yesterday`, or a time of day such as `14:30`, which means its latest occurrence.
+ * Parses an absolute time to milliseconds since 1970: a form of `readDateTime`, 13 digits of milliseconds, or `@`
+ * followed by seconds. `defaultZone` is the zone of a time that does not name one.
  */
-export function parseTime(text: string, nowMs: number): number | undefined {
+export function parseDateTime(input: string, defaultZone: 'local' | 'utc' | TimeZone): number | undefined {
+  const text = input.trim();
+  if (/^\d+$/.test(text)) return looksLikeEpochMillis(Number(text)) ? Number(text) : undefined;
+  if (/^@\d{1,11}(?:\.\d+)?$/.test(text)) return Math.round(Number(text.slice(1)) * 1000);
+  const time = readDateTime(text);
+  if (time === undefined) return undefined;
+  const zone = defaultZone === 'local' ? LOCAL_ZONE : defaultZone === 'utc' ? UTC : defaultZone;
+  const ms = time.offsetMs === undefined ? instantOf(time.wallMs, zone) : time.wallMs - time.offsetMs;
+  return Math.abs(ms) <= MAX_DATE_MS ? ms : undefined;
+}
+
+/** Returns the instant of a time of day on the day that is `daysAgo` days before `nowMs`. */
+function onDay(timeOfDayMs: number, daysAgo: number, nowMs: number, zone: TimeZone): number {
+  const today = Math.floor((nowMs + zone(nowMs)) / DAY_MS);
+  return instantOf((today - daysAgo) * DAY_MS + timeOfDayMs, zone);
+}
+
+/**
+ * Parses a time that may be relative to `nowMs`: any form of `parseDateTime`, an age such as `10m`, the start of `today`
+ * or `yesterday`, or a time of day such as `14:30`, which means its latest occurrence.
+ */
+export function parseTime(text: string, nowMs: number, defaultZone: TimeZone = LOCAL_ZONE): number | undefined {
   const ageMs = parseSpan(text);
   if (ageMs !== undefined) return nowMs - ageMs;
-  const date = new Date(nowMs);
   const daysAgo = ['today', 'yesterday'].indexOf(text.toLowerCase());
-  if (daysAgo >= 0) {
-    date.setDate(date.getDate() - daysAgo);
-    return date.setHours(0, 0, 0, 0);
-  }
-  if (!/^\d{1,2}:\d{2}(?::\d{2})?$/.test(text)) return parseDateTime(text, 'local');
-  const [hours = 0, minutes = 0, seconds = 0] = text.split(':').map(Number);
-  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
-  if (date.setHours(hours, minutes, seconds, 0) > nowMs) date.setDate(date.getDate() - 1);
-  return date.getTime();
+  if (daysAgo >= 0) return onDay(0, daysAgo, nowMs, defaultZone);
+  const time = readTimeOfDay(text);
+  if (time === undefined) return parseDateTime(text, defaultZone);
+  const { wallMs, offsetMs } = time;
+  const zone = offsetMs === undefined ? defaultZone : () => offsetMs;
+  const todayMs = onDay(wallMs, 0, nowMs, zone);
+  return todayMs > nowMs ? onDay(wallMs, 1, nowMs, zone) : todayMs;
 }

@@ -1,7 +1,14 @@
 /**
  * Searches the keys, values and headers of records for a regex. If every match must contain a certain literal, batches
- * without that literal are skipped without decoding their records.
+ * without that literal are skipped without decoding their records. JSON also matches with its escapes resolved.
  */
+import {
+  escapeFinder,
+  escapePattern,
+  matchesUnescaped,
+  mayHaveEscapes,
+  type TextTest,
+} from '../../base/json-escapes.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES, type RecordCursor } from '../../protocol/batch/record.ts';
 import { CODEC, decompress } from '../../protocol/compression/compression.ts';
@@ -24,6 +31,16 @@ export function neededText(pattern: Pick<RegExp, 'source' | 'unicodeSets'>): str
   return runs.reduce((longest, run) => (run.length > longest.length ? run : longest), '');
 }
 
+/** Literals, `\d` and `\w` with groups, alternatives and repetition. */
+const SIMPLE_SOURCE = /^(?:[^\\.[(^$]|\((?!\?[^:])|\\[dw\W])*$/;
+const WORD_CHARACTERS = '0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
+
+/** Returns a regex that finds the escapes whose resolution can make the pattern match. */
+function relevantEscapes({ source, ignoreCase, unicode, unicodeSets }: RegExp): RegExp {
+  const isSimple = SIMPLE_SOURCE.test(source) && (!ignoreCase || (isAscii(source) && !unicode && !unicodeSets));
+  return isSimple ? escapePattern(source + WORD_CHARACTERS) : /\\/;
+}
+
 function isAscii(text: string): boolean {
   return /^[\x20-\x7e]+$/.test(text);
 }
@@ -37,7 +54,7 @@ export function batchPayload(records: Buffer, at: number): Buffer {
 }
 
 export class RecordSearch {
-  readonly #pattern: RegExp;
+  readonly #test: TextTest;
   readonly #parts: ReadonlySet<RecordPart>;
   /** The bytes that every matching batch contains. */
   readonly #needed: Buffer | undefined;
@@ -45,38 +62,51 @@ export class RecordSearch {
   readonly #neededInAnyCase: RegExp | undefined;
   /** Whether the pattern consists only of that literal. */
   readonly #isPlain: boolean;
+  /** Finds the JSON escapes that could hide a part of that literal. */
+  readonly #hasEscape: (bytes: Buffer) => boolean;
+  readonly #escapes: RegExp;
 
   constructor(pattern: RegExp, parts: readonly RecordPart[] = ['key', 'value', 'headers']) {
-    this.#pattern = pattern;
+    this.#test = (text) => pattern.test(text);
     this.#parts = new Set(parts);
     const needed = neededText(pattern);
-    const isUsable = isAscii(needed);
-    if (isUsable && !pattern.ignoreCase) this.#needed = Buffer.from(needed);
+    // Invalid UTF-8 is decoded to U+FFFD, so the bytes of that character need not occur.
+    if (!pattern.ignoreCase && needed !== '' && needed.isWellFormed() && !needed.includes('\ufffd'))
+      this.#needed = Buffer.from(needed);
     // With the `u` flag, case folding also matches non-ASCII characters such as the Kelvin sign.
-    if (isUsable && pattern.ignoreCase && !pattern.unicode) this.#neededInAnyCase = new RegExp(needed, 'i');
+    if (isAscii(needed) && pattern.ignoreCase && !pattern.unicode) this.#neededInAnyCase = new RegExp(needed, 'i');
     this.#isPlain = this.#needed !== undefined && needed === sourceOf(pattern);
+    this.#escapes = relevantEscapes(pattern);
+    this.#hasEscape = escapeFinder(pattern.ignoreCase ? needed.toLowerCase() + needed.toUpperCase() : needed);
   }
 
   /** False when no record of the batch at this position can match. */
   readonly mayMatch = (records: Buffer, at: number): boolean => {
     if (this.#needed === undefined && this.#neededInAnyCase === undefined) return true;
     const bytes = batchPayload(records, at);
-    return this.#needed === undefined
-      ? (this.#neededInAnyCase as RegExp).test(bytes.toString('latin1'))
-      : bytes.includes(this.#needed);
+    const hasLiteral =
+      this.#needed === undefined
+        ? (this.#neededInAnyCase as RegExp).test(bytes.toString('latin1'))
+        : bytes.includes(this.#needed);
+    return hasLiteral || this.#hasEscape(bytes);
   };
 
   matches(record: Pick<RecordCursor, 'key' | 'value' | 'headers'>): boolean {
     const parts = this.#parts;
     if (parts.has('value') && this.#isIn(record.value)) return true;
     if (parts.has('key') && this.#isIn(record.key)) return true;
-    return (
-      parts.has('headers') && record.headers.some(({ key, value }) => this.#pattern.test(key) || this.#isIn(value))
-    );
+    return parts.has('headers') && record.headers.some(({ key, value }) => this.#test(key) || this.#isIn(value));
   }
 
   #isIn(bytes: Buffer | null): boolean {
     if (bytes === null) return false;
-    return this.#isPlain ? bytes.includes(this.#needed as Buffer) : this.#pattern.test(bytes.toString());
+    if (!this.#isPlain) {
+      const text = bytes.toString();
+      return (
+        this.#test(text) || (text.includes('\\') && this.#escapes.test(text) && matchesUnescaped(text, this.#test))
+      );
+    }
+    if (bytes.includes(this.#needed as Buffer)) return true;
+    return mayHaveEscapes(bytes) && this.#hasEscape(bytes) && matchesUnescaped(bytes.toString(), this.#test);
   }
 }

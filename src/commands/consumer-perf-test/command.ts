@@ -9,7 +9,7 @@ import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
-import { checkDateFormat } from '../../console/perf/java-date.ts';
+import { checkDateFormat, datePattern } from '../../console/perf/java-date.ts';
 import { PerfCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
@@ -49,7 +49,7 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
     const wanted = wantedRecords(context, options);
     const topics = this.#topics();
     const properties = await perfProperties(context, options, 'consumer');
-    const pattern = options.valueOrDefault('date-format') as string;
+    const pattern = datePattern(context, options);
     if (!options.has('hide-header')) this.line(readHeader(options.has('show-detailed-stats')));
     const reportMs = options.integerOrDefault('reporting-interval');
     if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
@@ -117,7 +117,7 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
   }
 
   render({ span, counters }: Read): void {
-    const pattern = this.options.valueOrDefault('date-format') as string;
+    const pattern = datePattern(this.context, this.options);
     if (!this.options.has('show-detailed-stats')) this.print(readLine(span, { pattern }));
     if (counters !== undefined) this.print(counters);
   }

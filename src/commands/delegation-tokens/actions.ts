@@ -13,7 +13,7 @@ import { principalsOf } from '../../console/acls/acl-arguments.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { TokenAction } from './check-options.ts';
-import { minuteText, tokensText } from './show.ts';
+import { minuteText, tokensText, zonedMinuteText } from './show.ts';
 
 export interface TokenResult {
   readonly text: string;
@@ -76,20 +76,32 @@ function describe(options: ParsedOptions): TokenOperation {
   };
 }
 
-function changeExpiry(kind: 'renew' | 'expire', options: ParsedOptions, isStrict: boolean): TokenOperation {
+function changeExpiry(
+  kind: 'renew' | 'expire',
+  options: ParsedOptions,
+  isStrict: boolean,
+  withZone: boolean,
+): TokenOperation {
   const period = options.integer(kind === 'renew' ? 'renew-time-period' : 'expiry-time-period') ?? UNSET;
   const hmac = options.value('hmac') ?? '';
   return {
     calling: `Calling ${kind} token operation with hmac :${isStrict ? hmac : HIDDEN} , ${kind}-time-period :${period}`,
     run: async (cluster) => {
       const expiry = await (kind === 'renew' ? renewToken : expireToken)(cluster, hmacOf(hmac), period);
-      return { text: `Completed ${kind} operation. New expiry date : ${minuteText(expiry)}` };
+      return {
+        text: `Completed ${kind} operation. New expiry date : ${(withZone ? zonedMinuteText : minuteText)(expiry)}`,
+      };
     },
   };
 }
 
 /** Kafka's tool echoes the token's secret, and so does strict mode. */
-export function tokenOperation(action: TokenAction, options: ParsedOptions, isStrict: boolean): TokenOperation {
+export function tokenOperation(
+  action: TokenAction,
+  options: ParsedOptions,
+  isStrict: boolean,
+  withZone = false,
+): TokenOperation {
   if (action === 'create') return create(options);
-  return action === 'describe' ? describe(options) : changeExpiry(action, options, isStrict);
+  return action === 'describe' ? describe(options) : changeExpiry(action, options, isStrict, withZone);
 }

@@ -1,8 +1,10 @@
 /** `kts delegation-tokens`, the equivalent of kafka-delegation-tokens.sh. */
+
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
+import { showsTimeZones } from '../../console/show/format.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { type TokenResult, tokenOperation } from './actions.ts';
 import { checkTokenOptions } from './check-options.ts';
@@ -22,7 +24,8 @@ export default class DelegationTokens extends Command<Result> {
 
   async run(): Promise<Result> {
     const { context, options } = this;
-    const { calling, run } = tokenOperation(checkTokenOptions(context, options), options, this.strict);
+    const action = checkTokenOptions(context, options);
+    const { calling, run } = tokenOperation(action, options, this.strict, showsTimeZones(context));
     const cluster = await connectAdmin(context, options, '');
     try {
       const { text, tokens } = await run(cluster);

@@ -1,4 +1,5 @@
 /** Formats delegation tokens in the columns of kafka-delegation-tokens.sh, and as data. */
+import { zonedTimeText } from '../../base/time-zone.ts';
 import type { DelegationToken, Principal } from '../../client/admin/tokens.ts';
 import type { Shown } from '../../console/show/shown.ts';
 
@@ -17,19 +18,21 @@ export function minuteText(ms: number): string {
   return `${day}T${two(date.getHours())}:${two(date.getMinutes())}`;
 }
 
+export const zonedMinuteText = (ms: number): string => zonedTimeText(ms, 'minute');
+
 const hmacText = ({ hmac }: DelegationToken) => Buffer.from(hmac).toString('base64');
 
-function cellsOf(token: DelegationToken): string[] {
+function cellsOf(token: DelegationToken, timeText: (ms: number) => string): string[] {
   return [
     ...[token.tokenId, hmacText(token), principalText(token.owner), principalText(token.requester)],
     `[${token.renewers.map(principalText).join(', ')}]`,
-    ...[token.issueTimestamp, token.expiryTimestamp, token.maxTimestamp].map(minuteText),
+    ...[token.issueTimestamp, token.expiryTimestamp, token.maxTimestamp].map((ms) => timeText(ms)),
   ];
 }
 
 /** Kafka's tool leaves a blank line before each row. */
 export function tokensText(tokens: readonly DelegationToken[]): string {
-  const lines = [HEADS, ...tokens.map(cellsOf)].map((cells) =>
+  const lines = [HEADS, ...tokens.map((token) => cellsOf(token, minuteText))].map((cells) =>
     cells.map((cell, at) => cell.padEnd(WIDTHS[at] as number)).join(' '),
   );
   return lines.map((line) => `\n${line}\n`).join('');
@@ -47,5 +50,9 @@ export function showTokens(tokens: readonly DelegationToken[]): Shown {
     expiryTimestamp: token.expiryTimestamp,
     maxTimestamp: token.maxTimestamp,
   }));
-  return { data, sheets: [{ columns, rows: tokens.map(cellsOf) }], empty: 'no tokens' };
+  const sheet = (timeText: (ms: number) => string) => ({
+    columns,
+    rows: tokens.map((token) => cellsOf(token, timeText)),
+  });
+  return { data, sheets: [sheet(zonedMinuteText)], csv: sheet(minuteText), empty: 'no tokens' };
 }

@@ -4,7 +4,8 @@
  */
 
 import type { Bound } from '../../admin/records/range.ts';
-import { grepPattern } from '../../admin/records/search.ts';
+import { grepTest } from '../../admin/records/search.ts';
+import type { TextTest } from '../../base/json-escapes.ts';
 import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { parseBoundOption } from '../../console/records/range-options.ts';
@@ -30,11 +31,11 @@ function indexBytes(files: Files, path: string, suffix: '.index' | '.timeindex')
 /** Selects the records of one partition. */
 export class PartitionSelection {
   readonly #limits: Limits;
-  readonly #pattern: RegExp | undefined;
+  readonly #test: TextTest | undefined;
 
-  constructor(limits: Limits, pattern: RegExp | undefined) {
+  constructor(limits: Limits, test: TextTest | undefined) {
     this.#limits = limits;
-    this.#pattern = pattern;
+    this.#test = test;
   }
 
   /** Returns the position at which to start reading, or undefined if the segment has no selected records. */
@@ -66,21 +67,21 @@ export class PartitionSelection {
   }
 
   matches({ key, value }: RecordText): boolean {
-    const pattern = this.#pattern;
-    return pattern === undefined || [value, key].some((text) => text !== undefined && pattern.test(text));
+    const test = this.#test;
+    return test === undefined || [value, key].some((text) => text !== undefined && test(text));
   }
 }
 
 export class Selection {
   readonly #from: Bound | undefined;
   readonly #to: Bound | undefined;
-  readonly #pattern: RegExp | undefined;
+  readonly #test: TextTest | undefined;
 
   constructor(options: ParsedOptions, nowMs: number) {
     const [from, to, grep] = ['from', 'to', 'grep'].map((name) => options.value(name));
     this.#from = from === undefined ? undefined : parseBoundOption('from', from, nowMs);
     this.#to = to === undefined ? undefined : parseBoundOption('to', to, nowMs);
-    this.#pattern = grep === undefined ? undefined : grepPattern(grep);
+    this.#test = grep === undefined ? undefined : grepTest(grep);
   }
 
   /** `paths` lists the partition's segments in offset order. */
@@ -88,7 +89,7 @@ export class Selection {
     const end = () => endOffsetOf(files, paths.at(-1) as string);
     const [fromOffset, fromMs] = limit(this.#from, Number.NEGATIVE_INFINITY, end);
     const [toOffset, toMs] = limit(this.#to, Number.POSITIVE_INFINITY, end);
-    return new PartitionSelection({ fromOffset, fromMs, toOffset, toMs }, this.#pattern);
+    return new PartitionSelection({ fromOffset, fromMs, toOffset, toMs }, this.#test);
   }
 }
 

@@ -1,8 +1,10 @@
 /** `kts replica-verification`: kafka-replica-verification.sh. */
+
 import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { partitionText } from '../../admin/partition-list.ts';
 import { ReplicaVerification, type Round } from '../../admin/replica-verification.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { zonedTimeText } from '../../base/time-zone.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
@@ -10,6 +12,7 @@ import { connect } from '../../console/connection/connect.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { counted } from '../../console/progress.ts';
+import { showsTimeZones } from '../../console/show/format.ts';
 import { patternOf } from '../../console/topics/select.ts';
 import { replicaVerificationTable } from './options.ts';
 
@@ -118,7 +121,8 @@ export default class ReplicaVerificationCommand extends Command {
 
   /** Flushes immediately, because the command keeps running. */
   #log(text: string): void {
-    this.print(`${timeText(this.context.runtime.clock.nowMs())}: ${text}`);
+    const format = showsTimeZones(this.context) ? zonedTimeText : timeText;
+    this.print(`${format(this.context.runtime.clock.nowMs())}: ${text}`);
     this.context.output.flush();
   }
 

@@ -11,7 +11,7 @@ import { failureText } from '../../console/errors/java-exceptions.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
-import { checkDateFormat } from '../../console/perf/java-date.ts';
+import { checkDateFormat, datePattern } from '../../console/perf/java-date.ts';
 import { PerfCommand } from '../../console/perf/perf-command.ts';
 import { perfProperties } from '../../console/perf/perf-properties.ts';
 import { wantedRecords } from '../../console/perf/read-load.ts';
@@ -46,7 +46,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
     properties.set('group.id', groupId);
     const { checked, settings } = await shareConsumerPlan(context, properties);
     const members = this.#members();
-    const pattern = options.valueOrDefault('date-format') as string;
+    const pattern = datePattern(context, options);
     if (!options.has('hide-header')) this.line(SHARED_HEADER);
     checkDateFormat(context, pattern, 'java.lang.IllegalArgumentException');
     const clusters = members.map((clientId) => connect(context, { bootstrap, clientId, checked }));
@@ -98,7 +98,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
     const records = wantedRecords(context, options);
     const reportMs = options.integerOrDefault('reporting-interval');
     if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
-    const pattern = options.valueOrDefault('date-format') as string;
+    const pattern = datePattern(context, options);
     const report: SharedPlan['report'] = (member, span, total) => {
       if (!options.has('show-detailed-stats')) return;
       this.line(`${sharedLine(span, pattern, total)} for share consumer ${member}`);
@@ -108,7 +108,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
 
   render({ total, members, counters }: Measured): void {
     if (this.exitCode !== 0 && total.records === 0) return;
-    const pattern = this.options.valueOrDefault('date-format') as string;
+    const pattern = datePattern(this.context, this.options);
     if (this.options.has('show-consumer-stats')) {
       const ids = this.#members();
       members.forEach((span, i) => {

@@ -37,7 +37,7 @@ export const shareGroupsTable = tool({
     flag('--to-latest', 'reset to the latest offset'),
     flag('--to-current', 'reset to the current offset'),
     value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000'),
+    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
     value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
     flag('--dry-run', 'show what a reset would do'),
     flag('--execute', 'apply the reset'),

@@ -77,12 +77,16 @@ export default class Sql extends Command<QueryResult> {
 
   render(): void {}
 
-  override async show({ columns, rows }: QueryResult): Promise<Shown> {
+  override async show({ columns, rows, dateOffsets }: QueryResult): Promise<Shown> {
     // Joins can repeat a column name, which an object cannot.
     const keys = columns.map((name, i) => (columns.indexOf(name) === i ? name : `${name}:${i + 1}`));
     const data = rows.map((row) => Object.fromEntries(keys.map((key, i) => [key, row[i]])));
     const heads = keys.map((key, i) => ({ head: key, key, right: rows.some((row) => typeof row[i] === 'number') }));
-    return { data, sheets: [{ columns: heads, rows }], empty: 'no rows' };
+    // People copy times from the table, so it adds the zone. The formats for programs have the values of the query.
+    const zoned = rows.map((row, at) =>
+      row.map((cell, i) => (dateOffsets?.[i]?.[at] ? `${cell}${dateOffsets[i][at]}` : cell)),
+    );
+    return { data, sheets: [{ columns: heads, rows: zoned }], csv: { columns: heads, rows }, empty: 'no rows' };
   }
 }
 

@@ -12,7 +12,7 @@ import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { targetOf } from '../../console/groups/reset.ts';
+import { targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -59,6 +59,7 @@ export async function checkMembers({ client, options, id, print }: ResetContext)
 
 function targetOrStart({ context, options }: ResetContext): ResetTarget {
   const target = targetOf(options, context.mode);
+  warnIfReadAsUtc(context, options);
   return target === 'current' ? 'earliest' : target;
 }
 

@@ -23,7 +23,7 @@ import { partialFailure } from '../../console/errors/partial-failure.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { parseTopicArgument, targetOf } from '../../console/groups/reset.ts';
+import { parseTopicArgument, targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -49,6 +49,7 @@ function selectionsOf(options: ParsedOptions): readonly TopicSelection[] | undef
 
 function scenarioOf({ context, options }: StreamsChange): ResetTarget {
   const target = targetOf(options, context.mode);
+  warnIfReadAsUtc(context, options);
   if (target !== 'current' || options.has('to-current')) return target;
   const strictText = `Option '[reset-offsets]' requires one of the following scenarios: ${SCENARIOS}`;
   throw usageError('missing reset target', 'for example --to-earliest', strictText);

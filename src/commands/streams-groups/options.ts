@@ -50,7 +50,7 @@ export const streamsGroupsTable = tool({
     flag('--to-current', 'reset to the current offset'),
     value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
     value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000'),
+    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
     value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
     value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
     flag('--dry-run', 'show what a reset would do'),

@@ -4,6 +4,7 @@ import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activit
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { asError } from '../../base/as-error.ts';
 import { printable } from '../../base/printable.ts';
+import { zonedTimeText } from '../../base/time-zone.ts';
 import { Cancellation } from '../../console/cancellation.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
 import { draw } from '../../console/output.ts';
@@ -115,7 +116,7 @@ export class LiveTop {
       order: this.#order,
       isPaused: this.#isPaused,
       error: this.#error,
-      time: new Date(runtime.clock.nowMs()).toTimeString().slice(0, 8),
+      time: zonedTimeText(runtime.clock.nowMs(), 'second'),
     };
     const lines = renderFrame(this.#activity, view, { columns, rows }, paint);
     // Overwrite the previous frame in a single write, without clearing first, to avoid flicker.

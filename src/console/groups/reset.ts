@@ -1,4 +1,5 @@
 /** `consumer-groups --reset-offsets`: parses the options, resets the offsets and formats the result. */
+
 import type { GroupsClient, TopicSelection } from '../../admin/groups.ts';
 import {
   CONSUMER_GROUPS,
@@ -12,6 +13,7 @@ import {
 import { DATE_TIME_FORMS, parseDateTime, parseDuration, parseSpan } from '../../admin/records/time.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { zonedTimeText } from '../../base/time-zone.ts';
 import { commitOffsets, describeGroup } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
@@ -87,6 +89,16 @@ function timestampOf(text: string, mode: CommandContext['mode']): number {
   const ms = parseDateTime(text, 'utc');
   if (ms === undefined) throw usageError(`'${text}' is not a time`, `use ${DATE_TIME_FORMS}; the default zone is UTC`);
   return ms;
+}
+
+/** Other options read a time without a zone as local time, so default mode points out the difference. */
+export function warnIfReadAsUtc({ mode, output }: CommandContext, options: ParsedOptions): void {
+  const text = options.value('to-datetime')?.trim();
+  if (mode === 'strict' || text === undefined) return;
+  const localMs = parseDateTime(text, 'local');
+  if (localMs === undefined || localMs === parseDateTime(text, 'utc')) return;
+  const local = zonedTimeText(localMs);
+  output.err(`kts: --to-datetime reads '${text}' as UTC, as Kafka does; for local time, write ${local}\n`);
 }
 
 function parseKafkaDateTime(text: string): number {
@@ -202,6 +214,7 @@ export async function resetOffsets(
   const file = options.value('from-file');
   const rows = file === undefined ? undefined : await readOffsetsFile(context, file, groups);
   const { how, fault }: Partial<ParsedReset> = rows === undefined ? parseReset(options, context.mode) : {};
+  warnIfReadAsUtc(context, options);
   const refused: string[] = [];
   const isStrict = context.mode === 'strict';
   const plans: { group: string; planned: readonly PlannedOffset[] }[] = [];

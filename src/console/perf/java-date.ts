@@ -1,6 +1,9 @@
 /** Formats a time in the local time zone with a pattern of Java's SimpleDateFormat, in the US English locale. */
+
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { showsTimeZones } from '../show/format.ts';
 
 const DAY_MS = 86_400_000;
 /** A quoted literal, a run of one letter, or a quote that is never closed. */
@@ -69,6 +72,12 @@ function patternError(pattern: string): string | undefined {
     if (letter === 'X' && token.length > 3) return `invalid ISO 8601 format: length=${token.length}`;
   }
   return undefined;
+}
+
+/** Returns the pattern of `--date-format`. */
+export function datePattern(context: CommandContext, options: ParsedOptions): string {
+  const pattern = options.valueOrDefault('date-format') as string;
+  return showsTimeZones(context) && !options.has('date-format') ? `${pattern}XXX` : pattern;
 }
 
 /**

@@ -6,6 +6,7 @@
 
 import type { RecordView } from '../../admin/records/record-view.ts';
 import { printable } from '../../base/printable.ts';
+import { MAX_DATE_MS, zonedTimeText } from '../../base/time-zone.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { BulkOutput } from '../consumer/bulk-output.ts';
@@ -23,14 +24,10 @@ interface LineSettings {
 }
 
 /** The approximate width of the partition, offset and time of a line, with their tabs. */
-const POSITION_COLUMNS = 40;
+const POSITION_COLUMNS = 46;
 
-/** Formats a timestamp as local time, in a form that --from accepts. */
-function localTime(ms: number): string {
-  if (ms < 0 || ms > 8.64e15) return '-';
-  const time = new Date(ms);
-  const local = new Date(ms - time.getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, -1);
+function timeCell(ms: number): string {
+  return ms < 0 || ms > MAX_DATE_MS ? '-' : zonedTimeText(ms);
 }
 
 function shownBytes(bytes: Buffer | null): string {
@@ -51,7 +48,7 @@ function lineFormat(output: BulkOutput, { paint, found, pretty }: LineSettings):
     format: (record, partition, topic) => {
       const position = paint('name', `${topic}:${partition}:${record.offset}`);
       const value = jsonOf(record, topic) ?? part(record.value);
-      const cells = [position, paint('dim', localTime(record.timestamp)), part(record.key), value];
+      const cells = [position, paint('dim', timeCell(record.timestamp)), part(record.key), value];
       if (record.headers.length > 0) cells.push(headersOf(record));
       const [keyError, valueError] = [record.decoding?.key?.error, record.decoding?.value?.error];
       if (keyError !== undefined) cells.push(paint('bad', `(key not decoded: ${keyError})`));

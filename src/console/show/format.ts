@@ -4,6 +4,11 @@ import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { FORMATS, type Format } from './shown.ts';
 
+/** Kafka's tools print local times without a zone. Scripts get that text, and people also see the zone. */
+export function showsTimeZones({ mode, output }: CommandContext): boolean {
+  return mode === 'default' && output.outIsTerminal;
+}
+
 export function formatOf(context: CommandContext, options: ParsedOptions, known: readonly Format[] = FORMATS): Format {
   const word = options.value('output');
   if (word === undefined) return context.output.outIsTerminal ? 'table' : 'text';

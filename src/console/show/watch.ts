@@ -3,8 +3,10 @@
  * redrawn when the terminal is resized. In a pipe the results are appended. Broker outages are reported without ending
  * the watch. It ends on Ctrl-C, or when the state that the command waits for is reached.
  */
+
 import { stripVTControlCharacters } from 'node:util';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { zonedTimeText } from '../../base/time-zone.ts';
 import { Cancellation } from '../cancellation.ts';
 import type { CommandClass, CommandContext, StopReason } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -167,7 +169,7 @@ class Watch {
     const { output, terminal } = this.#context;
     if (!output.outIsTerminal) output.out(this.#frame);
     else {
-      const time = new Date(this.#context.runtime.clock.nowMs()).toTimeString().slice(0, 8);
+      const time = zonedTimeText(this.#context.runtime.clock.nowMs(), 'second');
       const every = this.#seconds === 1 ? 'every second' : `every ${this.#seconds} seconds`;
       const lines = [`${time}, ${every}; press Ctrl-C to exit`, '', ...this.#frame.replace(/^\n|\n$/g, '').split('\n')];
       const shown = cutToScreen(lines, terminal?.rows ?? 24, terminal?.columns ?? 80);

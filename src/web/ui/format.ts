@@ -1,4 +1,5 @@
 /** Formats numbers, sizes, durations and times. An unavailable value is shown as a dash, never as zero. */
+import { LOCAL_ZONE } from '../../base/time-zone.ts';
 import { defineStrings, locale } from './language.ts';
 
 type Value = number | null | undefined;
@@ -44,11 +45,14 @@ export function formatDuration(ms: Value): string {
 /** The local time with its zone, such as `2026-03-01 14:06:55 UTC+8`. */
 export function formatTime(ms: Value, { withMs = false } = {}): string {
   if (ms == null || ms < 0) return UNKNOWN;
-  const offset = -new Date(ms).getTimezoneOffset();
+  const offset = LOCAL_ZONE(ms) / 60_000;
   const local = new Date(ms + offset * 60_000);
   if (Number.isNaN(local.getTime())) return String(ms);
   const [hours, minutes] = [Math.floor(Math.abs(offset) / 60), Math.abs(offset) % 60];
-  const zone = offset === 0 ? '' : `${offset < 0 ? '-' : '+'}${hours}${minutes === 0 ? '' : `:${minutes}`}`;
+  const zone =
+    offset === 0
+      ? ''
+      : `${offset < 0 ? '-' : '+'}${hours}${minutes === 0 ? '' : `:${String(minutes).padStart(2, '0')}`}`;
   return `${local
     .toISOString()
     .slice(0, withMs ? -1 : -5)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseDateTime, parseSpan, parseTime } from '../../../src/admin/records/time.ts';
+import { namedZone } from '../../../src/base/time-zone.ts';
 
 const NOW = Date.parse('2026-01-31T12:00:00Z');
 
@@ -21,6 +22,19 @@ describe('durations and relative times', () => {
     expect(parseTime(clock(NOW + 3_600_000), NOW)).toBe(NOW - 23 * 3_600_000);
     expect(parseTime('2026-01-31 09:30', NOW)).toBe(Date.parse('2026-01-31T09:30'));
   });
+
+  it.each([
+    ['today', '2025-10-26T00:00+02:00'],
+    ['yesterday', '2025-10-25T00:00+02:00'],
+    ['11:59:30.250', '2025-10-26T11:59:30.250+01:00'],
+    ['23:00', '2025-10-25T23:00+02:00'],
+    ['18:30+08:00', '2025-10-26T18:30+08:00'],
+    ['2025/10/26 01:00', '2025-10-26T01:00+02:00'],
+  ])('reads %s in another zone, on the day when its clocks go back', (text, expected) => {
+    expect(parseTime(text, Date.parse('2025-10-26T12:00+01:00'), namedZone('Europe/Berlin'))).toBe(
+      Date.parse(expected),
+    );
+  });
 });
 
 describe('parseDateTime', () => {
@@ -32,6 +46,11 @@ describe('parseDateTime', () => {
     '2026-01-31 13:00:00+01',
     '2026-01-31T17:30:00,000123+0530',
     '2026-01-31T13:00+01:00[Europe/Berlin]',
+    '2026-01-31 20:00:00.000 UTC+8',
+    '2026-01-31 08:30:00 UTC-3:30',
+    '2026-01-31 13:00:00:000+01:00',
+    '2026-01-31T08:30:00.000000-03:30',
+    '2026-01-30T24:00-12:00',
     'Sat, 31 Jan 2026 12:00:00 GMT',
     'January 31, 2026 12:00 PM',
     'Sat Jan 31 12:00:00 UTC 2026',
@@ -53,6 +72,8 @@ describe('parseDateTime', () => {
     '1700000000',
     '2026-02-30',
     '2026-02-30T00:00:00.000Z',
+    '2026-02-00T00:00:00Z',
+    '2026-01-31T12:00+24:00',
     '2026-13-01',
     '2026-01-31 25:00',
     '2026-01-31 13:00 PM',

@@ -57,6 +57,28 @@ it('pages, filters, shows a message exactly and produces it again', async () => 
   await shown('of 121');
 });
 
+it("accepts the times that it shows, and reads others in the browser's zone", async () => {
+  await client.createTopics([{ name: 'times', partitions: 1 }]);
+  const timestamp = Math.floor(nodeRuntime.clock.nowMs() / 60_000) * 60_000 - 60_000;
+  await client.producer().sendAll(
+    'times',
+    [-1, 0, 1].map((step) => ({ value: `step ${step}`, timestamp: timestamp + step })),
+  );
+  await using other = await openDashboard(`${server.url}/clusters/local/topics/times`, { timezoneId: 'Asia/Kolkata' });
+  const { page } = other;
+  const time = (await page.locator('tbody tr', { hasText: 'step 0' }).locator('td').first().textContent()) ?? '';
+  expect(time).toMatch(/ UTC\+5:30$/);
+  await page.getByLabel('From').fill(time);
+  await page.keyboard.press('Enter');
+  await page.getByText('2 messages').waitFor();
+  await page.getByLabel('Filter', { exact: true }).fill(`timestamp <= "${time.replace(/ UTC.*/, '')}"`);
+  await page.keyboard.press('Enter');
+  await page.getByText('1 match').waitFor();
+  await page.goto(`${server.url}/clusters/local/sql?q=select+date+from+times+where+offset+=+1`);
+  expect(Date.parse((await page.locator('tbody code').textContent()) ?? '')).toBe(timestamp);
+  expect(await page.locator('tbody code').textContent()).toMatch(/(?:Z|[+-]\d\d:\d\d)$/);
+});
+
 it('follows an empty topic, and shows markup as text', async () => {
   await visit('topics/empty');
   await shown('No messages yet');

@@ -2,17 +2,23 @@
  * Compiles a filter to a predicate on records. If every match must contain certain bytes, batches and records without
  * those bytes are skipped before they are decoded.
  */
+
+import { escapeFinder, matchesUnescaped, mayHaveEscapes } from '../../../base/json-escapes.ts';
+import { LOCAL_ZONE, type TimeZone } from '../../../base/time-zone.ts';
 import type { AcceptsBatch } from '../../../client/consumer/fetch/fetched-partition.ts';
 import { batchPayload } from '../../../client/consumer/record-search.ts';
 import { expandedLength } from '../../../runtime/linear-regex.ts';
 import { decodedText } from '../decode.ts';
 import { hasInternalFormat } from '../internal-topics.ts';
-import { parseJson, valuesAt } from '../json-path.ts';
+import { JsonDocument, valuesAt } from '../json-path.ts';
 import type { RecordView } from '../record-view.ts';
 import type { RecordFilter } from '../scan.ts';
 import { DATE_TIME_FORMS, parseTime } from '../time.ts';
-import { numberOf, valueTest } from './compare.ts';
+import { isPlainText, operandOf } from '../values/compare.ts';
+import type { TimeContext } from '../values/moment.ts';
+import { numberOf } from '../values/number.ts';
 import { type Expression, type Field, filterError, type Literal, parseFilter } from './parse.ts';
+import { valueTest } from './value-test.ts';
 
 export interface Filter {
   readonly matches: RecordFilter;
@@ -29,7 +35,7 @@ interface Subject {
   readonly record: RecordView;
   readonly partition: number;
   readonly topic: string;
-  readonly documents: { key?: unknown; value?: unknown };
+  readonly documents: { key?: JsonDocument; value?: JsonDocument };
 }
 
 type Test = (subject: Subject) => boolean;
@@ -40,8 +46,8 @@ function payloadValues({ record, topic, documents }: Subject, part: 'key' | 'val
   if (bytes === null) return path.length === 0 ? [null] : [];
   const origin = { topic, part, key: record.key };
   if (path.length === 0) return [decodedText(bytes, origin)];
-  if (!(part in documents)) documents[part] = parseJson(decodedText(bytes, origin));
-  return valuesAt(documents[part], path);
+  documents[part] ??= new JsonDocument(decodedText(bytes, origin));
+  return documents[part].select((root) => valuesAt(root, path));
 }
 
 function fieldReader({ name, path }: Field): (subject: Subject) => unknown[] {
@@ -68,18 +74,23 @@ function fieldReader({ name, path }: Field): (subject: Subject) => unknown[] {
 }
 
 /** Converts a time to milliseconds, and rejects a literal that a numeric field can never equal. */
-function checkedLiteral({ name }: Field, literal: Literal, nowMs: number): Literal {
+function checkedLiteral({ name }: Field, literal: Literal, { nowMs, zone }: TimeContext): Literal {
   if (!['partition', 'offset', 'size', 'timestamp'].includes(name) || numberOf(literal.text) !== undefined)
     return literal;
   if (name !== 'timestamp') throw filterError(`${name} must be compared with a number, not '${literal.text}'`);
-  const ms = parseTime(literal.text, nowMs);
+  const ms = parseTime(literal.text, nowMs, zone);
   if (ms === undefined) throw filterError(`'${literal.text}' is not a time`, `use an age (10m), ${DATE_TIME_FORMS}`);
   return { text: String(ms), isQuoted: false };
 }
 
 function textSearch(text: string): Test {
   const wanted = Buffer.from(text);
-  const isIn = (bytes: Buffer | null) => bytes?.includes(wanted) === true;
+  const hasText = (unescaped: string) => unescaped.includes(text);
+  const hasEscape = escapeFinder(text);
+  const isIn = (bytes: Buffer | null) =>
+    bytes !== null &&
+    (bytes.includes(wanted) ||
+      (mayHaveEscapes(bytes) && hasEscape(bytes) && matchesUnescaped(bytes.toString(), hasText)));
   return ({ record }) =>
     isIn(record.value) ||
     isIn(record.key) ||
@@ -88,31 +99,32 @@ function textSearch(text: string): Test {
 
 /** Words that a key or value contains verbatim, unless JSON escapes them. Hex digits may stand for binary data. */
 const VERBATIM = /^(?![\da-f]+$|null$|true$|false$)[A-Za-z][\w @-]*$/;
-const UNICODE_ESCAPE = Buffer.from('\\u00');
+
+function bytesTest(text: string): BytesTest {
+  const wanted = Buffer.from(text);
+  const hasEscape = escapeFinder(text);
+  return (bytes) => bytes.includes(wanted) || hasEscape(bytes);
+}
 
 /** Returns a test that the raw bytes of every matching record pass, or undefined if there is none. */
-function requiredBytes(expression: Expression): BytesTest | undefined {
-  if (expression.kind === 'text') {
-    const wanted = Buffer.from(expression.text);
-    return (bytes) => bytes.includes(wanted);
-  }
+function requiredBytes(expression: Expression, context: TimeContext): BytesTest | undefined {
+  if (expression.kind === 'text') return bytesTest(expression.text);
   if (expression.kind === 'compare') {
     const { field, operator, literal } = expression;
     if (operator !== '=' || !['key', 'value'].includes(field.name) || !VERBATIM.test(literal.text)) return undefined;
-    const wanted = Buffer.from(literal.text);
-    return (bytes) => bytes.includes(wanted) || bytes.includes(UNICODE_ESCAPE);
+    return isPlainText(operandOf(literal.text, true, context)) ? bytesTest(literal.text) : undefined;
   }
   if (!('operands' in expression)) return undefined;
-  const tests = expression.operands.flatMap((operand) => requiredBytes(operand) ?? []);
+  const tests = expression.operands.flatMap((operand) => requiredBytes(operand, context) ?? []);
   if (expression.kind === 'and') return tests.length === 0 ? undefined : (bytes) => tests.every((test) => test(bytes));
   return tests.length < expression.operands.length ? undefined : (bytes) => tests.some((test) => test(bytes));
 }
 
-function comparison(expression: Extract<Expression, { kind: 'compare' }>, nowMs: number): Test {
+function comparison(expression: Extract<Expression, { kind: 'compare' }>, context: TimeContext): Test {
   const { field, operator, literal } = expression;
   const read = fieldReader(field);
-  const test = valueTest(operator, checkedLiteral(field, literal, nowMs));
-  const required = requiredBytes(expression);
+  const test = valueTest({ field, operator, literal: checkedLiteral(field, literal, context) }, context);
+  const required = requiredBytes(expression, context);
   if (required === undefined) return (subject) => read(subject).some(test);
   return (subject) => {
     const bytes = subject.record[field.name as 'key' | 'value'];
@@ -120,16 +132,16 @@ function comparison(expression: Extract<Expression, { kind: 'compare' }>, nowMs:
   };
 }
 
-function compile(expression: Expression, nowMs: number): Test {
+function compile(expression: Expression, context: TimeContext): Test {
   switch (expression.kind) {
     case 'and':
     case 'or': {
-      const tests = expression.operands.map((operand) => compile(operand, nowMs));
+      const tests = expression.operands.map((operand) => compile(operand, context));
       const quantifier = expression.kind === 'and' ? 'every' : 'some';
       return (subject) => tests[quantifier]((test) => test(subject));
     }
     case 'not': {
-      const test = compile(expression.operand, nowMs);
+      const test = compile(expression.operand, context);
       return (subject) => !test(subject);
     }
     case 'text':
@@ -141,7 +153,7 @@ function compile(expression: Expression, nowMs: number): Test {
       return (subject) => read(subject).some((value) => allowsNull || value !== null);
     }
     case 'compare':
-      return comparison(expression, nowMs);
+      return comparison(expression, context);
   }
 }
 
@@ -159,11 +171,12 @@ function regexLengthOf(expression: Expression): number {
   return isRegex ? expandedLength(expression.literal.text) : 0;
 }
 
-/** Throws a `KtsError` if the filter is invalid. Ages such as `10m` are relative to `nowMs`. */
-export function compileFilter(text: string, nowMs: number): Filter {
+/** Throws a `KtsError` if the filter is invalid. Ages such as `10m` are relative to `nowMs`, and `zone` is the local zone. */
+export function compileFilter(text: string, nowMs: number, zone: TimeZone = LOCAL_ZONE): Filter {
+  const context = { nowMs, zone };
   const expression = parseFilter(text);
-  const test = compile(expression, nowMs);
-  const required = requiredBytes(expression);
+  const test = compile(expression, context);
+  const required = requiredBytes(expression, context);
   return {
     matches: (record, partition, topic) => test({ record, partition, topic, documents: {} }),
     batchCheck: (topics) =>

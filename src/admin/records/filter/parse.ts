@@ -4,6 +4,7 @@
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { type PathStep, parsePath } from '../json-path.ts';
+import type { Relation } from '../values/compare.ts';
 
 const MAX_FILTER_LENGTH = 4096;
 const MAX_DEPTH = 32;
@@ -19,14 +20,21 @@ export interface Literal {
   readonly isQuoted: boolean;
 }
 
-export type Operator = '=' | '<' | '<=' | '>' | '>=' | 'contains' | 'startswith' | 'endswith' | 'matches';
+export type TextOperator = 'contains' | 'startswith' | 'endswith' | 'matches';
+type Operator = Relation | TextOperator;
+
+export interface Comparison {
+  readonly field: Field;
+  readonly operator: Operator;
+  readonly literal: Literal;
+}
 
 export type Expression =
   | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] }
   | { readonly kind: 'not'; readonly operand: Expression }
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'exists'; readonly field: Field }
-  | { readonly kind: 'compare'; readonly field: Field; readonly operator: Operator; readonly literal: Literal };
+  | ({ readonly kind: 'compare' } & Comparison);
 
 const FIELD = /(?:key|value|headers?|topic|partition|offset|timestamp|size)\b/iy;
 const OPERATOR =

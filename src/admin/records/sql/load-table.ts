@@ -64,7 +64,7 @@ function rowBuilder(topic: string, { statement, pushdown: { timespan, patterns }
     const { timestamp, key, value } = record;
     if (timestamp < timespan.min || timestamp > timespan.max) return undefined;
     const msg = usesValue && value !== null ? decodedText(value, { topic, part: 'value', key }) : null;
-    if (!patterns.every((pattern) => msg !== null && pattern.test(msg))) return undefined;
+    if (!patterns.every((test) => msg !== null && test(msg))) return undefined;
     const keyText = usesKey && key !== null ? decodedText(key, { topic, part: 'key', key }) : null;
     const headers = usesHeaders ? record.headers.map((header) => [header.key, header.value?.toString() ?? null]) : [];
     const headersText = headers.length === 0 ? null : JSON.stringify(Object.fromEntries(headers));

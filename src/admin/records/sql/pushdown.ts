@@ -2,7 +2,10 @@
  * Derives from a statement which records need not be loaded. SQLite still evaluates the whole statement, so a condition
  * that is not recognized here costs time but never changes the result.
  */
-import { is, type Statement, type Token } from './statement.ts';
+import { escapePattern, matchesUnescaped, type TextTest } from '../../../base/json-escapes.ts';
+import { parseTime } from '../time.ts';
+import type { Statement } from './statement.ts';
+import { is, type Token } from './tokens.ts';
 
 /** Both bounds are inclusive. */
 interface Interval {
@@ -14,8 +17,8 @@ export interface Pushdown {
   partitions: readonly number[] | undefined;
   readonly offset: Interval;
   readonly timespan: Interval;
-  /** Patterns that `msg` must match. */
-  readonly patterns: RegExp[];
+  /** Tests that `msg` must pass. */
+  readonly patterns: TextTest[];
   /** This many records that meet the conditions above are enough. */
   limit: number;
 }
@@ -48,9 +51,23 @@ function intervalOf(condition: string): Interval | undefined {
   };
 }
 
+/** Passes at least the text in which LIKE finds the literal. */
+function containsTest(literal: string): TextTest {
+  const pattern = new RegExp(literal.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+  const escapes = escapePattern(literal.toLowerCase() + literal.toUpperCase() + literal);
+  const test: TextTest = (text) => pattern.test(text);
+  return (text) => test(text) || (text.includes('\\') && escapes.test(text) && matchesUnescaped(text, test));
+}
+
+/** Replaces a quoted time with its milliseconds, as the comparison with `timespan` does. */
+function withMillis(part: string, nowMs: number): string {
+  const isText = part.startsWith("'") && !/^'\d+$/.test(part);
+  return isText ? String(parseTime(part.slice(1), nowMs) ?? part) : part;
+}
+
 /** Applies one condition. Returns whether every record that passes the pushdown also meets the condition. */
-function push(pushdown: Pushdown, [column, ...rest]: readonly string[]): boolean {
-  const condition = rest.join(' ');
+function push(pushdown: Pushdown, [column, ...rest]: readonly string[], nowMs: number): boolean {
+  const condition = (column === 'timespan' ? rest.map((part) => withMillis(part, nowMs)) : rest).join(' ');
   if (column === 'partition' && /^(?:==? \d+|in \( \d+(?: , \d+)* \))$/.test(condition)) {
     const listed = (condition.match(/\d+/g) ?? []).map(Number);
     pushdown.partitions = listed.filter((partition) => pushdown.partitions?.includes(partition) ?? true);
@@ -58,7 +75,7 @@ function push(pushdown: Pushdown, [column, ...rest]: readonly string[]): boolean
   }
   if (column === 'msg' && rest.length === 2 && condition.startsWith("like '")) {
     const literals = condition.slice("like '".length).split(/[%_]/);
-    pushdown.patterns.push(...literals.map((text) => new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i')));
+    pushdown.patterns.push(...literals.filter((text) => text !== '').map(containsTest));
     return false;
   }
   const interval = intervalOf(condition);
@@ -68,13 +85,13 @@ function push(pushdown: Pushdown, [column, ...rest]: readonly string[]): boolean
   return true;
 }
 
-export function planPushdown({ tokens, tables }: Statement): Pushdown {
+export function planPushdown({ tokens, tables }: Statement, nowMs: number): Pushdown {
   const all = () => ({ min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY });
   const pushdown: Pushdown = { partitions: undefined, offset: all(), timespan: all(), patterns: [], limit: all().max };
   const isOuter =
     (...words: string[]) =>
     (token: Token) =>
-      token.depth === 0 && words.some((word) => is(token, word));
+      token.depth === 0 && is(token, ...words);
   const from = tokens.findIndex(isOuter('from'));
   const where = tokens.findIndex(isOuter('where'));
   const clause = tokens.findIndex(isOuter(...CLAUSES));
@@ -83,7 +100,7 @@ export function planPushdown({ tokens, tables }: Statement): Pushdown {
   const hasSubquery = tokens.some((token, i) => i > 0 && is(token, 'select'));
   const conditions = where < 0 ? [] : tokens.slice(where + 1, end);
   if (tables.length !== 1 || hasJoin || hasSubquery || conditions.some(isOuter('or', 'case'))) return pushdown;
-  const pushed = where < 0 ? [] : conjuncts(conditions).map((parts) => push(pushdown, parts));
+  const pushed = where < 0 ? [] : conjuncts(conditions).map((parts) => push(pushdown, parts, nowMs));
   // Any function other than JSON() may be an aggregate, which needs all records.
   const columns = tokens.slice(0, from);
   const isPlain = columns.every(

@@ -12,9 +12,9 @@ import { RecordBrowser, type RecordRewriter } from '../browser.ts';
 import type { RecordDecoder } from '../record-view.ts';
 import type { ScanProgress } from '../scan.ts';
 import { NoMatchingTopicError } from '../topic-selection.ts';
+import type { QueryRequest, QueryResponse, ResultRows } from './evaluate.ts';
 import { loadTable, type TableRow, type TopicCoverage } from './load-table.ts';
-import { planPushdown } from './pushdown.ts';
-import type { QueryRequest, QueryResponse, ResultRows } from './query-worker.ts';
+import { planPushdown, usesColumn } from './pushdown.ts';
 import { type Statement, sqlError } from './statement.ts';
 
 export interface QueryLimits {
@@ -48,7 +48,13 @@ export interface QueryResult extends ResultRows {
   readonly topics: TopicCoverage[];
 }
 
-async function loadTables(cluster: ClusterClient, statement: Statement, options: QueryOptions, maxBytes: number) {
+async function loadTables(
+  cluster: ClusterClient,
+  statement: Statement,
+  options: QueryOptions,
+  maxBytes: number,
+  nowMs: number,
+) {
   const { progress = { count: 0, stopped: false }, signal } = options;
   signal?.addEventListener('abort', () => Object.assign(progress, { stopped: true }), { once: true });
   const topics = [...new Set(statement.tables)];
@@ -73,7 +79,7 @@ async function loadTables(cluster: ClusterClient, statement: Statement, options:
       const table = await loadTable(browser, topic, {
         statement,
         progress,
-        pushdown: planPushdown(statement),
+        pushdown: planPushdown(statement, nowMs),
         maxRecords: Math.ceil(options.maxRecords / topics.length),
         maxBytes: maxBytes / topics.length,
         // Reading may take half of the time. The rest is for SQLite.
@@ -95,8 +101,16 @@ export async function runQuery(
   options: QueryOptions,
 ): Promise<QueryResult> {
   const maxBytes = Math.max(MIN_LOADED_BYTES, options.maxRecords * BYTES_PER_RECORD);
-  const { tables, coverage, readMs } = await loadTables(cluster, statement, options, maxBytes);
-  const request = { sql: statement.sql, tables, maxRows: options.maxRows, maxResultBytes: maxBytes / 4 };
+  const nowMs = cluster.runtime.clock.nowMs();
+  const { tables, coverage, readMs } = await loadTables(cluster, statement, options, maxBytes, nowMs);
+  const request = {
+    sql: statement.sql,
+    tables,
+    usesDate: usesColumn(statement, 'date'),
+    nowMs,
+    maxRows: options.maxRows,
+    maxResultBytes: maxBytes / 4,
+  };
   const outcome = await runChildTask<QueryRequest, QueryResponse>('admin/records/sql/query-worker', request, {
     timeoutMs: Math.max(1, options.timeoutMs - readMs),
     maxMemoryBytes: maxBytes * MEMORY_FACTOR,

@@ -4,8 +4,8 @@
  */
 import type { RecordRewriter } from '../../../admin/records/browser.ts';
 import { decodedText } from '../../../admin/records/decode.ts';
-import { rawJSON } from '../../../admin/records/json-path.ts';
 import type { RecordView } from '../../../admin/records/record-view.ts';
+import { rawJSON } from '../../../admin/records/values/number.ts';
 
 const MASK = '***';
 

@@ -1,7 +1,9 @@
 /** A message as the API returns it: decoded for display, and shortened in lists. */
+
 import { z } from 'zod';
 import { decode, FORMATS } from '../../../admin/records/decode.ts';
 import type { RecordView } from '../../../admin/records/record-view.ts';
+import { matchesUnescaped, unescapeJson } from '../../../base/json-escapes.ts';
 
 /** Lists hold this many characters of a key or value. */
 const PREVIEW_LENGTH = 300;
@@ -45,7 +47,10 @@ function payloadOf(record: RecordView, part: 'key' | 'value', topic: string): Pa
 
 function previewPayload(payload: Payload | null, terms: readonly string[]): Payload | null {
   if (payload === null) return null;
-  const { text } = payload;
+  const hasTerm = (candidate: string) => terms.some((term) => candidate.includes(term));
+  // A match that JSON escapes hide is shown as it was searched for.
+  const isHidden = terms.length > 0 && !hasTerm(payload.text) && matchesUnescaped(payload.text, hasTerm);
+  const text = isHidden ? unescapeJson(payload.text) : payload.text;
   const found = terms.map((term) => text.indexOf(term)).find((at) => at >= 0) ?? 0;
   const start = found > 2 * LEAD_LENGTH ? found - LEAD_LENGTH : 0;
   const end = start + PREVIEW_LENGTH;

@@ -1,10 +1,12 @@
 /** Reads one topic on behalf of a request. Every read ends when the client disconnects or the brokers stop responding. */
+
 import { BRIEF_WAITS, DEFAULT_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { RecordBrowser } from '../../../admin/records/browser.ts';
 import { compileFilter, type Filter } from '../../../admin/records/filter/filter.ts';
 import { type OffsetSpan, spansOf } from '../../../admin/records/message-page.ts';
 import { type Bound, parseBound } from '../../../admin/records/range.ts';
 import type { ScanProgress } from '../../../admin/records/scan.ts';
+import { LOCAL_ZONE, namedZone, type TimeZone } from '../../../base/time-zone.ts';
 import type { Cluster } from '../cluster.ts';
 import { rewriterOf } from '../cluster-policy.ts';
 import { HttpError } from '../http-error.ts';
@@ -23,6 +25,7 @@ export interface Selection {
   readonly where?: string | undefined;
   readonly from?: string | undefined;
   readonly to?: string | undefined;
+  readonly timeZone?: string | undefined;
 }
 
 export interface TopicReader {
@@ -32,9 +35,20 @@ export interface TopicReader {
   readonly spans: readonly OffsetSpan[];
 }
 
-function boundOf(name: string, text: string | undefined, nowMs: number): Bound | undefined {
+/** An unknown zone is an error only if a time needs it, because a browser may know a zone that this Node.js does not. */
+function zoneOf(name: string | undefined): TimeZone {
+  if (!name) return LOCAL_ZONE;
+  let zone: TimeZone | undefined;
+  return (ms) => {
+    zone ??= namedZone(name);
+    if (zone !== undefined) return zone(ms);
+    throw new HttpError(400, `unknown time zone '${name}'`, 'add an offset to the time, as in 2026-01-31T12:00+08:00');
+  };
+}
+
+function boundOf(name: string, text: string | undefined, nowMs: number, zone: TimeZone): Bound | undefined {
   if (!text) return undefined;
-  const bound = parseBound(text.trim(), nowMs);
+  const bound = parseBound(text.trim(), nowMs, zone);
   if (bound !== undefined) return bound;
   throw new HttpError(
     400,
@@ -48,13 +62,14 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
   const { client, policy } = cluster;
   const { topic, partition, where } = selection;
   const nowMs = client.runtime.clock.nowMs();
+  const zone = zoneOf(selection.timeZone);
   const rewrite = rewriterOf(policy, topic);
   const decoder = decoderOf(cluster);
-  const compiled = where?.trim() ? boundedFilter(compileFilter(where, nowMs), client.runtime) : undefined;
+  const compiled = where?.trim() ? boundedFilter(compileFilter(where, nowMs, zone), client.runtime) : undefined;
   // The batch check reads the stored bytes, so it would miss decoded text and reveal masked text.
   const filter = compiled && (rewrite || decoder) ? { ...compiled, batchCheck: () => undefined } : compiled;
-  const from = boundOf('from', selection.from, nowMs);
-  const to = boundOf('to', selection.to, nowMs) ?? { kind: 'latest' };
+  const from = boundOf('from', selection.from, nowMs, zone);
+  const to = boundOf('to', selection.to, nowMs, zone) ?? { kind: 'latest' };
   const browser = await RecordBrowser.open(client, {
     topics: [topic],
     partition,

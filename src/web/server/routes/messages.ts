@@ -26,6 +26,11 @@ const index = z.int().min(0);
 const parameter = z.coerce.number().int().min(0);
 const where = z.string().optional().describe('A filter, as in kts grep --where');
 const bound = z.string().max(100).optional().describe('An offset, an age or a time, as in kts grep --from');
+const timeZone = z
+  .string()
+  .max(100)
+  .optional()
+  .describe("The zone of times that name none, such as Asia/Shanghai; by default the server's");
 const limit = z.int().min(1).max(500).default(50);
 const spanSchema = z.object({ partition: index, start: index, end: index });
 const positionSchema = z.object({ partition: index, offset: index });
@@ -46,7 +51,7 @@ const found = {
   gaps: gapsSchema,
 };
 
-const exportSchema = z.object({ topic, where, partition: parameter.optional(), from: bound, to: bound });
+const exportSchema = z.object({ topic, where, partition: parameter.optional(), from: bound, to: bound, timeZone });
 
 function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]): OffsetSpan[] {
   const byPartition = new Map(wanted.map((span) => [span.partition, span]));
@@ -82,6 +87,7 @@ export const messageRoutes = [
       partition: index.optional(),
       from: bound,
       to: bound,
+      timeZone,
       order: z.enum(['newest', 'oldest']).default('newest'),
       limit,
       remaining: z.array(spanSchema).optional(),
@@ -117,7 +123,13 @@ export const messageRoutes = [
     summary: 'Get the newest messages after `positions`, and the number that did not fit; repeat it to follow a topic',
     action: 'read-messages',
     input: z.object({ topic }),
-    body: z.object({ where, partition: index.optional(), limit, positions: z.array(positionSchema).optional() }),
+    body: z.object({
+      where,
+      timeZone,
+      partition: index.optional(),
+      limit,
+      positions: z.array(positionSchema).optional(),
+    }),
     output: z.object({ ...found, skipped: z.number(), positions: z.array(positionSchema) }),
     handle: ({ input, body, ...request }) =>
       readTopic(request, { ...body, ...input }, async ({ browser, filter, spans: all }, progress) => {

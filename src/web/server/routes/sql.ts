@@ -25,6 +25,10 @@ export const sqlRoutes = [
       rows: z.array(z.array(z.union([z.string(), z.number()]).nullable())),
       isTruncated: z.boolean(),
       timeZone: z.string().describe('The time zone of the column date'),
+      dateOffsets: z
+        .record(z.string(), z.array(z.string().nullable()))
+        .optional()
+        .describe('For each column with values of date, by its index: the offset from UTC in each row'),
       gaps: gapsSchema,
       topics: z.array(
         z.object({

@@ -89,6 +89,19 @@ describe('message routes', () => {
     expect(slow['error']).toContain('regex is too slow');
   });
 
+  it('finds and shows text that JSON has escaped', async () => {
+    await call('topics/live/messages', { value: String.raw`{"city":"\u676d\u5dde"}` });
+    const page = await call('topics/live/messages/search', { where: '杭州' });
+    expect(page['messages']).toMatchObject([{ value: { text: '{"city":"杭州"}' } }]);
+  });
+
+  it("reads times without a zone in the browser's zone", async () => {
+    const { timestamp } = await call(`${MESSAGES}/0/0`);
+    const time = new Date(Number(timestamp) + 14 * 3_600_000).toISOString().slice(0, -1);
+    const selection = { from: time, where: `timestamp = "${time}" key = a`, timeZone: 'Pacific/Kiritimati' };
+    expect(await call(`${MESSAGES}/search`, selection)).toMatchObject({ messages: withKeys('a') });
+  });
+
   it('runs SQL', async () => {
     expect(await call('sql', { query: "select sum(JSON(msg, 'total')) as n from orders" })).toMatchObject({
       columns: ['n'],
@@ -106,6 +119,7 @@ describe('message routes', () => {
     [`${MESSAGES}/search`, { where: 'value.a =' }, 400],
     [`${MESSAGES}/search`, { where: 'value matches ".{0,900}.{0,900}x"' }, 400],
     [`${MESSAGES}/search`, { from: 'soon' }, 400],
+    [`${MESSAGES}/search`, { from: 'today', timeZone: 'Mars/Olympus' }, 400],
     [`${MESSAGES}/0/3`, undefined, 404],
     ['topics/order./messages/search', {}, 404],
     ['topics/missing/messages', { value: 'x' }, 404],

@@ -27,16 +27,11 @@ function commandOf(topic: string, { where, partition, from, to, order }: Message
 }
 
 function columnsOf(terms: readonly string[], selected: string | undefined): Column<Preview>[] {
-  const [today, , zone] = formatTime(Date.now()).split(' ');
-  const timeOf = ({ timestamp }: Preview) =>
-    formatTime(timestamp, { withMs: true })
-      .replace(`${today} `, '')
-      .replace(new RegExp(` ${zone?.replace('+', '\\+')}$`), '');
   return [
     {
-      label: `${strings.time} (${zone})`,
+      label: strings.time,
       isOptional: true,
-      cell: (message) => <span class="dim">{timeOf(message)}</span>,
+      cell: ({ timestamp }) => <span class="dim">{formatTime(timestamp, { withMs: true })}</span>,
     },
     { label: strings.partition, isNumeric: true, isOptional: true, cell: ({ partition }) => partition },
     {
@@ -74,6 +69,7 @@ export function MessagesTab(props: TopicProps) {
     where,
     from,
     to,
+    timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     partition: partition ? Number(partition) : undefined,
     order: order === 'oldest' ? order : 'newest',
   };

@@ -51,7 +51,10 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
         return cell === null ? (
           <i class="dim">null</i>
         ) : (
-          <code title={String(cell).slice(0, MAX_TOOLTIP_LENGTH)}>{cell}</code>
+          <code title={String(cell).slice(0, MAX_TOOLTIP_LENGTH)}>
+            {cell}
+            {result.dateOffsets?.[i]?.[index]}
+          </code>
         );
       },
     }),

@@ -1,4 +1,6 @@
 /** The filter and the other controls above the message list. Their state is the query of the URL. */
+import { parseTime } from '../../../../admin/records/time.ts';
+import { LOCAL_ZONE } from '../../../../base/time-zone.ts';
 import { apiLink, type Gap, send } from '../../api.ts';
 import { hrefWith, navigate } from '../../router.ts';
 import type { TopicProps } from '../topic-tabs.ts';
@@ -14,18 +16,13 @@ const EXAMPLES = [
   'header.trace-id exists',
   'value ~ "(?i)error"',
 ];
-const LOCAL_TIME = /^(?:\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?|\d\d?:\d\d(?::\d\d)?)$/;
 
-/** Gives a time without a zone the browser's zone, because the server may be in another one. */
+/** Replaces a time that depends on the browser's zone with its instant, so that the URL means the same to everyone. */
 function withZone(text: string): string {
-  if (!LOCAL_TIME.test(text)) return text;
-  const isTimeOfDay = !text.includes('-');
-  const time = new Date(
-    isTimeOfDay ? `${new Date().toDateString()} ${text}` : text.replace(' ', 'T').padEnd(16, 'T00:00'),
-  );
-  if (Number.isNaN(time.getTime())) return text;
-  if (isTimeOfDay && time > new Date()) time.setDate(time.getDate() - 1);
-  return time.toISOString();
+  const nowMs = Date.now();
+  const ms = parseTime(text, nowMs);
+  const dependsOnZone = ms !== parseTime(text, nowMs, (at) => LOCAL_ZONE(at) + 60_000);
+  return ms !== undefined && dependsOnZone ? new Date(ms).toISOString() : text;
 }
 
 export function Toolbar(

@@ -21,6 +21,8 @@ export interface MessageQuery {
   readonly partition: number | undefined;
   readonly from: string | undefined;
   readonly to: string | undefined;
+  /** The zone of the times in the filter and the range that name none. */
+  readonly timeZone: string;
   readonly order: 'newest' | 'oldest';
 }
 
@@ -78,11 +80,16 @@ async function searchPage(
 }
 
 /** Failed requests are repeated from the same positions, unless the request itself is invalid. */
-async function follow(topic: string, { where, partition }: MessageQuery, report: Report, signal: AbortSignal) {
+async function follow(
+  topic: string,
+  { where, partition, timeZone }: MessageQuery,
+  report: Report,
+  signal: AbortSignal,
+) {
   let positions: Output<typeof TAIL, 'post'>['positions'] | undefined;
   for (let list = INITIAL; !signal.aborted; ) {
     try {
-      const body = { where, partition, positions, limit: positions === undefined ? PAGE_SIZE : LIVE_ROWS };
+      const body = { where, partition, timeZone, positions, limit: positions === undefined ? PAGE_SIZE : LIVE_ROWS };
       const page = await send('post', TAIL, { topic }, body, signal);
       positions = page.positions;
       const messages = [...page.messages, ...list.messages].slice(0, LIVE_ROWS);

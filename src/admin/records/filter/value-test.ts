@@ -1,0 +1,41 @@
+/** Compiles one comparison of a filter to a test of values. */
+import { type TextTest, withUnescaped } from '../../../base/json-escapes.ts';
+import { compileLinearSearch } from '../../../runtime/linear-regex.ts';
+import { operandOf, relationTest, textOf, type ValueTest, wholeTextTest } from '../values/compare.ts';
+import type { TimeContext } from '../values/moment.ts';
+import { type Comparison, filterError, type TextOperator } from './parse.ts';
+
+function regexTest(pattern: string): TextTest {
+  try {
+    return compileLinearSearch(pattern);
+  } catch (error) {
+    const problem = `'${pattern}' is not a regular expression: ${(error as Error).message}`;
+    throw filterError(problem, 'filters use RE2 syntax, which has no lookaround and no backreferences');
+  }
+}
+
+const TEXT_TESTS: Readonly<Record<TextOperator, (wanted: string) => TextTest>> = {
+  contains: (wanted) => (text) => text.includes(wanted),
+  startswith: (wanted) => (text) => text.startsWith(wanted),
+  endswith: (wanted) => (text) => text.endsWith(wanted),
+  matches: regexTest,
+};
+
+function isTextOperator(operator: string): operator is TextOperator {
+  return operator in TEXT_TESTS;
+}
+
+export function valueTest({ field, operator, literal }: Comparison, context: TimeContext): ValueTest {
+  const { text, isQuoted } = literal;
+  const isWhole = field.path.length === 0 && (field.name === 'key' || field.name === 'value');
+  if (isTextOperator(operator)) {
+    const plain = TEXT_TESTS[operator](text);
+    // The escapes of a field were resolved when its document was parsed.
+    const test = isWhole || field.name === 'header' ? withUnescaped(plain) : plain;
+    return (value) => value !== null && test(textOf(value));
+  }
+  if (text === 'null' && !isQuoted) return (value) => value === null && operator.endsWith('=');
+  const operand = operandOf(text, isQuoted, context);
+  const test = relationTest(operator, operand);
+  return isWhole ? wholeTextTest(test, [operand]) : test;
+}

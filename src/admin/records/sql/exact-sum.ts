@@ -1,0 +1,68 @@
+/** `sum()` over fields. SQLite adds decimals as doubles, so that 0.1 and 0.2 give 0.30000000000000004. */
+import { digitsOf, exactNumber, LongNumber, numberOf } from '../values/number.ts';
+import type { SqlValue } from './json-functions.ts';
+
+/** Numbers with more digits before or after the point are added as doubles. Schemas have the same limit. */
+const MAX_DIGITS = 1_000;
+/** A double that was computed and not written by someone: its last digits are noise. */
+const COMPUTED = /e|^(?=.{17}).*\.\d{5}/;
+
+const powers: bigint[] = [];
+
+function powerOfTen(exponent: number): bigint {
+  powers[exponent] ??= 10n ** BigInt(exponent);
+  return powers[exponent];
+}
+
+export class ExactSum {
+  /** The sum is `#unscaled` × 10^-`#scale` + `#rest`. */
+  #unscaled = 0n;
+  #scale = 0;
+  #rest = 0;
+  #count = 0;
+  #fractions = 0;
+  #computed = 0;
+
+  /** `sign` is -1 for a value that leaves the frame of a window. */
+  add(value: SqlValue, sign: 1 | -1): this {
+    if (value === null) return this;
+    this.#count += sign;
+    if (typeof value === 'bigint') return this.#addDecimal(value, 0, sign);
+    if (typeof value !== 'string' || !/^\s*[+-]?\d+\s*$/.test(value)) this.#fractions += sign;
+    if (typeof value === 'number' && COMPUTED.test(String(value))) this.#computed += sign;
+    // As in SQLite, other text counts as the number that it starts with.
+    const number =
+      numberOf(value) ?? (/^\s*[+-]?[\d.]/.test(String(value)) ? Number.parseFloat(String(value)) || 0 : 0);
+    const { isNegative, digits, exponent } = digitsOf(number);
+    const scale = digits.length - exponent;
+    if (digits === '') return this;
+    if (Math.max(exponent, scale) <= MAX_DIGITS)
+      return this.#addDecimal(BigInt(digits), scale, isNegative ? -sign : sign);
+    this.#rest += sign * Number(String(number));
+    return this;
+  }
+
+  #addDecimal(unscaled: bigint, scale: number, sign: number): this {
+    if (scale > this.#scale) {
+      this.#unscaled *= powerOfTen(scale - this.#scale);
+      this.#scale = scale;
+    }
+    const scaled = scale === this.#scale ? unscaled : unscaled * powerOfTen(this.#scale - scale);
+    this.#unscaled += sign < 0 ? -scaled : scaled;
+    return this;
+  }
+
+  /** As in SQLite, a sum of integers is an INTEGER, and any other a REAL. A sum that does not fit its type is text. */
+  get result(): SqlValue {
+    if (this.#count === 0) return null;
+    const nearest = Number(`${this.#unscaled}e-${this.#scale}`);
+    if (this.#computed > 0 || this.#rest !== 0) return nearest + this.#rest;
+    const unit = powerOfTen(this.#scale);
+    const size = this.#unscaled < 0n ? -this.#unscaled : this.#unscaled;
+    const whole = this.#unscaled / unit;
+    if (this.#fractions === 0) return BigInt.asIntN(64, whole) === whole ? whole : String(whole);
+    const fraction = String(size % unit).padStart(this.#scale, '0');
+    const text = `${this.#unscaled < 0n ? '-' : ''}${size / unit}.${fraction}`;
+    return exactNumber(text) instanceof LongNumber ? text : nearest;
+  }
+}

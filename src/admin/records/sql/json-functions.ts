@@ -1,0 +1,63 @@
+/** `JSON()` and `JSONS()`, and the conversion between the values of documents and those of SQLite. */
+import { JsonDocument, parsePath, valuesAt } from '../json-path.ts';
+import { textOf } from '../values/compare.ts';
+import { exactNumber, LongNumber } from '../values/number.ts';
+
+/** A bigint is an INTEGER, and a number a REAL. */
+export type SqlValue = null | bigint | number | string | Uint8Array;
+export type SqlFunction = (...values: SqlValue[]) => SqlValue;
+
+/** A query often reads several fields of the same message in a row. */
+let lastDocument = new JsonDocument('');
+
+function documentOf(value: SqlValue | undefined): JsonDocument {
+  const text = typeof value === 'string' ? value : '';
+  if (lastDocument.text !== text) lastDocument = new JsonDocument(text);
+  return lastDocument;
+}
+
+type FieldFinder = (root: unknown) => unknown[];
+
+let lastFinder: { readonly path: string; readonly find: FieldFinder } | undefined;
+
+/** `path` is a field name, which may contain any character, or a path such as `items[0].sku`. */
+function fieldFinder(path: string): FieldFinder {
+  if (lastFinder?.path === path) return lastFinder.find;
+  const text = /^\$?[.[]/.test(path) ? path.replace(/^\$/, '') : `.${path}`;
+  const { steps, end } = parsePath(text, 0);
+  const name = [path];
+  const find: FieldFinder = (root) => {
+    const direct = valuesAt(root, name);
+    return direct.length > 0 || end < text.length ? direct : valuesAt(root, steps);
+  };
+  lastFinder = { path, find };
+  return find;
+}
+
+/** Returns a function that reads the values at a path from JSON text. */
+export function fieldReader(path: string): (text: SqlValue) => unknown[] {
+  const find = fieldFinder(path);
+  return (text) => documentOf(text).select(find);
+}
+
+/** A number that SQLite cannot hold becomes text, as do booleans, objects and arrays. */
+export function toSql(value: unknown): SqlValue {
+  if (value === undefined || value === null) return null;
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : value;
+  if (!(value instanceof LongNumber)) return textOf(value);
+  const integer = /^-?\d{1,19}$/.test(value.text) ? BigInt(value.text) : undefined;
+  return integer !== undefined && BigInt.asIntN(64, integer) === integer ? integer : value.text;
+}
+
+export function fromSql(value: SqlValue): unknown {
+  if (typeof value !== 'bigint') return value;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : exactNumber(String(value));
+}
+
+export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  json: (text, path) => toSql(documentOf(text).select(fieldFinder(String(path)))[0]),
+  jsons: (text, path) => {
+    const [document, find] = [documentOf(text), fieldFinder(String(path))];
+    return document.isArray ? JSON.stringify(document.select((root) => valuesAt(root, [null]).flatMap(find))) : null;
+  },
+};

@@ -1,0 +1,60 @@
+/** The parts of a SELECT statement that compare or order values. Everything else is the text between them. */
+
+interface Span {
+  /** Positions in the statement's text. */
+  readonly start: number;
+  readonly end: number;
+  /** All nodes within this one, in the order of the text. */
+  readonly children: readonly SqlNode[];
+}
+
+export interface SelectItem {
+  /** Undefined for `*`. */
+  readonly value: SqlNode | undefined;
+  readonly alias: string | undefined;
+}
+
+export interface QueryParts {
+  readonly type: 'query';
+  /** The result columns of each SELECT of a compound statement. Empty for other text in parentheses, such as a window. */
+  readonly selects: readonly (readonly SelectItem[])[];
+  /** The position of ORDER BY. */
+  readonly orderStart: number | undefined;
+}
+
+export type NodeParts =
+  | QueryParts
+  /** `text` is a string without its quotes, or a number in decimal notation. */
+  | { readonly type: 'string' | 'number' | 'boolean' | 'null'; readonly text: string }
+  | { readonly type: 'column'; readonly name: string; readonly isQualified: boolean }
+  /** The first `arity` children are the arguments. */
+  | { readonly type: 'call'; readonly name: string; readonly arity: number }
+  /**
+   * The first child is the subject. `in` has the items of its list as further children, and `like` also stands for GLOB.
+   * `is` includes IS NOT DISTINCT FROM.
+   */
+  | {
+      readonly type: '=' | '<' | '<=' | '>' | '>=' | 'is' | 'between' | 'in' | 'like';
+      readonly isNegated: boolean;
+    }
+  /** The children are the subject if there is one, each WHEN with its THEN, and the ELSE. */
+  | { readonly type: 'case'; readonly hasSubject: boolean }
+  /** One child: in parentheses, used as a truth value, or a term of ORDER BY. */
+  | { readonly type: 'group' | 'condition' | 'sort' }
+  /** Any other operation, by what it returns. `explicit` is a cast to text, a blob or a row. */
+  | { readonly type: 'numeric' | 'textual' | 'extraction' | 'explicit' | 'collate' };
+
+export type SqlNode = Span & NodeParts;
+export type QueryNode = Span & QueryParts;
+
+export interface SyntaxTree {
+  readonly root: QueryNode;
+  /** Every query, with the column names that a WITH clause gives it. */
+  readonly queries: ReadonlyMap<QueryNode, readonly string[] | undefined>;
+  /** Whether a window has a frame such as RANGE 5 PRECEDING, which computes with the value of its ORDER BY. */
+  readonly hasRangeFrame: boolean;
+}
+
+export function withoutParentheses(node: SqlNode): SqlNode {
+  return node.type === 'group' ? withoutParentheses(node.children[0] as SqlNode) : node;
+}

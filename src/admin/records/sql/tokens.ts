@@ -1,0 +1,49 @@
+/** Splits SQL into tokens, as SQLite does. */
+
+export interface Token {
+  readonly kind: 'word' | 'name' | 'string' | 'number' | 'blob' | 'symbol';
+  /** Without quotes. Everything but strings is in lower case. */
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+  /** The number of enclosing parentheses. */
+  readonly depth: number;
+}
+
+const WORD = String.raw`[\w$\u0080-\uffff]`;
+const TOKEN = new RegExp(
+  [
+    // As in SQLite, only a line feed ends a `--` comment. Otherwise a comment could hide the real first keyword.
+    String.raw`(?<comment>--[^\n]*|/\*[\s\S]*?(?:\*/|$))`,
+    "(?<string>'(?:[^']|'')*')",
+    '(?<name>"(?:[^"]|"")*"|`(?:[^`]|``)*`|\\[[^\\]]*\\])',
+    "(?<blob>x'[^']*')",
+    String.raw`(?<number>0x[\da-f_]+|(?:\d[\d_]*(?:\.[\d_]*)?|\.\d[\d_]*)(?:e[+-]?\d[\d_]*)?)(?!${WORD})`,
+    `(?<word>${WORD}+)`,
+    String.raw`->>?|<[=><]|>[=>]|[!=]=|\|\||\S`,
+  ].join('|'),
+  'gi',
+);
+const KINDS = ['string', 'name', 'blob', 'number', 'word'] as const;
+
+/** Returns whether the token is one of these keywords or symbols, and not a quoted name or a string. */
+export function is(token: Token | undefined, ...texts: readonly string[]): boolean {
+  return (token?.kind === 'word' || token?.kind === 'symbol') && texts.includes(token.text);
+}
+
+/** Comments and trailing semicolons are omitted. */
+export function tokenize(sql: string): Token[] {
+  const tokens: Token[] = [];
+  let depth = 0;
+  for (const { 0: whole, groups = {}, index: start } of sql.matchAll(TOKEN)) {
+    if (groups['comment'] !== undefined) continue;
+    if (whole === ')') depth--;
+    const kind = KINDS.find((one) => groups[one] !== undefined) ?? 'symbol';
+    const unquoted = kind === 'string' || kind === 'name' ? whole.slice(1, -1) : whole;
+    const text = kind === 'string' ? unquoted.replaceAll("''", "'") : unquoted.toLowerCase();
+    tokens.push({ kind, text, start, end: start + whole.length, depth });
+    if (whole === '(') depth++;
+  }
+  while (is(tokens.at(-1), ';')) tokens.pop();
+  return tokens;
+}

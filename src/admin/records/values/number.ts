@@ -1,0 +1,93 @@
+/**
+ * Numbers without lost digits. A `number` stands for the shortest decimal that converts to it, so 0.1 is exactly one
+ * tenth. Any other decimal, and any integer beyond 2^53, is a `LongNumber`.
+ */
+
+/** Marks text that `JSON.stringify` writes unchanged. */
+export const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
+
+export class LongNumber {
+  readonly text: string;
+  readonly nearest: number;
+
+  constructor(text: string) {
+    this.text = text;
+    this.nearest = Number(text);
+  }
+
+  toString(): string {
+    return this.text;
+  }
+
+  toJSON(): unknown {
+    return rawJSON(this.text);
+  }
+}
+
+export type ExactNumber = number | LongNumber;
+
+/** The value 0.`digits` × 10^`exponent`. `digits` has no leading or trailing zeros, so it is empty for zero. */
+export interface Digits {
+  readonly isNegative: boolean;
+  readonly digits: string;
+  readonly exponent: number;
+}
+
+const NUMBER = /^-?(?:\d+(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?$/i;
+/** Every decimal of this many digits survives the conversion to a double. */
+const SAFE_DIGITS = 15;
+const MAX_EXPONENT = 99_999_999;
+
+export function digitsOf(number: ExactNumber): Digits {
+  const text = String(number);
+  const isNegative = text.startsWith('-');
+  if (text.endsWith('Infinity')) return { isNegative, digits: '1', exponent: MAX_EXPONENT };
+  const mark = text.search(/e/i);
+  const mantissa = text.slice(isNegative ? 1 : 0, mark < 0 ? undefined : mark);
+  const point = mantissa.indexOf('.');
+  const all = point < 0 ? mantissa : mantissa.slice(0, point) + mantissa.slice(point + 1);
+  let [start, end] = [0, all.length];
+  while (all[start] === '0') start++;
+  while (end > start && all[end - 1] === '0') end--;
+  const exponent = (point < 0 ? all.length : point) - start + (mark < 0 ? 0 : Number(text.slice(mark + 1)));
+  return { isNegative, digits: all.slice(start, end), exponent };
+}
+
+/** Returns text that sorts as the numbers do, and is the same for equal numbers. */
+export function numberKey(number: ExactNumber): string {
+  const { isNegative, digits, exponent } = digitsOf(number);
+  if (digits === '') return '5';
+  const size = Math.max(-MAX_EXPONENT, Math.min(MAX_EXPONENT, exponent));
+  if (!isNegative) return `${8e8 + size}${digits}`;
+  return `${2e8 - size}${digits.replace(/\d/g, (digit) => String(9 - Number(digit)))}~`;
+}
+
+/** `text` must be a decimal number. */
+export function exactNumber(text: string): ExactNumber {
+  const nearest = Number(text);
+  if (text.length <= SAFE_DIGITS && !text.includes('e') && !text.includes('E')) return nearest;
+  if (/^-?\d+$/.test(text)) return Number.isSafeInteger(nearest) ? nearest : new LongNumber(text);
+  if (String(nearest) === text) return nearest;
+  const long = new LongNumber(text);
+  return Number.isFinite(nearest) && numberKey(long) === numberKey(nearest) ? nearest : long;
+}
+
+/** Returns undefined unless the value is a number or a string that holds a number. */
+export function numberOf(value: unknown): ExactNumber | undefined {
+  if (typeof value === 'number' || value instanceof LongNumber) return value;
+  return typeof value === 'string' && NUMBER.test(value) ? exactNumber(value) : undefined;
+}
+
+export function nearestDouble(number: ExactNumber): number {
+  return typeof number === 'number' ? number : number.nearest;
+}
+
+/** Returns -1, 0 or 1. */
+export function compareNumbers(a: ExactNumber, b: ExactNumber): number {
+  const x = nearestDouble(a);
+  const y = nearestDouble(b);
+  if (x !== y) return x < y ? -1 : 1;
+  if (typeof a === 'number' && typeof b === 'number') return 0;
+  const [first, second] = [numberKey(a), numberKey(b)];
+  return first < second ? -1 : Number(first > second);
+}

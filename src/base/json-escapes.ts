@@ -1,0 +1,84 @@
+/**
+ * Lets a search see through JSON's escapes. Python writes 杭 as `\u676d`, Go writes `<` as `\u003c`, and PHP writes `/`
+ * as `\/`. Text matches if it does so as it is stored, or if it is JSON and does so with its escapes resolved.
+ */
+
+export type TextTest = (text: string) => boolean;
+
+const SHORT_ESCAPES: Readonly<Record<string, string>> = {
+  '"': '"',
+  '\\': '\\',
+  '/': '/',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+};
+const BACKSLASH = 0x5c;
+
+/** Returns the value of a hex digit. */
+function nibbleAt(text: string, at: number): number {
+  const code = text.charCodeAt(at);
+  return (code & 0xf) + (code > 0x39 ? 9 : 0);
+}
+
+/** Resolves every escape, and leaves the rest as it is. The result is meaningless unless the text is JSON. */
+export function unescapeJson(text: string): string {
+  let result = '';
+  let from = 0;
+  for (let at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', from)) {
+    const letter = text.charAt(at + 1);
+    result += text.slice(from, at);
+    from = at + (letter === 'u' ? 6 : 2);
+    let code = 0;
+    for (let digit = at + 2; digit < from; digit++) code = code * 16 + nibbleAt(text, digit);
+    result += letter === 'u' ? String.fromCharCode(code) : (SHORT_ESCAPES[letter] ?? letter);
+  }
+  return result + text.slice(from);
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns whether the text is JSON with escapes, and passes the test once they are resolved. */
+export function matchesUnescaped(text: string, test: TextTest): boolean {
+  return text.includes('\\') && /^\s*["[{]/.test(text) && test(unescapeJson(text)) && isJson(text);
+}
+
+/** Extends a test to text that passes it only with its escapes resolved. */
+export function withUnescaped(test: TextTest): TextTest {
+  return (text) => test(text) || matchesUnescaped(text, test);
+}
+
+/** A quick check that rules out most keys and values. */
+export function mayHaveEscapes(bytes: Buffer): boolean {
+  const first = bytes[0] ?? 0;
+  return (first === 0x7b || first === 0x5b || first === 0x22 || first <= 0x20) && bytes.includes(BACKSLASH);
+}
+
+function shortEscapesOf(wanted: string): string[] {
+  return Object.keys(SHORT_ESCAPES).filter((letter) => wanted.includes(SHORT_ESCAPES[letter] as string));
+}
+
+/** Returns a regex that finds an escape of one of the characters of `wanted`. */
+export function escapePattern(wanted: string): RegExp {
+  const codes = [...new Set(wanted.split(''))].map((unit) => unit.charCodeAt(0).toString(16).padStart(4, '0'));
+  const unicode = codes.join('|').replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`);
+  return new RegExp(`\\\\(?:u(?:${unicode})|[${shortEscapesOf(wanted).join('').replace('\\', '\\\\')}])`);
+}
+
+/** Like `escapePattern`, for bytes such as a whole batch. */
+export function escapeFinder(wanted: string): (bytes: Buffer) => boolean {
+  const pattern = escapePattern(wanted);
+  // Searching for fixed bytes is much faster than running the regex.
+  const unicodeStart = /^[\0-\xff]*$/.test(wanted) ? 'u00' : 'u';
+  const starts = [unicodeStart, ...shortEscapesOf(wanted)].map((start) => Buffer.from(`\\${start}`));
+  return (bytes) => starts.some((start) => bytes.includes(start)) && pattern.test(bytes.toString('latin1'));
+}

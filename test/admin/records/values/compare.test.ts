@@ -1,0 +1,253 @@
+/** The rules of docs/guides/queries.md, and that filters and SQL select the same records by them. */
+
+import { describe, expect, it } from 'vitest';
+import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
+import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
+import { fc } from '../../../support/fast-check.ts';
+import { NOW_MS, query, type TestRecord } from '../sql/support.ts';
+
+const bytesOf = (text: string | null | undefined) => (text == null ? null : Buffer.from(text));
+
+/** Each record is a batch of its own, so that the check of batches applies to it. */
+function filtered(text: string, records: readonly TestRecord[]): number[] {
+  const filter = compileFilter(text, NOW_MS);
+  const mayMatch = filter.batchCheck(['t']);
+  return records.flatMap(({ key, value, timestamp = NOW_MS }, offset) => {
+    const record = { offset, timestamp, isLogAppendTime: false, headers: [], key: bytesOf(key), value: bytesOf(value) };
+    return (mayMatch?.(buildBatch([record]), 0) ?? true) && filter.matches(record, 0, 't') ? [offset] : [];
+  });
+}
+
+function selected(condition: string, records: readonly TestRecord[], from = 't'): unknown[] {
+  return query(`select offset from ${from} where ${condition} order by 1`, records).rows.flat();
+}
+
+describe('the comparison of a field', () => {
+  /** The JSON of the field, and the comparisons that hold and that do not. */
+  const RULES: readonly (readonly [json: string, holding: string[], failing: string[]])[] = [
+    ['"9.50"', ['< 100', '= 9.5', "= '9.50'", "> '100'", 'in (1, 9.5)'], ['> 100', "= '9.5'"]],
+    ['"01234"', ['= 1234'], ["= '1234'"]],
+    ['7', ['= 7', "= '7'", '= 7.0', "= '7.0'", "< '10'", '> .5', "in (1, '7')"], ["< 'a'", "> 'a'", '= true']],
+    ['1', ['= 1'], ['= true']],
+    ['"abc"', ["> 'ab'", "= 'abc'"], ['> 100', '< 100', '= 0', "= 'ABC'", '= false']],
+    ['""', ["= ''"], ['= 0', '< 1']],
+    ['-0.0', ['= 0'], ['< 0']],
+    ['9007199254740993', ['> 9007199254740992', '= 9007199254740993.0'], ['= 9007199254740992']],
+    ['"18446744073709551615"', ['= 18446744073709551615'], ['= 18446744073709551614', '> 1e20']],
+    ['12345678901234567.89', ['= 12345678901234567.890', '> 12345678901234567.88'], ['= 12345678901234568']],
+    ['-0.10000000000000000001', ['< -0.1', '> -0.10000000000000000002'], ['= -0.1']],
+    ['1e400', ['> 1e399', '= 10e399'], ['= 1e401']],
+    ['1e-400', ['> 0'], ['= 0']],
+    ['true', ['= true', "= 'true'", 'in (false, true)'], ['= false', '= 1', "> 'a'"]],
+    ['"false"', ['= false', "= 'false'"], ['= true', '= 0']],
+    ['null', [], ["= 'null'", '= 0', '< 1', "= ''", '= false']],
+    ['[1, {"a": 1.00000000000000000001}]', [`= '[1,{"a":1.00000000000000000001}]'`], ["> ''", '= 1']],
+    [
+      '"2026-03-01T12:00:00.000Z"',
+      [
+        "= '2026-03-01T12:00:00Z'",
+        "> '2026-03-01T13:00:00+02:00'",
+        "= '2026-03-01 20:00:00 UTC+8'",
+        "= '2026-03-01 12:00'",
+        ">= '2026-03-01'",
+        "> '2026-02'",
+        '= 1772366400000',
+        "> '1h'",
+        "in ('a', '2026-03-01T13:00+01:00')",
+      ],
+      ["< '2026-03-01T12:00:00Z'", "= '2026-03-01'", "> '10m'", '> 100'],
+    ],
+    ['"2026-03-01T12:00:00.000000001Z"', ["> '2026-03-01T12:00:00Z'"], ["= '2026-03-01T12:00:00Z'"]],
+    ['"2026-03-01T00:30:00+08:00"', [">= '2026-03-01'", "< '2026-03-01T00:00Z'"], ["< '2026-03-01'"]],
+    ['"2026-03-01T12:00:00.000"', ["= '2026-03-01 12:00'", "= '2026-03-01T12:00+08:00'"], ["> '2026-03-01 13:00'"]],
+    ['"2026-03-01"', ["= '2026/3/1'", "= '2026-03-01T00:00:00Z'", "< '2026-03-01 00:01'"], ["= '2026-03-02'"]],
+    ['"09:30:00.000"', ["= '09:30'", "< '10:00'", "> '9:00'"], ["> '09:30:00'"]],
+    ['"9.500s"', ["< '10s'", "= '9.5s'"], ["> '10s'"]],
+    ['"-0.500s"', ["< '0s'", "> '-1s'", "< '-0.499999999s'"], ["= '0.5s'"]],
+    ['1772366400000', ["= '2026-03-01T12:00Z'", "> '1h'"], ["> '2026-03-01T12:00Z'"]],
+    [String.raw`"\u676d\u5DDE"`, ["= '杭州'"], ["= '杭'"]],
+    [String.raw`"\ud83d\ude00"`, ["= '😀'", "> '，'"], []],
+  ];
+
+  it.each(RULES)('follows the rules for %s, in filters and in SQL', (json, holding, failing) => {
+    const records = [{ value: `{"v": ${json}}` }, { value: '{}' }];
+    for (const comparison of [...holding, ...failing]) {
+      const expected = holding.includes(comparison) ? [0] : [];
+      expect(filtered(`value.v ${comparison}`, records), `filter ${comparison}`).toEqual(expected);
+      expect(selected(`JSON(msg, 'v') ${comparison}`, records), `SQL ${comparison}`).toEqual(expected);
+    }
+  });
+
+  it('negates null and missing fields as each language does', () => {
+    const records = ['{"v":1}', '{"v":2}', '{"v":null}', '{}'].map((value) => ({ value }));
+    expect(filtered('value.v != 1', records)).toEqual([1, 2, 3]);
+    expect(selected("JSON(msg, 'v') is not 1", records)).toEqual([1, 2, 3]);
+    expect(selected("JSON(msg, 'v') != 1", records)).toEqual([1]);
+    expect(filtered('value.v = null', records)).toEqual([2]);
+    expect(selected("JSON(msg, 'v') is null", records)).toEqual([2, 3]);
+  });
+
+  it('ignores the quotes that a schema gives a string key', () => {
+    const records = ['"a"', 'a', '"42"', 'b'].map((key) => ({ key, value: null }));
+    for (const select of [filtered, selected]) {
+      expect([select("key = 'a'", records), select(`key = '"a"'`, records)]).toEqual([[0, 1], [0]]);
+      expect(select('key > 9', records)).toEqual([2]);
+    }
+  });
+});
+
+describe('filters and SQL', () => {
+  const NUMBERS = `0 -0 1 7 7.0 007 -7 9.50 9.5 100 1e2 250.00 0.1 0.10000000000000000001 9007199254740992
+    9007199254740993 9223372036854775808 12345678901234567.89 12345678901234567.9 1e400 1772366400000`.split(/\s+/);
+  const TEXTS = [
+    ...[
+      '',
+      'a',
+      'paid',
+      'Paid',
+      'true',
+      'false',
+      'null',
+      "it's",
+      'a/b',
+      '<b>',
+      '杭州',
+      '，',
+      '😀',
+      '[1]',
+      '10m',
+      '9.5s',
+    ],
+    ...['2026-03-01', '2026-03-01T12:00:00Z', '2026-03-01T12:00:00.000Z', '2026-03-01T13:00+02:00', '2026-03-01 12:00'],
+    ...['12:00', '12:00:00.000', 'today', 'Sun Mar 1 2026'],
+  ];
+  const number = fc.oneof(fc.constantFrom(...NUMBERS), fc.integer({ min: -20, max: 20 }).map(String));
+  const text = fc.oneof({ arbitrary: fc.constantFrom(...TEXTS), weight: 2 }, { arbitrary: number, weight: 1 });
+  const escapeAll = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  /** As JavaScript, Python and PHP write a string, and with every character escaped. */
+  const jsonString = fc
+    .tuple(text, fc.constantFrom(/(?!)/g, /[^\0-~]/g, /[^"]/g), fc.boolean())
+    .map(([content, escaped, hasSlashes]) =>
+      JSON.stringify(content)
+        .replace(escaped, escapeAll)
+        .replaceAll('/', hasSlashes ? '\\/' : '/'),
+    );
+  const scalar = fc.oneof(
+    number.filter((one) => one !== '007'),
+    jsonString,
+    fc.constantFrom('true', 'false', 'null'),
+  );
+  const document = fc
+    .tuple(
+      fc.oneof({ arbitrary: scalar, weight: 6 }, { arbitrary: fc.constantFrom('[1]', '{}'), weight: 1 }),
+      fc.array(scalar, { maxLength: 2 }),
+    )
+    .map(([a, list]) => `{"a": ${a}, "n": {"list": [${list.join(', ')}]}}`);
+  const records = fc.array(
+    fc.record({
+      key: fc.option(text),
+      value: fc.oneof(document, document, document, fc.option(text)),
+      timestamp: fc.constantFrom(0, 1772366400000, 1772366400001, NOW_MS - 600_000, NOW_MS),
+    }),
+    { minLength: 20, maxLength: 20 },
+  );
+
+  /** The same thing in both languages. */
+  type Both = { readonly filter: string; readonly sql: string };
+  const same = (both: string): Both => ({ filter: both, sql: both });
+  const quoted = (content: string): Both => ({ filter: `"${content}"`, sql: `'${content.replaceAll("'", "''")}'` });
+  const literal = fc.oneof(number.map(same), text.map(quoted), fc.constantFrom('true', 'false').map(same));
+  const time = fc.constantFrom(
+    '2026-03-01T12:00:00Z',
+    '2026-03-01 20:00:00.001 UTC+8',
+    '2026-03-01',
+    '10m',
+    '1772366400000',
+  );
+  const field = fc.constantFrom(
+    { filter: 'value.a', sql: "JSON(msg, 'a')" },
+    { filter: 'value.n.list[0]', sql: "JSON(msg, 'n.list[0]')" },
+    { filter: 'value.n.list[*]', sql: "JSON(msg, '$.n.list[*]')" },
+    { filter: 'value', sql: 'msg' },
+    same('key'),
+  );
+  const operator = fc.constantFrom('=', '<', '<=', '>', '>=');
+  const relation = ([left, op, right]: [Both, string, Both]): Both => ({
+    filter: `${left.filter} ${op} ${right.filter}`,
+    sql: `${left.sql} ${op} ${right.sql}`,
+  });
+  const comparison = fc.oneof(
+    { arbitrary: fc.tuple(field, operator, literal).map(relation), weight: 5 },
+    ...[
+      fc.tuple(field, operator, literal).map(([left, op, right]) => ({
+        filter: `${left.filter} ${op} ${right.filter}`,
+        sql: `${right.sql} ${op.replace(/[<>]/, (sign) => (sign === '<' ? '>' : '<'))} ${left.sql}`,
+      })),
+      fc.tuple(field, fc.array(literal, { minLength: 1, maxLength: 4 })).map(([left, list]) => ({
+        filter: `${left.filter} in (${list.map((one) => one.filter).join(', ')})`,
+        sql: `${left.sql} in (${list.map((one) => one.sql).join(', ')})`,
+      })),
+      fc.tuple(literal, literal).map(([low, high]) => ({
+        filter: `(value.a >= ${low.filter} and value.a <= ${high.filter})`,
+        sql: `JSON(msg, 'a') between ${low.sql} and ${high.sql}`,
+      })),
+      fc.tuple(field, fc.oneof(number.map(same), text.map(quoted))).map(([left, right]) => ({
+        filter: `${left.filter} != ${right.filter}`,
+        sql: `${left.sql} is not ${right.sql}`,
+      })),
+      fc.tuple(fc.constant({ filter: 'timestamp', sql: 'timespan' }), operator, time.map(quoted)).map(relation),
+      fc
+        .tuple(
+          fc.constant(same('offset')),
+          operator,
+          fc
+            .nat(20)
+            .map(String)
+            .chain((n) => fc.constantFrom(same(n), quoted(n))),
+        )
+        .map(relation),
+      fc.constantFrom('杭州', '😀', 'a/b', '<b>', "it's", '9.5').map((term) => ({
+        filter: `value contains ${quoted(term).filter}`,
+        sql: `msg like ${quoted(`%${term}%`).sql}`,
+      })),
+    ].map((arbitrary) => ({ arbitrary, weight: 1 })),
+  );
+  const { condition } = fc.letrec<{ condition: Both }>((tie) => ({
+    condition: fc.oneof(
+      { maxDepth: 2 },
+      { arbitrary: comparison, weight: 4 },
+      {
+        arbitrary: fc.tuple(tie('condition'), fc.constantFrom('and', 'or'), tie('condition')).map(relation),
+        weight: 2,
+      },
+      {
+        arbitrary: tie('condition').map(({ filter, sql }) => ({
+          filter: `not (${filter})`,
+          sql: `(${sql}) is not true`,
+        })),
+        weight: 1,
+      },
+    ),
+  }));
+
+  it('select the same records', () => {
+    const property = fc.property(records, fc.array(condition, { minLength: 10, maxLength: 10 }), (all, conditions) => {
+      for (const { filter, sql } of conditions)
+        expect(selected(sql, all), `${filter} | ${sql}`).toEqual(filtered(filter, all));
+    });
+    fc.assert(property, { numRuns: 60 });
+  });
+
+  it('select the same records through an alias of a subquery', () => {
+    const from = "(select offset, JSON(msg, 'a') as a from t)";
+    const property = fc.property(
+      records,
+      operator,
+      fc.oneof(number, fc.constantFrom('true', 'false')),
+      (all, op, value) => {
+        expect(selected(`a ${op} ${value}`, all, from)).toEqual(filtered(`value.a ${op} ${value}`, all));
+      },
+    );
+    fc.assert(property, { numRuns: 60 });
+  });
+});
