@@ -27,7 +27,7 @@ import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { failureHint, withDenials } from '../../console/groups/group-error.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { parseTopicArgument, targetOf } from '../../console/groups/reset.ts';
+import { parseTopicArgument, targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -53,6 +53,7 @@ function selectionsOf(options: ParsedOptions): readonly TopicSelection[] | undef
 
 function scenarioOf({ context, options }: StreamsChange): ResetTarget {
   const target = targetOf(options, context.mode);
+  warnIfReadAsUtc(context, options);
   if (target !== 'current' || options.has('to-current')) return target;
   const strictText = `Option '[reset-offsets]' requires one of the following scenarios: ${SCENARIOS}`;
   throw usageError('missing reset target', 'for example --to-earliest', strictText);
