@@ -76,7 +76,7 @@ const CONTROLLER_MS = 3_000;
 
 /** Finds nothing if the user lacks permission or the brokers are too old, which is normal and not a gap. */
 async function reassignments(cluster: ClusterClient): Promise<Listing<OngoingReassignment>> {
-  const options = { node: 'any', deadline: cluster.deadline(CONTROLLER_MS) } as const;
+  const options = { anyFirst: true, deadline: cluster.deadline(CONTROLLER_MS) };
   try {
     return { found: await listReassignments(cluster, null, options), gaps: [] };
   } catch (error) {

@@ -112,7 +112,8 @@ export interface Reassignment extends TopicPartition {
 /** Reassignment requests go to the controller's broker, or to any node if the client is connected to controllers. */
 export interface ReassignmentOptions {
   readonly node?: 'controller' | 'any';
-  /** Used only with `node: 'any'`. */
+  /** With `node: 'controller'`, asks any broker first. Only a ZooKeeper-mode broker then refers to the controller. */
+  readonly anyFirst?: boolean;
   readonly deadline?: Deadline;
 }
 
@@ -123,12 +124,14 @@ function callReassignmentApi<In, Out extends { readonly errorCode: number }>(
   value: In,
   {
     node = 'controller',
+    anyFirst = false,
     operation,
     deadline = cluster.deadline(),
   }: ReassignmentOptions & { readonly operation: string },
 ): Promise<Out> {
   if (node === 'any') return cluster.call(which, value, { operation, deadline });
-  return callController(cluster, which, value, { first: node, operation, codesOf: (r) => [r.errorCode] });
+  const first = anyFirst ? 'any' : node;
+  return callController(cluster, which, value, { first, operation, deadline, codesOf: (r) => [r.errorCode] });
 }
 
 /** `keepReplicationFactor` rejects assignments that would change the number of replicas. */

@@ -33,15 +33,15 @@ export interface ControllerCall<Out> {
    * always return NOT_CONTROLLER.
    */
   readonly first?: CallOptions['node'];
+  readonly deadline?: CallOptions['deadline'];
 }
 
 export async function callController<In, Out>(
   cluster: ClusterClient,
   which: Api<In, Out>,
   value: In,
-  { operation, codesOf, first = 'any' }: ControllerCall<Out>,
+  { operation, codesOf, first = 'any', deadline = cluster.deadline() }: ControllerCall<Out>,
 ): Promise<Out> {
-  const deadline = cluster.deadline();
   for (let attempt = 0, node = first; ; attempt++, node = 'controller') {
     const response = await cluster.call(which, value, { node, deadline, operation });
     if (!codesOf(response).includes(ErrorCode.NOT_CONTROLLER) || deadline.passed) return response;
