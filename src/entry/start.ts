@@ -5,6 +5,7 @@
  */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import { modeOf } from '../commands/mode.ts';
 import { runCommand } from '../commands/run-command.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
@@ -138,9 +139,10 @@ function withProfileAfterCommand(argv: readonly string[]): readonly string[] {
 export async function start(argv: readonly string[], io: StartIo): Promise<number> {
   const selected = await withContainerService(argv, io.env, nodeRuntime.files);
   if (selected !== argv && io.startWithAllCommands !== undefined) return io.startWithAllCommands();
+  const [typed, ...remaining] = withProfileAfterCommand(selected);
   let input: Input | undefined;
   const context: CommandContext = {
-    mode: io.env['KTS_STRICT'] ? 'strict' : 'default',
+    mode: modeOf(typed, io.env),
     env: io.env,
     output: new DescriptorOutput(io.env),
     runtime: nodeRuntime,
@@ -156,7 +158,6 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
     const { redactArgv } = await import('../console/redact-argv.ts');
     redactArgv(argv);
   }
-  const [typed, ...remaining] = withProfileAfterCommand(selected);
   const ended = typed === undefined || isKnown(typed) ? undefined : await runForeignCommand(typed, remaining, io.env);
   if (ended !== undefined) return ended;
   const [word, ...more] = typed?.includes('.') ? await commandOfClass(typed, remaining) : [typed];

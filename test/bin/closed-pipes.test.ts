@@ -70,4 +70,8 @@ describe.skipIf(process.platform === 'win32')('a closed pipe', () => {
     const words = ['console-consumer', '--bootstrap-server', broker.bootstrapServers, '--topic', 'orders'];
     expect(await piped([...words, '--from-beginning'], 'head -n 1', { KTS_STRICT: '1' })).toBe('exit 141\n');
   });
+
+  it('exits with 0 if the command has no strict mode', async () => {
+    expect(await piped(['tail', 'orders', '--from-beginning'], 'head -n 1', { KTS_STRICT: '1' })).toBe('exit 0\n');
+  });
 });
