@@ -76,6 +76,8 @@ export class JsonDocument {
   #root: unknown;
   /** Undefined until a number is selected. */
   #rounded: ReadonlyMap<number, LongNumber | null> | undefined;
+  #hasManyDigits: boolean | undefined;
+  #hasLargeExponent: boolean | undefined;
 
   /** Any other text is a document without fields. */
   constructor(text: string) {
@@ -106,8 +108,10 @@ export class JsonDocument {
   /** A quick check. A number of fewer than 16 digits is exact, unless its exponent is beyond the range of doubles. */
   #mayBeRounded(value: unknown): boolean {
     if (typeof value !== 'number') return typeof value === 'object' && value !== null;
-    const isInRange = Math.abs(value) > 1e-300 && Number.isFinite(value);
-    return /\d[\d.]{15}/.test(this.text) || (!isInRange && /e[+-]?\d{3}/i.test(this.text));
+    this.#hasManyDigits ??= /\d[\d.]{15}/.test(this.text);
+    if (this.#hasManyDigits || (Math.abs(value) > 1e-300 && Number.isFinite(value))) return this.#hasManyDigits;
+    this.#hasLargeExponent ??= /e[+-]?\d{3}/i.test(this.text);
+    return this.#hasLargeExponent;
   }
 
   /** Returns the value with all its digits, or undefined if that takes an exact parse. */

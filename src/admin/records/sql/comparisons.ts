@@ -42,6 +42,12 @@ const TEXT_CLEANERS = ['lower', 'upper', 'trim'];
 
 const truthOf = (isTrue: boolean): bigint => (isTrue ? 1n : 0n);
 
+/** Joins the tests in a balanced tree, because SQLite limits the depth of an expression. */
+function anyOf(tests: readonly string[]): string {
+  const half = tests.length >> 1;
+  return half === 0 ? (tests[0] as string) : `(${anyOf(tests.slice(0, half))} or ${anyOf(tests.slice(half))})`;
+}
+
 /** Returns the operand as SQLite computes with it: `true` is 1, and a decimal is a double. */
 function asComputed(operand: Operand): Operand {
   const { type, text, number } = operand;
@@ -102,12 +108,16 @@ export class Comparisons {
   }
 
   list(subject: SqlNode, items: readonly SqlNode[]): string | undefined {
-    const operands = items.flatMap((item) => this.#operand(item) ?? []);
-    if (operands.length === items.length && this.#translation.kinds.of(subject) !== 'timespan') {
-      return this.#withLiterals(subject, operands, true, listTest);
+    const hasTest = this.#translation.kinds.of(subject) !== 'timespan';
+    const operands = hasTest ? items.flatMap((item) => this.#operand(item) ?? []) : [];
+    const ofLiterals = operands.length > 0 ? this.#withLiterals(subject, operands, true, listTest) : undefined;
+    const others = ofLiterals === undefined ? items : items.filter((item) => this.#operand(item) === undefined);
+    if (operands.length === items.length) return ofLiterals;
+    if (ofLiterals === undefined && items.every((item) => this.relation('=', subject, item) === undefined)) {
+      return undefined;
     }
-    if (items.every((item) => this.relation('=', subject, item) === undefined)) return undefined;
-    return `(${items.map((item) => this.anyRelation('=', subject, item)).join(' or ')})`;
+    const tests = others.map((item) => this.anyRelation('=', subject, item));
+    return anyOf(ofLiterals === undefined ? tests : [ofLiterals, ...tests]);
   }
 
   /** A field that is `true` is the text 'true' to SQLite, which counts as false. */
@@ -194,9 +204,17 @@ export class Comparisons {
     return offset === null ? fromSql(date) : String(date).trimEnd() + offset;
   }
 
+  /** A collation makes more texts equal, so a field that equals a string also equals it with a collation. */
+  #collatedEquality(left: SqlNode, right: SqlNode): string | undefined {
+    const [literal] = right.children;
+    if (right.type !== 'collate' || literal?.type !== 'string') return undefined;
+    const plain = holdsFields(this.#translation.kinds.of(left)) ? this.relation('=', left, literal) : undefined;
+    return plain && anyOf([plain, `(${this.#text(left)} = ${this.#text(right)})`]);
+  }
+
   #betweenValues(relation: Relation, left: SqlNode, right: SqlNode): string | undefined {
     const kinds = [left, right].map((node) => this.#translation.kinds.of(node));
-    if (kinds.includes('explicit')) return undefined;
+    if (kinds.includes('explicit')) return relation === '=' ? this.#collatedEquality(left, right) : undefined;
     const isNumberWithText = kinds.includes('stored') && kinds.includes('number');
     if (relation !== '=' && !kinds.some(holdsFields) && !isNumberWithText) return undefined;
     // SQLite joins on a column through an index. With a function it would compare every pair of rows.

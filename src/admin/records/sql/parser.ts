@@ -37,6 +37,7 @@ function wrapped(type: 'condition' | 'sort', child: SqlNode): SqlNode {
 
 class Parser {
   readonly queries = new Map<QueryNode, readonly string[] | undefined>();
+  readonly recursive = new Set<QueryNode>();
   readonly #tokens: readonly Token[];
   #at = 0;
 
@@ -118,11 +119,25 @@ class Parser {
     const inner = this.#tokens.slice(first, this.#at);
     this.#expect(')');
     const isColumnList = [[], ['materialized'], ['not', 'materialized']].some((hint) => this.#take('as', ...hint, '('));
-    if (!isColumnList) return query;
+    if (!isColumnList) {
+      const name = this.#nameOfQueryAt(first);
+      if (inner.some(({ text }) => text.toLowerCase() === name)) this.recursive.add(query);
+      return query;
+    }
     const named = this.#parenthesizedQuery();
     const names = inner.filter((token) => !is(token, ',')).map(({ text }) => text.toLowerCase());
     this.queries.set(named, names);
     return named;
+  }
+
+  /** Returns the name that a WITH clause gives to the query whose first token is at `first`. */
+  #nameOfQueryAt(first: number): string | undefined {
+    let at = first - 2;
+    while (is(this.#tokens[at], 'not', 'materialized')) at--;
+    if (!is(this.#tokens[at], 'as')) return undefined;
+    const hasColumns = is(this.#tokens[at - 1], ')');
+    if (hasColumns) at = this.#tokens.findLastIndex((token, i) => i < at && is(token, '('));
+    return this.#tokens[at - 1]?.text.toLowerCase();
   }
 
   #selectItem(): SelectItem {
@@ -270,9 +285,6 @@ class Parser {
 }
 
 export function parseSyntax(sql: string): SyntaxTree {
-  const tokens = tokenize(sql);
-  const parser = new Parser(tokens);
-  const root = parser.query();
-  const hasOffset = tokens.some((token, i) => is(token, 'preceding', 'following') && !is(tokens[i - 1], 'unbounded'));
-  return { root, queries: parser.queries, hasRangeFrame: hasOffset && tokens.some((token) => is(token, 'range')) };
+  const parser = new Parser(tokenize(sql));
+  return { root: parser.query(), queries: parser.queries, recursive: parser.recursive };
 }

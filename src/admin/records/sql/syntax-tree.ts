@@ -51,8 +51,8 @@ export interface SyntaxTree {
   readonly root: QueryNode;
   /** Every query, with the column names that a WITH clause gives it. */
   readonly queries: ReadonlyMap<QueryNode, readonly string[] | undefined>;
-  /** Whether a window has a frame such as RANGE 5 PRECEDING, which computes with the value of its ORDER BY. */
-  readonly hasRangeFrame: boolean;
+  /** The queries of a WITH clause that refer to themselves. */
+  readonly recursive: ReadonlySet<QueryNode>;
 }
 
 export function withoutParentheses(node: SqlNode): SqlNode {

@@ -7,7 +7,7 @@ import { Comparisons, type Translation } from './comparisons.ts';
 import { fromSql, type SqlValue } from './json-functions.ts';
 import { parseSyntax } from './parser.ts';
 import { type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
-import { tokenize } from './tokens.ts';
+import { is, tokenize } from './tokens.ts';
 import { columnValue, holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
 
 /** The name under which the caller must register `ExactSum`. */
@@ -17,6 +17,10 @@ export type TranslateOptions = Pick<Translation, 'time' | 'dates' | 'define'> & 
   /** The names of the statement's result columns. */
   readonly columns: readonly string[];
 };
+
+function quotedName(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
 
 function orderKey(value: SqlValue): SqlValue {
   return value === null || value instanceof Uint8Array ? value : sortKey(fromSql(value));
@@ -43,6 +47,7 @@ class Translator {
   readonly #options: TranslateOptions;
   readonly #comparisons: Comparisons;
   readonly #rendered = new Map<SqlNode, string>();
+  #hasBorrowedFrame: boolean | undefined;
 
   constructor(sql: string, tree: SyntaxTree, options: TranslateOptions) {
     this.#sql = sql;
@@ -140,12 +145,41 @@ class Translator {
 
   #query(query: QueryNode): string | undefined {
     const terms = query.children.filter(({ type }) => type === 'sort');
-    if (terms.length === 0 || (query.selects.length === 0 && this.#tree.hasRangeFrame)) return undefined;
-    const outer = query === this.#tree.root ? this.#orderedByOuterQuery(query, terms) : undefined;
+    if (query.selects.length === 0 && this.#computesWithOrder(query)) return undefined;
     return (
-      outer ??
-      this.#splice(query, (child) => (child.type === 'sort' ? this.#sortTerm(query, child) : this.render(child)))
+      this.#orderedByOuterQuery(query, terms) ??
+      this.#splice(query, (child) => (child.type === 'sort' ? this.#sortTerm(query, child) : this.#named(query, child)))
     );
+  }
+
+  /** Renders a child of a query. A result column without an alias is named by its text, so it gets that as its alias. */
+  #named({ selects }: QueryNode, child: SqlNode): string {
+    const [text, source] = [this.render(child), this.#source(child)];
+    const isUnnamed = text !== source && selects[0]?.some(({ value, alias }) => value === child && alias === undefined);
+    return isUnnamed ? `${text} as ${quotedName(source)} ` : text;
+  }
+
+  /** Whether a frame such as RANGE 5 PRECEDING may compute with the value of the window's ORDER BY. */
+  #computesWithOrder(window: QueryNode): boolean {
+    const hasRangeFrame = (node: QueryNode) => {
+      const tokens = tokenize(this.#source(node));
+      const hasOffset = tokens.some((one, i) => is(one, 'preceding', 'following') && !is(tokens[i - 1], 'unbounded'));
+      return hasOffset && tokens.some((token) => is(token, 'range'));
+    };
+    // A window without an order of its own takes that of a named window.
+    const borrowsOrder = (node: QueryNode) => node.selects.length === 0 && node.orderStart === undefined;
+    this.#hasBorrowedFrame ??= [...this.#tree.queries.keys()].some((node) => borrowsOrder(node) && hasRangeFrame(node));
+    return this.#hasBorrowedFrame || hasRangeFrame(window);
+  }
+
+  /** Returns the names of a query's result columns. Those of a subquery with a `*` are unknown. */
+  #columnsOf(query: QueryNode): readonly string[] | undefined {
+    if (query === this.#tree.root) return this.#options.columns;
+    const names = (query.selects[0] ?? []).map(({ value, alias }) => {
+      const inner = value && withoutParentheses(value);
+      return alias ?? (inner?.type === 'column' ? inner.name : value && this.#source(value));
+    });
+    return names.length > 0 && names.every((name) => name !== undefined) ? names : undefined;
   }
 
   /** Returns the result column that a term of ORDER BY names by its number, its name or its expression. */
@@ -184,7 +218,9 @@ class Translator {
 
   /** Only an enclosing query can apply a function to a column of a compound query, or to a numbered column of a `*`. */
   #orderedByOuterQuery(query: QueryNode, terms: readonly SqlNode[]): string | undefined {
-    const { columns, define } = this.#options;
+    const columns = terms.length === 0 || this.#tree.recursive.has(query) ? undefined : this.#columnsOf(query);
+    if (columns === undefined) return undefined;
+    const { define } = this.#options;
     const kinds = this.kinds.ofColumns(query, columns);
     const [items = [], other] = query.selects;
     const indexOf = (term: SqlNode) => {
@@ -199,14 +235,17 @@ class Translator {
         (term.children[0]?.type === 'number' && !columnValue(items, indexOf(term), columns.length)));
     if (!terms.some(isNeeded) || terms.some((term) => indexOf(term) < 0)) return undefined;
     const termText = (term: SqlNode) =>
-      holdsFields(kinds[indexOf(term)]) ? ` ${define(orderKey)}(c${indexOf(term)}) ` : ` c${indexOf(term)} `;
+      holdsFields(kinds[indexOf(term)])
+        ? ` ${define(orderKey)}(kts_rows.c${indexOf(term)}) `
+        : ` kts_rows.c${indexOf(term)} `;
     const rows = this.#splice(query, this.render, query.start, query.orderStart);
     const order = this.#splice(
       query,
       (child) => (terms.includes(child) ? termText(child) : this.render(child)),
       query.orderStart,
     );
-    return `with kts_rows(${columns.map((_, i) => `c${i}`).join()}) as (${rows}) select * from kts_rows ${order}`;
+    const results = query === this.#tree.root ? '*' : columns.map((name, i) => `c${i} as ${quotedName(name)}`).join();
+    return `with kts_rows(${columns.map((_, i) => `c${i}`).join()}) as (${rows}) select ${results} from kts_rows ${order}`;
   }
 }
 

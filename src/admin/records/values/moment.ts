@@ -57,12 +57,17 @@ export function momentOf(value: unknown): Moment | undefined {
   return { kind: 'date-time', wallMs: Math.floor(number), nanos: Math.round((number % 1) * 1e6), offsetMs: 0 };
 }
 
-/** Returns every reading of a query's text as a time: `10s` is a duration, and also the instant ten seconds ago. */
+/**
+ * Returns every reading of a query's text as a time: `10s` is a duration, and also the instant ten seconds ago. A date
+ * without a zone is in the context's zone.
+ */
 export function momentsOf(text: string, { nowMs, zone }: TimeContext): Moment[] {
   const written = momentOf(text);
   const moments = written === undefined ? [] : [written];
-  const ms = written?.kind === 'date-time' ? undefined : parseTime(text, nowMs, zone);
+  const isDate = written?.kind === 'date-time';
+  const ms = isDate && written.offsetMs !== undefined ? undefined : parseTime(text, nowMs, zone);
   if (ms === undefined) return moments;
+  if (isDate) return [{ ...written, offsetMs: written.wallMs - ms }];
   const offsetMs = zone(ms) || 0;
   return [...moments, { kind: 'date-time', wallMs: ms + offsetMs, nanos: 0, offsetMs }];
 }

@@ -36,6 +36,8 @@ export interface Digits {
 const NUMBER = /^-?(?:\d+(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Every decimal of this many digits survives the conversion to a double. */
 const SAFE_DIGITS = 15;
+/** Few enough digits that five or more of the 17 which `%.17g` writes are rounding noise. */
+const SHORT_DIGITS = 12;
 const MAX_EXPONENT = 99_999_999;
 
 export function digitsOf(number: ExactNumber): Digits {
@@ -69,7 +71,13 @@ export function exactNumber(text: string): ExactNumber {
   if (/^-?\d+$/.test(text)) return Number.isSafeInteger(nearest) ? nearest : new LongNumber(text);
   if (String(nearest) === text) return nearest;
   const long = new LongNumber(text);
-  return Number.isFinite(nearest) && numberKey(long) === numberKey(nearest) ? nearest : long;
+  return Number.isFinite(nearest) && (numberKey(long) === numberKey(nearest) || isPrintedDouble(long)) ? nearest : long;
+}
+
+/** Whether the number is a short decimal that C's `%.17g` has written, such as 19.989999999999998 for 19.99. */
+function isPrintedDouble(long: LongNumber): boolean {
+  const isShort = digitsOf(long.nearest).digits.length <= SHORT_DIGITS;
+  return isShort && numberKey(long) === numberKey(new LongNumber(long.nearest.toPrecision(17)));
 }
 
 /** Returns undefined unless the value is a number or a string that holds a number. */

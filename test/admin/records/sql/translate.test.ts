@@ -33,12 +33,27 @@ describe('prices that are strings', () => {
     ['select distinct $v from t order by 1 limit 2', ['9.50', 30.25]],
     ['select * from (select $v as p from t) order by 1 desc limit 1 offset 1', ['100']],
     ['select $v p from t union select 40 order by p desc limit 3', ['250.00', '100', 40]],
+    ['select p from (select $v p from t union select 40 order by p desc limit 2)', ['250.00', '100']],
+    ['with c(q) as (select $v from t union select 40 order by 1 limit 2) select q from c', ['9.50', 30.25]],
+    ['select (select $v from t u where u.key = t.key union select 50 order by 1) from t', ['9.50', 50, 30.25, 50]],
     ['select rank() over (order by $v) from t order by offset', [1, 4, 2, 3]],
+    [
+      'select rank() over (order by $v) + 0 * count(*) over (order by offset range 1 preceding) from t order by offset',
+      [1, 4, 2, 3],
+    ],
+    ['select "max($v)" from (select max($v) from t)', ['250.00']],
+    ["select key from t where $v = '30.25' collate nocase", ['k2']],
     ['select min($v), max($v), max($v, 50), sum($v) from t where offset < 3', ['9.50', '250.00', '250.00', 289.75]],
     ['select key, max($v) from t', ['k1', '250.00']],
     ['select key from t order by cast($v as text)', ['k3', 'k1', 'k2', 'k0']],
   ])('%s', (sql, expected) => {
     expect(cells(sql, prices)).toEqual(expected);
+  });
+
+  it('are found in a long list', () => {
+    const list = Array.from({ length: 1200 }, (_, i) => i);
+    expect(cells(`select key from t where $v in (${list}, null)`, prices)).toEqual(['k1', 'k3']);
+    expect(cells(`select key from t where $v in (${list.map((n) => `${n}+0`)})`, prices)).toEqual(['k1', 'k3']);
   });
 
   it('keep the names of result columns', () => {
@@ -74,6 +89,7 @@ describe('long numbers', () => {
 
   it.each([
     [['0.1', '0.2'], 0.3, 'real'],
+    [['19.989999999999998', '0.10000000000000001'], 20.09, 'real'],
     [['12345678901234567.89', '0.01'], '12345678901234567.90', 'text'],
     [['9223372036854775807', '1'], '9223372036854775808', 'text'],
     [['1', '"2"', 'null'], 3, 'integer'],
@@ -155,6 +171,8 @@ describe('values that SQLite compares correctly', () => {
     'select sum($a) over (w range 1 preceding), lag($a, 1, 0) over w > 1 from t window w as (order by $b) order by offset',
     'select group_concat(offset order by $b desc), count(*) filter (where $a) over () from t',
     'with recursive c(n) as not materialized (select 1 union all select n + 1 from c where n < 3 order by 1) select * from c',
+    'with c as (select max($a) n from t union all select n + 1 from c where n < 7 order by 1) select * from c',
+    'with c(n) as (select $a from t union select n + 1 from c where n < 7 order by 1 desc) select * from c',
     'with c(a, b) as (values (1, 2), (0, 3)) select * from c where a < 1',
     'select max($a) from t union all select min($a) from t order by max($a)',
     'select $a > 1, $s from t except select 0, key from t order by $a > 1 desc, $s collate nocase',

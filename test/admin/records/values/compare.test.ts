@@ -1,6 +1,6 @@
 /** The rules of docs/guides/queries.md, and that filters and SQL select the same records by them. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
 import { fc } from '../../../support/fast-check.ts';
@@ -22,6 +22,12 @@ function selected(condition: string, records: readonly TestRecord[], from = 't')
   return query(`select offset from ${from} where ${condition} order by 1`, records).rows.flat();
 }
 
+/** Returns the local time of an instant, without its zone. */
+function localText(instant: string): string {
+  const date = new Date(instant);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 16).replace('T', ' ');
+}
+
 describe('the comparison of a field', () => {
   /** The JSON of the field, and the comparisons that hold and that do not. */
   const RULES: readonly (readonly [json: string, holding: string[], failing: string[]])[] = [
@@ -36,6 +42,8 @@ describe('the comparison of a field', () => {
     ['"18446744073709551615"', ['= 18446744073709551615'], ['= 18446744073709551614', '> 1e20']],
     ['12345678901234567.89', ['= 12345678901234567.890', '> 12345678901234567.88'], ['= 12345678901234568']],
     ['-0.10000000000000000001', ['< -0.1', '> -0.10000000000000000002'], ['= -0.1']],
+    ['19.989999999999998', ['= 19.99', '= 19.989999999999998'], ['< 19.99']],
+    ['19.989999999999999', ['< 19.99'], ['= 19.99']],
     ['1e400', ['> 1e399', '= 10e399'], ['= 1e401']],
     ['1e-400', ['> 0'], ['= 0']],
     ['true', ['= true', "= 'true'", 'in (false, true)'], ['= false', '= 1', "> 'a'"]],
@@ -48,17 +56,17 @@ describe('the comparison of a field', () => {
         "= '2026-03-01T12:00:00Z'",
         "> '2026-03-01T13:00:00+02:00'",
         "= '2026-03-01 20:00:00 UTC+8'",
-        "= '2026-03-01 12:00'",
-        ">= '2026-03-01'",
+        `= '${localText('2026-03-01T12:00Z')}'`,
+        ">= '2026-02-28'",
         "> '2026-02'",
         '= 1772366400000',
         "> '1h'",
         "in ('a', '2026-03-01T13:00+01:00')",
       ],
-      ["< '2026-03-01T12:00:00Z'", "= '2026-03-01'", "> '10m'", '> 100'],
+      ["< '2026-03-01T12:00:00Z'", "= '2026-02-28'", "> '10m'", '> 100'],
     ],
     ['"2026-03-01T12:00:00.000000001Z"', ["> '2026-03-01T12:00:00Z'"], ["= '2026-03-01T12:00:00Z'"]],
-    ['"2026-03-01T00:30:00+08:00"', [">= '2026-03-01'", "< '2026-03-01T00:00Z'"], ["< '2026-03-01'"]],
+    ['"2026-03-01T00:30:00+08:00"', [`= '${localText('2026-02-28T16:30Z')}'`, "< '2026-03-01T00:00Z'"], []],
     ['"2026-03-01T12:00:00.000"', ["= '2026-03-01 12:00'", "= '2026-03-01T12:00+08:00'"], ["> '2026-03-01 13:00'"]],
     ['"2026-03-01"', ["= '2026/3/1'", "= '2026-03-01T00:00:00Z'", "< '2026-03-01 00:01'"], ["= '2026-03-02'"]],
     ['"09:30:00.000"', ["= '09:30'", "< '10:00'", "> '9:00'"], ["> '09:30:00'"]],
@@ -76,6 +84,24 @@ describe('the comparison of a field', () => {
       expect(filtered(`value.v ${comparison}`, records), `filter ${comparison}`).toEqual(expected);
       expect(selected(`JSON(msg, 'v') ${comparison}`, records), `SQL ${comparison}`).toEqual(expected);
     }
+  });
+
+  it('reads a time without a zone in the zone of the query, for fields as for the timestamp', () => {
+    const value = Buffer.from('{"at":"2026-03-01T12:00:00Z"}');
+    const record = { offset: 0, timestamp: 1772366400000, isLogAppendTime: false, headers: [], key: null, value };
+    const filter = compileFilter(
+      'value.at = "2026-03-01 20:00" timestamp = "2026-03-01 20:00"',
+      NOW_MS,
+      () => 8 * 3_600_000,
+    );
+    expect(filter.matches(record, 0, 't')).toBe(true);
+  });
+
+  it('scans the text of a document once, however many numbers it has', () => {
+    const value = JSON.stringify({ a: Array.from({ length: 1000 }, (_, i) => i % 2) });
+    using test = vi.spyOn(RegExp.prototype, 'test');
+    expect(filtered('value.a[*] = -1', [{ value }])).toEqual([]);
+    expect(test.mock.calls.filter(([text]) => text === value).length).toBeLessThan(10);
   });
 
   it('negates null and missing fields as each language does', () => {
