@@ -30,8 +30,9 @@ class SmallDisk extends FaultyFiles {
   }
 }
 
-async function start() {
+async function start(usableBytes = 1 << 30) {
   const disk = new SmallDisk();
+  disk.usableBytes = usableBytes;
   const home = new Home();
   homes.push(home);
   const node = await home.start({}, disk);
@@ -44,7 +45,7 @@ const logged = (lines: readonly string[], pattern: RegExp) => lines.filter((line
 
 describe('when only the reserve is left', () => {
   it('records are rejected, but a topic can still be deleted to free space', async () => {
-    const { disk, node } = await start();
+    const { disk, node } = await start(RESERVED_BYTES + (4 << 20));
     disk.usableBytes = RESERVED_BYTES;
     // Writes are accepted up to what the last space check allowed.
     await vi.waitUntil(async () => (await node.produce('t', ['x'.repeat(900_000)])) === ErrorCode.KAFKA_STORAGE_ERROR, {
