@@ -6,11 +6,21 @@ import { withAddressSource } from '../console/errors/address-source.ts';
 import { toCommandError } from '../console/errors/to-command-error.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import { OptionError } from '../console/parser/option-error.ts';
+import { redactArguments } from '../console/redact-secrets.ts';
 
 function withExitCode(error: CommandError, exitCode: number | undefined): CommandError {
   if (exitCode === undefined) return error;
   const { stage, hint, cause } = error;
   return new CommandError(error.message, { stage, exitCode, cause, ...(hint === undefined ? {} : { hint }) });
+}
+
+/** A message may quote an argument that is in the wrong place. */
+function withoutSecretArguments(error: CommandError, argv: readonly string[]): CommandError {
+  const redacted = redactArguments(argv);
+  const message = argv.reduce((text, word, i) => text.replaceAll(`'${word}'`, () => `'${redacted[i]}'`), error.message);
+  if (message === error.message) return error;
+  const { stage, exitCode, hint, cause } = error;
+  return new CommandError(message, { stage, exitCode, hint, cause });
 }
 
 function reportStrictFailure(
@@ -74,7 +84,7 @@ export async function reportFailure(
   context.output.flush();
   if (context.mode !== 'strict') {
     throw await withSuggestion(
-      withAddressSource(known, [...(context.addressSources?.values() ?? [])]),
+      withAddressSource(withoutSecretArguments(known, argv), [...(context.addressSources?.values() ?? [])]),
       commandClass,
       argv,
     );

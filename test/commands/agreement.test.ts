@@ -47,6 +47,9 @@ const GROUP_ACTIONS = [
   'consumer-groups --delete % --dry-run',
   'consumer-groups --delete-offsets % --topic orders',
   'consumer-groups --delete-offsets % --topic orders --dry-run',
+  'consumer-groups --reset-offsets % --all-topics --to-earliest --execute',
+  'share-groups --reset-offsets % --all-topics --to-earliest --dry-run',
+  'streams-groups --reset-offsets % --all-input-topics --to-earliest --dry-run',
   'share-groups --describe %',
   'share-groups --delete %',
   'share-groups --delete-offsets % --topic orders',
@@ -99,7 +102,6 @@ it.each([
   ['topics --describe --under-replicated-partitions', 'no matching partitions'],
   ['acls --list --topic orders', 'no matching rules'],
   ['consumer-groups --list --state Stable', 'no matching groups'],
-  ['consumer-groups --reset-offsets missing --all-topics --to-earliest --dry-run', 'no offsets to reset'],
   ['transactions list', 'no transactional ids'],
   ['tail empty', 'no records'],
   ['tail orders --where offset=99', 'no matching records'],
@@ -174,10 +176,22 @@ describe('errors', () => {
     expect((await kts('tail missing', { env })).stderr).toContain("'missing' (using the active profile 'first')");
     const { stderr } = await kts('tail orders', { env: { ...env, KTS_PROFILE: 'second' } });
     expect(stderr).toContain("(address from the profile 'second' of KTS_PROFILE)");
+    expect((await kts('copy orders --to-profile second', { env })).stderr).toContain("from the profile 'second'");
     expect((await kts(`tail missing -b ${broker.bootstrapServers}`, { env })).stderr).not.toContain('profile');
     expect((await kts('consumer-groups --reset-offsets g --from-file @/none', { env })).stderr).not.toContain(
       'profile',
     );
+  });
+
+  it.each([
+    'topics list --command-property sasl.password=hunter2',
+    'features --describe --command-property sasl.password=hunter2',
+    'features describe --command-prop=sasl.password=hunter2',
+    'consumer-groups --reset-offsets billing --from-file @/client --dry-run',
+  ])('hide secrets: %s', async (line) => {
+    fs.writeFileSync(path.join(directory, 'client'), 'sasl.jaas.config=Plain required password="hunter2";\n');
+    const { stderr, exitCode } = await kts(line);
+    expect([stderr.includes('hunter2'), exitCode]).toEqual([false, 2]);
   });
 
   it.each([

@@ -36,6 +36,9 @@ export async function connectTarget(
     servers ?? (profile && (await profileServers(context, profile))) ?? properties.get('bootstrap.servers');
   if (bootstrap === undefined)
     throw usageError('missing bootstrap servers for the target cluster', 'add --to-bootstrap-server HOST:PORT');
+  const origin =
+    servers !== undefined ? '--to-bootstrap-server' : profile ? `the profile '${name}'` : `the file ${file}`;
+  context.addressSources?.set(bootstrap, { addresses: bootstrap, origin });
   const { checked, settings } = await producerPlan(context, properties);
   const { batchBytes: _, ...others } = settings;
   return { cluster: connect(context, { bootstrap, clientId: 'kts-copy', checked }), settings: others };

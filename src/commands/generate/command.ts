@@ -58,7 +58,10 @@ export default class Generate extends Command<Summary | undefined> {
     const topic = singleArgument(options, false) ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'usage: kts generate TOPIC');
     if (options.has('dry-run') && options.has('output')) {
-      throw usageError('--output cannot be combined with --dry-run', 'a dry run prints the records themselves');
+      throw usageError(
+        '--output and --json cannot be combined with --dry-run',
+        'a dry run prints the records themselves',
+      );
     }
     const rateText = options.value('rate');
     const rate = rateText === undefined ? undefined : Number(rateText);

@@ -59,14 +59,15 @@ export default class MetadataShellCommand extends Command<void> {
 
   async #image(): Promise<MetadataImage> {
     const { context, options } = this;
-    const hasAddress = options.has('bootstrap-controller') || options.has('bootstrap-server');
-    const isRemote = hasAddress || (!options.has('snapshot') && namesCluster(options));
-    if (!isRemote) {
+    if (!namesCluster(options)) {
       const path = options.value('snapshot') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
       return readImage(context.runtime.files, path);
     }
     if (options.has('snapshot'))
-      throw usageError('--snapshot cannot be combined with a bootstrap address', 'remove one of them');
+      throw usageError(
+        '--snapshot cannot be combined with a bootstrap address or other connection options',
+        'remove one of them',
+      );
     const { fetchImage } = await import('./fetch-image.ts');
     const { connectController } = await import('../../console/connection/connect-either.ts');
     const leader = await connectController(context, options);

@@ -1,6 +1,6 @@
 /**
- * `kts ready`: waits until a broker responds with cluster metadata. It prints nothing by default, and is meant for scripts and
- * health checks.
+ * `kts ready`: waits until a broker responds with cluster metadata. It prints nothing by default, and is meant for
+ * scripts and health checks.
  */
 
 import { parsePeriod } from '../../admin/records/time.ts';

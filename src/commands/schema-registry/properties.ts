@@ -22,8 +22,10 @@ async function applyConnection(context: CommandContext, options: ParsedOptions, 
   const choosesServers = options.has('bootstrap-server') || options.has('profile') || !isConfigured;
   if (context.mode === 'strict' && !options.has('bootstrap-server')) return;
   if (choosesServers) properties.set(SERVERS, await bootstrapOf(context, options, ''));
-  if (!choosesServers && !options.has('command-config') && !options.has('command-property')) return;
-  const client = await withProviders(context, await clientProperties(context, options.value('command-config')));
+  const file = options.value('command-config');
+  const usesStored = choosesServers || file !== undefined;
+  const given = usesStored ? await clientProperties(context, file) : parsePairs(options.values('command-property'));
+  const client = await withProviders(context, given);
   const { withLibrdkafkaKeys } = await import('../../config/keys/librdkafka-keys.ts');
   for (const [key, value] of withLibrdkafkaKeys(client, context.runtime.files)) {
     if (!/^(?:bootstrap\.servers$|config\.providers)/.test(key)) properties.set(`kafkastore.${key}`, value);

@@ -13,6 +13,7 @@ import {
   deleteStreamsGroups,
   internalTopics,
   type KeptTopic,
+  STREAMS_GROUPS,
 } from '../../admin/streams-groups.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -27,7 +28,7 @@ import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
 import { failureHint, withDenials } from '../../console/groups/group-error.ts';
 import { missingGroup } from '../../console/groups/missing-group.ts';
 import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { parseTopicArgument, targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
+import { parseTopicArgument, rejectMissingGroup, targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
@@ -135,7 +136,10 @@ export async function resetStreamsGroups(change: StreamsChange): Promise<GroupAc
     const plan = await planOf(change, group, fileRows);
     if (plan === 'foreign topics' || plan.outcome !== 'planned') refused.push(rejectionReason(plan, group));
     else if (fileRows?.length === 0) refused.push(`No reset plan for group ${group} found.`);
-    else plans.push({ group, planned: plan.offsets });
+    else {
+      if (plan.offsets.length === 0) await rejectMissingGroup(client, context, options, group, STREAMS_GROUPS);
+      plans.push({ group, planned: plan.offsets });
+    }
   }
   const reset = plans.map(({ group }) => group);
   const { byGroup, known, unknown } = await topicsToDelete(change, reset);

@@ -5,6 +5,7 @@
 import { nearestWord } from '../../base/nearest.ts';
 import type { ToolTable } from '../options/table.ts';
 import { plainName } from '../parser/parsed-options.ts';
+import { redactArguments } from '../redact-secrets.ts';
 import { shellQuoted } from '../shell-words.ts';
 
 /** Common synonyms for each action option. */
@@ -73,7 +74,7 @@ function actionOf(table: ToolTable, word: string): string | undefined {
 }
 
 function line(words: readonly string[]): string {
-  return `kts ${words.map(shellQuoted).join(' ')}`;
+  return `kts ${redactArguments(words).map(shellQuoted).join(' ')}`;
 }
 
 /** Corrects `create x` to `--create x`, and `--describe` to the subcommand `describe`. */

@@ -12,6 +12,7 @@ import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type CsvRow, parseCsv } from '../files/csv-parser.ts';
 import { readText } from '../files/text-file.ts';
+import { redactPairs } from '../redact-secrets.ts';
 
 export interface NewOffset extends TopicPartition {
   readonly group: string;
@@ -59,7 +60,7 @@ function offsetOf({ line, cells }: CsvRow, columns: Columns, path: string, group
   const { [columns.topic]: topic, [columns.partition]: partition, [columns.offset]: offset } = cells;
   if (!topic || !/^\d+$/.test(partition ?? '') || !/^-?\d+$/.test(offset ?? '')) {
     const text = cells.join(',');
-    throw new CommandError(`line ${line} of ${path} is invalid: '${excerpt(text)}'`, {
+    throw new CommandError(`line ${line} of ${path} is invalid: '${excerpt(redactPairs(text))}'`, {
       stage: 'run',
       exitCode: EXIT.usage,
       strictText: `'${text}' is not a line of offsets`,

@@ -17,6 +17,8 @@ import { zonedTimeText } from '../../base/time-zone.ts';
 import { commitOffsets, describeGroup } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { javaText } from '../errors/java-exceptions.ts';
@@ -198,6 +200,27 @@ async function offsetsOf(client: GroupsClient, plan: ResetPlan): Promise<readonl
   }
 }
 
+/** A reset of named topics creates the group. One of all its topics would do nothing, which would hide a wrong name. */
+export async function rejectMissingGroup(
+  client: GroupsClient,
+  { mode }: CommandContext,
+  options: ParsedOptions,
+  group: string,
+  keeper: GroupOffsetStore,
+): Promise<void> {
+  if (mode === 'strict' || options.has('all-groups')) return;
+  const state = await keeper.stateOf(client, group).catch((error: unknown) => {
+    if (error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return 'Dead';
+    throw error;
+  });
+  if (state !== 'Dead') return;
+  throw new CommandError(`there is no group '${group}'`, {
+    stage: 'run',
+    exitCode: EXIT.notFound,
+    hint: 'kts groups --list shows the groups',
+  });
+}
+
 /** The operations needed to reset the offsets of one group type. */
 export interface ResettableKind {
   readonly keeper: GroupOffsetStore;
@@ -229,6 +252,7 @@ export async function resetOffsets(
     else if (rows !== undefined && groupRows.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else {
       if (fault !== undefined) throw fault;
+      if (planned.length === 0) await rejectMissingGroup(client, context, options, group, kind.keeper);
       reportAdjustedOffsets(context, planned);
       plans.push({ group, planned });
     }

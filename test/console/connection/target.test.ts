@@ -6,6 +6,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { consoleConsumerTable } from '../../../src/commands/console-consumer/options.ts';
 import { featuresTable } from '../../../src/commands/features/options.ts';
+import { schemaRegistryTable } from '../../../src/commands/schema-registry/options.ts';
+import { propertiesOf } from '../../../src/commands/schema-registry/properties.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { bootstrapOf, clientProperties } from '../../../src/console/connection/target.ts';
 import { parseArgparse4j } from '../../../src/console/parser/argparse4j.ts';
@@ -106,6 +108,16 @@ describe('the client properties of a profile', () => {
     const options = parseArgparse4j(featuresTable, ['describe', '--bootstrap-controller', 'other:1']);
     const context = commandContext({ env: { XDG_CONFIG_HOME: home }, options });
     expect((await clientProperties(context, undefined)).size).toBe(0);
+  });
+});
+
+it('a registry whose file names its brokers does not get the client properties of the active profile', async () => {
+  const file = write('registry.properties', 'kafkastore.bootstrap.servers=other:1\n');
+  const options = parseJoptsimple(schemaRegistryTable.options, [file, '--command-property', 'acks=all'], false);
+  const context = { ...commandContext({ env: { XDG_CONFIG_HOME: home } }), options };
+  expect(Object.fromEntries(await propertiesOf(context, options))).toEqual({
+    'kafkastore.bootstrap.servers': 'other:1',
+    'kafkastore.acks': 'all',
   });
 });
 
