@@ -13,7 +13,7 @@ owned='/var/lib/kts /var/lib/kafka/data /var/lib/zookeeper/data /var/lib/zookeep
   /etc/kafka/secrets /etc/confluent/docker /mnt/shared/config /home/appuser /docker-entrypoint-initdb.d'
 mkdir -p $owned /opt/kafka/logs /opt/kafka/config/kraft /opt/kafka/config/certs /opt/bitnami/scripts/kafka
 
-kts shims /opt/kafka/bin >/dev/null
+PATH=/opt/kafka/bin:$PATH kts shims /opt/kafka/bin >/dev/null
 for script in /opt/kafka/bin/*; do ln -sf "$script" "/usr/bin/${script##*/}"; done
 ln -sfn /opt/kafka /opt/bitnami/kafka
 # Other programs that health checks and start scripts call. An existing program is kept.
