@@ -17,6 +17,7 @@ const NOT_FOUND: readonly number[] = [
   ErrorCode.VOTER_NOT_FOUND,
 ];
 const UNAVAILABLE: readonly number[] = [
+  ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
