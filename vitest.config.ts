@@ -38,6 +38,7 @@ const LONG_TESTS = [
   'test/e2e/packaging/guides.test.ts',
   'test/e2e/packaging/secrets.test.ts',
   'test/e2e/packaging/security-page.test.ts',
+  'test/e2e/times/round-trip.test.ts',
   'test/e2e/tutorials/cluster-over-ssh.test.ts',
   'test/e2e/tutorials/ensemble-failover.test.ts',
   'test/e2e/tutorials/single-broker.test.ts',
@@ -69,7 +70,7 @@ const LONG_TESTS = [
 ];
 
 const LONGEST = [
-  'test/e2e/degraded/readers.test.ts',
+  ...['test/e2e/degraded/readers.test.ts', 'test/e2e/times/round-trip.test.ts'],
   ...['test/commands/transcripts/single-node.test.ts', 'test/simulation/simulation.test.ts'],
   ...[
     'test/simulation/more-canaries.test.ts',
