@@ -326,3 +326,32 @@ it('points to --where when a lookup misses a key that has a schema', async () =>
   expect(await kts(['tail', 'keyed', '--key', '{"id":7}'])).toMatchObject({ stdout: '', stderr });
   expect(await output('tail', 'keyed', '--values', '--where', 'key.id = 7')).toBe('text\n');
 });
+
+it('reports a search as incomplete if the registry does not provide a schema', async () => {
+  await produce('unknown-id', Buffer.from([0, 0, 0, 0x7f, 1, 2, 2, 0x0a]));
+  const backup = path.join(broker.dataDirectory, '.schemas', 'backup.json');
+  fs.writeFileSync(backup, 'old');
+  for (const args of [
+    ['grep', '-c', 'open', 'unknown-id'],
+    ['tail', 'unknown-id', '--where', 'value.total > 500'],
+    ['sql', "select count(*) from `unknown-id` where JSON(msg, 'total') > 500"],
+    ['export', 'unknown-id', '--where', 'value.total > 500', '--file', backup],
+  ]) {
+    const stderr = expect.stringContaining('records of unknown-id-0 were not read: the registry does not have');
+    expect(await kts(args), args[0]).toMatchObject({ exitCode: 6, stderr });
+  }
+  expect(fs.readFileSync(backup, 'utf8')).toBe('old');
+  expect((await kts(['tail', 'unknown-id', '--where', 'offset = 0'])).exitCode).toBe(0);
+  expect((await kts(['sql', 'select count(*) from `unknown-id`'])).exitCode).toBe(0);
+});
+
+it('says that a search without a registry has seen values with a schema', async () => {
+  await produce('no-registry', Buffer.from([0, 0, 0, 0, 1, 2, 2, 0x0a]));
+  for (const args of [
+    ['grep', '--where', 'value.total > 500', 'no-registry'],
+    ['sql', "select count(*) from `no-registry` where JSON(msg, 'total') > 500"],
+  ]) {
+    const { stderr } = await kts(args, { env: {}, terminal: { columns: 80, rows: 24 } });
+    expect(stderr, args[0]).toContain('seem to have a schema');
+  }
+});

@@ -42,6 +42,8 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'no-timestamp': 'the record has no timestamp',
   deleted: 'the topic was deleted',
   'records-deleted': 'they were deleted during the read',
+  'no-schema': 'the registry does not have their schema',
+  'no-registry': 'the request for their schema failed',
   error: 'the broker returned',
 };
 

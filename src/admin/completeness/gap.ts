@@ -32,6 +32,8 @@ export const GAP_REASONS = [
   'no-timestamp',
   'deleted',
   'records-deleted',
+  'no-schema',
+  'no-registry',
   'error',
 ] as const;
 

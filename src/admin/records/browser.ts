@@ -49,6 +49,8 @@ export interface BrowserOptions {
   readonly settings?: Partial<ConsumerSettings>;
   /** Decodes the records that filters and visitors see. `acceptsBatch` still sees the stored bytes. */
   readonly decoder?: RecordDecoder | undefined;
+  /** Whether the result depends on the contents of records, so that one whose schema is missing is a gap. */
+  readonly readsContent?: boolean | undefined;
   readonly rewrite?: RecordRewriter | undefined;
   readonly waits?: Waits | undefined;
   /** Receives gaps as they are found, for a read that has no end. */
@@ -56,12 +58,6 @@ export interface BrowserOptions {
 }
 
 type ReadOptions = Omit<ScanOptions, 'starts' | 'ends' | 'visit'> & { readonly visit: RecordVisitor };
-
-/** Records are rewritten after they are decoded, so that a rewriter sees their fields. */
-function viewOf({ decoder, rewrite }: BrowserOptions): RecordDecoder['decode'] | undefined {
-  if (rewrite === undefined) return decoder?.decode;
-  return (record, partition, topic) => rewrite(decoder?.decode(record, partition, topic) ?? record);
-}
 
 /** A browser runs one read at a time. Closing it leaves the cluster client open. */
 export class RecordBrowser {
@@ -74,15 +70,29 @@ export class RecordBrowser {
   /** The topics and partitions that a read has given up on. Later reads skip them. */
   readonly #deniedTopics = new Set<string>();
   readonly #unavailable = new Set<string>();
+  readonly #undecoded = new Set<string>();
   #hasFoundKey = false;
 
   private constructor(consumer: Consumer, selection: SelectedTopics, options: BrowserOptions) {
     this.#options = options;
     this.decoder = options.decoder;
-    this.#view = viewOf(options);
+    this.#view = options.decoder === undefined && options.rewrite === undefined ? undefined : this.#viewOf;
     this.consumer = consumer;
     this.selection = selection;
   }
+
+  /** Records are rewritten after they are decoded, so that a rewriter sees their fields. */
+  readonly #viewOf: RecordDecoder['decode'] = (stored, partition, topic) => {
+    const { decoder, rewrite, readsContent } = this.#options;
+    const record = decoder?.decode(stored, partition, topic) ?? stored;
+    const reason = readsContent ? (record.decoding?.value?.missing ?? record.decoding?.key?.missing) : undefined;
+    if (reason !== undefined) {
+      const key = `${reason} ${partitionText({ topic, partition })}`;
+      if (!this.#undecoded.has(key)) this.addGaps([{ what: 'records', reason, topic, partition }]);
+      this.#undecoded.add(key);
+    }
+    return rewrite?.(record) ?? record;
+  };
 
   static async open(cluster: ClusterClient, options: BrowserOptions): Promise<RecordBrowser> {
     const { topics, partition, lookup, settings } = options;

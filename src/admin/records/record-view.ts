@@ -11,6 +11,8 @@ export interface PartDecoding {
     readonly name: string | undefined;
   };
   readonly error?: string;
+  /** Set if the record may well be valid, but the registry does not have its schema or has failed. */
+  readonly missing?: 'no-schema' | 'no-registry';
 }
 
 /** A record from a broker or a log file. Its buffers are valid only during the callback that receives it. */
@@ -31,6 +33,12 @@ export interface RecordDecoder {
   /** Returns a promise if a schema must be fetched before the record can be decoded. */
   readonly prepare: (record: RecordView, topic: string) => Promise<unknown> | undefined;
   readonly decode: (record: RecordView, partition: number, topic: string) => RecordView;
+}
+
+/** Whether the bytes start with a zero byte and a plausible schema id. Values of 8 bytes are usually numbers. */
+export function seemsToHaveSchema(bytes: Buffer | null): boolean {
+  if (bytes === null || bytes.length <= 5 || bytes.length === 8) return false;
+  return bytes[0] === 0 && bytes[1] === 0 && bytes.readInt32BE(1) > 0;
 }
 
 /** Returns scan callbacks that pass each record to the given callbacks after decoding it once. */

@@ -13,7 +13,7 @@ import type { Codec, JsonStyle, ParsedSchema } from '../../schemas/schema.ts';
 import { SchemaCache } from '../../schemas/schema-cache.ts';
 import { type Frame, readFrame, type SchemaId, type SchemaPart, unframe } from '../../schemas/wire-format.ts';
 import { hasInternalFormat } from './internal-topics.ts';
-import type { PartDecoding, RecordDecoder, RecordView } from './record-view.ts';
+import { type PartDecoding, type RecordDecoder, type RecordView, seemsToHaveSchema } from './record-view.ts';
 
 /** A schema that could not be fetched is requested again after this time. */
 export const SCHEMA_RETRY_MS = 30_000;
@@ -53,6 +53,8 @@ interface DecodedPart {
 }
 
 const failed = (bytes: Buffer, error: string): DecodedPart => ({ bytes, decoding: { error } });
+
+const unknownIdText = (id: SchemaId): string => `the registry has no schema ${id}`;
 
 /** Whether the request has failed only after retries or a timeout. */
 function isOutage(error: KtsError): boolean {
@@ -123,7 +125,7 @@ export class SchemaDecoder implements RecordDecoder {
     } catch (error) {
       if (!(error instanceof KtsError)) throw error;
       const isUnknown = error instanceof RegistryError && error.status === 404;
-      const reason = isUnknown ? `the registry has no schema ${id}` : `cannot load schema ${id}: ${error.message}`;
+      const reason = isUnknown ? unknownIdText(id) : `cannot load schema ${id}: ${error.message}`;
       // Slow failures must not use up the time until their own retry, or no record would ever pass without a wait.
       if (this.#failures.size === 0 || isOutage(error)) {
         this.#retryAtMs = this.#options.clock.monotonicMs() + SCHEMA_RETRY_MS;
@@ -170,10 +172,10 @@ export class SchemaDecoder implements RecordDecoder {
       const subject = this.#subject(topic, part);
       const schema = this.#cache?.get(id, subject);
       if (schema !== undefined) return this.#toJson(schema, unframe(bytes, frame, schema), id);
-      return failed(
-        bytes,
-        this.#failures.get(`${id} ${subject}`) ?? this.#suspension ?? `schema ${id} is not available`,
-      );
+      const error = this.#failures.get(`${id} ${subject}`) ?? this.#suspension ?? `schema ${id} is not available`;
+      const hasId = frame.headerRest !== undefined || seemsToHaveSchema(bytes);
+      const missing = error === unknownIdText(id) ? 'no-schema' : 'no-registry';
+      return { bytes, decoding: hasId ? { error, missing } : { error } };
     } catch (error) {
       if (!(error instanceof KtsError)) throw error;
       if (error instanceof AmbiguousMessageError) {

@@ -22,8 +22,9 @@ export default class Export extends Command<void> {
     const settings = { readCommitted: true };
     // A filter sees decoded fields, even if the stored bytes are written.
     const isRaw = !['decode', 'where'].some((name) => this.options.has(name));
-    await withRecordReader(this, { topics, clientId: 'kts-export', settings, isRaw }, async (reader) => {
-      if (this.options.has('decode') && reader.browser.decoder === undefined) {
+    const readsContent = this.options.has('decode');
+    await withRecordReader(this, { topics, clientId: 'kts-export', settings, isRaw, readsContent }, async (reader) => {
+      if (readsContent && reader.browser.decoder === undefined) {
         throw usageError('--decode requires a schema', 'pass --schema-registry URL or --value-schema FILE');
       }
       const path = this.options.value('file');

@@ -42,7 +42,7 @@ export default class Grep extends Command<Found> {
     const pattern = this.#pattern(text);
     const search = new RecordSearch(pattern, this.#parts());
     const topics = topicArguments(context, [...named, ...args], usage);
-    return withRecordReader(this, { topics, clientId: 'kts-grep' }, async (reader) => {
+    return withRecordReader(this, { topics, clientId: 'kts-grep', readsContent: hasPattern }, async (reader) => {
       const range = await reader.range({ follows: options.has('follow') });
       const format = await this.#format(reader, hasPattern ? pattern : undefined);
       const counts = new Map(reader.topics.map((topic) => [topic, 0]));

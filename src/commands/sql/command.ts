@@ -11,7 +11,7 @@ import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { counted, startProgress } from '../../console/progress.ts';
-import { recordDecoder } from '../../console/schemas/decoding.ts';
+import { DECODING_HINT, recordDecoder } from '../../console/schemas/decoding.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
 import { sqlTable } from './options.ts';
@@ -66,6 +66,7 @@ export default class Sql extends Command<QueryResult> {
       if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);
       if (stoppedBy !== null) warn(incompleteText(coverage));
     }
+    if (topics.some(({ mayNeedSchema }) => mayNeedSchema) && !this.options.has('no-decode')) warn(DECODING_HINT);
     if (isTruncated)
       warn(`the result was cut off after ${counted(rows.length, 'row')}; add a LIMIT or raise --max-rows`);
     if (isTruncated || topics.some(({ stoppedBy }) => stoppedBy !== null)) this.exitCode = EXIT.partial;

@@ -49,7 +49,10 @@ function configsText(topic: TopicStatus): string {
 
 function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
   const underReplicated = topic.partitions.filter((p) => p.isr.length < replicationFactor(p)).length;
-  const isrNote = underReplicated === 0 ? {} : { note: `${underReplicated} of these partitions are under-replicated` };
+  const offline = topic.partitions.filter((p) => p.leader < 0).length;
+  const problems = Object.entries({ offline, 'under-replicated': underReplicated }).filter(([, count]) => count > 0);
+  const note = problems.map(([problem, count]) => `${count} ${problem}`).join(', ');
+  const isrNote = note === '' ? {} : { note: `unhealthy partitions: ${note}` };
   const [first] = topic.partitions;
   const factor = first === undefined ? 0 : replicationFactor(first);
   const overrides = configsText(topic);

@@ -9,6 +9,8 @@ import { lineStart, type Output } from '../output.ts';
 const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
   'no-leader': 'see kts topics --describe --unavailable-partitions',
   'no-controller': 'check that a majority of the controllers is running',
+  'no-schema': 'check that this is the right registry, or pass --value-schema FILE',
+  'no-registry': 'check the schema registry',
   denied: 'see kts acls --list',
   'open-transaction': 'see kts transactions list, and try again when it has ended',
 };

@@ -85,7 +85,8 @@ export class RecordReader {
   #selection(given: PrintOptions | undefined): PrintOptions {
     const { filter } = this;
     const selection = given ?? { accepts: filter?.matches, acceptsBatch: filter?.batchCheck(this.topics) };
-    return this.browser.decoder === undefined ? selection : { ...selection, acceptsBatch: undefined };
+    if (this.browser.decoder !== undefined) return { ...selection, acceptsBatch: undefined };
+    return { ...selection, accepts: selection.accepts && this.#hint.watch(selection.accepts) };
   }
 
   /** Runs `read` until it ends, the command is stopped or the output is closed, and then flushes the output. */
@@ -128,6 +129,8 @@ export interface RecordReaderOptions {
   readonly settings?: Partial<ConsumerSettings>;
   /** Whether to leave records undecoded, even if a schema registry is configured. */
   readonly isRaw?: boolean;
+  /** Whether the command needs decoded keys and values, also without `--where`. */
+  readonly readsContent?: boolean;
 }
 
 /** Returns the topic arguments, or else the default topic of the environment or the profile. */
@@ -156,7 +159,7 @@ async function whereFilter(context: CommandContext, options: ParsedOptions): Pro
 /** Connects, calls `work` with a reader, and disconnects. */
 export async function withRecordReader<Result>(
   command: Command<unknown>,
-  { topics, clientId, settings = {}, isRaw }: RecordReaderOptions,
+  { topics, clientId, settings = {}, isRaw, readsContent }: RecordReaderOptions,
   work: (reader: RecordReader) => Promise<Result>,
 ): Promise<Result> {
   const { context, options } = command;
@@ -181,6 +184,7 @@ export async function withRecordReader<Result>(
       partition,
       lookup,
       decoder,
+      readsContent: readsContent || filter?.readsContent,
       settings: { ...configured.settings, ...isolation, ...settings },
       onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps, { follows }) : undefined,
     };

@@ -1,5 +1,5 @@
 /** Decides whether a command decodes records. No schema code is loaded unless a registry or a schema file is given. */
-import type { RecordDecoder, RecordView } from '../../admin/records/record-view.ts';
+import { type RecordDecoder, type RecordView, seemsToHaveSchema } from '../../admin/records/record-view.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { CommandContext } from '../command.ts';
@@ -7,10 +7,13 @@ import { CommandError, usageError } from '../command-error.ts';
 import { selectedProfile } from '../connection/profiles.ts';
 import { registryOptions } from '../connection/registry.ts';
 import { commandLineProperties } from '../connection/target.ts';
-import type { RecordFormat } from '../consumer/record-formats.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { rejectSchemaOptions } from './framing.ts';
 
+type RecordCallback<Result> = (record: RecordView, partition: number, topic: string) => Result;
+
+export const DECODING_HINT =
+  'these values seem to have a schema; decode them with --schema-registry URL or --value-schema FILE';
 const PARTS = ['key', 'value'] as const;
 
 /** Returns the decoder that the options, the environment or the profile select, if any. */
@@ -46,13 +49,7 @@ export async function recordDecoder(
   }
 }
 
-/** Whether the value starts with a zero byte and a plausible schema id. Values of 8 bytes are usually numbers. */
-function seemsToHaveSchema({ value }: RecordView): boolean {
-  if (value === null || value.length <= 5 || value.length === 8) return false;
-  return value[0] === 0 && value[1] === 0 && value.readInt32BE(1) > 0;
-}
-
-/** Explains on a terminal, once, how to read the records that were printed as bytes for lack of a schema. */
+/** Explains on a terminal, once, how to read the records that were printed or searched as bytes for lack of a schema. */
 export class DecodingHint {
   readonly #context: CommandContext;
   #state: 'watching' | 'due' | 'off';
@@ -63,19 +60,17 @@ export class DecodingHint {
     this.#state = isOffered && decoder === undefined && context.output.outIsTerminal ? 'watching' : 'off';
   }
 
-  watch(format: RecordFormat['format']): RecordFormat['format'] {
-    if (this.#state !== 'watching') return format;
+  watch<Result>(use: RecordCallback<Result>): RecordCallback<Result> {
+    if (this.#state !== 'watching') return use;
     return (record, partition, topic) => {
-      if (this.#state === 'watching' && seemsToHaveSchema(record)) this.#state = 'due';
-      return format(record, partition, topic);
+      if (this.#state === 'watching' && seemsToHaveSchema(record.value)) this.#state = 'due';
+      return use(record, partition, topic);
     };
   }
 
   print(): void {
     if (this.#state !== 'due') return;
     this.#state = 'off';
-    this.#context.output.err(
-      'kts: these values seem to have a schema; decode them with --schema-registry URL or --value-schema FILE\n',
-    );
+    this.#context.output.err(`kts: ${DECODING_HINT}\n`);
   }
 }

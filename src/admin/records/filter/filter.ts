@@ -24,6 +24,8 @@ export interface Filter {
   readonly matches: RecordFilter;
   /** Returns a check that rejects batches of these topics in which no record can match, if the filter allows one. */
   batchCheck(topics: readonly string[]): AcceptsBatch | undefined;
+  /** Whether the filter tests keys or values. */
+  readonly readsContent: boolean;
   /** The strings that the filter searches for, for highlighting. */
   readonly terms: readonly string[];
   /** The expanded length of all regexes. Their time per byte of a record is at most proportional to it. */
@@ -98,7 +100,7 @@ function textSearch(text: string): Test {
 }
 
 /** Words that a key or value contains verbatim, unless JSON escapes them. Hex digits may stand for binary data. */
-const VERBATIM = /^(?![\da-f]+$|null$|true$|false$)[A-Za-z][\w @-]*$/;
+const VERBATIM = /^(?![\da-f]+$|null$|true$|false$)[a-z][\w @-]*$/i;
 
 function bytesTest(text: string): BytesTest {
   const wanted = Buffer.from(text);
@@ -164,6 +166,12 @@ function termsOf(expression: Expression): string[] {
   return ['=', 'contains', 'startswith', 'endswith'].includes(expression.operator) ? [expression.literal.text] : [];
 }
 
+function readsContent(expression: Expression): boolean {
+  if ('operands' in expression) return expression.operands.some(readsContent);
+  if (expression.kind === 'not') return readsContent(expression.operand);
+  return expression.kind === 'text' || expression.field.name === 'key' || expression.field.name === 'value';
+}
+
 function regexLengthOf(expression: Expression): number {
   if ('operands' in expression) return expression.operands.reduce((sum, operand) => sum + regexLengthOf(operand), 0);
   if (expression.kind === 'not') return regexLengthOf(expression.operand);
@@ -183,6 +191,7 @@ export function compileFilter(text: string, nowMs: number, zone: TimeZone = LOCA
       required === undefined || topics.some(hasInternalFormat)
         ? undefined
         : (records, at) => required(batchPayload(records, at)),
+    readsContent: readsContent(expression),
     terms: termsOf(expression).filter((term) => term !== ''),
     regexLength: regexLengthOf(expression),
   };

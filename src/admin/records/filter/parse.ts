@@ -41,6 +41,8 @@ const OPERATOR =
   /==|!=|<>|<=|>=|=~|!~|[=<>~]|(?:not\s+)?(?:contains|startswith|endswith|matches|in|exists)\b|is(?:\s+not)?\b/iy;
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const QUOTED_TERM = new RegExp(`(?:${QUOTED.source})(?=[\\s)]|$)`, 'sy');
+/** One value despite its space, so that a printed time can be pasted. */
+const DATE_WITH_TIME = /\d{4}[-/]\d\d?[-/]\d\d? \d\d?:\d\d[^\s()\],]*(?: ?(?:UTC|GMT|[+-]\d)[^\s()\],]*)?/y;
 const ALIASES: Readonly<Record<string, string>> = {
   '==': '=',
   is: '=',
@@ -156,7 +158,7 @@ class Parser {
     const quoted = this.#take(QUOTED);
     if (quoted !== undefined) return { text: unquote(quoted), isQuoted: true };
     if (this.#sees(/["']/y)) throw this.#expected('a closing quote for the string');
-    const text = this.#take(/[^\s()\],=<>][^\s()\],]*/y);
+    const text = this.#take(DATE_WITH_TIME) ?? this.#take(/[^\s()\],=<>][^\s()\],]*/y);
     if (text === undefined) throw this.#expected('a value');
     return { text, isQuoted: false };
   }

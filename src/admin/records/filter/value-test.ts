@@ -36,6 +36,10 @@ export function valueTest({ field, operator, literal }: Comparison, context: Tim
   }
   if (text === 'null' && !isQuoted) return (value) => value === null && operator.endsWith('=');
   const operand = operandOf(text, isQuoted, context);
-  const test = relationTest(operator, operand);
+  const exact = relationTest(operator, operand);
+  // Keywords ignore case, as in SQL. TRUE also equals the string that is written like it.
+  const isKeyword = !isQuoted && operand.type === 'text' && /^(?:true|false)$/i.test(text);
+  const keyword = isKeyword ? relationTest(operator, operandOf(text.toLowerCase(), false, context)) : undefined;
+  const test: ValueTest = keyword === undefined ? exact : (value) => exact(value) || keyword(value);
   return isWhole ? wholeTextTest(test, [operand]) : test;
 }

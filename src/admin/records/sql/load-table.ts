@@ -3,7 +3,7 @@ import type { Gap } from '../../completeness/gap.ts';
 import type { RecordBrowser } from '../browser.ts';
 import { decodedText } from '../decode.ts';
 import { type OffsetSpan, offsetCount, rangeOf, spansOf } from '../message-page.ts';
-import type { RecordView } from '../record-view.ts';
+import { type RecordView, seemsToHaveSchema } from '../record-view.ts';
 import type { ScanProgress } from '../scan.ts';
 import { type Pushdown, usesColumn } from './pushdown.ts';
 import type { Statement } from './statement.ts';
@@ -39,6 +39,8 @@ export interface TopicCoverage {
   readonly missingPartitions: number[];
   /** The records that could not be read, which `total` may not include. The result does not cover them. */
   readonly gaps: readonly Gap[];
+  /** Set if the query saw the bytes of values that seem to have a schema, because it had no decoder. */
+  readonly mayNeedSchema?: true;
 }
 
 const FIRST_WINDOW = 1_000;
@@ -88,7 +90,10 @@ export async function loadTable(
   let [bytes, scanned] = [0, 0];
   let stoppedBy: TopicCoverage['stoppedBy'] = null;
   const scan: ScanProgress = { count: 0, stopped: false };
+  const watchesSchemas = browser.decoder === undefined && usesColumn(options.statement, 'msg');
+  let schemaNote: Pick<TopicCoverage, 'mayNeedSchema'> | undefined;
   const visit = (record: RecordView, partition: number) => {
+    if (watchesSchemas && seemsToHaveSchema(record.value)) schemaNote ??= { mayNeedSchema: true };
     const row = toRow(record, partition);
     if (row === undefined) return;
     rows.push(row);
@@ -119,7 +124,7 @@ export async function loadTable(
   rows.sort((a, b) => b[2] - a[2] || b[1] - a[1]);
   return {
     rows,
-    coverage: { topic, scanned, total, stoppedBy, missingPartitions, gaps },
+    coverage: { topic, scanned, total, stoppedBy, missingPartitions, gaps, ...schemaNote },
     readMs: clock.monotonicMs() - startMs,
   };
 }

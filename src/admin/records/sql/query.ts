@@ -73,6 +73,7 @@ async function loadTables(
       topics: [topic],
       settings,
       decoder: options.decoder,
+      readsContent: usesColumn(statement, 'key') || usesColumn(statement, 'msg'),
       rewrite: options.rewriterOf?.(topic),
     });
     try {

@@ -2,6 +2,7 @@
  * The comparison of values that filters and SQL share. docs/guides/queries.md states its rules. A value is what
  * `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  */
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { compareMoments, type Moment, momentOf, momentsOf, type TimeContext, writtenMoment } from './moment.ts';
 import { compareNumbers, type ExactNumber, nearestDouble, numberKey, numberOf } from './number.ts';
 
@@ -71,10 +72,18 @@ const HOLDS: Readonly<Record<Relation, (order: number) => boolean>> = {
   '>=': (order) => order >= 0,
 };
 
+/** Ordered as text, such a date would select records by chance. */
+const AMBIGUOUS_DATE = /^\d\d?([./-])\d\d?\1(?:19|20)\d\d(?: \d\d?:|$)/;
+
 export function relationTest(relation: Relation, operand: Operand): ValueTest {
   const { text } = operand;
   if (relation === '=' && isPlainText(operand)) {
     return (value) => (typeof value === 'string' ? value === text : compare(value, operand) === 0);
+  }
+  if (relation !== '=' && AMBIGUOUS_DATE.test(text)) {
+    throw new KtsError(`the order of day and month in '${text}' is ambiguous; write the date as 2026-01-31`, {
+      exitCode: EXIT.usage,
+    });
   }
   const holds = HOLDS[relation];
   return (value) => holds(compare(value, operand));

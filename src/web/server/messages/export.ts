@@ -75,7 +75,8 @@ async function* parts(cluster: Cluster, reader: TopicReader, topic: string, enco
   const isShortened = ({ reason, partition, fromOffset }: Gap) =>
     reason === 'records-deleted' && spans.some((span) => span.partition === partition && span.start === fromOffset);
   // The headers have been sent, so only a failed download can show that records were lost on the way.
-  const lost = browser.gaps.slice(announced).find((gap) => !isShortened(gap));
+  // A record whose schema does not exist would fail every download, so it only counts as not matching.
+  const lost = browser.gaps.slice(announced).find((gap) => !isShortened(gap) && gap.reason !== 'no-schema');
   if (lost !== undefined) throw gapError(lost);
 }
 

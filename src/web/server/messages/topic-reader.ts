@@ -74,6 +74,7 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
     topics: [topic],
     partition,
     decoder,
+    readsContent: filter?.readsContent,
     rewrite,
     // A search is repeated for every page, while an export is a single request.
     waits: readCommitted ? DEFAULT_WAITS : BRIEF_WAITS,

@@ -104,6 +104,19 @@ describe('the comparison of a field', () => {
     expect(test.mock.calls.filter(([text]) => text === value).length).toBeLessThan(10);
   });
 
+  it('accepts a pasted time and a keyword in capitals without quotes', () => {
+    const records = ['{"ok":true}', '{"ok":"TRUE"}', '{"ok":false}'].map((value) => ({ value }));
+    expect(filtered('timestamp = 2026-03-01 20:30:00+08:00 value.ok = TRUE', records)).toEqual([0, 1]);
+    expect(filtered('timestamp = 2026-03-01 20:30 UTC+8 false', records)).toEqual([2]);
+  });
+
+  it('rejects an ambiguous date as a bound', () => {
+    const records = [{ value: '{"v":"01/12/2026"}' }];
+    expect(() => filtered("value.v > '01/12/2026'", records)).toThrow('ambiguous');
+    expect(() => selected("date > '01/12/2026'", records)).toThrow('ambiguous');
+    expect(filtered("value.v = '01/12/2026'", records)).toEqual([0]);
+  });
+
   it('negates null and missing fields as each language does', () => {
     const records = ['{"v":1}', '{"v":2}', '{"v":null}', '{}'].map((value) => ({ value }));
     expect(filtered('value.v != 1', records)).toEqual([1, 2, 3]);
