@@ -15,7 +15,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { zstdCompressSync } from 'node:zlib';
 import { KTS_VERSION } from '../src/base/versions.ts';
-import { AWS_SIGNER_PACKAGE } from '../src/runtime/aws-signer.ts';
+import { AWS_SIGNER_PACKAGE } from '../src/runtime/net/aws-signer.ts';
 import { fetchNode, fetchPackage, ROOT } from './release/npm-packages.ts';
 
 interface Target {

@@ -138,7 +138,7 @@ function packageRoot() {
 
 const root = packageRoot();
 const first = process.argv[2];
-// kts starts itself as it would start Node: with a script before the arguments. See src/runtime/executable.ts.
+// kts starts itself as it would start Node: with a script before the arguments. See src/runtime/process/executable.ts.
 const isChildTask = process.send !== undefined && first?.startsWith(path.join(root, 'dist', path.sep));
 const script = isChildTask ? first : path.join(root, 'bin', 'kts.js');
 process.argv.splice(1, isChildTask || first === 'kts.js' ? 2 : 1, script);

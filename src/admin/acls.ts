@@ -12,7 +12,7 @@ import {
 } from '../client/admin/acls.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
-import { compareNames } from './partition-list.ts';
+import { compareNames } from './topics/partition-list.ts';
 
 /** A resource, or a filter of resources, with its entries. */
 export interface ResourceAcls {

@@ -10,8 +10,8 @@ import { LinkError, type OpenLink } from '../network/client/link.ts';
 import { NetworkClient } from '../network/client/network-client.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
-import { Deadline } from '../runtime/deadline.ts';
 import type { Runtime } from '../runtime/runtime.ts';
+import { Deadline } from '../runtime/scheduling/deadline.ts';
 
 export interface BrokerRequestsOptions {
   readonly nodeId: number;

@@ -11,7 +11,7 @@ import {
   listOffsetsRequest,
   listOffsetsResponse,
 } from '../protocol/messages/list-offsets.ts';
-import type { Deadline } from '../runtime/deadline.ts';
+import type { Deadline } from '../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import { errorText } from './error-text.ts';
 import { isUnreachable, UnreachableError } from './unreachable-error.ts';

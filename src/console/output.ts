@@ -2,9 +2,10 @@
  * The output of a command. stdout carries only data, and all messages go to stderr. Text is buffered and written
  * directly to the descriptor, because Node's streams cost start-up time that a short command does not need to spend.
  */
+
+import { writeFully } from '../runtime/process/write-fully.ts';
 import { isTerminal } from '../runtime/terminal/is-terminal.ts';
 import { PipeReaders } from '../runtime/terminal/pipe-readers.ts';
-import { writeFully } from '../runtime/write-fully.ts';
 
 export interface Output {
   /** Prints data, without adding a line break. */

@@ -6,13 +6,13 @@
  * // any Kafka client: broker.bootstrapServers
  * ```
  */
-import '../runtime/check-node-version.ts';
+import '../runtime/process/check-node-version.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';
 import { ConfigError } from '../config/config-error.ts';
+import { unsyncedFiles } from '../runtime/files/unsynced-files.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import { nodeProcesses } from '../runtime/processes.ts';
-import { unsyncedFiles } from '../runtime/unsynced-files.ts';
+import { nodeProcesses } from '../runtime/process/processes.ts';
 import { type EmbeddedNode, makeTemporaryDataDirectory, startEmbeddedNode } from '../server/embedded-node.ts';
 
 /** The options of `startBroker`. */

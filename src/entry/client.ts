@@ -14,7 +14,7 @@
  * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
  * See docs/guides/client.md.
  */
-import '../runtime/check-node-version.ts';
+import '../runtime/process/check-node-version.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
 import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
@@ -58,8 +58,8 @@ import { resolveProviders } from '../config/sources/config-providers.ts';
 import { parseProperties } from '../config/sources/properties.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import { nodeProcesses } from '../runtime/processes.ts';
-import { emitWarning } from '../runtime/warnings.ts';
+import { nodeProcesses } from '../runtime/process/processes.ts';
+import { emitWarning } from '../runtime/process/warnings.ts';
 
 export {
   type AclAdditions,
@@ -91,18 +91,17 @@ export {
 } from '../admin/admin-functions.ts';
 export type { Gap } from '../admin/completeness/gap.ts';
 export type { Measured } from '../admin/completeness/measured.ts';
-export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/config-changes.ts';
-export type { Entities as ConfigEntities } from '../admin/config-entities.ts';
-export { describeEntityConfigs, type EntityConfigs } from '../admin/configs.ts';
-export { type ElectionOptions, type ElectionResult, runLeaderElection } from '../admin/elections.ts';
-export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups.ts';
+export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/configs/config-changes.ts';
+export type { Entities as ConfigEntities } from '../admin/configs/config-entities.ts';
+export { describeEntityConfigs, type EntityConfigs } from '../admin/configs/configs.ts';
+export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups/groups.ts';
 export {
   type PlannedOffset,
   planOffsetReset,
   type ResetOptions,
   type ResetPlan,
   type ResetTarget,
-} from '../admin/offset-reset.ts';
+} from '../admin/groups/offset-reset.ts';
 export { type CancelResult, cancelReassignment } from '../admin/reassignment/cancel.ts';
 export type { ReassignmentPlan } from '../admin/reassignment/plan.ts';
 export { type ReassignmentProgress, reassignmentProgress } from '../admin/reassignment/progress.ts';
@@ -117,7 +116,8 @@ export {
   type RecordPredicate,
 } from '../admin/record-functions.ts';
 export type { QueryResult } from '../admin/records/sql/query.ts';
-export { addPartitions, findUnhealthyTopics, type PartitionProblem, type TopicStatus } from '../admin/topics.ts';
+export { type ElectionOptions, type ElectionResult, runLeaderElection } from '../admin/topics/elections.ts';
+export { addPartitions, findUnhealthyTopics, type PartitionProblem, type TopicStatus } from '../admin/topics/topics.ts';
 export { KtsError } from '../base/kts-error.ts';
 export type { Acl, AclEntry, AclFilter, AclResource } from '../client/admin/acls.ts';
 export type { Admin } from '../client/admin/admin.ts';

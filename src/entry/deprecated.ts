@@ -1,8 +1,9 @@
 /** Earlier names of exports, kept so that existing programs continue to work. */
-import { type ElectionResult, runLeaderElection } from '../admin/elections.ts';
+
 import type { CancelResult } from '../admin/reassignment/cancel.ts';
 import type { ReassignResult } from '../admin/reassignment/reassign.ts';
-import { findUnhealthyTopics, type PartitionProblem } from '../admin/topics.ts';
+import { type ElectionResult, runLeaderElection } from '../admin/topics/elections.ts';
+import { findUnhealthyTopics, type PartitionProblem } from '../admin/topics/topics.ts';
 import { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 import type { OffsetResult } from '../client/offsets.ts';
 

@@ -10,7 +10,7 @@
  *
  * See docs/guides/kafkajs.md.
  */
-import '../runtime/check-node-version.ts';
+import '../runtime/process/check-node-version.ts';
 import * as kafkajs from './kafkajs-api.ts';
 
 export * from './kafkajs-api.ts';

@@ -10,7 +10,7 @@
  *
  * See docs/guides/schemas.md.
  */
-import '../runtime/check-node-version.ts';
+import '../runtime/process/check-node-version.ts';
 
 export { InvalidSchemaError, SchemaDataError } from '../schemas/errors.ts';
 export { RegistryError } from '../schemas/registry-api.ts';

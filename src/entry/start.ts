@@ -16,7 +16,7 @@ import type { ToolTable } from '../console/options/table.ts';
 import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
 import { versionText } from '../console/version-text.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import { nodeProcesses } from '../runtime/processes.ts';
+import { nodeProcesses } from '../runtime/process/processes.ts';
 import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
 
 export interface StartIo {

@@ -2,7 +2,7 @@
 import { promisify } from 'node:util';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../protocol/batch/record.ts';
 import { CODEC, compress, decompress } from '../protocol/compression/compression.ts';
-import { zlibModule } from '../runtime/builtin-modules.ts';
+import { zlibModule } from '../runtime/modules/builtin-modules.ts';
 import type { CompressionTypes } from './enums.ts';
 import { KafkaJSNotImplemented } from './errors.ts';
 

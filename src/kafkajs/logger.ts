@@ -1,7 +1,8 @@
 /** Namespaced loggers, and the default log function, which writes one line of JSON per entry. */
-import { writeConsoleLine } from '../runtime/console-line.ts';
+
 import { nodeClock } from '../runtime/node/node-time.ts';
-import { nodeProcesses } from '../runtime/processes.ts';
+import { writeConsoleLine } from '../runtime/process/console-line.ts';
+import { nodeProcesses } from '../runtime/process/processes.ts';
 import { logLevel } from './enums.ts';
 import type { LogEntry, Logger, logCreator } from './types/config.ts';
 

@@ -4,9 +4,9 @@
  * immediately.
  */
 import type { Uuid } from '../base/uuid.ts';
+import type { OffsetAndEpoch } from './log/raft-log.ts';
 import type { SnapshotId } from './raft-client.ts';
-import type { OffsetAndEpoch } from './raft-log.ts';
-import type { Voter, VoterEndpoint } from './voters.ts';
+import type { Voter, VoterEndpoint } from './voters/voters.ts';
 
 /** A member of the quorum. In a dynamic quorum, the same node with a different directory is a different replica. */
 export interface ReplicaKey {

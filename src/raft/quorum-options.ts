@@ -1,9 +1,9 @@
 /** The settings of a Quorum, and the steps that it returns. */
 import type { Uuid } from '../base/uuid.ts';
 import type { Random } from '../runtime/runtime.ts';
+import type { ElectionState } from './election/quorum-state.ts';
 import type { ElectionRequest, RaftResponse } from './messages.ts';
-import type { ElectionState } from './quorum-state.ts';
-import type { Voter } from './voters.ts';
+import type { Voter } from './voters/voters.ts';
 
 export interface QuorumTimeouts {
   /** controller.quorum.election.timeout.ms; the actual timeout is random between this and twice as much. */

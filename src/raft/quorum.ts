@@ -8,10 +8,11 @@
 import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { beginQuorumEpochRequest, endQuorumEpochRequest, voteRequest } from './election-requests.ts';
-import { ElectionTiming, PRE_VOTE_RETRY_MS } from './election-timing.ts';
-import { FollowerFetch } from './follower-fetch.ts';
-import { LeaderState } from './leader-state.ts';
+import { beginQuorumEpochRequest, endQuorumEpochRequest, voteRequest } from './election/election-requests.ts';
+import { ElectionTiming, PRE_VOTE_RETRY_MS } from './election/election-timing.ts';
+import type { ElectionState } from './election/quorum-state.ts';
+import { grantsVote } from './election/vote-grant.ts';
+import { VoteTally } from './election/vote-tally.ts';
 import type {
   BeginQuorumEpochRequest,
   ElectionRequest,
@@ -22,11 +23,10 @@ import type {
   VoteRequest,
 } from './messages.ts';
 import type { QuorumOptions, QuorumRole, QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
-import type { ElectionState } from './quorum-state.ts';
+import { FollowerFetch } from './replication/follower-fetch.ts';
+import { LeaderState } from './replication/leader-state.ts';
 import type { ResignationNotice, RoleState } from './role-state.ts';
-import { grantsVote } from './vote-grant.ts';
-import { VoteTally } from './vote-tally.ts';
-import { isSameVoter, type Voter } from './voters.ts';
+import { isSameVoter, type Voter } from './voters/voters.ts';
 
 const RESIGNED_BACKOFF_MS = 1_000;
 

@@ -9,20 +9,17 @@ import { assert } from '../base/assert.ts';
 import { causeText } from '../base/logger.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
-import { CommittedDelivery } from './committed-delivery.ts';
-import { kraftVersionRecord, kraftVotersRecord } from './control-records.ts';
-import { dynamicVoter, epochRecords } from './epoch-records.ts';
-import { FetchServer } from './fetch-server.ts';
-import type { Progress } from './leader-state.ts';
-import { LogFollower } from './log-follower.ts';
-import { LogSync } from './log-sync.ts';
-import { LogWriter } from './log-writer.ts';
-import { Membership } from './membership.ts';
+import { type ElectionState, QuorumStateFile } from './election/quorum-state.ts';
+import { CommittedDelivery } from './log/committed-delivery.ts';
+import { kraftVersionRecord, kraftVotersRecord } from './log/control-records.ts';
+import { dynamicVoter, epochRecords } from './log/epoch-records.ts';
+import { LogSync } from './log/log-sync.ts';
+import { LogWriter } from './log/log-writer.ts';
+import { checkKraftVersion, loadQuorumLog } from './log/quorum-log.ts';
+import { cleanSnapshots, snapshotBatches } from './log/snapshot-files.ts';
 import type { BeginQuorumEpochRequest, NodeAddress, RaftRequest, RaftResponse } from './messages.ts';
 import type { Quorum } from './quorum.ts';
-import { checkKraftVersion, loadQuorumLog } from './quorum-log.ts';
 import type { QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
-import { type ElectionState, QuorumStateFile } from './quorum-state.ts';
 import {
   type LeaderAndEpoch,
   NotLeaderError,
@@ -36,9 +33,12 @@ import type { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions } from './raft-options.ts';
 import { type RaftActions, RaftState } from './raft-state.ts';
 import { repeat } from './repeat.ts';
-import { cleanSnapshots, snapshotBatches } from './snapshot-files.ts';
-import { VoterUpdates } from './voter-updates.ts';
-import type { Voter } from './voters.ts';
+import { FetchServer } from './replication/fetch-server.ts';
+import type { Progress } from './replication/leader-state.ts';
+import { LogFollower } from './replication/log-follower.ts';
+import { Membership } from './voters/membership.ts';
+import { VoterUpdates } from './voters/voter-updates.ts';
+import type { Voter } from './voters/voters.ts';
 
 const CLEAN_INTERVAL_MS = 60_000;
 /** How long a stopping leader waits for the voters to acknowledge its resignation. */

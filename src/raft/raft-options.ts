@@ -2,9 +2,9 @@
 import type { Logger } from '../base/logger.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { Clock, Files, Random, Timers } from '../runtime/runtime.ts';
+import type { RaftLog, RaftTransport } from './log/raft-log.ts';
 import type { QuorumTimeouts } from './quorum-options.ts';
-import type { RaftLog, RaftTransport } from './raft-log.ts';
-import type { Voter, VoterEndpoint } from './voters.ts';
+import type { Voter, VoterEndpoint } from './voters/voters.ts';
 
 export interface RaftNodeOptions {
   readonly nodeId: number;

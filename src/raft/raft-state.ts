@@ -3,16 +3,16 @@
  * and failure handling. Any component may read it; only RaftNode replaces the quorum.
  */
 import { assert } from '../base/assert.ts';
-import { AddressBook } from './address-book.ts';
+import { type ElectionState, NO_ELECTION } from './election/quorum-state.ts';
+import type { RaftLog } from './log/raft-log.ts';
+import { SnapshotFiles } from './log/snapshot-files.ts';
 import type { NodeAddress, RaftRequest, RaftResponse } from './messages.ts';
 import { Quorum } from './quorum.ts';
 import { DEFAULT_TIMEOUTS, type QuorumStep, type QuorumTimeouts } from './quorum-options.ts';
-import { type ElectionState, NO_ELECTION } from './quorum-state.ts';
-import type { RaftLog } from './raft-log.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions } from './raft-options.ts';
-import { SnapshotFiles } from './snapshot-files.ts';
-import { VoterHistory } from './voter-history.ts';
+import { AddressBook } from './voters/address-book.ts';
+import { VoterHistory } from './voters/voter-history.ts';
 
 const NO_RANDOM = { bytes: (size: number) => new Uint8Array(size), int: () => 0 };
 const EMPTY_LOG = { endOffset: () => 0, lastEpoch: () => 0 };

@@ -1,7 +1,8 @@
 /** The state of a node in the quorum: one variant for each role, with the data that only that role has. */
-import type { LeaderState } from './leader-state.ts';
+
+import type { VoteTally } from './election/vote-tally.ts';
 import type { ReplicaKey } from './messages.ts';
-import type { VoteTally } from './vote-tally.ts';
+import type { LeaderState } from './replication/leader-state.ts';
 
 /** The state of a resigned leader's EndQuorumEpoch request to one voter. */
 export interface ResignationNotice {

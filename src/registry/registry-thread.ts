@@ -1,7 +1,7 @@
 /** Runs the schema registry of a local node in a worker thread. The main thread loads none of the registry's code. */
 import type { Environment } from '../config/sources/environment.ts';
 import type { Timers } from '../runtime/runtime.ts';
-import { type ServiceThread, startServiceThread } from '../runtime/service-thread.ts';
+import { type ServiceThread, startServiceThread } from '../runtime/threads/service-thread.ts';
 
 /** Above this the registry's thread ends, before it can exhaust the memory of the node's process. */
 export const MAX_HEAP_MB = 1_024;

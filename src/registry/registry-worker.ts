@@ -1,6 +1,6 @@
 /** The worker thread that runs the schema registry beside a node. See registry-thread.ts. */
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import { runService } from '../runtime/service-thread.ts';
+import { runService } from '../runtime/threads/service-thread.ts';
 import { registryConfig } from './config.ts';
 import { startRegistry } from './registry.ts';
 import type { RegistryThreadOptions } from './registry-thread.ts';

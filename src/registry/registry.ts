@@ -3,7 +3,7 @@ import { addressText } from '../base/address-text.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { printable } from '../base/printable.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { serveHttp } from '../runtime/http-server.ts';
+import { serveHttp } from '../runtime/net/http-server.ts';
 import type { ListenerHandle, Runtime } from '../runtime/runtime.ts';
 import type { RegistryConfig, RegistryListener } from './config.ts';
 import { createApp } from './http/app.ts';

@@ -4,7 +4,7 @@
  */
 import { backoffMs, jittered } from '../base/backoff.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import { type HttpResponse, httpRequest } from '../runtime/http-client.ts';
+import { type HttpResponse, httpRequest } from '../runtime/net/http-client.ts';
 import { nodeRandom } from '../runtime/node/node-time.ts';
 import { nodeTimers } from '../runtime/node/node-timers.ts';
 import type { ClientTls, Timers } from '../runtime/runtime.ts';

@@ -5,7 +5,7 @@ import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
 import { configReport } from '../config/config-report.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
-import { nodeProcesses } from '../runtime/processes.ts';
+import { nodeProcesses } from '../runtime/process/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { META_PROPERTIES } from '../storage/file-names.ts';
 import { clientListener } from './client-listener.ts';

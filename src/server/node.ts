@@ -395,7 +395,7 @@ class Node implements RunningNode {
     this.#restLoaded ??= (async () => {
       useNativeCrc();
       // Some logs are cleaned in worker threads.
-      await import('../runtime/messaging-thread.ts');
+      await import('../runtime/threads/messaging-thread.ts');
       await this.#loadController();
       if (this.#broker === null) return;
       for await (const rows of this.#broker.loadRemainingRows()) this.#addBrokerRows(rows);

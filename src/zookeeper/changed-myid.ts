@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../raft/snapshot-files.ts';
+import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../raft/log/snapshot-files.ts';
 import type { Files } from '../runtime/runtime.ts';
 import { METADATA_TOPIC } from '../server/quorum/metadata-log.ts';
 import type { MetaProperties } from '../storage/directories/meta-properties.ts';

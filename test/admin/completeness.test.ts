@@ -1,9 +1,9 @@
 /** Arithmetic on quantities that may be unknown, and the text of gaps. */
 import { expect, it } from 'vitest';
+import { rateOf } from '../../src/admin/cluster/log-figures.ts';
 import { causeOfCode, type Gap } from '../../src/admin/completeness/gap.ts';
 import { summarizeGaps } from '../../src/admin/completeness/gap-summary.ts';
 import { exact, type Measured, maxOf, rankOf, sumOf, unknown } from '../../src/admin/completeness/measured.ts';
-import { rateOf } from '../../src/admin/log-figures.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 
 const offline = (partition: number): Gap => ({ what: 'records', reason: 'no-leader', topic: 'orders', partition });

@@ -5,8 +5,8 @@ import { ImageBuilder } from '../../src/metadata/image-builder.ts';
 import { deltaBetween } from '../../src/metadata/loader.ts';
 import { decodeRecord, encodeRecord } from '../../src/metadata/records.ts';
 import { metadataRecordsOf } from '../../src/metadata/snapshot-records.ts';
-import { readControlBatch } from '../../src/raft/control-records.ts';
-import { parseSnapshotFileName, SnapshotContent } from '../../src/raft/snapshot-files.ts';
+import { readControlBatch } from '../../src/raft/log/control-records.ts';
+import { parseSnapshotFileName, SnapshotContent } from '../../src/raft/log/snapshot-files.ts';
 import { committedBatches, fixture, imageOf, imageOfLog, plain } from './support.ts';
 
 const LOGS = ['static.log', 'dynamic.log', 'with-snapshot.log'];

@@ -6,8 +6,8 @@ import { EMPTY_IMAGE, type MetadataImage } from '../../src/metadata/image.ts';
 import { ImageBuilder } from '../../src/metadata/image-builder.ts';
 import type { MetadataRecord } from '../../src/metadata/records.ts';
 import { baseOffsetAt, batchSizeAt, forEachBatch, isControlAt, lastOffsetAt } from '../../src/protocol/batch/batch.ts';
+import { batchTimes, batchValues } from '../../src/raft/log/snapshot-files.ts';
 import type { CommittedBatch } from '../../src/raft/raft-client.ts';
-import { batchTimes, batchValues } from '../../src/raft/snapshot-files.ts';
 
 export function fixture(name: string, version = '4.3.1'): Buffer {
   return readFileSync(fileURLToPath(new URL(`./fixtures/kafka-${version}-${name}`, import.meta.url)));

@@ -5,13 +5,13 @@
 import { expect } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
+import type { RaftTransport, RaftTransportEvents } from '../../src/raft/log/raft-log.ts';
+import { snapshotBytes } from '../../src/raft/log/snapshot-files.ts';
 import type { NodeAddress, RaftRequest, RaftResponse } from '../../src/raft/messages.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../../src/raft/raft-client.ts';
-import type { RaftTransport, RaftTransportEvents } from '../../src/raft/raft-log.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import type { RaftNodeOptions } from '../../src/raft/raft-options.ts';
-import { snapshotBytes } from '../../src/raft/snapshot-files.ts';
-import { SUPPORTED_KRAFT_VERSION, staticVoter, type Voter } from '../../src/raft/voters.ts';
+import { SUPPORTED_KRAFT_VERSION, staticVoter, type Voter } from '../../src/raft/voters/voters.ts';
 import { ManualTime } from '../support/manual-time.ts';
 import { Seeded } from '../support/sim/seeded.ts';
 import { MemoryFiles, MemoryRaftLog, settle } from './support.ts';

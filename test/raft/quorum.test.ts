@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { NO_ELECTION } from '../../src/raft/election/quorum-state.ts';
 import { Quorum } from '../../src/raft/quorum.ts';
 import { DEFAULT_TIMEOUTS } from '../../src/raft/quorum-options.ts';
-import { NO_ELECTION } from '../../src/raft/quorum-state.ts';
-import { SUPPORTED_KRAFT_VERSION, type Voter } from '../../src/raft/voters.ts';
+import { SUPPORTED_KRAFT_VERSION, type Voter } from '../../src/raft/voters/voters.ts';
 import { directoryIdOf, endpointOf } from './quorum-world.ts';
 
 function voter(id: number): Voter {

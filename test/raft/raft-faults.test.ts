@@ -4,7 +4,7 @@ import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import type { RaftResponse, VoteRequest } from '../../src/raft/messages.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
-import { staticVoter } from '../../src/raft/voters.ts';
+import { staticVoter } from '../../src/raft/voters/voters.ts';
 import type { Runtime } from '../../src/runtime/runtime.ts';
 import { ManualTime } from '../support/manual-time.ts';
 import type { CrashKind } from '../support/sim/disk.ts';

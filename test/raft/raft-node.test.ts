@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { createLogger, SILENT_LOGGER } from '../../src/base/logger.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { controlBatch, leaderChangeRecord, readControlBatch } from '../../src/raft/control-records.ts';
+import { controlBatch, leaderChangeRecord, readControlBatch } from '../../src/raft/log/control-records.ts';
+import type { OffsetAndEpoch } from '../../src/raft/log/raft-log.ts';
+import { snapshotBytes } from '../../src/raft/log/snapshot-files.ts';
 import type {
   BeginQuorumEpochRequest,
   NodeAddress,
@@ -11,11 +13,9 @@ import type {
   VoteRequest,
 } from '../../src/raft/messages.ts';
 import { NotLeaderError } from '../../src/raft/raft-client.ts';
-import type { OffsetAndEpoch } from '../../src/raft/raft-log.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import type { RaftNodeOptions } from '../../src/raft/raft-options.ts';
-import { snapshotBytes } from '../../src/raft/snapshot-files.ts';
-import { SUPPORTED_KRAFT_VERSION, staticVoter, type Voter } from '../../src/raft/voters.ts';
+import { SUPPORTED_KRAFT_VERSION, staticVoter, type Voter } from '../../src/raft/voters/voters.ts';
 import { ManualTime } from '../support/manual-time.ts';
 import { MemoryFiles, MemoryRaftLog, settle, TraceListener } from './support.ts';
 

@@ -4,11 +4,11 @@
  */
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { errorName } from '../../src/protocol/error-codes.ts';
+import { NO_ELECTION } from '../../src/raft/election/quorum-state.ts';
 import type { ElectionRequest, RaftResponse } from '../../src/raft/messages.ts';
 import { Quorum } from '../../src/raft/quorum.ts';
 import { DEFAULT_TIMEOUTS, type QuorumStep } from '../../src/raft/quorum-options.ts';
-import { NO_ELECTION } from '../../src/raft/quorum-state.ts';
-import { staticVoter, type Voter } from '../../src/raft/voters.ts';
+import { staticVoter, type Voter } from '../../src/raft/voters/voters.ts';
 
 interface Block {
   readonly command: string;

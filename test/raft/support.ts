@@ -6,6 +6,7 @@ import {
   nextOffsetAt,
   partitionLeaderEpochAt,
 } from '../../src/protocol/batch/batch.ts';
+import type { OffsetAndEpoch, RaftLog } from '../../src/raft/log/raft-log.ts';
 import type {
   CommittedBatch,
   LeaderAndEpoch,
@@ -13,7 +14,6 @@ import type {
   SnapshotId,
   SnapshotReader,
 } from '../../src/raft/raft-client.ts';
-import type { OffsetAndEpoch, RaftLog } from '../../src/raft/raft-log.ts';
 import type { FileHandle, Files, OpenMode } from '../../src/runtime/runtime.ts';
 
 export class MemoryRaftLog implements RaftLog {

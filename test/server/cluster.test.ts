@@ -1,7 +1,7 @@
 /** Clusters with nodes of every role. A client creates topics, writes and reads while nodes stop and start. */
 import fs from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { ActivityWatch } from '../../src/admin/cluster-activity.ts';
+import { ActivityWatch } from '../../src/admin/cluster/cluster-activity.ts';
 import type { Client } from '../../src/entry/client.ts';
 import { SUPPORTED_FEATURES } from '../../src/metadata/features.ts';
 import { errorName } from '../../src/protocol/error-codes.ts';

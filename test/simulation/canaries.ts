@@ -6,7 +6,7 @@ import { PartitionQueue } from '../../src/client/producer/partition-queue.ts';
 import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
 import { isInternalTopic } from '../../src/coordinator/internal-topics.ts';
 import { baseOffsetAt, batchSizeAt } from '../../src/protocol/batch/batch.ts';
-import { VoteTally } from '../../src/raft/vote-tally.ts';
+import { VoteTally } from '../../src/raft/election/vote-tally.ts';
 import { METADATA_TOPIC, MetadataLog } from '../../src/server/quorum/metadata-log.ts';
 import { LatestRecords } from '../../src/storage/cleaner/latest-records.ts';
 import { UnifiedLog } from '../../src/storage/log/unified-log.ts';

@@ -8,7 +8,7 @@ import { Consumer } from '../../src/client/consumer/consumer.ts';
 import { OffsetSpec } from '../../src/client/offsets.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import { pause } from '../../src/runtime/deadline.ts';
+import { pause } from '../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimProcess } from '../support/sim/sim-process.ts';
 import { clusterClient } from './client.ts';

@@ -2,7 +2,7 @@
 import { Consumer } from '../../src/client/consumer/consumer.ts';
 import { groupMetadata } from '../../src/client/consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../src/client/offsets.ts';
-import { pause } from '../../src/runtime/deadline.ts';
+import { pause } from '../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimProcess } from '../support/sim/sim-process.ts';
 import { clusterClient } from './client.ts';

@@ -6,7 +6,7 @@ import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
 import { decodeRecord } from '../../src/metadata/records.ts';
 import { crc32c } from '../../src/protocol/batch/crc32c.ts';
-import { QuorumStateFile } from '../../src/raft/quorum-state.ts';
+import { QuorumStateFile } from '../../src/raft/election/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
 import { WORLD_OWNER, type World } from '../support/sim/world.ts';
 import { Terms } from './terms.ts';

@@ -4,7 +4,7 @@
  * without a sync are emptied.
  */
 import fs from 'node:fs';
-import { applyChanges } from '../../src/runtime/file-changes.ts';
+import { applyChanges } from '../../src/runtime/files/file-changes.ts';
 import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import type {
   ChangesRequest,

@@ -7,7 +7,7 @@ import { SchemaParser } from '../../src/registry/schema-parser.ts';
 import type { LogRecord } from '../../src/registry/store/records.ts';
 import type { Change, SchemaLog } from '../../src/registry/store/schema-log.ts';
 import { RegistryState } from '../../src/registry/store/state.ts';
-import { serveHttp } from '../../src/runtime/http-server.ts';
+import { serveHttp } from '../../src/runtime/net/http-server.ts';
 import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
 import { RegistryClient } from '../../src/schemas/registry-client.ts';
 import { callRegistry, type TestRegistry } from './schema-registry.ts';

@@ -19,7 +19,7 @@ import { endTxnRequest, endTxnResponse } from '../../src/protocol/messages/end-t
 import { initProducerIdRequest, initProducerIdResponse } from '../../src/protocol/messages/init-producer-id.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../src/protocol/messages/txn-offset-commit.ts';
-import type { Deadline } from '../../src/runtime/deadline.ts';
+import type { Deadline } from '../../src/runtime/scheduling/deadline.ts';
 
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
 const ADD_PARTITIONS = api(addPartitionsToTxnRequest, addPartitionsToTxnResponse);

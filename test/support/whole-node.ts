@@ -4,7 +4,7 @@
  */
 import '../../src/broker/handlers/admin-apis.ts';
 import '../../src/controller/handlers/controller-handlers.ts';
-import '../../src/runtime/messaging-thread.ts';
+import '../../src/runtime/threads/messaging-thread.ts';
 import '../../src/server/broker/broker-node.ts';
 import '../../src/server/controller/controller-node.ts';
 import '../../src/server/broker/coordinating-broker.ts';

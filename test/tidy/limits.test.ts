@@ -55,9 +55,9 @@ import { MAX_CONNECTIONS as REGISTRY_MAX_CONNECTIONS } from '../../src/registry/
 import { MAX_HEAP_MB as REGISTRY_MAX_HEAP_MB } from '../../src/registry/registry-thread.ts';
 import { WRITE_TIMEOUT_MS as REGISTRY_WRITE_TIMEOUT_MS } from '../../src/registry/store/schema-log.ts';
 import { MAX_WORK_MS } from '../../src/registry/work-limit.ts';
-import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/http-client.ts';
-import { MAX_CONNECTIONS } from '../../src/runtime/http-listener.ts';
 import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
+import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/net/http-client.ts';
+import { MAX_CONNECTIONS } from '../../src/runtime/net/http-listener.ts';
 import * as schemaLimits from '../../src/schemas/limits.ts';
 import { MAX_PROTO_NESTING } from '../../src/schemas/protobuf/syntax.ts';
 import { MAX_RESPONSE_BYTES as REGISTRY_MAX_RESPONSE_BYTES } from '../../src/schemas/registry-client.ts';

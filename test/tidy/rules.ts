@@ -154,7 +154,7 @@ export const BANS: readonly Ban[] = [
     pattern: /(?<![.\w#])(?:setTimeout|setInterval|setImmediate)\s*\(/,
     instead: 'Timers of the runtime (nodeTimers within src/runtime), which also work under fake timers',
     // Only commands start child processes, never the library.
-    home: ['runtime/node/node-timers.ts', 'runtime/line-program.ts'],
+    home: ['runtime/node/node-timers.ts', 'runtime/process/line-program.ts'],
   },
   { pattern: /\bqueueMicrotask\s*\(/, instead: 'src/base/microtask.ts, which also works under fake timers', home: [] },
   {
@@ -164,7 +164,7 @@ export const BANS: readonly Ban[] = [
   },
   {
     pattern: /(?<![.\w#])process\.\w/,
-    instead: 'src/runtime/processes.ts, or what bin/kts.js hands in',
+    instead: 'src/runtime/process/processes.ts, or what bin/kts.js hands in',
     home: ['runtime/'],
   },
   {
@@ -172,7 +172,11 @@ export const BANS: readonly Ban[] = [
     instead: 'the logger of src/base, or the output object of src/console',
     home: [],
   },
-  { pattern: /\bnew Function\b|(?<![.\w#])eval\s*\(/, instead: 'src/runtime/code-generation.ts', home: ['runtime/'] },
+  {
+    pattern: /\bnew Function\b|(?<![.\w#])eval\s*\(/,
+    instead: 'src/runtime/modules/code-generation.ts',
+    home: ['runtime/'],
+  },
   { pattern: /(?<![.\w#])(?:WebSocket|XMLHttpRequest)\b/, instead: 'Sockets of the runtime', home: ['runtime/'] },
 ];
 

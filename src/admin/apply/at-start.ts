@@ -8,7 +8,7 @@ import type { Listener } from '../../network/server/request-server.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { localNodeSecurity } from '../node-credentials.ts';
+import { localNodeSecurity } from '../cluster/node-credentials.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { diffLines } from './diff-text.ts';
 import { executePlan, preparePlan } from './execute.ts';

@@ -7,8 +7,8 @@ import type { QuotaEntityPart, QuotaEntityType } from '../../client/admin/quotas
 import { hasPrintableValue } from '../../config/config-report.ts';
 import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { supportedOperations } from '../acls.ts';
-import { expandUnit } from '../config-units.ts';
-import { IP_QUOTAS, QUOTAS } from '../known-configs.ts';
+import { expandUnit } from '../configs/config-units.ts';
+import { IP_QUOTAS, QUOTAS } from '../configs/known-configs.ts';
 import { choiceOf, entriesOf, Fields, textOf, textsOf } from './fields.ts';
 import { fileError, type Position } from './file-error.ts';
 import { parseYamlTree, type YamlEntry, type YamlNode } from './yaml-tree.ts';

@@ -6,7 +6,7 @@ import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { compareNames } from '../partition-list.ts';
+import { compareNames } from '../topics/partition-list.ts';
 import type { ClusterFile, Configs } from './cluster-file.ts';
 
 export const BROKER_DEFAULTS = { type: ResourceType.broker, name: '' } as const;

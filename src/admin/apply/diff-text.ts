@@ -1,6 +1,6 @@
 /** Describes the changes of a plan as a diff. */
 import { printable } from '../../base/printable.ts';
-import { withUnit } from '../config-units.ts';
+import { withUnit } from '../configs/config-units.ts';
 import type { Change, SettingChange } from './plan.ts';
 
 const SIGNS = { create: '+', update: '~', delete: '-' } as const;

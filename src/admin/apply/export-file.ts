@@ -5,8 +5,8 @@ import { printable } from '../../base/printable.ts';
 import type { Acl } from '../../client/admin/acls.ts';
 import { hasPrintableValue } from '../../config/config-report.ts';
 import { aclsByResource } from '../acls.ts';
-import { withUnit } from '../config-units.ts';
-import { compareNames } from '../partition-list.ts';
+import { withUnit } from '../configs/config-units.ts';
+import { compareNames } from '../topics/partition-list.ts';
 import {
   type Configs,
   ENTITY_FIELDS,

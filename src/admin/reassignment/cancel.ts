@@ -6,7 +6,7 @@ import { checkFields } from '../../client/options/check-options.ts';
 import { custom, flag, type OptionTable } from '../../client/options/option.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { eachOnce, inOrder, partitionText } from '../partition-list.ts';
+import { eachOnce, inOrder, partitionText } from '../topics/partition-list.ts';
 import { liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveOptions, type MovesOutcome, moveProgress, startMoves } from './moves.ts';
 import type { ReassignmentPlan } from './plan.ts';

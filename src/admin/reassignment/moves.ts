@@ -2,7 +2,7 @@
 import { alterReplicaLogDirs, type ReplicaMove } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
-import { pause } from '../../runtime/deadline.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { type LiveBroker, placesOf } from './cluster-state.ts';
 import { replicasInOrder, replicaText } from './plan.ts';

@@ -1,5 +1,5 @@
 /** Converts plans to the JSON format of `kafka-reassign-partitions.sh`. */
-import { inOrder } from '../partition-list.ts';
+import { inOrder } from '../topics/partition-list.ts';
 import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan.ts';
 
 export const PLAN_VERSION = 1;

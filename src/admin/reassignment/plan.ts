@@ -1,7 +1,7 @@
 /** Reassignment plans: the new replicas of partitions, and their log directories. */
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { compareNames, partitionText } from '../partition-list.ts';
+import { compareNames, partitionText } from '../topics/partition-list.ts';
 
 export interface PlacedPartition extends TopicPartition {
   /** Broker ids, the preferred leader first. */

@@ -5,7 +5,7 @@ import { checkFields } from '../../client/options/check-options.ts';
 import { flag, listOf, type OptionTable } from '../../client/options/option.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { requireOption } from '../option-checks.ts';
-import { inOrder } from '../partition-list.ts';
+import { inOrder } from '../topics/partition-list.ts';
 import { findTopics, type LiveBroker, liveBrokers, placesOf } from './cluster-state.ts';
 import { type PlacedPartition, type ReassignmentPlan, replicaText } from './plan.ts';
 

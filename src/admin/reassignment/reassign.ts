@@ -7,7 +7,7 @@ import { checkFields } from '../../client/options/check-options.ts';
 import { custom, flag, type OptionTable } from '../../client/options/option.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { inOrder, partitionText } from '../partition-list.ts';
+import { inOrder, partitionText } from '../topics/partition-list.ts';
 import { CANCEL_OPTIONS } from './cancel.ts';
 import { findTopics, type LiveBroker, liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import { type MoveOptions, type MovesOutcome, startMoves } from './moves.ts';

@@ -8,7 +8,7 @@ import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
-import { partitionText } from '../partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import { type LiveBroker, liveBrokers } from './cluster-state.ts';
 import type { PlacedPartition, ReassignmentPlan } from './plan.ts';
 import type { StepOptions } from './steps.ts';

@@ -10,7 +10,7 @@ import type { TopicPartition } from '../../client/offsets.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Gap } from '../completeness/gap.ts';
 import type { Waits } from '../completeness/offset-lookup.ts';
-import { partitionText } from '../partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import type { KeyLookup } from './key-lookup.ts';
 import { visitNewestRecords } from './newest-records.ts';
 import { PartitionWatcher, type PartitionWatcherOptions } from './partition-watcher.ts';

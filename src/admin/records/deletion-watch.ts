@@ -4,7 +4,7 @@
  */
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { Gap } from '../completeness/gap.ts';
-import { partitionText } from '../partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import type { PartitionOffset } from './range.ts';
 
 /** Returns the gap between the offset at which a read should have continued and the one at which it did, if any. */

@@ -6,7 +6,7 @@ import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordRange } from '../../client/record-times.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { lookUpOffsets, type Waits } from '../completeness/offset-lookup.ts';
-import { partitionText } from '../partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import { mayHoldCommittedRecords } from './open-transactions.ts';
 
 export class LogBoundsLookup {

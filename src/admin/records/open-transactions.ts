@@ -15,7 +15,7 @@ import {
   producerIdAt,
   wholeBatchSize,
 } from '../../protocol/batch/batch.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 
 const FETCH_BYTES = 1 << 20;
 

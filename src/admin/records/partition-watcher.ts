@@ -8,7 +8,7 @@ import { isLeaderless, type TopicPartition } from '../../client/offsets.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
-import { partitionText } from '../partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import { type LatePartitions, type PartitionOffset, planRange } from './range.ts';
 
 const POLL_INTERVAL_MS = 2_000;

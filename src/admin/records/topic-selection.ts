@@ -4,8 +4,8 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { rejectHiddenTopic } from '../hidden-topic.ts';
-import { topicsOfWords } from '../topic-arguments.ts';
+import { rejectHiddenTopic } from '../topics/hidden-topic.ts';
+import { topicsOfWords } from '../topics/topic-arguments.ts';
 
 export interface SelectedTopics {
   readonly topics: readonly string[];

@@ -8,8 +8,8 @@
  */
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/image.ts';
-import { inSlices } from '../../runtime/in-slices.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/in-slices.ts';
 import type { DeferredLogs } from '../../storage/directories/deferred-logs.ts';
 import { partitionDirectory } from '../../storage/file-names.ts';
 

@@ -3,8 +3,8 @@
  * fallen behind (Kafka's isr-expiration task).
  */
 
-import { inSlices } from '../../runtime/in-slices.ts';
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/in-slices.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 export interface IsrExpirationOptions {

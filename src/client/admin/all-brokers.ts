@@ -3,7 +3,7 @@
  * again, because another one may have taken over its partitions. This repeats until the broker disappears from the
  * metadata or the deadline passes.
  */
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import { isRetriable, isUnreachable } from '../unreachable-error.ts';
 

@@ -11,7 +11,7 @@ import {
   listConfigResourcesRequest,
   listConfigResourcesResponse,
 } from '../../protocol/messages/list-config-resources.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 

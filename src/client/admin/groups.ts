@@ -17,7 +17,7 @@ import { listGroupsRequest, listGroupsResponse } from '../../protocol/messages/l
 import { offsetCommitRequest, offsetCommitResponse } from '../../protocol/messages/offset-commit.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../protocol/messages/offset-delete.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages/offset-fetch.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';

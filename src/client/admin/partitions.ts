@@ -17,7 +17,7 @@ import {
   listPartitionReassignmentsRequest,
   listPartitionReassignmentsResponse,
 } from '../../protocol/messages/list-partition-reassignments.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController, controllerError } from '../cluster/controller.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';

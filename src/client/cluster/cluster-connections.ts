@@ -9,8 +9,8 @@ import { isTokenFailure, type Link, LinkError, type OpenLink, reasonOf } from '.
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../../network/client/network-client.ts';
 import type { AuthenticationError } from '../../protocol/authentication-error.ts';
-import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';

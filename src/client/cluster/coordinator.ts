@@ -6,7 +6,7 @@
 import { type Api, api } from '../../network/api.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../protocol/messages/find-coordinator.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import type { ClusterClient } from './cluster-client.ts';

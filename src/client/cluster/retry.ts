@@ -1,7 +1,7 @@
 /** The backoff between retries of a call. */
 import { backoffMs, jittered } from '../../base/backoff.ts';
-import { type Deadline, pause } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { type Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { ClientSettings } from '../settings.ts';
 
 interface RetryContext {

@@ -7,7 +7,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { about, KafkaError } from '../../protocol/kafka-error.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import {
   type CommittedOffset,
   commitOffsets,

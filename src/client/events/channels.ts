@@ -2,7 +2,7 @@
  * Events of a client, published on channels of node:diagnostics_channel, one for each kind of event. An event object is
  * created only when the channel has subscribers.
  */
-import { diagnosticChannel } from '../../runtime/diagnostics.ts';
+import { diagnosticChannel } from '../../runtime/process/diagnostics.ts';
 
 interface ClientEvent {
   readonly clientId: string;

@@ -6,8 +6,8 @@
 
 import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';

@@ -18,7 +18,7 @@ import {
   pushTelemetryRequest,
   pushTelemetryResponse,
 } from '../../protocol/messages/push-telemetry.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { ClientMetricSet } from './client-metric-set.ts';

@@ -1,6 +1,6 @@
 /** `kts broker-api-versions`: kafka-broker-api-versions.sh. */
 
-import { type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { type BrokerApis, brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';

@@ -4,7 +4,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { IssuedCertificate } from './folder.ts';
 import type { CertificateInfo } from './inspect.ts';
 import { certificatesTable } from './options.ts';

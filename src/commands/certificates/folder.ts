@@ -7,7 +7,7 @@ import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { formatProperties, parseProperties } from '../../config/sources/properties.ts';
-import { makePrivateDirectory, writePrivateFile } from '../../runtime/private-files.ts';
+import { makePrivateDirectory, writePrivateFile } from '../../runtime/files/private-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type Authority, certificatePem, issue, keyFromPem, keyPem, type Subject } from './issue.ts';
 import { keyStore, trustStore } from './stores.ts';

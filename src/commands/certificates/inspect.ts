@@ -2,7 +2,7 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isAddress } from '../../base/ip-address.ts';
-import { extendedKeyUsage } from '../../runtime/extended-key-usage.ts';
+import { extendedKeyUsage } from '../../runtime/net/extended-key-usage.ts';
 import type { StoreEntry } from '../../security/tls/key-store.ts';
 import { subjectName } from '../../security/tls/x509.ts';
 import type { StoreContents } from './certificate-reader.ts';

@@ -3,7 +3,7 @@
  * the figures that reveal a slow one. A client that is given by name is shown with all its metrics.
  */
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { type PushingClient, pushedMetrics } from '../../admin/pushed-metrics.ts';
+import { type PushingClient, pushedMetrics } from '../../admin/cluster/pushed-metrics.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError } from '../../console/command-error.ts';

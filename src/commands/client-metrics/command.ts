@@ -6,7 +6,7 @@ import {
   describeSubscriptions,
   type MetricsSubscription,
   subscriptionNames,
-} from '../../admin/metrics-subscriptions.ts';
+} from '../../admin/configs/metrics-subscriptions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';

@@ -5,7 +5,7 @@ import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { chosenNodes, type LocalNode, type NodeRoles } from './layout.ts';
 
 /** The directory of the local cluster. */

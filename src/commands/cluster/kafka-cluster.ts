@@ -3,7 +3,7 @@
  * They connect to either brokers or controllers.
  */
 
-import { apisOf, type BrokerApis, brokerApis } from '../../admin/broker-apis.ts';
+import { apisOf, type BrokerApis, brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
 import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';

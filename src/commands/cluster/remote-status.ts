@@ -1,5 +1,5 @@
 /** `cluster status` for a cluster that is given by its address. Its nodes are those that the cluster reports. */
-import { brokerApis } from '../../admin/broker-apis.ts';
+import { brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';

@@ -3,7 +3,7 @@
  * the cluster with a short timeout, because a slow completion is worse than none.
  */
 
-import { ENTITY_TYPES, type EntityType } from '../../admin/config-entities.ts';
+import { ENTITY_TYPES, type EntityType } from '../../admin/configs/config-entities.ts';
 import { printable } from '../../base/printable.ts';
 import { listGroups } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
@@ -180,7 +180,7 @@ function entityTypeIn({ before }: CompletionRequest): EntityType {
 }
 
 async function configKeys(request: CompletionRequest, end: string): Promise<Candidate[]> {
-  const { knownKeys } = await import('../../admin/known-configs.ts');
+  const { knownKeys } = await import('../../admin/configs/known-configs.ts');
   const keys = await knownKeys(entityTypeIn(request));
   return (keys ?? []).map((key) => ({ word: `${key}${end}`, what: '' }));
 }

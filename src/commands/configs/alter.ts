@@ -6,9 +6,9 @@ import {
   type ConfigChanges,
   type ConfigFault,
   MIN_ITERATIONS,
-} from '../../admin/config-changes.ts';
-import type { Entities } from '../../admin/config-entities.ts';
-import { IP_QUOTAS, QUOTAS } from '../../admin/known-configs.ts';
+} from '../../admin/configs/config-changes.ts';
+import type { Entities } from '../../admin/configs/config-entities.ts';
+import { IP_QUOTAS, QUOTAS } from '../../admin/configs/known-configs.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { SCRAM_MECHANISMS } from '../../client/admin/scram.ts';

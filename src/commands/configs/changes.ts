@@ -3,8 +3,8 @@
  * brackets.
  */
 
-import type { ConfigChanges } from '../../admin/config-changes.ts';
-import { expandUnits } from '../../admin/config-units.ts';
+import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
+import { expandUnits } from '../../admin/configs/config-units.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
 import type { CommandContext } from '../../console/command.ts';

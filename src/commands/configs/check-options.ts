@@ -1,12 +1,12 @@
 /** Validates the option combinations of `configs` in the same order as Kafka's tool. */
-import { ENTITY_TYPES, type Entities } from '../../admin/config-entities.ts';
+import { ENTITY_TYPES, type Entities } from '../../admin/configs/config-entities.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { singleArgument } from '../../console/parser/single-argument.ts';
-import { isResolvable } from '../../runtime/host-names.ts';
+import { isResolvable } from '../../runtime/net/host-names.ts';
 import { entityNames, entityTypes, hasEntityFlags, isEntityType } from './entities.ts';
 
 export type ConfigsAction = 'describe' | 'alter';

@@ -1,9 +1,9 @@
 /** `kts configs`: kafka-configs.sh. */
 
-import type { ConfigChanges } from '../../admin/config-changes.ts';
-import type { EntityType } from '../../admin/config-entities.ts';
-import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
-import { startKeys, unknownKey } from '../../admin/known-configs.ts';
+import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
+import type { EntityType } from '../../admin/configs/config-entities.ts';
+import { startKeys, unknownKey } from '../../admin/configs/known-configs.ts';
+import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,8 +1,18 @@
 /** `configs --describe`: sends the requests for each entity type and formats the result like Kafka's tool. */
 
 import { type AdminClient, requireBrokers } from '../../admin/admin-client.ts';
-import { type Entities, type EntityType, isQuotaType, type ResourceEntityType } from '../../admin/config-entities.ts';
-import { describeEntityConfigs, describeEntityQuotas, type EntityConfigs, entityNames } from '../../admin/configs.ts';
+import {
+  type Entities,
+  type EntityType,
+  isQuotaType,
+  type ResourceEntityType,
+} from '../../admin/configs/config-entities.ts';
+import {
+  describeEntityConfigs,
+  describeEntityQuotas,
+  type EntityConfigs,
+  entityNames,
+} from '../../admin/configs/configs.ts';
 import { javaDoubleText } from '../../base/java/double.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';

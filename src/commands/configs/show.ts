@@ -1,5 +1,5 @@
 /** Configs, quotas and credentials as data, tables and CSV. */
-import type { EntityConfigs } from '../../admin/configs.ts';
+import type { EntityConfigs } from '../../admin/configs/configs.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -8,7 +8,7 @@ import {
   deleteConsumerGroups,
   type GroupsClient,
   listConsumerGroups,
-} from '../../admin/groups.ts';
+} from '../../admin/groups/groups.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';

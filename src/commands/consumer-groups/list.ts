@@ -1,6 +1,6 @@
 /** `consumer-groups --list`, with filters by state and type. */
 import type { Gap } from '../../admin/completeness/gap.ts';
-import { type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
+import { type GroupsClient, listConsumerGroups } from '../../admin/groups/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';

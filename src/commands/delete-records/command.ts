@@ -1,6 +1,6 @@
 /** `kts delete-records`, the equivalent of kafka-delete-records.sh. */
-import { type DeletedRecords, deleteRecordsBefore } from '../../admin/delete-records.ts';
-import { partitionText } from '../../admin/partition-list.ts';
+import { type DeletedRecords, deleteRecordsBefore } from '../../admin/topics/delete-records.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

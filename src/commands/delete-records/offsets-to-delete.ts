@@ -1,5 +1,5 @@
 /** Reads the offsets for `delete-records`: Kafka's JSON format or, in default mode, the output of `get-offsets`. */
-import { eachOnce, partitionText } from '../../admin/partition-list.ts';
+import { eachOnce, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
 import type { CommandContext } from '../../console/command.ts';

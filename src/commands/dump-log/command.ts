@@ -5,7 +5,7 @@ import { type CommandError, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { uncaught } from '../../console/dump/java-error.ts';
 import { formatOf } from '../../console/show/format.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { decoderOf, hasDecoderOption } from './decoder.ts';
 import { type DumpEnvironment, DumpFiles } from './dump-files.ts';
 import { dumpLogTable } from './options.ts';

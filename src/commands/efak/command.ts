@@ -6,9 +6,9 @@ import { basename, join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { Deadline, pause } from '../../runtime/deadline.ts';
 import { kill, ownProcesses, startDetached, terminate } from '../../runtime/node/node-children.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { efakTable } from './options.ts';
 

@@ -1,6 +1,11 @@
 /** `kts features`: kafka-features.sh. */
 
-import { changeFeatures, type FeatureLevel, type FeatureLevels, featureLevels } from '../../admin/feature-levels.ts';
+import {
+  changeFeatures,
+  type FeatureLevel,
+  type FeatureLevels,
+  featureLevels,
+} from '../../admin/cluster/feature-levels.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { FeatureUpdate } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -8,7 +8,7 @@ import { Command, type StopReason } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { versionText } from '../../console/version-text.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { describeFlow, startAgent } from '../../sources/flume/agent.ts';
 import { readAgentFile } from '../../sources/flume/agent-file.ts';
 import type { AgentHost } from '../../sources/flume/components.ts';

@@ -1,11 +1,11 @@
 /** `kts get-offsets`, the equivalent of kafka-get-offsets.sh. */
 
 import { partitionGap } from '../../admin/completeness/offset-lookup.ts';
-import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
-import { compareNames, inOrder, partitionText } from '../../admin/partition-list.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
-import { type TopicOffset, topicOffsets } from '../../admin/topic-offsets.ts';
-import { escapeExistingNames } from '../../admin/topic-pattern.ts';
+import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
+import { compareNames, inOrder, partitionText } from '../../admin/topics/partition-list.ts';
+import { type TopicOffset, topicOffsets } from '../../admin/topics/topic-offsets.ts';
+import { escapeExistingNames } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,6 +1,6 @@
 /** `kts groups`: kafka-groups.sh. */
 
-import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/all-groups.ts';
+import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/groups/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';

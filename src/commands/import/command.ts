@@ -1,6 +1,6 @@
 /** `kts import`: restores topics from JSON lines. */
 
-import { expandUnits } from '../../admin/config-units.ts';
+import { expandUnits } from '../../admin/configs/config-units.ts';
 import { CorruptInputError } from '../../admin/records/import/decompress.ts';
 import {
   Importer,

@@ -7,7 +7,7 @@ import { classOfTool } from '../../console/java-classes.ts';
 import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
 import { SHIM_MARK } from '../../console/shim-files.ts';
 import { environmentOf, findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { jpsTable } from './options.ts';
 
 /** The JVM options that kafka-run-class.sh would have passed, which stop scripts search for. */

@@ -1,13 +1,14 @@
 /** `kts lag`: shows how far groups are behind, and how fast that changes. */
-import { listAllGroups } from '../../admin/all-groups.ts';
+
 import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listing.ts';
 import { gapError, summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, gapsOf, lowerBound, type Measured, upperBound } from '../../admin/completeness/measured.ts';
 import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
-import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/group-delays.ts';
+import { listAllGroups } from '../../admin/groups/all-groups.ts';
+import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { parseSpan } from '../../admin/records/time.ts';
-import { wordPattern } from '../../admin/topic-arguments.ts';
+import { wordPattern } from '../../admin/topics/topic-arguments.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,5 +1,5 @@
 /** Validates the option combinations of `leader-election`, in the same order as Kafka's tool. */
-import type { ElectionKind } from '../../admin/elections.ts';
+import type { ElectionKind } from '../../admin/topics/elections.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { OptionError } from '../../console/parser/option-error.ts';

@@ -1,6 +1,6 @@
 /** `kts leader-election`: kafka-leader-election.sh. */
-import { type ElectionKind, runLeaderElection } from '../../admin/elections.ts';
-import { partitionText } from '../../admin/partition-list.ts';
+import { type ElectionKind, runLeaderElection } from '../../admin/topics/elections.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';

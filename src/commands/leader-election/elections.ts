@@ -1,6 +1,6 @@
 /** Reads the partition file of `leader-election`, and formats the results. */
-import type { ElectionKind, ElectionResult } from '../../admin/elections.ts';
-import { eachOnce, partitionText } from '../../admin/partition-list.ts';
+import type { ElectionKind, ElectionResult } from '../../admin/topics/elections.ts';
+import { eachOnce, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { CommandContext } from '../../console/command.ts';

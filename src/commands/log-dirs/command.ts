@@ -1,7 +1,7 @@
 /** `kts log-dirs`: kafka-log-dirs.sh. */
 
-import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
-import { type LogDirectories, logDirectories } from '../../admin/log-directories.ts';
+import { type LogDirectories, logDirectories } from '../../admin/cluster/log-directories.ts';
+import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { numbersInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';

@@ -1,6 +1,6 @@
 /** Formats log directories as the JSON of kafka-log-dirs.sh, or as tables with the largest partitions first. */
-import type { LogDirectories } from '../../admin/log-directories.ts';
-import { compareNames, partitionText } from '../../admin/partition-list.ts';
+import type { LogDirectories } from '../../admin/cluster/log-directories.ts';
+import { compareNames, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';

@@ -1,6 +1,6 @@
 /** `kts metadata-quorum`: kafka-metadata-quorum.sh. */
 
-import { quorumStatus } from '../../admin/quorum.ts';
+import { quorumStatus } from '../../admin/cluster/quorum.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { isUuid } from '../../base/uuid.ts';
 import { addVoter, removeVoter, unregisterController } from '../../client/admin/nodes.ts';

@@ -9,7 +9,7 @@ import { parseProperties } from '../../config/sources/properties.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 
 export interface ControllerOfFile {
   readonly voter: Voter;

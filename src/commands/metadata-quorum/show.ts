@@ -1,5 +1,5 @@
 /** Formats the quorum status as kafka-metadata-quorum.sh does, and as tables and data. */
-import type { QuorumReplica, QuorumStatus } from '../../admin/quorum.ts';
+import type { QuorumReplica, QuorumStatus } from '../../admin/cluster/quorum.ts';
 import { addressText } from '../../base/address-text.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { CommandError } from '../../console/command-error.ts';

@@ -9,7 +9,7 @@ import { namesCluster } from '../../console/options/global-options.ts';
 import { formatOf } from '../../console/show/format.ts';
 import type { Format } from '../../console/show/shown.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { MetadataShell } from './metadata-shell.ts';
 import { metadataShellTable } from './options.ts';
 import { readImage } from './read-image.ts';

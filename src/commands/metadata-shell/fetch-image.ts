@@ -5,7 +5,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ImageBuilder } from '../../metadata/image-builder.ts';
 import { forEachBatch, lastOffsetAt, partitionLeaderEpochAt } from '../../protocol/batch/batch.ts';
-import { SnapshotContent, snapshotFileName } from '../../raft/snapshot-files.ts';
+import { SnapshotContent, snapshotFileName } from '../../raft/log/snapshot-files.ts';
 import { LogReplay } from './read-image.ts';
 
 const SOURCE = "the leader's log";

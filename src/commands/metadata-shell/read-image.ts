@@ -14,8 +14,13 @@ import {
   partitionLeaderEpochAt,
 } from '../../protocol/batch/batch.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
+import {
+  batchValues,
+  compareSnapshotIds,
+  parseSnapshotFileName,
+  SnapshotContent,
+} from '../../raft/log/snapshot-files.ts';
 import type { CommittedBatch } from '../../raft/raft-client.ts';
-import { batchValues, compareSnapshotIds, parseSnapshotFileName, SnapshotContent } from '../../raft/snapshot-files.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
 const METADATA_DIRECTORY = '__cluster_metadata-0';

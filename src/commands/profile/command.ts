@@ -14,8 +14,8 @@ import {
 } from '../../console/connection/profiles.ts';
 import { redactUrls, redactValue } from '../../console/redact-secrets.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { writePrivateFile } from '../../runtime/private-files.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { writePrivateFile } from '../../runtime/files/private-files.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { profileTable } from './options.ts';
 
 const ACTIONS = ['list', 'use', 'leave', 'set', 'remove'] as const;

@@ -16,7 +16,7 @@ import { parseAddresses } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { Deadline, pause } from '../../runtime/deadline.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { readyTable } from './options.ts';
 
 const POLL_MS = 100;
@@ -188,7 +188,7 @@ export default class Ready extends Command<Error | undefined> {
     const { context, options } = this;
     if ((await bootstrapOf(context, options, '')) !== context.localNode?.address) return undefined;
     const { healthCheckListener } = await import('../../console/image/node-address.ts');
-    const { localNodeSecurity } = await import('../../admin/node-credentials.ts');
+    const { localNodeSecurity } = await import('../../admin/cluster/node-credentials.ts');
     const target = healthCheckListener(context.env, context.runtime.files);
     return { address: target.address, security: () => localNodeSecurity(target, context.runtime) };
   }

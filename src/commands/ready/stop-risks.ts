@@ -6,8 +6,8 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { describeQuorum, type QuorumDescription } from '../../client/admin/cluster.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { pause } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 
 /** An idle controller fetches every 500 ms. */
 const SAMPLE_MS = 1_200;

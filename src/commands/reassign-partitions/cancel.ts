@@ -2,8 +2,9 @@
  * `reassign-partitions --cancel`: returns partitions to their previous replicas, and keeps replicas in their current
  * log directories.
  */
-import { partitionText } from '../../admin/partition-list.ts';
+
 import { type CancelResult, cancelReassignment } from '../../admin/reassignment/cancel.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';

@@ -1,7 +1,7 @@
 /** `kts reassign-partitions`: kafka-reassign-partitions.sh. */
 
-import { inOrder, partitionText } from '../../admin/partition-list.ts';
 import { ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
+import { inOrder, partitionText } from '../../admin/topics/partition-list.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';

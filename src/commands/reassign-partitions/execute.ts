@@ -1,9 +1,9 @@
 /** `reassign-partitions --execute`: executes a plan, with throttles if they are requested. */
 
-import { inOrder, partitionText } from '../../admin/partition-list.ts';
 import type { ReassignmentPlan } from '../../admin/reassignment/plan.ts';
 import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
 import { type ReassignResult, type RefusedPartition, reassignPartitions } from '../../admin/reassignment/reassign.ts';
+import { inOrder, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';

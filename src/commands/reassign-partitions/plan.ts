@@ -1,6 +1,5 @@
 /** Reads the JSON files of `reassign-partitions` and reports their errors before any request is sent. */
 
-import { partitionText } from '../../admin/partition-list.ts';
 import {
   type PlacedPartition,
   type PlanFault,
@@ -9,6 +8,7 @@ import {
   replicaText,
 } from '../../admin/reassignment/plan.ts';
 import { ANY_DIRECTORY, PLAN_VERSION } from '../../admin/reassignment/plan-file.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { inSetOrder, numbersInSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { CommandContext } from '../../console/command.ts';

@@ -3,13 +3,13 @@
  * steps. The output is printed even if the action fails.
  */
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { partitionText } from '../../admin/partition-list.ts';
 import type { LiveBroker } from '../../admin/reassignment/cluster-state.ts';
 import type { MovesOutcome } from '../../admin/reassignment/moves.ts';
 import { type ReassignmentPlan, replicaText } from '../../admin/reassignment/plan.ts';
 import type { RefusedPartition } from '../../admin/reassignment/reassign.ts';
 import type { ReassignmentStep, StepOptions } from '../../admin/reassignment/steps.ts';
 import { clearThrottles } from '../../admin/reassignment/throttles.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';

@@ -1,7 +1,7 @@
 /** Formats reassignments as data, tables and CSV. */
 
-import { partitionText } from '../../admin/partition-list.ts';
 import { type PlanFile, toPlanFilePartitions } from '../../admin/reassignment/plan-file.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { Cancellation } from './cancel.ts';

@@ -2,7 +2,7 @@
  * `reassign-partitions --verify`: prints the progress of a plan, and removes the throttles once no reassignment is in
  * progress.
  */
-import { partitionText } from '../../admin/partition-list.ts';
+
 import type { MoveProgress } from '../../admin/reassignment/moves.ts';
 import { replicaText } from '../../admin/reassignment/plan.ts';
 import {
@@ -10,6 +10,7 @@ import {
   type ReassignmentProgress,
   reassignmentProgress,
 } from '../../admin/reassignment/progress.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { readPlan } from './plan.ts';
 import { clear, isDryRun, type Session, stepOptions } from './session.ts';

@@ -1,8 +1,8 @@
 /** `kts replica-verification`: kafka-replica-verification.sh. */
 
 import { gapError } from '../../admin/completeness/gap-summary.ts';
-import { partitionText } from '../../admin/partition-list.ts';
-import { ReplicaVerification, type Round } from '../../admin/replica-verification.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
+import { ReplicaVerification, type Round } from '../../admin/topics/replica-verification.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
 import { OffsetSpec } from '../../client/offsets.ts';

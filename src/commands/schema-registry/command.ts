@@ -7,7 +7,7 @@ import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { registryConfig } from '../../registry/config.ts';
 import { startRegistry } from '../../registry/registry.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { schemaRegistryTable } from './options.ts';
 import { propertiesOf } from './properties.ts';
 

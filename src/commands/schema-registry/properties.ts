@@ -10,7 +10,7 @@ import { parsePairs, readPropertiesFile } from '../../console/files/properties-f
 import { readText } from '../../console/files/text-file.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { defaultListener, USERS_FILE } from '../../registry/config.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 
 type Properties = Map<string, string>;
 

@@ -17,9 +17,9 @@ import { parsePairs, readProperties, readPropertiesFile } from '../../console/fi
 import { NODE_CLASS } from '../../console/java-classes.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import type { ToolTable } from '../../console/options/table.ts';
-import { killIfBlockedAtExit } from '../../runtime/blocked-exit.ts';
-import { LogFile } from '../../runtime/log-file.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { LogFile } from '../../runtime/files/log-file.ts';
+import { killIfBlockedAtExit } from '../../runtime/process/blocked-exit.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { type RunningNode, startNode } from '../../server/node.ts';
 import { oldBrokerFile } from '../../zookeeper/detect.ts';
 import type { StartupFile } from './apply-file.ts';

@@ -1,5 +1,5 @@
 /** Creates the topics that KAFKA_CREATE_TOPICS lists. */
-import { type LocalListener, localNodeSecurity } from '../../admin/node-credentials.ts';
+import { type LocalListener, localNodeSecurity } from '../../admin/cluster/node-credentials.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
 import type { CommandContext } from '../../console/command.ts';

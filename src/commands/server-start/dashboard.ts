@@ -6,7 +6,7 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { UI_PORT } from '../../config/keys/kts-keys.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { dashboardTarget } from '../../server/dashboard-target.ts';
 import type { RunningNode } from '../../server/node.ts';
 import { startDashboardThread } from '../../web/server/dashboard-thread.ts';

@@ -6,7 +6,7 @@ import type { Logger } from '../../base/logger.ts';
 import { nodeSystemProperties } from '../../config/sources/java-options.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { clientListener } from '../../server/client-listener.ts';
 import { embeddedProperties } from '../../server/embedded-default.ts';
 import { type EmbeddedNode, type EmbeddedNodeOptions, startEmbeddedNode } from '../../server/embedded-node.ts';

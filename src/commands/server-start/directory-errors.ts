@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
-import { unwritableFolder } from '../../runtime/write-access.ts';
+import { unwritableFolder } from '../../runtime/files/write-access.ts';
 
 const PERMISSION_ERRORS: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 'EROFS']);
 const MKDIR_ERRORS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'EEXIST', 'ENOTDIR']);

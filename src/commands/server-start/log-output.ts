@@ -7,8 +7,8 @@
  */
 
 import type { Output } from '../../console/output.ts';
-import { EndOfTurn } from '../../runtime/end-of-turn.ts';
-import type { LogFile } from '../../runtime/log-file.ts';
+import type { LogFile } from '../../runtime/files/log-file.ts';
+import { EndOfTurn } from '../../runtime/scheduling/end-of-turn.ts';
 
 export class LogOutput {
   readonly #output: Pick<Output, 'out' | 'flush'>;

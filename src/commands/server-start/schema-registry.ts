@@ -10,7 +10,7 @@ import type { Environment } from '../../config/sources/environment.ts';
 import { registryProperties } from '../../config/sources/registry-environment.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { startRegistryThread } from '../../registry/registry-thread.ts';
-import type { ServiceThread } from '../../runtime/service-thread.ts';
+import type { ServiceThread } from '../../runtime/threads/service-thread.ts';
 import type { RunningNode } from '../../server/node.ts';
 import { nodeRegistryProperties } from '../../server/registry-target.ts';
 import { ignoringErrors } from './log-output.ts';

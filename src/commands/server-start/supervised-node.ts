@@ -3,8 +3,8 @@
  * it ignores the `KAFKA_*` variables, which are meant for the program's own clients.
  */
 import type { CommandContext } from '../../console/command.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
-import { unsyncedFiles } from '../../runtime/unsynced-files.ts';
+import { unsyncedFiles } from '../../runtime/files/unsynced-files.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import {
   type EmbeddedNode,
   type EmbeddedNodeOptions,

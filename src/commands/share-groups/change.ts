@@ -1,7 +1,7 @@
 /** The actions of `share-groups` that make changes: resetting offsets, deleting offsets and deleting groups. */
 
-import type { GroupsClient } from '../../admin/groups.ts';
-import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/share-groups.ts';
+import type { GroupsClient } from '../../admin/groups/groups.ts';
+import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/groups/share-groups.ts';
 import { deleteShareGroupOffsets } from '../../client/admin/share-groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';

@@ -1,8 +1,8 @@
 /** `kts share-groups`: kafka-share-groups.sh. */
 
-import type { GroupsClient } from '../../admin/groups.ts';
-import { compareNames } from '../../admin/partition-list.ts';
-import { shareGroup } from '../../admin/share-groups.ts';
+import type { GroupsClient } from '../../admin/groups/groups.ts';
+import { shareGroup } from '../../admin/groups/share-groups.ts';
+import { compareNames } from '../../admin/topics/partition-list.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';

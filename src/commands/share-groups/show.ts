@@ -1,5 +1,5 @@
 /** Formats share groups in the columns of kafka-share-groups.sh, and as data. */
-import type { ShareGroup } from '../../admin/share-groups.ts';
+import type { ShareGroup } from '../../admin/groups/share-groups.ts';
 import type { ShareGroupMember } from '../../client/admin/share-groups.ts';
 import { columns } from '../../console/groups/columns.ts';
 import { assignmentText } from '../../console/groups/describe.ts';

@@ -6,7 +6,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { classOfTool } from '../../console/java-classes.ts';
 import { quoted, SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
 import { findProgram, linkProgram, programPaths } from '../../runtime/node/node-children.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { ALL_TABLES } from '../all-options.ts';
 import { batchFiles } from './batch-files.ts';
 import { efakScripts } from './efak-scripts.ts';

@@ -1,9 +1,9 @@
 /** The steps of `streams-application-reset`. Each prints the same messages as Kafka's tool. */
-import { requireGroups } from '../../admin/all-groups.ts';
-import type { GroupsClient } from '../../admin/groups.ts';
-import type { PlannedOffset, ResetTarget } from '../../admin/offset-reset.ts';
-import { partitionText } from '../../admin/partition-list.ts';
-import { isInternalTopic, isTopicOfOther, planStreamsReset } from '../../admin/streams-reset.ts';
+import { requireGroups } from '../../admin/groups/all-groups.ts';
+import type { GroupsClient } from '../../admin/groups/groups.ts';
+import type { PlannedOffset, ResetTarget } from '../../admin/groups/offset-reset.ts';
+import { isInternalTopic, isTopicOfOther, planStreamsReset } from '../../admin/groups/streams-reset.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets, describeGroup, removeMembers } from '../../client/admin/groups.ts';

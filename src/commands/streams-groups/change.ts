@@ -3,10 +3,9 @@
  * topics.
  */
 
-import { deleteConsumerGroupOffsets, type GroupsClient, type TopicSelection } from '../../admin/groups.ts';
-import type { PlannedOffset, ResetPlan, ResetTarget } from '../../admin/offset-reset.ts';
-import { partitionText } from '../../admin/partition-list.ts';
-import { inputTopics, planStreamsGroupReset } from '../../admin/streams-group-reset.ts';
+import { deleteConsumerGroupOffsets, type GroupsClient, type TopicSelection } from '../../admin/groups/groups.ts';
+import type { PlannedOffset, ResetPlan, ResetTarget } from '../../admin/groups/offset-reset.ts';
+import { inputTopics, planStreamsGroupReset } from '../../admin/groups/streams-group-reset.ts';
 import {
   type DeletedStreamsGroups,
   deleteInternalTopics,
@@ -14,7 +13,8 @@ import {
   internalTopics,
   type KeptTopic,
   STREAMS_GROUPS,
-} from '../../admin/streams-groups.ts';
+} from '../../admin/groups/streams-groups.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { commitOffsets } from '../../client/admin/groups.ts';

@@ -1,6 +1,6 @@
 /** `kts streams-groups`: kafka-streams-groups.sh. */
-import type { GroupsClient } from '../../admin/groups.ts';
-import { streamsLag } from '../../admin/streams-groups.ts';
+import type { GroupsClient } from '../../admin/groups/groups.ts';
+import { streamsLag } from '../../admin/groups/streams-groups.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';

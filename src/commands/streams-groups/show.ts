@@ -1,5 +1,5 @@
 /** Formats streams groups in the columns of kafka-streams-groups.sh, and as data. */
-import type { StreamsLag } from '../../admin/streams-groups.ts';
+import type { StreamsLag } from '../../admin/groups/streams-groups.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { StreamsGroupDescription, StreamsMember, StreamsTasks } from '../../client/admin/streams-groups.ts';
 import { columns } from '../../console/groups/columns.ts';

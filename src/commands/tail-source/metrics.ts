@@ -1,7 +1,7 @@
 /** Serves a collector's status in Prometheus' text format. */
 import { causeText } from '../../base/logger.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { listenHttp } from '../../runtime/http-listener.ts';
+import { listenHttp } from '../../runtime/net/http-listener.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import type { CollectorStatus } from '../../sources/tail/options.ts';
 

@@ -3,7 +3,7 @@
  * sample.
  */
 
-import { ActivityWatch, type ClusterActivity } from '../../admin/cluster-activity.ts';
+import { ActivityWatch, type ClusterActivity } from '../../admin/cluster/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -11,7 +11,7 @@ import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { pause } from '../../runtime/deadline.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { topTable } from './options.ts';
 import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
 

@@ -2,7 +2,7 @@
  * Renders one frame of `kts top`. A frame has exactly as many lines as the screen, and no line reaches the last column.
  */
 
-import type { ClusterActivity } from '../../admin/cluster-activity.ts';
+import type { ClusterActivity } from '../../admin/cluster/cluster-activity.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { lowerBound } from '../../admin/completeness/measured.ts';
 import { printable } from '../../base/printable.ts';

@@ -1,6 +1,6 @@
 /** The live view of `kts top`. It samples the cluster every few seconds, and reacts to keys immediately. */
 
-import type { ActivityWatch, ClusterActivity } from '../../admin/cluster-activity.ts';
+import type { ActivityWatch, ClusterActivity } from '../../admin/cluster/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { asError } from '../../base/as-error.ts';
 import { printable } from '../../base/printable.ts';

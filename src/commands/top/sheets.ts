@@ -1,9 +1,9 @@
 /** The tables of `kts top`, and the sort orders for topics. */
 
-import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster-activity.ts';
+import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster/cluster-activity.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, rankOf } from '../../admin/completeness/measured.ts';
-import type { GroupDelay } from '../../admin/group-delays.ts';
+import type { GroupDelay } from '../../admin/groups/group-delays.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
 import { countText, growthText, spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';

@@ -2,8 +2,8 @@
  * `topics --create`, `--alter` and `--delete`. Client-side validation errors also carry the message of Kafka's tool.
  */
 
-import { expandUnits } from '../../admin/config-units.ts';
-import { addPartitions } from '../../admin/topics.ts';
+import { expandUnits } from '../../admin/configs/config-units.ts';
+import { addPartitions } from '../../admin/topics/topics.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -131,7 +131,7 @@ function newTopic(name: string, options: ParsedOptions, isStrict: boolean): NewT
 }
 
 async function configHint({ configs = {} }: NewTopic): Promise<string> {
-  const { unknownKey } = await import('../../admin/known-configs.ts');
+  const { unknownKey } = await import('../../admin/configs/known-configs.ts');
   const near = (await unknownKey('topics', Object.keys(configs)))?.near;
   return near === undefined
     ? 'list all topic configs with: kts configs --describe TOPIC --all'

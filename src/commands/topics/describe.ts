@@ -1,6 +1,6 @@
 /** `topics --describe`: fetches the topics and formats them like Kafka's tool. */
 import type { Gap } from '../../admin/completeness/gap.ts';
-import { isPlainName } from '../../admin/topic-pattern.ts';
+import { isPlainName } from '../../admin/topics/topic-pattern.ts';
 import {
   hasOverrides,
   inTrouble,
@@ -9,7 +9,7 @@ import {
   replicationFactor,
   type TopicStatus,
   withConfigs,
-} from '../../admin/topics.ts';
+} from '../../admin/topics/topics.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';

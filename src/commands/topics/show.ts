@@ -1,5 +1,5 @@
 /** Topics as data, tables and CSV. */
-import { replicationFactor, type TopicStatus } from '../../admin/topics.ts';
+import { replicationFactor, type TopicStatus } from '../../admin/topics/topics.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { type DescribeResult, overridesOf } from './describe.ts';
 

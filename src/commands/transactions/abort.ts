@@ -1,7 +1,7 @@
 /**
  * The `transactions` subcommands that abort a transaction: in one partition, or through its transaction coordinator.
  */
-import { partitionText } from '../../admin/partition-list.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { type TransactionsClient, transactionAt } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { abortTransaction, fenceProducer, type TransactionToAbort } from '../../client/admin/transactions.ts';

@@ -2,7 +2,7 @@
  * The read-only `transactions` subcommands: transactional ids, the producers of a partition, and hanging transactions.
  */
 
-import { partitionText } from '../../admin/partition-list.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { findHangingTransactions, listAllTransactions, type TransactionsClient } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import {

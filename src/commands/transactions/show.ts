@@ -1,5 +1,5 @@
 /** Formats transactions and producers in the columns of kafka-transactions.sh, and as data. */
-import { partitionText } from '../../admin/partition-list.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import type { OpenTransaction } from '../../admin/transactions.ts';
 import type { ListedTransaction, ProducerState, TransactionDescription } from '../../client/admin/transactions.ts';
 import type { Cell, Shown } from '../../console/show/shown.ts';

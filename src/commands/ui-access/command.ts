@@ -7,7 +7,7 @@ import { usageError } from '../../console/command-error.ts';
 import { defaultDashboardFile } from '../../console/data-directory.ts';
 import { readText } from '../../console/files/text-file.ts';
 import type { Shown } from '../../console/show/shown.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { type AccessStore, accessFileOf, openAccessStore } from '../../web/server/access/access-store.ts';
 import type { Password } from '../../web/server/access/accounts.ts';
 import { auditedFields } from '../../web/server/access/audit-trail.ts';

@@ -8,7 +8,7 @@ import { bootstrapOf, clientProperties, profileProperties, profileServers } from
 import { defaultDashboardFile } from '../../console/data-directory.ts';
 import { readProperties } from '../../console/files/properties-file.ts';
 import { replacedConsole } from '../../console/image/dashboard-container.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { registryClientOptions } from '../../schemas/registry-properties.ts';
 import type { ClusterOptions } from '../../web/server/cluster.ts';
 import { type DashboardOptions, startDashboard } from '../../web/server/dashboard.ts';

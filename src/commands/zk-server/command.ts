@@ -5,7 +5,7 @@ import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { zkServerTable } from './options.ts';
 

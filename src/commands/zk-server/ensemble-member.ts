@@ -4,10 +4,10 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import { causeWithHint } from '../../console/nodes/reporting-start.ts';
-import { Deadline, pause } from '../../runtime/deadline.ts';
 import { kill, ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { WatchedStart } from '../../runtime/node/watched-start.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { readZooConfig } from '../../zookeeper/config/zoo-config.ts';
 import { ENSEMBLE_CLASS, ensembleMembers } from '../../zookeeper/ensemble-processes.ts';
 import { ensembleView } from '../../zookeeper/ensemble-view.ts';

@@ -3,7 +3,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { ToolTable } from '../../console/options/table.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { ENSEMBLE_CLASS } from '../../zookeeper/ensemble-processes.ts';
 import ServerStart from '../server-start/command.ts';
 import { zookeeperServerStartTable } from './options.ts';

@@ -1,5 +1,5 @@
 /** Prints the APIs that the nodes of a cluster support, as Kafka's tools do and as tables. */
-import type { BrokerApi, BrokerApis } from '../../admin/broker-apis.ts';
+import type { BrokerApi, BrokerApis } from '../../admin/cluster/broker-apis.ts';
 import { addressText } from '../../network/address.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import type { Shown } from '../show/shown.ts';

@@ -1,5 +1,5 @@
 /** Formats the output of `consumer-groups --delete` and `--delete-offsets` as Kafka's tool does. */
-import type { DeletedGroups, DeletedOffsets } from '../../admin/groups.ts';
+import type { DeletedGroups, DeletedOffsets } from '../../admin/groups/groups.ts';
 import { javaText } from '../errors/java-exceptions.ts';
 import { longest } from '../show/longest.ts';
 

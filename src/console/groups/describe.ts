@@ -1,6 +1,6 @@
 /** `consumer-groups --describe`: prints offsets and lag, members and state in Kafka's columns. */
 import type { Measured } from '../../admin/completeness/measured.ts';
-import { type GroupsClient, groupLag, type PartitionLag } from '../../admin/groups.ts';
+import { type GroupsClient, groupLag, type PartitionLag } from '../../admin/groups/groups.ts';
 import { inSlices } from '../../base/in-slices.ts';
 import { describeGroup, type GroupDescription } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';

@@ -1,7 +1,12 @@
 /** Converts broker errors about a consumer group to command errors. */
 
 import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
-import { type DeletedGroups, deleteConsumerGroups, type GroupsClient, listConsumerGroups } from '../../admin/groups.ts';
+import {
+  type DeletedGroups,
+  deleteConsumerGroups,
+  type GroupsClient,
+  listConsumerGroups,
+} from '../../admin/groups/groups.ts';
 import { inSlices } from '../../base/in-slices.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';

@@ -1,6 +1,6 @@
 /** `--list` for share groups and streams groups, with the state filter. */
 
-import { type GroupType, listAllGroups } from '../../admin/all-groups.ts';
+import { type GroupType, listAllGroups } from '../../admin/groups/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,6 +1,6 @@
 /** `consumer-groups --reset-offsets`: parses the options, resets the offsets and formats the result. */
 
-import type { GroupsClient, TopicSelection } from '../../admin/groups.ts';
+import type { GroupsClient, TopicSelection } from '../../admin/groups/groups.ts';
 import {
   CONSUMER_GROUPS,
   type GroupOffsetStore,
@@ -9,7 +9,7 @@ import {
   type ResetOptions,
   type ResetPlan,
   type ResetTarget,
-} from '../../admin/offset-reset.ts';
+} from '../../admin/groups/offset-reset.ts';
 import { DATE_TIME_FORMS, parseDateTime, parseDuration, parseSpan } from '../../admin/records/time.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';

@@ -1,6 +1,6 @@
 /** Formats consumer groups as data, tables and CSV. */
 
-import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups.ts';
+import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { measuredText } from '../show/measured-text.ts';

@@ -3,7 +3,7 @@
  * node itself, a properties file on its command line takes precedence over the environment.
  */
 
-import type { LocalListener } from '../../admin/node-credentials.ts';
+import type { LocalListener } from '../../admin/cluster/node-credentials.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Properties } from '../../config/config-values.ts';
 import { splitList } from '../../config/listeners.ts';

@@ -1,8 +1,9 @@
 /** Implements `-daemon`: starts a server in the background, and makes sure that a failed start reaches the user. */
-import { Deadline, pause } from '../../runtime/deadline.ts';
+
 import type { DetachedOptions } from '../../runtime/node/node-children.ts';
 import type { StartReport } from '../../runtime/node/start-report.ts';
 import { WatchedStart } from '../../runtime/node/watched-start.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { failureLine } from './reporting-start.ts';

@@ -1,6 +1,6 @@
 /** Formats quantities that may be unknown, for tables and for JSON. */
 import { exactValue, lowerBound, type Measured } from '../../admin/completeness/measured.ts';
-import type { Delay } from '../../admin/group-delays.ts';
+import type { Delay } from '../../admin/groups/group-delays.ts';
 
 /** `>=` marks a lower bound and `<=` an upper bound. Null is unknown without a gap, as a rate in the first sample. */
 export function measuredText(quantity: Measured, format: (value: number) => string): string | null {

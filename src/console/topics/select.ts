@@ -1,6 +1,6 @@
 /** Selects the topics that match a pattern. */
-import { rejectHiddenTopic } from '../../admin/hidden-topic.ts';
-import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topic-pattern.ts';
+import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
+import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';

@@ -5,7 +5,7 @@ import {
   alterClientQuotasRequest,
   alterClientQuotasResponse,
 } from '../../protocol/messages/alter-client-quotas.ts';
-import { isResolvable } from '../../runtime/host-names.ts';
+import { isResolvable } from '../../runtime/net/host-names.ts';
 import { alterClientQuotas } from '../quotas/alter-client-quotas.ts';
 import type { ControllerDeps } from './deps.ts';
 

@@ -6,7 +6,7 @@ import { metadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CreateDelegationTokenRequest } from '../../protocol/messages/create-delegation-token.ts';
 import type { DelegationTokenRecord } from '../../protocol/records/metadata.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { type Principal, principalText } from '../../security/principal.ts';
 import {
   hmacOf,

@@ -7,8 +7,8 @@
  */
 import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import type { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { Address } from '../address.ts';
 import type { ChannelSecurity } from './channel-security.ts';
 import { ClientLink } from './client-link.ts';

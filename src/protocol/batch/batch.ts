@@ -9,7 +9,7 @@
  * baseOffset, batchLength and partitionLeaderEpoch precede the checksummed region, so a leader can overwrite them
  * without recomputing the CRC.
  */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { crc32c } from './crc32c.ts';
 
 // Positions within the batch.

@@ -6,7 +6,7 @@
  */
 import { uuidFromBytes } from '../../base/uuid.ts';
 import { writeUnsignedVarint } from '../../base/varint.ts';
-import { functionFromSource } from '../../runtime/code-generation.ts';
+import { functionFromSource } from '../../runtime/modules/code-generation.ts';
 import { structDecoder } from './decode-closures.ts';
 import { DECODE_HELPERS, decoderSource } from './decode-source.ts';
 import { structEncoder, tagsEncoder } from './encode-closures.ts';

@@ -5,7 +5,7 @@
  * Decompression never exceeds the caller's limit: it throws DecompressedTooLargeError beyond the limit, and
  * ProtocolError for corrupt data.
  */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { decompressGzip } from './gzip.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';

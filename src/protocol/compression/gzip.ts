@@ -2,7 +2,7 @@
  * Reads gzip (RFC 1952) as Java's GZIPInputStream does: after a complete member, anything that is not a valid member
  * header ends the stream. Kafka therefore accepts batches with trailing bytes, and its logs may contain them.
  */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { BoundedOutput, decompressOnce } from './zlib-call.ts';
 
 const FIXED_HEADER_BYTES = 10;

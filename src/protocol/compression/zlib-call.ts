@@ -1,5 +1,5 @@
 /** Synchronous calls into Node's zlib that report how much input they consumed and share one limit on their output. */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 
 const MIN_CHUNK_BYTES = 1024;
 const MAX_CHUNK_BYTES = 1 << 20;

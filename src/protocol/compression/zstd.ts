@@ -3,7 +3,7 @@
  * truncated frame, and sometimes append an empty frame to their output. This file finds the frame boundaries itself, so
  * that every supported version of Node reads and writes the same data.
  */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { BoundedOutput, decompressOnce } from './zlib-call.ts';
 
 const FRAME_MAGIC = 0xfd2fb528;

@@ -4,7 +4,7 @@
  */
 import { isAddress } from '../../base/ip-address.ts';
 import { causeText } from '../../base/logger.ts';
-import type { HttpIncoming, HttpOutgoing } from '../../runtime/http-server.ts';
+import type { HttpIncoming, HttpOutgoing } from '../../runtime/net/http-server.ts';
 import { InvalidSchemaError } from '../../schemas/errors.ts';
 import { REGISTRY_CONTENT_TYPE, RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import type { RegistryConfig } from '../config.ts';

@@ -1,5 +1,5 @@
 /** The parts of an HTTP request, and the matching of its path against routes such as `/subjects/:subject`. */
-import type { HttpIncoming } from '../../runtime/http-server.ts';
+import type { HttpIncoming } from '../../runtime/net/http-server.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 
 export const MAX_BODY_BYTES = 8 * 1024 * 1024;

@@ -28,7 +28,7 @@ import { useNativeCrc } from '../../protocol/batch/crc32c.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
-import { type Deadline, pause } from '../../runtime/deadline.ts';
+import { type Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import { CONFIG_HEADER, isConfigKey, type LogRecord, NOOP_RECORD } from './records.ts';
 import type { RegistryState } from './state.ts';

@@ -2,8 +2,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { EXECUTABLE_SCRIPT, isExecutable } from '../executable.ts';
-import { makeDirectories } from '../make-directories.ts';
+import { makeDirectories } from '../files/make-directories.ts';
+import { EXECUTABLE_SCRIPT, isExecutable } from '../process/executable.ts';
 import { recordedProcesses, recordOf, recordProcess, requestStop } from './process-records.ts';
 
 const hasProc = process.platform === 'linux';

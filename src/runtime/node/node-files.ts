@@ -4,8 +4,10 @@
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
-import { applyChanges } from '../file-changes.ts';
-import { makeDirectories } from '../make-directories.ts';
+import { applyChanges } from '../files/file-changes.ts';
+import { makeDirectories } from '../files/make-directories.ts';
+import { openSqlite, type Sqlite } from '../files/sqlite.ts';
+import { windowsFiles } from '../files/windows-files.ts';
 import type {
   ChangesRequest,
   FileHandle,
@@ -16,8 +18,6 @@ import type {
   ThreadedWrite,
   WriteRequest,
 } from '../runtime.ts';
-import { openSqlite, type Sqlite } from '../sqlite.ts';
-import { windowsFiles } from '../windows-files.ts';
 import { type BlockingCall, runBlockingCall, syncDirectory } from './blocking-calls.ts';
 import { addDisk, callOnDisk } from './disk-calls.ts';
 import { diskSpace } from './disk-space.ts';

@@ -15,6 +15,6 @@ export const nodeRuntime: Runtime = {
   random: nodeRandom,
   files: nodeFiles,
   sockets: nodeSockets,
-  startThread: async (worker) => (await import('../messaging-thread.ts')).startMessagingThread(worker),
+  startThread: async (worker) => (await import('../threads/messaging-thread.ts')).startMessagingThread(worker),
   openPool: async (options) => new (await import('./thread-pool.ts')).NodeThreadPool(options),
 };

@@ -7,7 +7,7 @@
 
 import type * as NodeNet from 'node:net';
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
-import { netModule } from '../builtin-modules.ts';
+import { netModule } from '../modules/builtin-modules.ts';
 import type { Connection, ConnectOptions, ListenerHandle, ServerTls, Sockets } from '../runtime.ts';
 import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';

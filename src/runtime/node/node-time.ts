@@ -1,6 +1,6 @@
 /** The real clock and randomness. */
 import { openSync, readSync } from 'node:fs';
-import { cryptoModule } from '../builtin-modules.ts';
+import { cryptoModule } from '../modules/builtin-modules.ts';
 import type { Clock, Random } from '../runtime.ts';
 
 /** Taken from its module, because fake timers replace the global `performance` with one that stands still. */

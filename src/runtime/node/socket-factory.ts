@@ -1,7 +1,7 @@
 /** Opens connections with a program's own function, for proxies and for TLS options that the runtime does not know. */
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { netModule } from '../builtin-modules.ts';
+import { netModule } from '../modules/builtin-modules.ts';
 import type { Connection, Sockets } from '../runtime.ts';
 import { NodeConnection } from './node-connection.ts';
 import { nodeSockets, withTimeout } from './node-sockets.ts';

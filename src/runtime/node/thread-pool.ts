@@ -8,7 +8,7 @@
  */
 import type { Worker } from 'node:worker_threads';
 import type { PoolOptions, PoolTask, ThreadPool, TimerHandle, Timers } from '../runtime.ts';
-import { startThread } from '../thread.ts';
+import { startThread } from '../threads/thread.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const MAX_DEFAULT_THREADS = 16;

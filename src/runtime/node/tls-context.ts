@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
-import { extendedKeyUsage } from '../extended-key-usage.ts';
+import { extendedKeyUsage } from '../net/extended-key-usage.ts';
 import type { TlsOptions } from '../runtime.ts';
 
 const mutable = (texts: string | readonly string[] | undefined): string | string[] | undefined =>

@@ -4,9 +4,9 @@
  * do before it truncates or closes the file. Threads start together on demand, and exit when they have been idle for a while.
  */
 import type { Worker } from 'node:worker_threads';
-import type { ChangesOutcome } from '../file-changes.ts';
+import type { ChangesOutcome } from '../files/file-changes.ts';
 import type { FileChange, ThreadedWrite, TimerHandle } from '../runtime.ts';
-import { startThread, systemError } from '../thread.ts';
+import { startThread, systemError } from '../threads/thread.ts';
 import { type BlockingCall, runBlockingCall } from './blocking-calls.ts';
 import { nodeClock } from './node-time.ts';
 import { nodeTimers } from './node-timers.ts';

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import { parentPort } from 'node:worker_threads';
-import { applyChanges } from '../file-changes.ts';
+import { applyChanges } from '../files/file-changes.ts';
 import { type BlockingCall, runBlockingCall } from './blocking-calls.ts';
 import { nodeFiles } from './node-files.ts';
 import type { WriteJob } from './write-threads.ts';

@@ -4,7 +4,7 @@
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
-import { startThread, systemError } from '../thread.ts';
+import { startThread, systemError } from '../threads/thread.ts';
 import { CHUNK, CUT, END, type ThreadInput } from './chunk-writer.ts';
 import { CHUNKS, endAt, FREE, handOver, markAt, STOP_AT, sharedChunks } from './shared-chunks.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { Worker as Thread } from 'node:worker_threads';
 import { asError } from '../../base/as-error.ts';
-import { startThread, systemError } from '../thread.ts';
+import { startThread, systemError } from '../threads/thread.ts';
 import {
   awaitState,
   CHUNKS,

@@ -12,7 +12,7 @@ import {
   environmentRegion,
   loadAwsSigner,
   type SignedToken,
-} from '../../runtime/aws-signer.ts';
+} from '../../runtime/net/aws-signer.ts';
 import type { Clock, Runtime } from '../../runtime/runtime.ts';
 import { bearerLogin, tokenInTime } from '../oauth/token-login.ts';
 import { type SaslLogin, TokenError } from '../sasl/client-login.ts';

@@ -3,7 +3,7 @@
  * choose how it is verified.
  */
 import type { KeyObject } from 'node:crypto';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 
 export type Claims = Readonly<Record<string, unknown>>;
 

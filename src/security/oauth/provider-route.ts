@@ -3,7 +3,7 @@
  * the keys for broker connections. The JVM's default stores and proxy come from the system properties in KAFKA_OPTS.
  */
 import { ConfigError } from '../../config/config-error.ts';
-import type { HttpProxy, HttpRoute } from '../../runtime/http-client.ts';
+import type { HttpProxy, HttpRoute } from '../../runtime/net/http-client.ts';
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import { withDefaultStore } from '../tls/default-stores.ts';
 import { reloadingTls } from '../tls/reloading-tls.ts';

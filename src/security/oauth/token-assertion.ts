@@ -2,7 +2,7 @@
  * The signed assertion with which a client authenticates to an identity provider (RFC 7523), built from Kafka's keys.
  */
 import { ConfigError } from '../../config/config-error.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 
 const PREFIX = 'sasl.oauthbearer.assertion.';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import type { ListenerValues } from '../../config/listener-values.ts';
-import type { HttpRoute } from '../../runtime/http-client.ts';
+import type { HttpRoute } from '../../runtime/net/http-client.ts';
 import type { Clock, Files } from '../../runtime/runtime.ts';
 import { DownloadedKeys, FileKeys, type KeySource } from './jwks.ts';
 import { scopeOf } from './jwt.ts';

@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '../../config/config-error.ts';
-import { type HttpResponse, type HttpRoute, httpPost } from '../../runtime/http-client.ts';
+import { type HttpResponse, type HttpRoute, httpPost } from '../../runtime/net/http-client.ts';
 import { TokenError } from '../sasl/client-login.ts';
 import { providerRoute } from './provider-route.ts';
 import { assertion } from './token-assertion.ts';

@@ -1,7 +1,7 @@
 /**
  * The server side of PLAIN (RFC 4616). Users are listed in the listener's JAAS configuration as `user_NAME="password"`.
  */
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { JaasModule } from './jaas.ts';
 import { accepted, OTHER_IDENTITY, rejected, type SaslServer, type SaslStep } from './sasl-server.ts';
 

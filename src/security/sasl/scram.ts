@@ -2,7 +2,7 @@
  * SCRAM (RFC 5802) as Kafka implements it: mechanisms, keys and proofs. A server stores two keys derived from the
  * password, never the password itself. Only the client runs the iterations during authentication.
  */
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Random } from '../../runtime/runtime.ts';
 
 export type ScramName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';

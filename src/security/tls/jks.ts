@@ -1,5 +1,5 @@
 /** JKS, Java's own key store format and keytool's default until Java 8. */
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { derChild, derOctets, readDer } from './der.ts';
 import type { StoreEntry, StoreFile } from './key-store.ts';
 import { WrongPasswordError } from './wrong-password-error.ts';

@@ -3,7 +3,7 @@
  * JKS, PEM) differ only in how they are parsed.
  */
 import { ConfigError } from '../../config/config-error.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { type DerValue, derChild, derChildren, derOctets, readDer } from './der.ts';
 import { JKS_MAGIC, readJks } from './jks.ts';
 import { decryptWithPassword, isPbes1 } from './password-encryption.ts';

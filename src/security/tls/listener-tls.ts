@@ -6,7 +6,7 @@
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Clock, Files, ServerTls } from '../../runtime/runtime.ts';
 import { withDefaultStore } from './default-stores.ts';
 import { alteredValue, ENGINE, listenerValue, SSL_KEYS } from './listener-keys.ts';

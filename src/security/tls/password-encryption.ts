@@ -1,5 +1,5 @@
 /** The password-based encryption schemes of PKCS5 and PKCS12 that key stores use. */
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { DER, type DerValue, derChild, derChildren, derNumber, derObjectIdentifier, derOctets } from './der.ts';
 import { decryptRc2 } from './rc2.ts';
 import { sha1Chain } from './sha1-chain.ts';

@@ -1,5 +1,5 @@
 /** PKCS12 (RFC 7292) as Java's keytool, OpenSSL 1 and 3, and others write it. */
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import {
   DER,
   type DerValue,

@@ -6,7 +6,7 @@ import { inSetOrder } from '../../base/java/order.ts';
 import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { checkClientTls, checkServerTls } from '../../runtime/node/node-tls.ts';
 import type { ClientTls, Files, ServerTls, TlsOptions, TlsVersion } from '../../runtime/runtime.ts';
 import { pemCertificates, pemKeyEntry, readKeyStore, type StoreEntry } from './key-store.ts';

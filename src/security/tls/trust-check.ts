@@ -4,8 +4,8 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
-import { extendedKeyUsage } from '../../runtime/extended-key-usage.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
+import { extendedKeyUsage } from '../../runtime/net/extended-key-usage.ts';
 import { pemCertificates } from './key-store.ts';
 import { isVersion1, subjectName } from './x509.ts';
 

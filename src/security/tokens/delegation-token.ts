@@ -6,7 +6,7 @@
 import { errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { DelegationTokenRecord } from '../../protocol/records/metadata.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { ANONYMOUS, isSamePrincipal, type Principal, principalText } from '../principal.ts';
 
 export function tokenHmac(secretKey: string, tokenId: string): Buffer {

@@ -12,7 +12,7 @@ import { Controller } from '../../controller/controller.ts';
 import { startupRows } from '../../controller/handlers/startup-apis.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
-import type { VoterEndpoint } from '../../raft/voters.ts';
+import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { ListenerDeps } from '../listeners/listener-kind.ts';

@@ -15,7 +15,7 @@ import {
   controllerRegistrationRequest,
   controllerRegistrationResponse,
 } from '../../protocol/messages/controller-registration.ts';
-import type { VoterEndpoint } from '../../raft/voters.ts';
+import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Timers } from '../../runtime/runtime.ts';
 
 export interface ControllerRegistrationOptions {

@@ -1,7 +1,7 @@
 /** The initial voters of a dynamic quorum: `--initial-controllers 1@host:9093:directoryId,…`, or this node alone. */
 import { isUuid, type Uuid } from '../../base/uuid.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
-import { SUPPORTED_KRAFT_VERSION, type Voter } from '../../raft/voters.ts';
+import { SUPPORTED_KRAFT_VERSION, type Voter } from '../../raft/voters/voters.ts';
 
 function reject(message: string): never {
   throw new ConfigError(message, {

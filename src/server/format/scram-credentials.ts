@@ -2,7 +2,7 @@
 
 import { KtsError } from '../../base/kts-error.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Random } from '../../runtime/runtime.ts';
 import {
   MAX_ITERATIONS,

@@ -3,7 +3,7 @@
  * belong to no node. They would block the next cluster.
  */
 import { join } from 'node:path';
-import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../../raft/snapshot-files.ts';
+import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../../raft/log/snapshot-files.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
 

@@ -22,8 +22,8 @@ import type { ConnectionLimitOptions } from '../../network/server/connection-lim
 import type { ApiRow } from '../../network/server/handler.ts';
 import { RequestMetrics } from '../../network/server/request-metrics.ts';
 import { type Listener, type ListenerOptions, RequestServer } from '../../network/server/request-server.ts';
-import type { VoterEndpoint } from '../../raft/voters.ts';
-import { addressesOf, canonicalHostName } from '../../runtime/host-names.ts';
+import type { VoterEndpoint } from '../../raft/voters/voters.ts';
+import { addressesOf, canonicalHostName } from '../../runtime/net/host-names.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { FilePool } from '../../storage/file-pool.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';

@@ -3,7 +3,7 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import { clientQuotaChanges } from '../../metadata/client-quotas.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
 import { ClientQuotas } from '../../network/quotas/client-quotas.ts';
-import { addressesOf } from '../../runtime/host-names.ts';
+import { addressesOf } from '../../runtime/net/host-names.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 
 const CONNECTION_RATE = 'connection_creation_rate';

@@ -8,7 +8,7 @@ import { EMPTY_IMAGE } from '../../metadata/image.ts';
 import { scramCredential, scramCredentials } from '../../metadata/scram-credentials.ts';
 import type { Authenticator } from '../../network/server/authenticator.ts';
 import { SaslAuthenticator } from '../../network/server/sasl-login.ts';
-import { httpGet } from '../../runtime/http-client.ts';
+import { httpGet } from '../../runtime/net/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type JaasModule, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { saslMechanisms } from '../../security/sasl/sasl-mechanisms.ts';

@@ -4,7 +4,7 @@
  */
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
-import { cryptoModule } from '../../runtime/builtin-modules.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Clock, Random } from '../../runtime/runtime.ts';
 import { principalOf } from '../../security/principal.ts';
 import { MIN_ITERATIONS, type ScramCredential, type ScramMechanism, scramKeys } from '../../security/sasl/scram.ts';

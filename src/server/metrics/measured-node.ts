@@ -1,5 +1,5 @@
 /** The parts of a node that metrics are read from. */
-import type { ProcessWatch } from '../../runtime/process-watch.ts';
+import type { ProcessWatch } from '../../runtime/process/process-watch.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import type { ControllerNode } from '../controller/controller-node.ts';

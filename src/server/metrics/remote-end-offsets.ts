@@ -11,8 +11,8 @@ import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { NetworkClient } from '../../network/client/network-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
-import { Deadline } from '../../runtime/deadline.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { Deadline } from '../../runtime/scheduling/deadline.ts';
 
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 /** Shorter than Prometheus's ten-second scrape timeout. */

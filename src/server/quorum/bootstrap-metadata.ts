@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { BootstrapMetadata } from '../../controller/controller-config.ts';
 import { METADATA_VERSION, MV } from '../../metadata/features.ts';
 import { decodeRecord, type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
-import { BOOTSTRAP_SNAPSHOT, SnapshotContent, snapshotFileName } from '../../raft/snapshot-files.ts';
+import { BOOTSTRAP_SNAPSHOT, SnapshotContent, snapshotFileName } from '../../raft/log/snapshot-files.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { METADATA_TOPIC_DIRECTORY } from '../../storage/file-names.ts';
 

@@ -17,7 +17,7 @@ import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import { RaftNode } from '../../raft/raft-node.ts';
-import { staticVoter, type VoterEndpoint } from '../../raft/voters.ts';
+import { staticVoter, type VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { DiskMonitor } from '../../storage/directories/disk-monitor.ts';
 import { FilePool } from '../../storage/file-pool.ts';

@@ -21,8 +21,8 @@ import { fetchSnapshotRequest, fetchSnapshotResponse } from '../../protocol/mess
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../protocol/messages/remove-raft-voter.ts';
 import { updateRaftVoterRequest, updateRaftVoterResponse } from '../../protocol/messages/update-raft-voter.ts';
 import { voteRequest, voteResponse } from '../../protocol/messages/vote.ts';
+import type { RaftTransport, RaftTransportEvents } from '../../raft/log/raft-log.ts';
 import type { NodeAddress, RaftRequest, RaftResponse } from '../../raft/messages.ts';
-import type { RaftTransport, RaftTransportEvents } from '../../raft/raft-log.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import {
   addVoterRequestOf,

@@ -9,8 +9,8 @@ import type { FetchSnapshotRequest, FetchSnapshotResponse } from '../../protocol
 import type { RemoveRaftVoterRequest } from '../../protocol/messages/remove-raft-voter.ts';
 import type { UpdateRaftVoterRequest, UpdateRaftVoterResponse } from '../../protocol/messages/update-raft-voter.ts';
 import type { VoteRequest, VoteResponse } from '../../protocol/messages/vote.ts';
+import type { OffsetAndEpoch } from '../../raft/log/raft-log.ts';
 import type * as raft from '../../raft/messages.ts';
-import type { OffsetAndEpoch } from '../../raft/raft-log.ts';
 import { METADATA_TOPIC } from './metadata-log.ts';
 
 const NO_BYTES = new Uint8Array(0);

@@ -9,8 +9,13 @@ import { ConfigResourceType } from '../../metadata/image.ts';
 import { decodeRecord, type MetadataRecord, recordTypeOf } from '../../metadata/records.ts';
 import type { ClusterState } from '../../metadata/supported-state.ts';
 import { crcMatches, forEachBatch, isControlAt, lastOffsetAt } from '../../protocol/batch/batch.ts';
-import { readControlBatch } from '../../raft/control-records.ts';
-import { batchValues, compareSnapshotIds, parseSnapshotFileName, snapshotFileName } from '../../raft/snapshot-files.ts';
+import { readControlBatch } from '../../raft/log/control-records.ts';
+import {
+  batchValues,
+  compareSnapshotIds,
+  parseSnapshotFileName,
+  snapshotFileName,
+} from '../../raft/log/snapshot-files.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { LOG_SUFFIX, METADATA_TOPIC_DIRECTORY, offsetName, offsetOfName } from '../../storage/file-names.ts';
 import { walkBatches } from '../../storage/segment/batch-scan.ts';

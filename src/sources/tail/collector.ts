@@ -7,7 +7,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ignoreRejection } from '../../client/ignore-rejection.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
-import type { FollowedFiles } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { ContainerReader } from './container-reader.ts';
 import { FileTracker } from './file-tracker.ts';

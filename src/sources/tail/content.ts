@@ -1,5 +1,5 @@
 /** The bytes of an open log file by offset, whether the file is plain or compressed. */
-import type { Compression, FollowedFile, FollowedFiles } from '../../runtime/followed-files.ts';
+import type { Compression, FollowedFile, FollowedFiles } from '../../runtime/files/followed-files.ts';
 import { compressionOf } from './rotated-names.ts';
 
 export interface Content {

@@ -3,7 +3,7 @@
  * only make this faster: everything is also polled, at a rate that does not grow with the number of files.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
+import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-files.ts';
 import type { DirectoryReader, Group } from './file-groups.ts';
 import { originalNames, type Rotation, rotationOf } from './rotated-names.ts';
 

@@ -1,7 +1,7 @@
 /** Expands file groups to the directories that hold their files, each with a test for file names, and compiles exclusions. */
 import { basename, dirname, join, parse, resolve, sep } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import type { FollowedFiles } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import type { FileGroup } from './options.ts';
 import { hasPortNumber, originalNames } from './rotated-names.ts';
 

@@ -4,7 +4,7 @@
  */
 import { basename, dirname } from 'node:path';
 import { causeText } from '../../base/logger.ts';
-import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
+import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { IncompleteArchiveError } from './content.ts';
 import { Directories } from './directories.ts';

@@ -2,7 +2,7 @@
  * Identifies a file by its content, because names change and inodes are reused. The head is a checksum of the first
  * bytes, and a cursor has a checksum of the bytes before it. Only checksums are stored, never text from the file.
  */
-import { zlibModule } from '../../runtime/builtin-modules.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { type Content, readBytes } from './content.ts';
 import { type Mark, markOf } from './line-format.ts';
 

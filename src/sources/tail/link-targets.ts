@@ -3,7 +3,7 @@
  * does in /var/log/pods, where no file group looks.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import type { FollowedFiles } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import { originalNames, rotationOf } from './rotated-names.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Keeps active files open, so that their lines can still be read after they are deleted. The number of open files is
  * limited; further files are open only while they are read.
  */
-import type { FollowedFiles } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type Content, openContent } from './content.ts';
 import { resize, type TrackedFile } from './tracked-file.ts';

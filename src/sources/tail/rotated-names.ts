@@ -1,6 +1,6 @@
 /** Recognizes the names that logrotate, log4j, logback and Python's logging give to rotated files. */
 import { extname } from 'node:path';
-import type { Compression } from '../../runtime/followed-files.ts';
+import type { Compression } from '../../runtime/files/followed-files.ts';
 
 const COMPRESSED = /\.(?:gz|zst)$/;
 /** `app.log.1`, `app.log-20260131` and `app.log.2026-01-31-08`. */

@@ -7,7 +7,7 @@
  * only has the name of a rotated file.
  */
 import { basename } from 'node:path';
-import type { FollowedFiles } from '../../runtime/followed-files.ts';
+import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import { type Content, IncompleteArchiveError, openContent, readBytes } from './content.ts';
 import {
   type Cursor,

@@ -2,7 +2,7 @@
  * Where files without a fingerprint start: at a position that another program wrote to the position file, or at their
  * end. It applies only to the files that exist when the collector starts.
  */
-import type { FollowedStat } from '../../runtime/followed-files.ts';
+import type { FollowedStat } from '../../runtime/files/followed-files.ts';
 import { type Content, readBytes } from './content.ts';
 import type { Group } from './file-groups.ts';
 import type { LineFormats } from './line-format.ts';

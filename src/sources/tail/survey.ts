@@ -3,7 +3,7 @@
  * generations of a log: beside the log, beside the targets of its symbolic link, and beside its aliases.
  */
 import { basename, dirname, join } from 'node:path';
-import type { FollowedFiles, FollowedStat } from '../../runtime/followed-files.ts';
+import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-files.ts';
 import type { Directories, Listing } from './directories.ts';
 import { familyOf, placesOf } from './link-targets.ts';
 import { originalNames, type Rotation, rotationOf } from './rotated-names.ts';

@@ -5,10 +5,10 @@ import { producerSettings } from '../../client/config/producer-config.ts';
 import { rejectForeignBootstrapKeys } from '../../client/options/check-options.ts';
 import { withLibrdkafkaKeys } from '../../config/keys/librdkafka-keys.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
-import { nodeFollowedFiles } from '../../runtime/followed-files.ts';
+import { nodeFollowedFiles } from '../../runtime/files/followed-files.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
-import { nodeProcesses } from '../../runtime/processes.ts';
-import { emitWarning } from '../../runtime/warnings.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { emitWarning } from '../../runtime/process/warnings.ts';
 import { startCollector } from './collector.ts';
 import type { Collector, CollectorOptions } from './options.ts';
 

@@ -1,10 +1,10 @@
 /** A cleaner worker thread, which cleans the logs that the main thread sends it, one at a time. */
 
-import { connectToMainThread } from '../../runtime/messaging-thread.ts';
 import { keepCallsInThisThread } from '../../runtime/node/disk-calls.ts';
 import { nodeFiles } from '../../runtime/node/node-files.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
+import { connectToMainThread } from '../../runtime/threads/messaging-thread.ts';
 import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, CleaningAborted } from './cleaner-job.ts';
 import type { FromCleaner, ToCleaner } from './cleaner-thread.ts';

@@ -5,8 +5,8 @@
  * Offsets are read in slices, so they are not from one instant. Each is read after the `write` call that it serves.
  */
 
-import { inSlices } from '../../runtime/in-slices.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/in-slices.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { encodeOffsetEntry, encodeOffsetHeader } from './checkpoint-file.ts';
 

@@ -3,8 +3,8 @@
  * it was closed cleanly, it can stay closed through the next shutdown.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import { inSlices } from '../../runtime/in-slices.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/in-slices.ts';
 import { partitionDirectory } from '../file-names.ts';
 import type { FoundLog, LogDirectory } from './log-directory.ts';
 

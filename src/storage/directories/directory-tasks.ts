@@ -3,8 +3,8 @@
  * own timers and waits only for its own disk, so a disk that hangs does not delay the work on the others.
  */
 import type { Logger } from '../../base/logger.ts';
-import { inSlices } from '../../runtime/in-slices.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/in-slices.ts';
 import { isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';

@@ -1,7 +1,7 @@
 /** Runs the dashboard of a local node in a worker thread. The main thread loads none of the dashboard's code. */
 
 import type { Timers } from '../../runtime/runtime.ts';
-import { type ServiceThread, startServiceThread } from '../../runtime/service-thread.ts';
+import { type ServiceThread, startServiceThread } from '../../runtime/threads/service-thread.ts';
 import { type AccessOptions, accessOptionsFromEnvironment } from './access-options.ts';
 import type { StorageOptions } from './storage.ts';
 

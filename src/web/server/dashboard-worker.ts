@@ -1,7 +1,7 @@
 /** The worker thread that runs the dashboard beside a node. See dashboard-thread.ts. */
 import type { ClientSettings } from '../../client/settings.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
-import { runService } from '../../runtime/service-thread.ts';
+import { runService } from '../../runtime/threads/service-thread.ts';
 import { registryClientOptions } from '../../schemas/registry-properties.ts';
 import { startDashboard } from './dashboard.ts';
 import type { DashboardThreadOptions } from './dashboard-thread.ts';

@@ -4,9 +4,9 @@
  */
 import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
-import { makePrivateDirectory, writePrivateFile } from '../../runtime/private-files.ts';
+import { makePrivateDirectory, writePrivateFile } from '../../runtime/files/private-files.ts';
+import { openSqlite, type Sqlite } from '../../runtime/files/sqlite.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { openSqlite, type Sqlite } from '../../runtime/sqlite.ts';
 
 /** "ktsd", which marks the file as a dashboard's. */
 const APPLICATION_ID = 0x6b747364;

@@ -2,14 +2,15 @@
  * Takes snapshots of a cluster: brokers, topics and groups with their sizes, rates and lag. A snapshot costs a few
  * requests per broker, however many topics and groups exist. A figure that is unavailable has a gap that says why.
  */
+
+import { directoryGaps } from '../../admin/cluster/log-directories.ts';
+import { liveDirectories, rateOf, sizesOnLeaders } from '../../admin/cluster/log-figures.ts';
+import { type QuorumSample, QuorumWatch, quorumGaps } from '../../admin/cluster/quorum-watch.ts';
 import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listing.ts';
 import { causeOfError, type Gap, type Listing } from '../../admin/completeness/gap.ts';
 import { exact, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../admin/completeness/offset-lookup.ts';
-import { type GroupDelay, GroupDelays } from '../../admin/group-delays.ts';
-import { directoryGaps } from '../../admin/log-directories.ts';
-import { liveDirectories, rateOf, sizesOnLeaders } from '../../admin/log-figures.ts';
-import { type QuorumSample, QuorumWatch, quorumGaps } from '../../admin/quorum-watch.ts';
+import { type GroupDelay, GroupDelays } from '../../admin/groups/group-delays.ts';
 import { inSlices } from '../../base/in-slices.ts';
 import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
 import { listTopics } from '../../client/admin/topics.ts';

@@ -1,11 +1,11 @@
 /** The summaries of topics, groups and brokers that several routes return, limited to what the visitor may see. */
 
 import { z } from 'zod';
+import { quorumGaps, quorumLeader } from '../../admin/cluster/quorum-watch.ts';
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exact, gapsOf, lowerBound, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
-import { type GroupDelay, type PartitionDelay, totalDelay } from '../../admin/group-delays.ts';
-import { quorumGaps, quorumLeader } from '../../admin/quorum-watch.ts';
+import { type GroupDelay, type PartitionDelay, totalDelay } from '../../admin/groups/group-delays.ts';
 import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exactValue } from '../../../src/admin/completeness/measured.ts';
-import { GroupDelays } from '../../../src/admin/group-delays.ts';
+import { GroupDelays } from '../../../src/admin/groups/group-delays.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { runTool, type ToolOptions } from '../../support/run-tool.ts';

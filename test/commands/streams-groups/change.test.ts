@@ -1,6 +1,6 @@
 /** Resets and deletions of streams groups, with mocked plans. */
 import { expect, it, vi } from 'vitest';
-import type { KeptTopic } from '../../../src/admin/streams-groups.ts';
+import type { KeptTopic } from '../../../src/admin/groups/streams-groups.ts';
 import { removeStreamsGroups, resetStreamsGroups } from '../../../src/commands/streams-groups/change.ts';
 import { streamsGroupsTable } from '../../../src/commands/streams-groups/options.ts';
 import type { CommandContext } from '../../../src/console/command.ts';
@@ -9,7 +9,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
-vi.mock('../../../src/admin/streams-group-reset.ts', () => ({
+vi.mock('../../../src/admin/groups/streams-group-reset.ts', () => ({
   planStreamsGroupReset: async (_client: unknown, group: string, { offsets }: { readonly offsets: unknown }) => {
     return { outcome: 'planned', group, offsets };
   },
@@ -19,7 +19,7 @@ const committed = vi.fn(async () => new Map());
 const deleted = vi.fn(async (): Promise<readonly KeptTopic[]> => []);
 const removed = vi.fn();
 vi.mock('../../../src/client/admin/groups.ts', () => ({ commitOffsets: () => committed() }));
-vi.mock('../../../src/admin/streams-groups.ts', () => ({
+vi.mock('../../../src/admin/groups/streams-groups.ts', () => ({
   internalTopics: async (_client: unknown, group: string) => [`${group}-counts-changelog`, `${group}-by-repartition`],
   deleteInternalTopics: (_client: unknown, ...topics: unknown[]) => deleted(...(topics as [])),
   deleteStreamsGroups: () => removed(),

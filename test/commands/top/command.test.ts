@@ -1,7 +1,7 @@
 /** `top` against the embedded broker: rates, single samples as tables or data, and the keys of the live view. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ActivityWatch } from '../../../src/admin/cluster-activity.ts';
+import { ActivityWatch } from '../../../src/admin/cluster/cluster-activity.ts';
 import { exact, exactValue, unknown } from '../../../src/admin/completeness/measured.ts';
 import { LiveTop } from '../../../src/commands/top/live.ts';
 import type { StopReason } from '../../../src/console/command.ts';

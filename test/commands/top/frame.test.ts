@@ -1,7 +1,7 @@
 /** A frame of `kts top` fits any screen size, and gives each table as many lines as it needs while there is space. */
 
 import { describe, expect, it } from 'vitest';
-import type { ClusterActivity } from '../../../src/admin/cluster-activity.ts';
+import type { ClusterActivity } from '../../../src/admin/cluster/cluster-activity.ts';
 import { exact, sumOf, unknown } from '../../../src/admin/completeness/measured.ts';
 import { distributeLines, renderFrame, type View } from '../../../src/commands/top/frame.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';

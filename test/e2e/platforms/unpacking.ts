@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { AWS_SIGNER_PACKAGE } from '../../../src/runtime/aws-signer.ts';
+import { AWS_SIGNER_PACKAGE } from '../../../src/runtime/net/aws-signer.ts';
 import { inTemporaryDirectory, output } from './programs.ts';
 
 /** Signs with the given credentials, so the SDK contacts nothing. */

@@ -4,8 +4,8 @@ import { type Address, parseAddresses } from '../../../src/network/address.ts';
 import { PLAINTEXT } from '../../../src/network/client/channel-security.ts';
 import { type Link, LinkError, type LinkOptions } from '../../../src/network/client/link.ts';
 import { NetworkClient, type NetworkClientOptions } from '../../../src/network/client/network-client.ts';
-import { Deadline } from '../../../src/runtime/deadline.ts';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
+import { Deadline } from '../../../src/runtime/scheduling/deadline.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 const NODE: Address = { host: 'n1', port: 9092 };

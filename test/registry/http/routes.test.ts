@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HttpRequest } from '../../../src/registry/http/http-request.ts';
 import { MAX_LISTED_BYTES, ROUTES, type RouteDeps } from '../../../src/registry/http/routes.ts';
 import { RegistryState } from '../../../src/registry/store/state.ts';
-import type { HttpIncoming } from '../../../src/runtime/http-server.ts';
+import type { HttpIncoming } from '../../../src/runtime/net/http-server.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 it('rejects a list of schemas that is too large, and names a limit that fits', async () => {

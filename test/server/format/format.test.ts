@@ -8,7 +8,7 @@ import { uuidToBytes } from '../../../src/base/uuid.ts';
 import { ConfigError } from '../../../src/config/config-error.ts';
 import { decodeRecord, type MetadataRecord } from '../../../src/metadata/records.ts';
 import { batchSizeAt } from '../../../src/protocol/batch/batch.ts';
-import { SnapshotContent } from '../../../src/raft/snapshot-files.ts';
+import { SnapshotContent } from '../../../src/raft/log/snapshot-files.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import { nodeRandom } from '../../../src/runtime/node/node-time.ts';
 import { formatDirectories } from '../../../src/server/format/format-directories.ts';

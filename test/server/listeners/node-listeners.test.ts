@@ -2,7 +2,7 @@ import { promises } from 'node:dns';
 import { describe, expect, it, vi } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import type { RequestServer } from '../../../src/network/server/request-server.ts';
-import { canonicalHostName } from '../../../src/runtime/host-names.ts';
+import { canonicalHostName } from '../../../src/runtime/net/host-names.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { Sockets } from '../../../src/runtime/runtime.ts';
 import { NodeListeners } from '../../../src/server/listeners/node-listeners.ts';

@@ -1,8 +1,8 @@
 import fs from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { loadQuorumLog } from '../../../src/raft/quorum-log.ts';
+import { loadQuorumLog } from '../../../src/raft/log/quorum-log.ts';
+import { SnapshotFiles, snapshotBatches } from '../../../src/raft/log/snapshot-files.ts';
 import type { SnapshotId } from '../../../src/raft/raft-client.ts';
-import { SnapshotFiles, snapshotBatches } from '../../../src/raft/snapshot-files.ts';
 import { MetadataLog } from '../../../src/server/quorum/metadata-log.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';

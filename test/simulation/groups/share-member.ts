@@ -13,7 +13,7 @@ import {
   type ShareFetchResponse,
   shareFetchRequest,
 } from '../../../src/protocol/messages/share-fetch.ts';
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';

@@ -15,7 +15,7 @@ import {
   streamsGroupHeartbeatRequest,
   streamsGroupHeartbeatResponse,
 } from '../../../src/protocol/messages/streams-group-heartbeat.ts';
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';

@@ -5,7 +5,7 @@ import { shareGroupOffsets } from '../../../src/client/admin/share-groups.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';

@@ -4,7 +4,7 @@ import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';

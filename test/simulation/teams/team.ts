@@ -5,7 +5,7 @@
 import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';

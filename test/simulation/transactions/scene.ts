@@ -2,7 +2,7 @@
  * Transactions in a simulated cluster. The client process is occasionally killed or paused and replaced by one with the
  * same transactional ids, while the consumers keep running.
  */
-import { pause } from '../../../src/runtime/deadline.ts';
+import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimNetwork } from '../../support/sim/sim-network.ts';

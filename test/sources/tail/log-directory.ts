@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { onTestFinished } from 'vitest';
-import { nodeFollowedFiles } from '../../../src/runtime/followed-files.ts';
+import { nodeFollowedFiles } from '../../../src/runtime/files/followed-files.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { startCollector } from '../../../src/sources/tail/collector.ts';
 import type { Collector, CollectorOptions } from '../../../src/sources/tail/options.ts';

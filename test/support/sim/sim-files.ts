@@ -1,6 +1,6 @@
 /** The files of one simulated process, over the disk of its host. */
 import { dirname } from 'node:path';
-import { applyChanges } from '../../../src/runtime/file-changes.ts';
+import { applyChanges } from '../../../src/runtime/files/file-changes.ts';
 import type {
   ChangesRequest,
   FileHandle,

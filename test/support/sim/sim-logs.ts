@@ -4,7 +4,7 @@
  */
 import { basename, dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { FollowedFile, FollowedFiles, FollowedStat } from '../../../src/runtime/followed-files.ts';
+import type { FollowedFile, FollowedFiles, FollowedStat } from '../../../src/runtime/files/followed-files.ts';
 import type { SimHost } from './sim-host.ts';
 import type { SimProcess } from './sim-process.ts';
 

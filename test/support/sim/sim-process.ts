@@ -2,8 +2,9 @@
  * One process on a simulated host, with its runtime. Once it is dead, none of its code runs again: its timers,
  * connections and pending disk calls are gone with it.
  */
+
+import { windowsFiles } from '../../../src/runtime/files/windows-files.ts';
 import type { Clock, Files, Random, Runtime, TimerHandle, Timers } from '../../../src/runtime/runtime.ts';
-import { windowsFiles } from '../../../src/runtime/windows-files.ts';
 import { HAS_NTFS_RULES, withNtfsRules } from '../ntfs-rules.ts';
 import type { Seeded } from './seeded.ts';
 import { SimFiles } from './sim-files.ts';

@@ -1,6 +1,6 @@
 /** Runs one query over loaded records in an in-memory SQLite database. It blocks, so it runs in a child process. */
 import { LOCAL_ZONE } from '../../../base/time-zone.ts';
-import { openSqlite, type Sqlite } from '../../../runtime/sqlite.ts';
+import { openSqlite, type Sqlite } from '../../../runtime/files/sqlite.ts';
 import { DateColumn } from './date-column.ts';
 import { ExactSum } from './exact-sum.ts';
 import { JSON_FUNCTIONS, type SqlFunction, type SqlValue } from './json-functions.ts';

@@ -6,8 +6,8 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { listTopics } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
-import { runChildTask } from '../../../runtime/child-task.ts';
-import { rejectHiddenTopic } from '../../hidden-topic.ts';
+import { runChildTask } from '../../../runtime/process/child-task.ts';
+import { rejectHiddenTopic } from '../../topics/hidden-topic.ts';
 import { RecordBrowser, type RecordRewriter } from '../browser.ts';
 import type { RecordDecoder } from '../record-view.ts';
 import type { ScanProgress } from '../scan.ts';

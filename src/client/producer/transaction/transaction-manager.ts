@@ -9,7 +9,7 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import type { Deadline } from '../../../runtime/deadline.ts';
+import type { Deadline } from '../../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { OffsetToCommit } from '../../consumer/record.ts';
 import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';

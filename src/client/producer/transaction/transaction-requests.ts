@@ -15,7 +15,7 @@ import { apiVersionsRequest, apiVersionsResponse } from '../../../protocol/messa
 import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-txn.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../../protocol/messages/init-producer-id.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../../protocol/messages/txn-offset-commit.ts';
-import { type Deadline, pause } from '../../../runtime/deadline.ts';
+import { type Deadline, pause } from '../../../runtime/scheduling/deadline.ts';
 import { groupByTopic } from '../../admin/groups.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { Coordinators } from '../../cluster/coordinator.ts';

@@ -9,7 +9,7 @@ import { readPropertiesFile } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import type { Shown } from '../../../console/show/shown.ts';
-import { pause } from '../../../runtime/deadline.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { parallelOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../status.ts';
 import type { Fleet, FleetNode } from './cluster-file.ts';

@@ -9,8 +9,8 @@
 import { EXIT } from '../../../base/kts-error.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
-import { runLineProgram } from '../../../runtime/line-program.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
+import { runLineProgram } from '../../../runtime/process/line-program.ts';
 import { type FleetNode, LOCAL_HOST } from './cluster-file.ts';
 
 const CONNECT_SECONDS = 10;

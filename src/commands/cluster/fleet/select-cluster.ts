@@ -5,7 +5,7 @@ import { decodeText } from '../../../base/text-encoding.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { profilesPath } from '../../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
-import { nodeProcesses } from '../../../runtime/processes.ts';
+import { nodeProcesses } from '../../../runtime/process/processes.ts';
 import type { LocalNode } from '../layout.ts';
 import { type Fleet, LOCAL_HOST, parseFleet } from './cluster-file.ts';
 

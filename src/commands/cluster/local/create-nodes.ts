@@ -4,7 +4,7 @@ import { randomUuid } from '../../../base/uuid.ts';
 import { BrokerConfig } from '../../../config/broker-config.ts';
 import { resolveProviders } from '../../../config/sources/config-providers.ts';
 import type { CommandContext } from '../../../console/command.ts';
-import { writePrivateFile } from '../../../runtime/private-files.ts';
+import { writePrivateFile } from '../../../runtime/files/private-files.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { formatDirectories } from '../../../server/format/format-directories.ts';
 import { NO_FORMAT_OPTIONS } from '../../../server/format/format-options.ts';

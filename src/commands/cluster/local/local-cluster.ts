@@ -5,7 +5,7 @@ import { usageError } from '../../../console/command-error.ts';
 import { parsePairs } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { startProgress } from '../../../console/progress.ts';
-import { pause } from '../../../runtime/deadline.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { directoryOf, rolesOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import { type LocalNode, matchesExisting, type NodeRoles, planNodes, readNodes } from '../layout.ts';
 import { type ClusterStatus, clusterStatus, isReady } from '../status.ts';

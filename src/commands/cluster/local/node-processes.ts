@@ -5,7 +5,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { NODE_CLASS } from '../../../console/java-classes.ts';
 import { ktsNodes } from '../../../console/nodes/kts-processes.ts';
-import { pause } from '../../../runtime/deadline.ts';
 import {
   kill,
   ownProcesses,
@@ -14,6 +13,7 @@ import {
   workingDirectoryOf,
 } from '../../../runtime/node/node-children.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { hasBroker, hasController, type LocalNode } from '../layout.ts';
 
 const POLL_MS = 25;

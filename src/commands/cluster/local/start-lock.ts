@@ -3,8 +3,8 @@
  */
 import { dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
-import { Deadline, pause } from '../../../runtime/deadline.ts';
 import type { FileLock, Files, Runtime } from '../../../runtime/runtime.ts';
+import { Deadline, pause } from '../../../runtime/scheduling/deadline.ts';
 
 const POLL_MS = 25;
 const LOCK_FILE = '.lock';

@@ -1,6 +1,6 @@
 /** The worker thread that matches topic names against the regexes of consumer groups. */
 
-import { connectToMainThread } from '../../../runtime/messaging-thread.ts';
+import { connectToMainThread } from '../../../runtime/threads/messaging-thread.ts';
 import { type Comparison, compareTopics, type Matches } from './topic-patterns.ts';
 
 const reply = connectToMainThread<Comparison, Matches>((comparison) => {

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import { ConfigError } from '../../../config/config-error.ts';
-import { importUserModule } from '../../../runtime/user-module.ts';
+import { importUserModule } from '../../../runtime/modules/user-module.ts';
 import { type AgentHost, findType, type Interceptor, requireType } from '../components.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';
 import type { Section } from '../section.ts';

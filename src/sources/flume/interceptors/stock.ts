@@ -1,6 +1,6 @@
 /** The interceptors that come with Flume, with the same keys and defaults. */
 import { isUtf8 } from 'node:buffer';
-import { addressesOf, canonicalHostName } from '../../../runtime/host-names.ts';
+import { addressesOf, canonicalHostName } from '../../../runtime/net/host-names.ts';
 import type { AgentHost, ComponentTypes, Interceptor } from '../components.ts';
 import type { Section } from '../section.ts';
 import { timeParser } from './time-pattern.ts';

@@ -5,7 +5,7 @@
  * A message is a serial number and a count of frames, followed by the frames, each with its length. All three numbers
  * are 32-bit big-endian. The first message on a connection starts with a handshake.
  */
-import type { ByteStream } from '../../../runtime/stream-server.ts';
+import type { ByteStream } from '../../../runtime/net/stream-server.ts';
 import { AvroReader, avroCount } from '../avro-binary.ts';
 import type { AgentHost, Source } from '../components.ts';
 import { type FlumeEvent, readEvent } from '../event.ts';

@@ -1,7 +1,7 @@
 /** The exec source: each line that a command prints is an event. The command is blocked while Kafka is unavailable. */
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
-import { type StreamingProgram, startProgram } from '../../../runtime/streaming-program.ts';
+import { type StreamingProgram, startProgram } from '../../../runtime/process/streaming-program.ts';
 import type { AgentHost, Source } from '../components.ts';
 import type { Delivery } from '../delivery.ts';
 import { newEvent } from '../event.ts';

@@ -1,7 +1,7 @@
 /** The http source with Flume's JSON handler. It responds with 200 once Kafka has acknowledged all events. */
 import { TextDecoder } from 'node:util';
 import { causeText } from '../../../base/logger.ts';
-import { serveHttp } from '../../../runtime/http-server.ts';
+import { serveHttp } from '../../../runtime/net/http-server.ts';
 import { type AgentHost, InvalidEventError, type Source } from '../components.ts';
 import { isInvalidEvent } from '../delivery.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';

@@ -2,8 +2,8 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import { ConfigError } from '../../../config/config-error.ts';
+import { type ByteStream, serveStreams } from '../../../runtime/net/stream-server.ts';
 import type { ListenerHandle } from '../../../runtime/runtime.ts';
-import { type ByteStream, serveStreams } from '../../../runtime/stream-server.ts';
 import type { AgentHost, RunningSource, Source } from '../components.ts';
 import type { Delivery } from '../delivery.ts';
 import type { FlumeEvent } from '../event.ts';

@@ -1,5 +1,5 @@
 /** The syslogtcp and syslogudp sources. They parse RFC 3164 and RFC 5424 messages into the same headers as Flume. */
-import { serveDatagrams } from '../../../runtime/stream-server.ts';
+import { serveDatagrams } from '../../../runtime/net/stream-server.ts';
 import type { AgentHost, Source } from '../components.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';
 import { MONTHS } from '../interceptors/time-pattern.ts';

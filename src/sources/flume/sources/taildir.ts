@@ -4,7 +4,7 @@
  */
 import { basename, dirname, join, resolve } from 'node:path';
 import { ConfigError } from '../../../config/config-error.ts';
-import { nodeFollowedFiles } from '../../../runtime/followed-files.ts';
+import { nodeFollowedFiles } from '../../../runtime/files/followed-files.ts';
 import { startCollector } from '../../tail/collector.ts';
 import type { Collector, DirectoryGroup, Route, RoutedRecord } from '../../tail/options.ts';
 import {

@@ -2,7 +2,7 @@
  * Presents the dashboard's client secret to a token endpoint. Providers disagree on how: RFC 6749 percent-encodes Basic
  * credentials, some providers do not decode them, and some accept only the method that the client was registered with.
  */
-import type { HttpResponse } from '../../../runtime/http-client.ts';
+import type { HttpResponse } from '../../../runtime/net/http-client.ts';
 
 export interface TokenRequest {
   readonly headers: Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@
  */
 import { createHmac } from 'node:crypto';
 import * as openid from 'openid-client';
-import { type HttpResponse, httpRequest } from '../../../runtime/http-client.ts';
+import { type HttpResponse, httpRequest } from '../../../runtime/net/http-client.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { OidcOptions } from '../access-options.ts';
 import { HttpError } from '../http-error.ts';

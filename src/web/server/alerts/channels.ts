@@ -4,8 +4,8 @@
  * A failure is permanent only if it is known to be, because providers add error codes without notice.
  */
 import { createHmac } from 'node:crypto';
-import { type HttpResponse, httpPostJson } from '../../../runtime/http-client.ts';
-import { type RejectedRecipient, sendMail } from '../../../runtime/mail.ts';
+import { type HttpResponse, httpPostJson } from '../../../runtime/net/http-client.ts';
+import { type RejectedRecipient, sendMail } from '../../../runtime/net/mail.ts';
 import { type Notification, renderNotification } from './notification.ts';
 import type { Channel, WebhookChannel } from './schemas.ts';
 

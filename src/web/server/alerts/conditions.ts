@@ -3,10 +3,10 @@
  * nor resolves an alert.
  */
 
+import type { QuorumSample } from '../../../admin/cluster/quorum-watch.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
-import type { GroupDelay } from '../../../admin/group-delays.ts';
-import type { QuorumSample } from '../../../admin/quorum-watch.ts';
+import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
 import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../snapshot.ts';

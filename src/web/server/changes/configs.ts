@@ -1,8 +1,8 @@
 /** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
 
 import { z } from 'zod';
-import { describeEntityConfigs, entityNames } from '../../../admin/configs.ts';
-import { unknownKey } from '../../../admin/known-configs.ts';
+import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
+import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';

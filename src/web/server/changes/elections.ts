@@ -1,6 +1,6 @@
 /** Returns the leadership of partitions to their preferred replicas. */
 import { z } from 'zod';
-import { runLeaderElection } from '../../../admin/elections.ts';
+import { runLeaderElection } from '../../../admin/topics/elections.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { defineChange, option, throwFirstError } from './change.ts';

@@ -1,6 +1,6 @@
 /** Applies changes of configs, quotas and credentials, which `kts configs` treats alike, and builds that command. */
-import { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../../../admin/config-changes.ts';
-import type { Entities } from '../../../admin/config-entities.ts';
+import { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../../../admin/configs/config-changes.ts';
+import type { Entities } from '../../../admin/configs/config-entities.ts';
 import { formatProperties } from '../../../config/sources/properties.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';

@@ -1,11 +1,16 @@
 /** Resets and deletes the committed offsets of groups, and deletes groups. */
 import { z } from 'zod';
-import { deleteConsumerGroupOffsets, deleteConsumerGroups, type GroupsClient } from '../../../admin/groups.ts';
-import { CONSUMER_GROUPS, planOffsetReset, type ResetPlan, type ResetTarget } from '../../../admin/offset-reset.ts';
-import { inOrder, partitionText } from '../../../admin/partition-list.ts';
-import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../../admin/share-groups.ts';
-import { planStreamsGroupReset } from '../../../admin/streams-group-reset.ts';
-import { deleteStreamsGroups, STREAMS_GROUPS } from '../../../admin/streams-groups.ts';
+import { deleteConsumerGroupOffsets, deleteConsumerGroups, type GroupsClient } from '../../../admin/groups/groups.ts';
+import {
+  CONSUMER_GROUPS,
+  planOffsetReset,
+  type ResetPlan,
+  type ResetTarget,
+} from '../../../admin/groups/offset-reset.ts';
+import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../../admin/groups/share-groups.ts';
+import { planStreamsGroupReset } from '../../../admin/groups/streams-group-reset.ts';
+import { deleteStreamsGroups, STREAMS_GROUPS } from '../../../admin/groups/streams-groups.ts';
+import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';
 import { commitOffsets, fetchOffsets } from '../../../client/admin/groups.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';

@@ -2,14 +2,14 @@
 
 import { z } from 'zod';
 import { numberOf } from '../../../admin/completeness/gap.ts';
-import { describeEntityConfigs } from '../../../admin/configs.ts';
-import { inOrder, partitionText } from '../../../admin/partition-list.ts';
+import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { cancelReassignment } from '../../../admin/reassignment/cancel.ts';
 import { findTopics, liveBrokers, ongoingReassignments } from '../../../admin/reassignment/cluster-state.ts';
 import type { PlacedPartition } from '../../../admin/reassignment/plan.ts';
 import { PLAN_VERSION } from '../../../admin/reassignment/plan-file.ts';
 import { type ReassignResult, reassignPartitions } from '../../../admin/reassignment/reassign.ts';
 import { planRebalance } from '../../../admin/reassignment/rebalance.ts';
+import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';

@@ -1,6 +1,6 @@
 /** Shows and removes replication throttles. Kafka leaves them in place when a reassignment ends. */
 import { z } from 'zod';
-import { describeEntityConfigs, entityNames } from '../../../admin/configs.ts';
+import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
 import type { Cluster } from '../cluster.ts';
 import { defineRoute } from '../route.ts';
 import { defineChange } from './change.ts';

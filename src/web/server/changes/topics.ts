@@ -3,10 +3,10 @@
 import { z } from 'zod';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
-import { describeEntityConfigs } from '../../../admin/configs.ts';
-import { deleteRecordsBefore } from '../../../admin/delete-records.ts';
+import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
-import { addPartitions } from '../../../admin/topics.ts';
+import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
+import { addPartitions } from '../../../admin/topics/topics.ts';
 import {
   createTopics,
   deleteTopics,
@@ -15,7 +15,7 @@ import {
   type TopicDescription,
 } from '../../../client/admin/topics.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { pause } from '../../../runtime/deadline.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';

@@ -5,7 +5,7 @@
 import type { Filter } from '../../../admin/records/filter/filter.ts';
 import type { RecordView } from '../../../admin/records/record-view.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
-import { runWithTimeLimit } from '../../../runtime/time-limit.ts';
+import { runWithTimeLimit } from '../../../runtime/scheduling/time-limit.ts';
 import { HttpError } from '../http-error.ts';
 
 /** How long the regexes of one search may run before the event loop gets a turn. */

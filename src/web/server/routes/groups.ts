@@ -5,7 +5,7 @@ import { explainUnlistedGroup } from '../../../admin/completeness/coordinator-li
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { exactValue } from '../../../admin/completeness/measured.ts';
-import type { GroupDelay } from '../../../admin/group-delays.ts';
+import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { describeGroup } from '../../../client/admin/groups.ts';
 import { describeShareGroup } from '../../../client/admin/share-groups.ts';
 import { describeStreamsGroup } from '../../../client/admin/streams-groups.ts';

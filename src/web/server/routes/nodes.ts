@@ -1,6 +1,6 @@
 /** The routes that describe brokers and the metadata quorum. */
 import { z } from 'zod';
-import { quorumStatus } from '../../../admin/quorum.ts';
+import { quorumStatus } from '../../../admin/cluster/quorum.ts';
 import { defineRoute } from '../route.ts';
 import { brokerSchema, brokerSummaries, figure, visibleSnapshot } from '../summaries.ts';
 

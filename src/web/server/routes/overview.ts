@@ -1,8 +1,8 @@
 /** The routes that look at a whole cluster: its health, which groups read which topics, and the search by name. */
 import { z } from 'zod';
+import { quorumGaps } from '../../../admin/cluster/quorum-watch.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { sumOf } from '../../../admin/completeness/measured.ts';
-import { quorumGaps } from '../../../admin/quorum-watch.ts';
 import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';

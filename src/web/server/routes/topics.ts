@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
-import { rejectHiddenTopic } from '../../../admin/hidden-topic.ts';
+import { rejectHiddenTopic } from '../../../admin/topics/hidden-topic.ts';
 import { describeLogDirs } from '../../../client/admin/cluster.ts';
 import { type ReplicaOffsets, replicaOffsets } from '../../../client/admin/replica-offsets.ts';
 import { OffsetSpec, partitionKey } from '../../../client/offsets.ts';

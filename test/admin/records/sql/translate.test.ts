@@ -1,7 +1,7 @@
 /** SQL uses the shared comparison wherever a field can appear, and otherwise stays SQLite's. */
 
 import { describe, expect, it } from 'vitest';
-import { openSqlite } from '../../../../src/runtime/sqlite.ts';
+import { openSqlite } from '../../../../src/runtime/files/sqlite.ts';
 import { fc } from '../../../support/fast-check.ts';
 import { query, rowsOf } from './support.ts';
 

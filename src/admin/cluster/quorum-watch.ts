@@ -1,0 +1,89 @@
+/** Follows the leader of the metadata quorum for views that sample a cluster, and must not wait for a lost quorum. */
+import { describeQuorum } from '../../client/admin/cluster.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
+import { causeOfError, type Gap } from '../completeness/gap.ts';
+
+/** After a request has been pending for this long, the previous result no longer counts. */
+const OVERDUE_MS = 2_000;
+/** A quorum that can elect a leader does so within this time. */
+const TIMEOUT_MS = 8_000;
+
+export interface QuorumLeader {
+  readonly leaderId: number;
+  readonly voterIds: readonly number[];
+}
+
+/** Null in a cluster that has no KRaft quorum, and before the first response. */
+export type QuorumSample = QuorumLeader | Gap | null;
+
+export class QuorumWatch {
+  readonly #cluster: ClusterClient;
+  #latest: QuorumSample = null;
+  #pending: { readonly done: Promise<void>; readonly overdue: Deadline } | undefined;
+  /** Rotates through the brokers, so that one hung broker does not hide the quorum. */
+  #turn = 0;
+  #isAbsent = false;
+
+  constructor(cluster: ClusterClient) {
+    this.#cluster = cluster;
+  }
+
+  /** Whether the brokers do not support DescribeQuorum, as with ZooKeeper. */
+  get isAbsent(): boolean {
+    return this.#isAbsent;
+  }
+
+  /** Starts a request unless one is pending, and waits at most `waitMs` for it. The brokers must be known. */
+  async sample(waitMs = OVERDUE_MS): Promise<QuorumSample> {
+    const cluster = this.#cluster;
+    this.#pending ??= { overdue: cluster.deadline(OVERDUE_MS), done: this.#describe() };
+    const { done, overdue } = this.#pending;
+    await waitAtMost(cluster.runtime.timers, waitMs > OVERDUE_MS ? waitMs : Math.min(waitMs, overdue.leftMs + 1), done);
+    const latest = this.#latest;
+    // A timer can fire slightly before the deadline has passed.
+    const isOverdue = this.#pending !== undefined && (overdue.passed || waitMs >= OVERDUE_MS);
+    const isStale = isOverdue && (latest === null || 'leaderId' in latest);
+    return isStale ? { what: 'quorum', reason: 'pending' } : latest;
+  }
+
+  async #describe(): Promise<void> {
+    const cluster = this.#cluster;
+    const { brokers } = cluster.metadata;
+    const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
+    const broker = brokers[this.#turn % brokers.length]?.id;
+    try {
+      // A separate connection keeps a slow response from delaying the other requests.
+      const { leaderId, voters } = await describeQuorum(cluster, {
+        node: broker ?? 'any',
+        purpose: 'quorum ',
+        deadline,
+      });
+      this.#isAbsent = false;
+      this.#latest = { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };
+    } catch (error) {
+      this.#turn++;
+      this.#latest = this.#failure(error, broker);
+    } finally {
+      this.#pending = undefined;
+    }
+  }
+
+  #failure(error: unknown, broker: number | undefined): Gap | null {
+    this.#isAbsent = error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION;
+    if (this.#isAbsent || this.#cluster.isClosed) return null;
+    const cause = causeOfError(error);
+    return { what: 'quorum', ...cause, ...(cause.reason === 'unreachable' && { broker }) };
+  }
+}
+
+export function quorumLeader(sample: QuorumSample): QuorumLeader | undefined {
+  return sample !== null && 'leaderId' in sample ? sample : undefined;
+}
+
+export function quorumGaps(sample: QuorumSample): Gap[] {
+  return sample !== null && 'reason' in sample ? [sample] : [];
+}

@@ -1,0 +1,233 @@
+/**
+ * Measures the lag of consumer, streams and share groups: in records, in time (the age of the next unread record) and,
+ * from the second sample on, as a growth rate. A sample costs a few requests per broker, however many groups there are.
+ */
+
+import type { ListedGroup } from '../../client/admin/groups.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../../client/group-offsets.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { placeKey, type RecordRange, type RecordTimes, timesOfRecords } from '../../client/record-times.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { type ListingOptions, listFromCoordinators } from '../completeness/coordinator-listing.ts';
+import { causeOfCode, type Gap, type Listing, numberOf } from '../completeness/gap.ts';
+import { exact, exactValue, gapsOf, type Measured, maxOf, rankOf, sumOf, unknown } from '../completeness/measured.ts';
+import {
+  BRIEF_WAITS,
+  ELECTION_MS,
+  type FoundOffsets,
+  lookUpOffsets,
+  type Waits,
+} from '../completeness/offset-lookup.ts';
+import { partitionText } from '../topics/partition-list.ts';
+import { isRebalancing, partitionLag, rebalanceGaps } from './partition-lag.ts';
+
+export interface SampleOptions extends Omit<ListingOptions, 'isStrict'> {
+  /** Selects the groups to measure. By default all groups are measured. */
+  readonly filter?: ((group: string) => boolean) | undefined;
+}
+
+export interface Delay {
+  /** Zero if no record is left to read, even if transaction markers follow the committed offset. */
+  readonly lag: Measured;
+  /** The age of the next unread record, or zero if there is none. */
+  readonly behindMs: Measured;
+  /** The change of the lag in records per second. Undefined unless the lag is exact in this and the previous sample. */
+  readonly growth: number | undefined;
+}
+
+export interface PartitionDelay extends TopicPartition, Delay {
+  /** The committed offset, or the start offset of a share group. Undefined if the group has none here. */
+  readonly committed: number | undefined;
+  /** The log end offset. Undefined if the partition is unavailable or was deleted. */
+  readonly end: number | undefined;
+}
+
+export interface GroupDelay extends ListedGroup, Delay {
+  /** Sorted so that the partition that is furthest behind comes first. */
+  readonly partitions: readonly PartitionDelay[];
+  /** Why partitions may be missing from `partitions`. */
+  readonly positionGaps: readonly Gap[];
+}
+
+interface Sample extends RecordTimes {
+  /** Monotonic time. */
+  readonly atMs: number;
+  /** Wall-clock time, to compare with record timestamps. */
+  readonly nowMs: number;
+  /** Only for the partitions in which a group has no offset. */
+  readonly starts: FoundOffsets;
+  readonly ends: FoundOffsets;
+}
+
+/** Sorts by lag in time, then by lag in records. */
+function furthestFirst(a: Delay, b: Delay): number {
+  return rankOf(b.behindMs) - rankOf(a.behindMs) || rankOf(b.lag) - rankOf(a.lag);
+}
+
+function hasGap({ lag }: Delay, reason: Gap['reason']): boolean {
+  return lag.state !== 'exact' && lag.gaps.some((gap) => gap.reason === reason);
+}
+
+/** The coordinator has listed the group, so a timeout does not mean that it is down. */
+function positionGap(group: string, errorCode: number): Gap {
+  const cause = errorCode === ErrorCode.REQUEST_TIMED_OUT ? ({ reason: 'pending' } as const) : causeOfCode(errorCode);
+  return { what: 'lag', group, ...cause };
+}
+
+/** Whether a console consumer has generated the group. By default it never commits, so its lag is never known. */
+export function isConsoleGroup({ id, partitions }: Pick<GroupDelay, 'id' | 'partitions'>): boolean {
+  return /^console-consumer-\d+$/.test(id) && partitions.every(({ committed }) => committed === undefined);
+}
+
+/** The lag stays unknown, but is not reported as missing. */
+function withoutCommitGap(delay: PartitionDelay): PartitionDelay {
+  if (delay.lag.state === 'exact' || !hasGap(delay, 'no-committed-offset')) return delay;
+  return { ...delay, lag: { ...delay.lag, gaps: [] }, behindMs: unknown([]) };
+}
+
+/** Adds up partitions of a group. Offsets that remain from a deleted topic do not count. */
+export function totalDelay(partitions: readonly PartitionDelay[], positionGaps: readonly Gap[]): Delay {
+  const terms: Delay[] = partitions.filter((partition) => !hasGap(partition, 'deleted'));
+  const missing = unknown(positionGaps);
+  if (positionGaps.length > 0) terms.push({ lag: missing, behindMs: missing, growth: undefined });
+  const growths = terms.flatMap(({ growth }) => growth ?? []);
+  const isGrowthKnown = growths.length > 0 && growths.length === terms.length;
+  return {
+    lag: sumOf(terms.map(({ lag }) => lag)),
+    behindMs: maxOf(terms.map(({ behindMs }) => behindMs)),
+    growth: isGrowthKnown ? growths.reduce((sum, growth) => sum + growth) : undefined,
+  };
+}
+
+/** Leaders that have already failed to respond in this sample get a short timeout. */
+async function logOffsets(
+  cluster: ClusterClient,
+  positions: readonly TopicPartition[],
+  timestamp: number,
+  { waits, gaps }: { readonly waits: Waits | undefined; readonly gaps: readonly Gap[] },
+): Promise<FoundOffsets> {
+  const partitions = [...new Map(positions.map((one) => [partitionText(one), one])).values()];
+  const viewOf = ({ topic, partition }: TopicPartition) => cluster.metadata.partition(topic, partition);
+  if (partitions.some((one) => viewOf(one) === undefined)) {
+    await cluster.refresh([...new Set(partitions.map(({ topic }) => topic))]);
+  }
+  const silent = new Set(gaps.flatMap(({ reason, broker }) => (reason === 'unreachable' ? [broker] : [])));
+  const { doubtful = [], usual = [] } = Object.groupBy(partitions, (one) =>
+    silent.has(viewOf(one)?.leader) ? 'doubtful' : 'usual',
+  );
+  const found = await Promise.all([
+    lookUpOffsets(cluster, usual, timestamp, { what: 'lag', waits }),
+    lookUpOffsets(cluster, doubtful, timestamp, { what: 'lag', waits: BRIEF_WAITS, timeoutMs: ELECTION_MS }),
+  ]);
+  return new Map(found.flatMap((offsets) => [...offsets]));
+}
+
+function ageOf(group: string, place: TopicPartition & { readonly offset: number }, sample: Sample): Measured {
+  const time = sample.times.get(placeKey(place));
+  if (typeof time === 'number' && time >= 0) return exact(Math.max(0, sample.nowMs - time));
+  const code = sample.errors.get(partitionText(place)) ?? ErrorCode.OFFSET_NOT_AVAILABLE;
+  const cause = time === undefined ? causeOfCode(code) : ({ reason: 'no-timestamp' } as const);
+  return unknown([{ what: 'lag-age', group, topic: place.topic, partition: place.partition, ...cause }]);
+}
+
+function partitionDelay(group: string, position: GroupPosition, sample: Sample): PartitionDelay {
+  const { topic, partition, offset } = position;
+  const end = sample.ends.get(partitionText(position)) as number | Gap;
+  const place = offset === undefined ? undefined : { topic, partition, offset };
+  // A consumer that commits "last record + 1" stays before the commit marker of the last transaction forever.
+  const isAtEnd = place !== undefined && sample.times.get(placeKey(place)) === null;
+  const lag = isAtEnd ? exact(0) : partitionLag(group, position, sample.starts.get(partitionText(position)), end);
+  const behindMs = place !== undefined && exactValue(lag) ? ageOf(group, place, sample) : undefined;
+  return {
+    topic,
+    partition,
+    committed: offset,
+    end: numberOf(end),
+    lag,
+    behindMs: behindMs ?? (lag.state === 'exact' ? lag : unknown(gapsOf(lag))),
+    growth: undefined,
+  };
+}
+
+export class GroupDelays {
+  #previous: (Sample & { readonly groups: ReadonlyMap<string, GroupDelay> }) | undefined;
+
+  /** Takes a sample and returns the groups, with the one that is furthest behind first. */
+  async sample(cluster: ClusterClient, options: SampleOptions = {}): Promise<Listing<GroupDelay>> {
+    const { filter, waits } = options;
+    const { found, gaps } = await listFromCoordinators(cluster, 'groups', options, (silence) =>
+      offsetsOfGroups(cluster, ({ id }) => filter?.(id) ?? true, silence),
+    );
+    const groups = found.map((group) => ({ ...group, vanished: this.#vanishedPositions(group) }));
+    const positions = groups.flatMap(({ offsets, vanished }) => [...offsets, ...vanished]);
+    const uncommitted = positions.filter(({ offset }) => offset === undefined);
+    const [starts, ends] = await Promise.all([
+      logOffsets(cluster, uncommitted, OffsetSpec.earliest, { waits, gaps }),
+      logOffsets(cluster, positions, OffsetSpec.latest, { waits, gaps }),
+    ]);
+    const { clock } = cluster.runtime;
+    const atMs = clock.monotonicMs();
+    const unread = positions.flatMap(({ topic, partition, offset }) => {
+      const end = numberOf(ends.get(partitionKey(topic, partition)));
+      return offset !== undefined && end !== undefined && offset < end ? [{ topic, partition, offset, end }] : [];
+    });
+    const sample = { ...(await this.#nextRecordTimes(cluster, unread)), atMs, nowMs: clock.nowMs(), starts, ends };
+    const delays = groups.map((group) => this.#groupDelay(group, group.vanished, sample));
+    this.#previous = { ...sample, groups: new Map(delays.map((delay) => [delay.id, delay])) };
+    return { found: delays.sort(furthestFirst), gaps };
+  }
+
+  /** The partitions of the previous sample that the coordinator no longer reports. */
+  #vanishedPositions({ group, offsets }: GroupOffsets): GroupPosition[] {
+    const current = new Set(offsets.map(partitionText));
+    const previous = this.#previous?.groups.get(group.id)?.partitions ?? [];
+    return previous
+      .filter((one) => !current.has(partitionText(one)))
+      .map(({ topic, partition }) => ({ topic, partition, offset: undefined }));
+  }
+
+  #groupDelay(
+    { group, offsets, errorCode }: GroupOffsets,
+    vanished: readonly GroupPosition[],
+    sample: Sample,
+  ): GroupDelay {
+    const previous = this.#previous;
+    const lags = new Map(
+      previous?.groups.get(group.id)?.partitions.map((one) => [partitionText(one), exactValue(one.lag)]),
+    );
+    const withGrowth = (delay: PartitionDelay): PartitionDelay => {
+      const [now, before = null] = [exactValue(delay.lag), lags.get(partitionText(delay))];
+      if (previous === undefined || now === null || before === null) return delay;
+      return { ...delay, growth: ((now - before) * 1000) / (sample.atMs - previous.atMs) };
+    };
+    // A coordinator omits the topics that the user may not describe, and the assignment during a rebalance. Neither
+    // means that the lag is gone.
+    const hidden = vanished
+      .map((position) => partitionDelay(group.id, position, sample))
+      .filter((delay) => hasGap(delay, 'denied') || (isRebalancing(group) && hasGap(delay, 'no-committed-offset')));
+    const found = [...offsets.map((position) => withGrowth(partitionDelay(group.id, position, sample))), ...hidden];
+    const isConsole = isConsoleGroup({ id: group.id, partitions: found });
+    const partitions = isConsole ? found.map(withoutCommitGap) : found;
+    const unassigned = isConsole ? [] : rebalanceGaps(group, partitions.length);
+    const positionGaps = errorCode === undefined ? unassigned : [positionGap(group.id, errorCode)];
+    return {
+      ...group,
+      ...totalDelay(partitions, positionGaps),
+      partitions: partitions.sort(furthestFirst),
+      positionGaps,
+    };
+  }
+
+  /** A record's timestamp never changes, so it is fetched only once while a group stays at the same offset. */
+  async #nextRecordTimes(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<RecordTimes> {
+    const cached = new Map<string, number>();
+    for (const range of ranges) {
+      const time = this.#previous?.times.get(placeKey(range));
+      if (typeof time === 'number') cached.set(placeKey(range), time);
+    }
+    const missing = ranges.filter((range) => !cached.has(placeKey(range)));
+    const { times, errors } = await timesOfRecords(cluster, missing);
+    return { times: new Map([...cached, ...times]), errors };
+  }
+}

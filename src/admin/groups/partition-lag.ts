@@ -1,0 +1,36 @@
+/** The lag of a group in one partition, for every command and page that shows lag. */
+import { isOfConsumers, type ListedGroup } from '../../client/admin/groups.ts';
+import type { GroupPosition } from '../../client/group-offsets.ts';
+import { causeOfCode, type Gap } from '../completeness/gap.ts';
+import { exact, type Measured, unknown } from '../completeness/measured.ts';
+
+/**
+ * `start` and `end` are the offsets of the log; `start` is needed only without a committed offset. The member's position
+ * then depends on its `auto.offset.reset`, which brokers do not know, so the size of the log is only an upper bound.
+ */
+export function partitionLag(
+  group: string,
+  { topic, partition, offset, lag, errorCode }: GroupPosition,
+  start: number | Gap | undefined,
+  end: number | Gap,
+): Measured {
+  const place = { what: 'lag', group, topic, partition } as const;
+  if (typeof end !== 'number') return unknown([{ ...end, ...place }]);
+  if (errorCode !== undefined) return unknown([{ ...place, ...causeOfCode(errorCode) }]);
+  if (offset !== undefined) return exact(lag ?? Math.max(0, end - offset));
+  const gap = { ...place, reason: 'no-committed-offset' } as const;
+  if (typeof start !== 'number') return unknown([gap]);
+  if (start >= end) return exact(0);
+  return { state: 'unknown', atMost: end - start, gaps: [{ ...gap, fromOffset: start, toOffset: end }] };
+}
+
+export function isRebalancing({ state }: Pick<ListedGroup, 'state'>): boolean {
+  return /Rebalance$|^Assigning$|^Reconciling$/.test(state);
+}
+
+/** A coordinator omits the assignment during a rebalance, so a group without offsets then seems to read nothing. */
+export function rebalanceGaps(group: ListedGroup, knownPartitions: number): Gap[] {
+  const consumes = group.type === 'Streams' || isOfConsumers(group);
+  if (knownPartitions > 0 || !consumes || !isRebalancing(group)) return [];
+  return [{ what: 'lag', group: group.id, reason: 'rebalancing' }];
+}

@@ -1,0 +1,20 @@
+/** Formats and sorts partitions for the admin tools. */
+import type { TopicPartition } from '../../client/offsets.ts';
+
+export function partitionText({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}
+
+/** Compares by UTF-16 units, like Java. */
+export function compareNames(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
+
+export function inOrder<T extends TopicPartition>(list: readonly T[]): T[] {
+  return list.toSorted((a, b) => compareNames(a.topic, b.topic) || a.partition - b.partition);
+}
+
+/** Removes duplicates, keeping the last entry of each partition. */
+export function eachOnce<T extends TopicPartition>(list: readonly T[]): T[] {
+  return [...new Map(list.map((one) => [partitionText(one), one])).values()];
+}

@@ -1,0 +1,36 @@
+/** Looks up the earliest offset, latest offset, or offset at a timestamp for selected partitions. */
+
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { listOffsets, type OffsetResult, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { ELECTION_MS } from '../completeness/offset-lookup.ts';
+
+export interface PartitionFilter {
+  readonly excludeInternal: boolean;
+  readonly isSelected: (one: TopicPartition) => boolean;
+}
+
+export type TopicOffset = TopicPartition & Pick<OffsetResult, 'errorCode' | 'offset'>;
+
+/** Undefined when no partition is selected. */
+export async function topicOffsets(
+  cluster: ClusterClient,
+  filter: PartitionFilter,
+  timestamp: number,
+  { isStrict = false }: { readonly isStrict?: boolean } = {},
+): Promise<TopicOffset[] | undefined> {
+  const topics = (await listTopics(cluster)).filter(({ isInternal }) => !(filter.excludeInternal && isInternal));
+  const partitions = topics
+    .flatMap(({ name: topic }) =>
+      (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
+    )
+    .filter(filter.isSelected);
+  if (partitions.length === 0) return undefined;
+  const results = await listOffsets(
+    cluster,
+    partitions.map((one) => ({ ...one, timestamp })),
+    // Kafka's tool waits for a leader until its timeout.
+    isStrict ? {} : { awaitLeaderUntil: cluster.deadline(ELECTION_MS) },
+  );
+  return partitions.map((one) => results.get(partitionKey(one.topic, one.partition)) as OffsetResult);
+}

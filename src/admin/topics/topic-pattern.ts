@@ -1,0 +1,47 @@
+/** Patterns of topic names, as Kafka's tools accept them. */
+import { javaPattern } from '../../base/java/pattern.ts';
+import type { ListedTopic } from '../../client/admin/topics.ts';
+import { compareNames } from './partition-list.ts';
+
+/** Whether the pattern, as a regular expression, can only match its own text. */
+export function isPlainName(pattern: string): boolean {
+  return /^[a-zA-Z0-9_-]+$/.test(pattern);
+}
+
+/**
+ * A comma means "or", the whole name must match, and surrounding quotation marks are removed. Throws a SyntaxError for
+ * an invalid pattern.
+ */
+export function topicPattern(raw: string): RegExp {
+  const text = raw
+    .trim()
+    .replaceAll(',', '|')
+    .replaceAll(' ', '')
+    .replace(/^["']+/, '')
+    .replace(/["']+$/, '');
+  const { source, flags } = javaPattern(text);
+  return new RegExp(`^(?:${source})$`, /[uv]/.test(flags) ? flags : `${flags}u`);
+}
+
+/**
+ * Escapes the comma-separated parts that name an existing topic, because as a regex `orders.v1` would also match
+ * `orders-v1`. The dot is the only regex character that topic names can contain.
+ */
+export function escapeExistingNames(pattern: string, topics: readonly ListedTopic[]): string {
+  const names = new Set(topics.map(({ name }) => name));
+  return pattern
+    .split(',')
+    .map((word) => (names.has(word.trim()) ? word.replaceAll('.', '\\.') : word))
+    .join(',');
+}
+
+/** Returns the matching topics sorted by name, or all topics if there is no pattern. */
+export function matchingTopics(
+  topics: readonly ListedTopic[],
+  pattern: RegExp | undefined,
+  { excludeInternal }: { readonly excludeInternal: boolean },
+): ListedTopic[] {
+  const isSelected = ({ name, isInternal }: ListedTopic) =>
+    (pattern === undefined || pattern.test(name)) && !(excludeInternal && isInternal);
+  return topics.filter(isSelected).sort((a, b) => compareNames(a.name, b.name));
+}

@@ -1,0 +1,25 @@
+/** Worker threads that exchange messages with the main thread. Loaded when the first one starts. */
+import { parentPort } from 'node:worker_threads';
+import type { Thread } from '../runtime.ts';
+import { startThread } from './thread.ts';
+
+export function startMessagingThread(name: string, maxHeapMb?: number): Thread {
+  const worker = startThread(name, null, maxHeapMb);
+  // An idle thread must not keep the process alive.
+  worker.unref();
+  return {
+    post: (message) => worker.postMessage(message),
+    onMessage: (receive) => void worker.on('message', receive),
+    onEnd(ended) {
+      worker.on('error', ended);
+      worker.on('exit', () => ended(null));
+    },
+    stop: async () => void (await worker.terminate()),
+  };
+}
+
+/** Called in the worker. Registers `receive` and returns a function that sends to the main thread. */
+export function connectToMainThread<In, Out>(receive: (message: In) => void): (message: Out) => void {
+  parentPort?.on('message', receive);
+  return (message) => parentPort?.postMessage(message);
+}

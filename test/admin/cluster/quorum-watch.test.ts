@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { QuorumWatch } from '../../../src/admin/cluster/quorum-watch.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import type { Runtime } from '../../../src/runtime/runtime.ts';
+import { FakeCluster } from '../../client/support/fake-cluster.ts';
+
+it('reports a request without a response as overdue, even if timers fire early, and later as a lost quorum', async () => {
+  const fake = new FakeCluster();
+  fake.fate = ({ name }) => (name === 'DescribeQuorum' ? 'hang' : 'answer');
+  const timers = Object.create(fake.time) as Runtime['timers'];
+  timers.after = (delayMs, run) => fake.time.after(delayMs === 2_000 ? 1_900 : delayMs, run);
+  const settings = { bootstrapServers: 'b1:9092', apiTimeoutMs: 5_000 };
+  const cluster = new ClusterClient({ runtime: { ...fake.runtime, timers }, openLink: fake.openLink, settings });
+  await fake.until(cluster.refresh([]));
+  const watch = new QuorumWatch(cluster);
+  expect(await fake.until(watch.sample(), 3_000, 50)).toEqual({ what: 'quorum', reason: 'pending' });
+  await fake.run(4_000, 50);
+  expect(await fake.until(watch.sample(), 3_000, 50)).toEqual({ what: 'quorum', reason: 'no-controller' });
+});
+
+it('reports a lost quorum without waiting for the default API timeout', async () => {
+  const fake = new FakeCluster();
+  fake.fate = ({ name }) => (name === 'DescribeQuorum' ? 'hang' : 'answer');
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  const sample = new QuorumWatch(cluster).sample(2 * cluster.settings.apiTimeoutMs);
+  expect(await fake.until(sample, 12_000, 50)).toEqual({ what: 'quorum', reason: 'no-controller' });
+});

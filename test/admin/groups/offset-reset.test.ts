@@ -1,0 +1,106 @@
+/** Offset reset plans: offsets are clamped to the log, and ambiguous resets are rejected. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import { planOffsetReset, type ResetOptions, type ResetTarget } from '../../../src/admin/groups/offset-reset.ts';
+import { AdminCluster } from '../support/admin-cluster.ts';
+
+const OLD = 1_600_000_000_000;
+const YOUNG = 1_700_000_000_000;
+
+let cluster: AdminCluster;
+
+/** The partition holds offsets 2 to 6, and the group is at 4. Records 2 and 3 are old; 4 to 6 are recent. */
+beforeEach(() => {
+  cluster = new AdminCluster();
+  cluster.place('a', [{ replicas: [1] }, { replicas: [2] }]);
+  const log = cluster.topics.get('a')?.partitions[0]?.log;
+  log?.write(['0', '1'], { timestamp: OLD });
+  log?.write(['2', '3'], { timestamp: OLD });
+  log?.write(['4', '5', '6'], { timestamp: YOUNG });
+  log?.deleteBefore(2);
+  cluster.groups.set('g', { state: 'Empty', committed: [['a', 0, 4]] });
+});
+
+const plan = (options: ResetOptions, group = 'g') => cluster.until(planOffsetReset(cluster.admin, group, options));
+
+describe('a planned offset', () => {
+  it.each<[ResetTarget, offset: number, requested: number | null]>([
+    ['earliest', 2, 2],
+    ['latest', 7, 7],
+    ['current', 4, 4],
+    [{ offset: 5 }, 5, 5],
+    [{ offset: 1 }, 2, 1],
+    [{ offset: 7 }, 7, 7],
+    [{ offset: 8 }, 7, 8],
+    [{ offset: -1 }, 2, -1],
+    [{ shiftBy: -2 }, 2, 2],
+    [{ shiftBy: -3 }, 2, 1],
+    [{ shiftBy: 3 }, 7, 7],
+    [{ shiftBy: 4 }, 7, 8],
+    [{ timestamp: OLD + 1 }, 4, 4],
+    [{ timestamp: YOUNG }, 4, 4],
+    [{ timestamp: YOUNG + 1 }, 7, null],
+    [{ timestamp: -1 }, 2, 2],
+    [{ durationMs: Number.MAX_SAFE_INTEGER }, 2, 2],
+  ])('for %o is %i, with %s requested', async (to, offset, requested) => {
+    const offsets = [{ topic: 'a', partition: 0, offset, requested }];
+    expect(await plan({ to })).toEqual({ outcome: 'planned', group: 'g', offsets });
+  });
+
+  it('is the log end offset for the target "current" without a committed offset', async () => {
+    expect(await plan({ to: 'current', topics: [{ topic: 'a' }] })).toMatchObject({
+      offsets: [{ offset: 4 }, { partition: 1, offset: 0, requested: 0 }],
+    });
+  });
+
+  it('can be given per partition', async () => {
+    const offsets = [
+      { topic: 'a', partition: 1, offset: 9 },
+      { topic: 'a', partition: 0, offset: 3 },
+    ];
+    expect(await plan({ offsets })).toMatchObject({ offsets: [{ requested: 9, offset: 0 }, { offset: 3 }] });
+  });
+
+  it('can be planned for a group that does not exist yet', async () => {
+    expect(await plan({ to: 'latest', topics: [{ topic: 'a', partitions: [0] }] }, 'new')).toMatchObject({
+      outcome: 'planned',
+      offsets: [{ partition: 0, offset: 7 }],
+    });
+  });
+});
+
+describe('a reset is rejected', () => {
+  it('for a group with members', async () => {
+    cluster.groups.set('busy', { state: 'Stable', committed: [] });
+    expect(await plan({ to: 'latest' }, 'busy')).toEqual({
+      outcome: 'group is active',
+      group: 'busy',
+      state: 'Stable',
+    });
+  });
+
+  it('for an unknown topic or partition', async () => {
+    expect(await plan({ to: 'latest', topics: [{ topic: 'b' }] })).toMatchObject({
+      outcome: 'unknown topic',
+      topic: 'b',
+    });
+    expect(await plan({ to: 'latest', topics: [{ topic: 'a', partitions: [1, 2, 3] }] })).toEqual({
+      outcome: 'unknown partitions',
+      partitions: [
+        { topic: 'a', partition: 2 },
+        { topic: 'a', partition: 3 },
+      ],
+    });
+  });
+
+  it('for a leaderless partition, which is not reported as unknown', async () => {
+    cluster.place('led', [{ replicas: [1], leader: -1 }]);
+    await expect(plan({ to: 'latest', topics: [{ topic: 'led' }] })).rejects.toThrow('led-0 has no responding leader');
+  });
+
+  it('for a shift without a committed offset', async () => {
+    expect(await plan({ to: { shiftBy: 1 }, topics: [{ topic: 'a' }] })).toEqual({
+      outcome: 'nothing committed',
+      partitions: [{ topic: 'a', partition: 1 }],
+    });
+  });
+});
