@@ -30,11 +30,11 @@ export async function surface(): Promise<Surface> {
 }
 
 function exportsOf(module: object): Record<string, readonly string[]> {
-  return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, usableOn(value)]));
+  return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, membersOfExport(value)]));
 }
 
 /** Returns the static members of a class or object, and its instance members prefixed with `#`. */
-function usableOn(value: unknown): readonly string[] {
+function membersOfExport(value: unknown): readonly string[] {
   if (typeof value === 'object' && value !== null) return Object.keys(value).sort();
   if (typeof value !== 'function') return [];
   const own = Object.getOwnPropertyNames(value).filter((name) => !['length', 'name', 'prototype'].includes(name));
@@ -52,30 +52,30 @@ function membersOf(start: object | null | undefined): readonly string[] {
 
 async function objects(): Promise<Record<string, readonly string[]>> {
   const connected = client.connect({ bootstrapServers: '127.0.0.1:9' });
-  const given = {
+  const instances = {
     client: connected,
     admin: connected.admin,
     producer: connected.producer(),
     consumer: connected.consumer(),
     shareConsumer: connected.shareConsumer({ groupId: 'workers' }),
   };
-  const members = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, membersOf(value)]));
+  const members = Object.fromEntries(Object.entries(instances).map(([name, value]) => [name, membersOf(value)]));
   await connected.close();
   return members;
 }
 
 function optionsOf(table: (typeof ALL_TABLES)[number]): [string, Record<string, string>][] {
-  const below = table.subcommands.map(({ name, options }) => [`${table.name} ${name}`, rowsOf(options)] as const);
+  const subcommands = table.subcommands.map(({ name, options }) => [`${table.name} ${name}`, rowsOf(options)] as const);
   return [
     [table.name, rowsOf(table.options)],
-    ...below.map(([name, rows]): [string, Record<string, string>] => [name, rows]),
+    ...subcommands.map(([name, rows]): [string, Record<string, string>] => [name, rows]),
   ];
 }
 
 function rowsOf(options: readonly OptionRow[]): Record<string, string> {
-  return Object.fromEntries(options.flatMap((row) => row.names.map((name) => [name, takes(row)])));
+  return Object.fromEntries(options.flatMap((row) => row.names.map((name) => [name, arityOf(row)])));
 }
 
-function takes({ arg, many, ktsOnly }: OptionRow): string {
+function arityOf({ arg, many, ktsOnly }: OptionRow): string {
   return `${arg}${many ? ' many' : ''}${ktsOnly === true ? ' own' : ''}`;
 }

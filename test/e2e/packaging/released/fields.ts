@@ -14,7 +14,7 @@ type Result<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 type Argument<F, N extends number> = F extends (...args: infer A) => unknown ? A[N] : never;
 
 // biome-ignore format: one line per type keeps the list short and its diffs readable.
-export interface PromisedFields {
+export interface ReleasedFields {
   readonly AcknowledgeOutcomes: client.AcknowledgeOutcomes;
   readonly AcknowledgeType: Values<client.AcknowledgeType, 'accept' | 'release' | 'reject' | 'renew'>;
   readonly AcknowledgedOffsets: Fields<client.AcknowledgedOffsets, 'offsets' | 'error' | 'topic' | 'partition'>;

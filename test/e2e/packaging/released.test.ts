@@ -1,9 +1,9 @@
-/** The released API is still available. promised/fields.ts checks the fields of types. */
+/** The released API is still available. released/fields.ts checks the fields of types. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { PromisedFields } from './promised/fields.ts';
-import { type Surface, surface } from './promised/surface.ts';
+import type { ReleasedFields } from './released/fields.ts';
+import { type Surface, surface } from './released/surface.ts';
 
 const today = await surface();
 
@@ -22,21 +22,21 @@ it('exports every name of kts/client and kts/broker from the root', () => {
 });
 
 describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with commit %s', (commit) => {
-  const promised = JSON.parse(
-    fs.readFileSync(path.join(import.meta.dirname, 'promised', `${commit}.json`), 'utf8'),
+  const released = JSON.parse(
+    fs.readFileSync(path.join(import.meta.dirname, 'released', `${commit}.json`), 'utf8'),
   ) as Surface;
 
   it('find every export with its members', () => {
-    expect(missing(promised.exports, today.exports)).toEqual([]);
-    expect(missing(promised.objects, today.objects)).toEqual([]);
+    expect(missing(released.exports, today.exports)).toEqual([]);
+    expect(missing(released.objects, today.objects)).toEqual([]);
   });
 
   it('find every command with its options and their arity', () => {
-    expect(missing(promised.options, today.options)).toEqual([]);
+    expect(missing(released.options, today.options)).toEqual([]);
   });
 
   it('get the same exit codes', () => {
-    expect(missing(promised.exitCodes, today.exitCodes)).toEqual([]);
+    expect(missing(released.exitCodes, today.exitCodes)).toEqual([]);
   });
 
   it('would fail here if something were removed', () => {
@@ -47,7 +47,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
   });
 
   it('use fields that the type checker knows', () => {
-    const field: PromisedFields['ClientSettings'] = 'bootstrapServers';
+    const field: ReleasedFields['ClientSettings'] = 'bootstrapServers';
     expect(field).toBe('bootstrapServers');
   });
 });

@@ -91,7 +91,7 @@ const LINES = [
 export type PrintedData = Readonly<Record<string, readonly string[]>>;
 
 export async function printedData(
-  run: (words: readonly string[], options: ToolOptions) => Promise<ToolRun>,
+  run: (args: readonly string[], options: ToolOptions) => Promise<ToolRun>,
   bootstrapServers: string,
 ): Promise<PrintedData> {
   const printed: Record<string, readonly string[]> = {};
@@ -114,7 +114,7 @@ function partsOf(line: string, stdout: string): readonly string[] {
 }
 
 function pathsOf(value: unknown, at = '.'): readonly string[] {
-  if (Array.isArray(value)) return [`${at}: array`, ...value.flatMap((one) => pathsOf(one, `${at}[]`))];
+  if (Array.isArray(value)) return [`${at}: array`, ...value.flatMap((item) => pathsOf(item, `${at}[]`))];
   if (typeof value !== 'object' || value === null) return [`${at}: ${value === null ? 'null' : typeof value}`];
-  return Object.entries(value).flatMap(([key, one]) => pathsOf(one, `${at === '.' ? '' : at}.${key}`));
+  return Object.entries(value).flatMap(([key, item]) => pathsOf(item, `${at === '.' ? '' : at}.${key}`));
 }

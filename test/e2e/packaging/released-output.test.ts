@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { runTool } from '../../support/run-tool.ts';
-import { type PrintedData, printedData } from './promised/output.ts';
+import { type PrintedData, printedData } from './released/output.ts';
 
 /** The exit codes that were wrong, or that rejected an option which exists now, with today's codes. */
 const CORRECTED: Readonly<Record<string, string>> = {
@@ -13,8 +13,8 @@ const CORRECTED: Readonly<Record<string, string>> = {
   '77. ready --output json: exit 2': 'exit 0',
 };
 
-const promised = ['d51729f', '7f3471f5'].flatMap((commit) => {
-  const file = path.join(import.meta.dirname, 'promised', `${commit}-output.json`);
+const released = ['d51729f', '7f3471f5'].flatMap((commit) => {
+  const file = path.join(import.meta.dirname, 'released', `${commit}-output.json`);
   return Object.entries(JSON.parse(fs.readFileSync(file, 'utf8')) as PrintedData);
 });
 
@@ -24,11 +24,11 @@ it('commands keep the JSON keys, CSV columns and exit codes of earlier releases'
   const ready = await runTool(['ready', '--timeout', '30s'], { env: { KTS_BOOTSTRAP_SERVER: bootstrapServers } });
   expect(ready.exitCode).toBe(0);
   const today = await printedData(runTool, bootstrapServers);
-  const missing = promised.flatMap(([line, parts]) =>
+  const missing = released.flatMap(([line, parts]) =>
     parts
       .filter((part) => !today[line]?.includes(CORRECTED[`${line}: ${part}`] ?? part))
       .map((part) => `${line}: ${part}`),
   );
   expect(missing).toEqual([]);
-  expect(promised.flatMap(([, parts]) => parts).length).toBeGreaterThan(200);
+  expect(released.flatMap(([, parts]) => parts).length).toBeGreaterThan(200);
 });
