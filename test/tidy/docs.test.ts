@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import { listFiles, ROOT } from './tree.ts';
 
 const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
-const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS];
+const FOLDER_PAGES = listFiles('src').filter((file) => file.endsWith('.md'));
+const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS, ...FOLDER_PAGES];
 
 const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');
@@ -61,9 +62,24 @@ it('names only source paths that exist', () => {
   expect(missing).toEqual([]);
 });
 
+it('names only files and folders that exist in the README of a folder', () => {
+  const missing = FOLDER_PAGES.flatMap((page) =>
+    Array.from(prose(page).matchAll(/`([a-z][\w-]*(?:\/[\w./-]*|\.ts))`/g), ([, name = '']) => name)
+      .filter(
+        (name) =>
+          ![path.dirname(page), 'src', '.'].some((from) => exists(`${from}/${name}`) || exists(`${from}/${name}.ts`)),
+      )
+      .filter((name) => !name.startsWith('dist/') && !name.startsWith('kts/'))
+      .map((name) => `${page} names ${name}`),
+  );
+  expect(missing).toEqual([]);
+});
+
 it('is referred to only by pages that exist', () => {
   const missing = listFiles('src').flatMap((file) =>
-    (read(file).match(/\bdocs\/[\w/-]+\.md/g) ?? []).filter((page) => !exists(page)).map((page) => `${file}: ${page}`),
+    (read(file).match(/\b(?:docs|src)\/[\w/-]+\.md/g) ?? [])
+      .filter((page) => !exists(page))
+      .map((page) => `${file}: ${page}`),
   );
   expect(missing).toEqual([]);
 });

@@ -5,7 +5,7 @@
  *
  * Cases that break Kafka 4.3.1 are omitted: it leaves deleted topics and replicas cleared by ClearElr in some indexes,
  * and then writes changes twice or returns UNKNOWN_SERVER_ERROR. The exceptions listed in
- * docs/internals/implementation-notes.md are omitted too.
+ * src/controller/README.md are omitted too.
  */
 import type { PartitionImage } from '../../../src/metadata/image.ts';
 import { dir, type World } from './world.ts';

@@ -79,7 +79,7 @@ function targetOf({ coordinator, time }: Harness): Target {
 }
 
 /**
- * Games that end differently in kts. See "Groups of the consumer protocol" in docs/internals/implementation-notes.md.
+ * Games that end differently in kts. See src/coordinator/group/README.md.
  */
 const DIFFERENT = [
   // Kafka rejects the final commits of a member that is unaware of the downgrade.

@@ -42,7 +42,7 @@ export async function differenceOf(
 }
 
 /**
- * Kafka 4.4.0 bugs and hash-order effects, explained in docs/internals/implementation-notes.md. A game ends at these,
+ * Kafka 4.4.0 bugs and hash-order effects, explained in src/coordinator/group/README.md. A game ends at these,
  * because everything afterwards may differ.
  */
 const ODDITIES: readonly { readonly after: RegExp; readonly only: RegExp }[] = [
