@@ -1,4 +1,4 @@
-/** Converts IP addresses between text and the 4 or 16 bytes that an Envelope request carries. */
+/** Converts IP addresses between text and their 4 or 16 bytes, and recognizes loopback addresses. */
 
 const MAPPED = [...new Array<number>(10).fill(0), 0xff, 0xff];
 
@@ -67,4 +67,17 @@ export function isAddress(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** Whether the text is an address in 127.0.0.0/8, also IPv4-mapped, or ::1. An IPv6 address may be in brackets. */
+export function isLoopbackAddress(text: string): boolean {
+  const address = /^\[(.*:.*)\]$/.exec(text)?.[1] ?? text;
+  if (!isAddress(address)) return false;
+  const bytes = addressBytes(address);
+  return bytes.length === 4 ? bytes[0] === 127 : bytesToAddress(bytes) === '0:0:0:0:0:0:0:1';
+}
+
+/** Whether the host is a loopback address or the name `localhost`. No name is resolved. */
+export function isLoopbackHost(host: string): boolean {
+  return host.toLowerCase() === 'localhost' || isLoopbackAddress(host);
 }

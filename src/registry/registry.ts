@@ -1,5 +1,7 @@
 /** Starts the schema registry: an HTTP server that is an ordinary client of the cluster that stores its topic. */
+
 import { addressText } from '../base/address-text.ts';
+import { isLoopbackHost } from '../base/ip-address.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { printable } from '../base/printable.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -36,8 +38,6 @@ export interface RunningRegistry {
   close(): Promise<void>;
 }
 
-const isLoopback = (host: string): boolean => /^(?:localhost|127(?:\.\d+){3}|::1)$/i.test(host);
-
 async function listen(
   listener: RegistryListener,
   deps: RouteDeps,
@@ -46,7 +46,7 @@ async function listen(
 ): Promise<ListenerHandle & { readonly url: string }> {
   const { host, port } = listener;
   const isProtected = config.auth !== undefined || listener.tls?.clientAuth === 'required';
-  const reliesOnLoopback = isLoopback(host) && config.auth === undefined && listener.tls === undefined;
+  const reliesOnLoopback = isLoopbackHost(host) && config.auth === undefined && listener.tls === undefined;
   const app = createApp(deps, { ...config, reliesOnLoopback, throttle, warn: log });
   const tls = listener.tls && (await import('../runtime/node/node-tls.ts')).httpsOptions(listener.tls);
   const server = await serveHttp({ host, port, tls, maxConnections: MAX_CONNECTIONS }, app).catch((error) => {
@@ -57,7 +57,7 @@ async function listen(
     });
   });
   const url = `${tls ? 'https' : 'http'}://${addressText({ host, port: server.port })}`;
-  if (!isLoopback(host) && !isProtected)
+  if (!isLoopbackHost(host) && !isProtected)
     log(`anyone who can reach ${url} can change schemas: it has no authentication`);
   return { ...server, url };
 }

@@ -1,8 +1,7 @@
 /** Chooses the listener that a client on the same machine should use. */
+import { isLoopbackHost } from '../base/ip-address.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Listener } from '../network/server/request-server.ts';
-
-const THIS_MACHINE = /^(?:localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 /**
  * Returns the listener for clients on this machine, or undefined if the node has no broker. Controller listeners are
@@ -12,7 +11,7 @@ const THIS_MACHINE = /^(?:localhost|127\.\d+\.\d+\.\d+|::1)$/;
 export function clientListener(config: BrokerConfig, bound: readonly Listener[]): Listener | undefined {
   const rank = ({ name }: Listener): number => {
     const host = config.advertisedListeners.find(({ listener }) => listener === name)?.host ?? '';
-    const isLocal = THIS_MACHINE.test(host) ? 4 : 0;
+    const isLocal = isLoopbackHost(host) ? 4 : 0;
     return isLocal + (name === 'PLAINTEXT' ? 2 : 0) + (name === config.interBrokerListenerName ? 0 : 1);
   };
   const ofClients = bound.filter(({ name }) => !config.controllerListenerNames.includes(name));

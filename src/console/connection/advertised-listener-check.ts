@@ -4,6 +4,7 @@
  * connection attempts. It aborts the command with an explanation once an advertised address has been unreachable for a
  * while, or immediately if every bootstrap server speaks a different protocol than the client.
  */
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Attempt } from '../../client/events/reporter.ts';
@@ -23,15 +24,15 @@ function isUnknownHost(error: unknown): boolean {
   return code === 'ENOTFOUND' || code === 'EAI_AGAIN' || (cause !== undefined && isUnknownHost(cause));
 }
 
-function explain(bootstrap: string, address: string, error: unknown): CommandError {
-  const local = /^(?:localhost|127\.|\[::1\])/.test(address);
+function explain(bootstrap: string, advertised: Address, error: unknown): CommandError {
+  const address = addressText(advertised);
   const why = reasonOf(error);
   return new CommandError(
     `${bootstrap} responds, but advertises the address ${address}, which cannot be reached from here: ${why}`,
     {
       stage: 'run',
       exitCode: EXIT.unreachable,
-      hint: local
+      hint: isLoopbackHost(advertised.host)
         ? `the broker advertises a loopback address; set its advertised.listeners to an address that clients can reach`
         : `set the broker's advertised.listeners to an address that is reachable from here, or make ${address} reachable`,
       cause: error,
@@ -106,6 +107,6 @@ export class AdvertisedListenerCheck {
     const named = this.cluster?.metadata.brokers.map(addressText) ?? [];
     if (!named.includes(text) || named.some((other) => this.#bootstrap.has(other))) return;
     const timeoutMs = isUnknownHost(error) ? UNKNOWN_HOST_MS : REFUSED_MS;
-    if (now - since >= timeoutMs) this.#giveUp(explain(this.#respondingBootstrap, text, error));
+    if (now - since >= timeoutMs) this.#giveUp(explain(this.#respondingBootstrap, address, error));
   }
 }

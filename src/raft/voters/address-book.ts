@@ -2,6 +2,7 @@
  * The addresses of the other quorum nodes, taken from the voter set, from responses, and from the configured bootstrap
  * servers.
  */
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import type { Random } from '../../runtime/runtime.ts';
 import type { NodeAddress } from '../messages.ts';
 import type { Voter, VoterEndpoint } from './voters.ts';
@@ -14,10 +15,6 @@ export interface AddressBookOptions {
   /** controller.quorum.bootstrap.servers. */
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[];
   readonly random: Random;
-}
-
-function isLoopback(host: string): boolean {
-  return /^(?:localhost|127\.[\d.]+|::1)$/i.test(host);
 }
 
 export class AddressBook {
@@ -38,7 +35,8 @@ export class AddressBook {
     for (const node of nodes) {
       if (node.host === '' || node.port <= 0) continue;
       // A node that advertises localhost means its own host, which this node knows by another name.
-      const isItself = from !== undefined && node.port === from.port && isLoopback(node.host) && !isLoopback(from.host);
+      const isItself =
+        from !== undefined && node.port === from.port && isLoopbackHost(node.host) && !isLoopbackHost(from.host);
       this.#learned.set(node.id, isItself ? { ...node, host: from.host } : node);
     }
   }

@@ -5,6 +5,7 @@
 
 import { addressText } from '../../base/address-text.ts';
 import type { AssertionFailure } from '../../base/assert.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
@@ -391,8 +392,6 @@ function listenFailure(endpoint: Endpoint, error: unknown, isEnsembleMember: boo
   });
 }
 
-const isLoopback = (host: string) => /^(?:localhost$|127\.|::1$|::ffff:127\.)/i.test(host);
-
 /** Returns a warning about unprotected listeners that other machines can reach, or undefined if there are none. */
 function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]): string | undefined {
   // With an authorizer, an anonymous client can do only what the ACLs allow User:ANONYMOUS.
@@ -400,7 +399,7 @@ function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]):
   const plaintext = new Set(
     config.listeners.filter(({ securityProtocol }) => securityProtocol === 'PLAINTEXT').map(({ listener }) => listener),
   );
-  const open = bound.filter(({ name, host }) => plaintext.has(name) && !isLoopback(host));
+  const open = bound.filter(({ name, host }) => plaintext.has(name) && !isLoopbackHost(host));
   if (open.length === 0) return undefined;
   const where = open.map((listener) => `${listener.name} (${addressText(listener)})`).join(' and ');
   return (

@@ -4,8 +4,8 @@
  */
 import { X509Certificate } from 'node:crypto';
 import type { Context, MiddlewareHandler } from 'hono';
-import { isAddress } from '../../base/ip-address.ts';
-import { hostName, isLoopback } from './access/sender.ts';
+import { isAddress, isLoopbackHost } from '../../base/ip-address.ts';
+import { hostName } from './access/sender.ts';
 import type { AccessOptions } from './access-options.ts';
 import { hostRefusalPage } from './host-refusal-page.ts';
 import { HttpError } from './http-error.ts';
@@ -47,11 +47,11 @@ function isCrossOrigin({ req }: Context, { publicUrl, isHttps }: OriginOptions):
 /** Beyond loopback, any IP address is accepted: an address cannot be rebound, and a container does not know its host's. */
 export function expectedHosts(options: AccessOptions, machineName: string): OriginOptions['isExpectedHost'] {
   const { host = '127.0.0.1', allowedHosts = [], tls } = options;
-  const isExposed = !isLoopback(host);
+  const isExposed = !isLoopbackHost(host);
   const patterns = [...allowedHosts, ...(isExposed ? [host, machineName] : [])].map((name) => name.toLowerCase());
   const certificate = tls && new X509Certificate(tls.cert);
   return (name) =>
-    isLoopback(name) ||
+    isLoopbackHost(name) ||
     (isExposed && isAddress(name)) ||
     patterns.some((pattern) => matchesPattern(pattern, name)) ||
     (/^\w[\w.-]*$/.test(name) && certificate?.checkHost(name) !== undefined);

@@ -1,6 +1,7 @@
 /**
  * Finds problems in the facts collected from a cluster's hosts. Each finding has a location, a problem and a remedy.
  */
+import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { hasBroker } from '../layout.ts';
 import type { DiskFacts, NodeFacts, TriedAddress } from './host-facts.ts';
 
@@ -19,7 +20,7 @@ const MIB = 1024;
 const MIN_FREE_KIB = 1024 * MIB;
 /** A broker keeps several files open per partition, and one socket per client. */
 const MIN_OPEN_FILES = 65_536;
-const LOCAL_ADDRESS = /^(?:localhost|127\.[\d.]+|::1|0\.0\.0\.0|::|)$/;
+const WILDCARD_HOSTS = ['', '0.0.0.0', '::'];
 
 type Report = (problem: string, remedy: string) => Finding;
 
@@ -59,8 +60,9 @@ function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   const explicit = (properties.get('advertised.listeners') ?? '') !== '';
   for (const address of advertisedAddresses(properties)) {
     const host = hostOf(address);
+    const isLocal = isLoopbackHost(host) || WILDCARD_HOSTS.includes(host);
     // If the host in `listeners` is empty, the node advertises its machine's host name.
-    if (!LOCAL_ADDRESS.test(host) || (host === '' && !explicit)) continue;
+    if (!isLocal || (host === '' && !explicit)) continue;
     const remedy = `set advertised.listeners to an address that other hosts can reach, such as ${node.host}`;
     found.push(report(`the advertised address ${address} is not reachable from other hosts`, remedy));
   }

@@ -2,7 +2,7 @@
 import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
-import { addressBytes, hostAddress, isAddress } from '../../../base/ip-address.ts';
+import { isLoopbackAddress, isLoopbackHost } from '../../../base/ip-address.ts';
 import type { SessionSecrets } from './credentials.ts';
 import { clientAddress } from './trusted-proxies.ts';
 
@@ -35,12 +35,6 @@ export function hostName(host: string): string {
     .toLowerCase();
 }
 
-export function isLoopback(host: string): boolean {
-  if (!isAddress(host)) return host === 'localhost';
-  const bytes = addressBytes(host);
-  return bytes.length === 4 ? bytes[0] === 127 : hostAddress(host) === hostAddress('::1');
-}
-
 export function senderOf(context: Context, { publicUrl, prefix, isHttps, trustedProxies }: SenderOptions): Sender {
   const { req } = context;
   const { socket, httpVersion } = (context.env as HttpBindings).incoming;
@@ -60,7 +54,7 @@ export function senderOf(context: Context, { publicUrl, prefix, isHttps, trusted
   const attributes = `Path=${prefix}/api; HttpOnly; SameSite=Strict${origin.startsWith('https:') ? '; Secure' : ''}`;
   return {
     address: clientAddress(peer, req.header('x-forwarded-for') ?? '', trustedProxies),
-    isLocal: isLoopback(peer) && isLoopback(hostName(host)) && !isProxied,
+    isLocal: isLoopbackAddress(peer) && isLoopbackHost(hostName(host)) && !isProxied,
     baseUrl: `${origin}${prefix}`,
     session: cookie && key ? { cookie, key } : undefined,
     bearerToken: /^Bearer +(.+)$/i.exec(req.header('authorization') ?? '')?.[1],

@@ -1,5 +1,7 @@
 /** Checks the access options and opens the accounts. An unsafe combination stops the start. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { AccessOptions } from '../access-options.ts';
@@ -8,7 +10,6 @@ import { type AccessStore, openAccessStore } from './access-store.ts';
 import { setUpAdministrator } from './administrator.ts';
 import { Authenticator, INITIAL_ACCOUNT, INITIAL_PASSWORD } from './authenticator.ts';
 import { checkNewPassword } from './passwords.ts';
-import { hostName, isLoopback } from './sender.ts';
 import { isValidProxy } from './trusted-proxies.ts';
 
 const DEFAULT_SESSION_HOURS = 12;
@@ -60,7 +61,7 @@ export function checkAccessOptions(options: SetupOptions): void {
   if (host.trim() === '') throw invalid('the address to listen on is empty', 'use 0.0.0.0 for all interfaces');
   if (!requiresSignIn(options)) {
     const hint = 'add --accounts or --oidc-config';
-    if (!isLoopback(host)) throw invalid(`the dashboard cannot listen on ${host} without accounts`, hint);
+    if (!isLoopbackHost(host)) throw invalid(`the dashboard cannot listen on ${host} without accounts`, hint);
     if (sessionHours !== undefined) throw invalid('--session-hours has no effect without accounts', hint);
   } else if (options.token !== undefined) {
     throw invalid(
@@ -87,7 +88,7 @@ export function checkAccessOptions(options: SetupOptions): void {
   if (tls !== undefined) checkCertificate(tls);
   if (oidc === undefined) return;
   const issuer = URL.parse(oidc.issuer);
-  if (issuer?.protocol !== 'https:' && !(issuer?.protocol === 'http:' && isLoopback(hostName(issuer.host)))) {
+  if (issuer?.protocol !== 'https:' && !(issuer?.protocol === 'http:' && isLoopbackHost(issuer.hostname))) {
     throw invalid('the OIDC issuer must be an HTTPS URL', 'HTTP is allowed only on loopback');
   }
 }
@@ -121,7 +122,7 @@ function logNotices({ accounts }: AccessStore, options: SetupOptions, log: Log):
     }
     log(`to get a first password that works from other machines and through a proxy, run: ${reset}`);
   }
-  if (!isLoopback(host) && tls === undefined && !publicUrl?.startsWith('https:')) {
+  if (!isLoopbackHost(host) && tls === undefined && !publicUrl?.startsWith('https:')) {
     log('passwords and sessions cross the network unencrypted; use --tls-cert and --tls-key, or an HTTPS proxy');
   }
   for (const role of Object.keys(oidc?.roles ?? {})) {
