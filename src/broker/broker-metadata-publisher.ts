@@ -21,6 +21,7 @@ import {
 import type { MetadataPublisher } from '../metadata/loader.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Timers } from '../runtime/runtime.ts';
+import { TimeSlicer } from '../runtime/scheduling/time-slicer.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
 import { isShortage } from '../storage/log/log-context.ts';
@@ -68,9 +69,8 @@ export interface BrokerMetadataPublisherOptions {
 
 /** How long to wait before retrying log creation that failed because the disk was full. */
 const FULL_DISK_RETRY_MS = 10_000;
-/** Logs are created or deleted in slices of at most this many and this long, between which clients are served. */
+/** Logs are created or deleted in time slices of at most this many, between which clients are served. */
 const LOGS_PER_TURN = 16;
-const SLICE_MS = 1;
 
 interface Replica {
   readonly topic: Pick<TopicImage, 'name' | 'id'>;
@@ -134,7 +134,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       }
       if (isHostedEarly) steps.push(() => this.#prepared.add(topic.id));
     }
-    return steps.length > LOGS_PER_TURN ? this.#runInSlices(steps) : undefined;
+    return steps.length > LOGS_PER_TURN ? this.#runPreparation(steps) : undefined;
   }
 
   /** Ends the preparation of an update, because the logs are about to be closed. */
@@ -144,16 +144,12 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   /** Ignores failures: the remaining steps are retried, and the error logged, when the update is applied. */
-  async #runInSlices(steps: readonly (() => void)[]): Promise<void> {
+  async #runPreparation(steps: readonly (() => void)[]): Promise<void> {
     const { timers, partitionContext } = this.#options;
-    const { clock } = partitionContext;
-    let sliceEndMs = 0;
+    const slicer = new TimeSlicer({ clock: partitionContext.clock, timers });
     try {
       for (const [i, step] of steps.entries()) {
-        if (i % LOGS_PER_TURN === 0 || clock.monotonicMs() >= sliceEndMs) {
-          await new Promise<void>((resolve) => timers.soon(resolve));
-          sliceEndMs = clock.monotonicMs() + SLICE_MS;
-        }
+        if (i % LOGS_PER_TURN === 0 || slicer.shouldYield) await slicer.next();
         if (this.#isStopped) return;
         step();
       }

@@ -8,6 +8,7 @@ import { forEachBatch, nextOffsetAt } from '../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { Timers } from '../runtime/runtime.ts';
+import { nextTurn, pause } from '../runtime/scheduling/deadline.ts';
 import type { Partition } from './partition/partition.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 
@@ -108,7 +109,7 @@ export class CoordinatorPartitions implements PartitionWriter {
         if (maxOffset === end) return;
         // The high watermark is inside a gap left by compaction. The batches after the gap will be committed too.
         await this.#whenCommitted(partition, end - 1);
-        await this.#turn();
+        await nextTurn(this.#timers);
         continue;
       }
       const chunk = slice.toBuffer();
@@ -116,7 +117,7 @@ export class CoordinatorPartitions implements PartitionWriter {
       if (whole.nextOffset <= offset) return;
       yield chunk.subarray(0, whole.bytes);
       offset = whole.nextOffset;
-      await this.#turn();
+      await nextTurn(this.#timers);
     }
   }
 
@@ -133,7 +134,7 @@ export class CoordinatorPartitions implements PartitionWriter {
         const isRejected = error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR;
         if (!isRejected || !partition.isLeader) throw error;
       }
-      await new Promise<void>((resolve) => this.#timers.after(FULL_DISK_RETRY_MS, resolve, { unref: true }));
+      await pause({ timers: this.#timers }, FULL_DISK_RETRY_MS, { unref: true });
     }
   }
 
@@ -145,11 +146,6 @@ export class CoordinatorPartitions implements PartitionWriter {
         resolve(true);
       });
     });
-  }
-
-  /** Yields to the event loop between two reads. */
-  #turn(): Promise<void> {
-    return new Promise((resolve) => this.#timers.soon(resolve));
   }
 
   #find(index: number): Partition {

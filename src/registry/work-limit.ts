@@ -3,6 +3,7 @@
  * or pair, but a subject can have any number of versions.
  */
 import type { Runtime } from '../runtime/runtime.ts';
+import { TimeSlicer } from '../runtime/scheduling/time-slicer.ts';
 import { RegistryError, RegistryErrorCode } from '../schemas/registry-api.ts';
 
 export const MAX_WORK_MS = 10_000;
@@ -15,26 +16,22 @@ export class WorkLimit {
   readonly #runtime: WorkRuntime;
   readonly #remedy: string;
   readonly #startMs: number;
-  #sliceStartMs: number;
+  readonly #slicer: TimeSlicer;
 
   /** `remedy` ends the error message. */
   constructor(runtime: WorkRuntime, remedy: string) {
     this.#runtime = runtime;
     this.#remedy = remedy;
     this.#startMs = runtime.clock.monotonicMs();
-    this.#sliceStartMs = this.#startMs;
+    this.#slicer = new TimeSlicer(runtime, SLICE_MS);
   }
 
   /** Call before each schema. Rejects once the request has taken too long. */
   async next(): Promise<void> {
-    const { clock, timers } = this.#runtime;
-    const nowMs = clock.monotonicMs();
-    if (nowMs - this.#startMs > MAX_WORK_MS) {
+    if (this.#runtime.clock.monotonicMs() - this.#startMs > MAX_WORK_MS) {
       const message = `The request took more than ${MAX_WORK_MS / 1000} s; ${this.#remedy}`;
       throw new RegistryError(RegistryErrorCode.TIMEOUT, message);
     }
-    if (nowMs - this.#sliceStartMs < SLICE_MS) return;
-    await new Promise<void>((resolve) => timers.soon(resolve));
-    this.#sliceStartMs = clock.monotonicMs();
+    if (this.#slicer.shouldYield) await this.#slicer.next();
   }
 }

@@ -8,6 +8,7 @@ import { type HttpResponse, httpRequest } from '../runtime/net/http-client.ts';
 import { nodeRandom } from '../runtime/node/node-time.ts';
 import { nodeTimers } from '../runtime/node/node-timers.ts';
 import type { ClientTls, Timers } from '../runtime/runtime.ts';
+import { pause } from '../runtime/scheduling/deadline.ts';
 import { REGISTRY_CONTENT_TYPE } from './registry-api.ts';
 
 export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
@@ -163,7 +164,7 @@ export class RegistryTransport {
       if (!isTemporaryStatus(outcome.status) || retries >= maxRetries || requestedMs > retriesMaxWaitMs) return outcome;
       const ownMs = jittered(backoffMs({ firstMs: retriesWaitMs, maxMs: retriesMaxWaitMs }, retries), nodeRandom);
       const waitMs = Math.max(requestedMs, Math.min(ownMs, retriesMaxWaitMs));
-      await new Promise<void>((resolve) => this.#timers.after(waitMs, resolve));
+      await pause({ timers: this.#timers }, waitMs);
     }
   }
 }

@@ -16,6 +16,7 @@ import { canRestrictAccess } from '../config/rules/access-restrictions.ts';
 import { QuorumStateFile } from '../raft/election/quorum-state.ts';
 import { BOOTSTRAP_SNAPSHOT, snapshotFileName } from '../raft/log/snapshot-files.ts';
 import type { Files, Runtime } from '../runtime/runtime.ts';
+import { pause } from '../runtime/scheduling/deadline.ts';
 import { formatDirectories, randomClusterId } from '../server/format/format-directories.ts';
 import { NO_FORMAT_OPTIONS } from '../server/format/format-options.ts';
 import { METADATA_TOPIC } from '../server/quorum/metadata-log.ts';
@@ -191,7 +192,7 @@ async function ownAddress(
   for (;;) {
     if (!(await isFree(only, runtime))) return null;
     if (runtime.clock.monotonicMs() >= giveUpAt) return only;
-    await pause(WAIT_STEP_MS, runtime);
+    await pause(runtime, WAIT_STEP_MS);
   }
 }
 
@@ -228,7 +229,7 @@ async function waitForEnsemble(
       });
     }
     if (!hasLogged) logger.info(`Waiting for the controllers at ${joinAddresses(servers)}`);
-    await pause(WAIT_STEP_MS, runtime);
+    await pause(runtime, WAIT_STEP_MS);
   }
 }
 
@@ -252,8 +253,4 @@ function nextId(view: EnsembleView | null): number {
   const taken =
     view === null ? [] : [...view.registered, ...(view.controllerId < FIRST_ENSEMBLE_ID ? [view.controllerId] : [])];
   return Math.max(FIRST_GENERATED_ID - 1, ...taken) + 1;
-}
-
-function pause(ms: number, runtime: Runtime): Promise<void> {
-  return new Promise((resolve) => runtime.timers.after(ms, resolve));
 }

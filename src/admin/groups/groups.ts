@@ -1,6 +1,6 @@
 /** Lists consumer groups, computes their lag, and deletes groups or their offsets. */
 
-import { inSlices } from '../../base/in-slices.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import {
   deleteGroup,
   deleteOffsets,
@@ -140,7 +140,7 @@ export async function deleteConsumerGroups(
   groups: readonly string[],
   { validateOnly = false }: { readonly validateOnly?: boolean } = {},
 ): Promise<DeletedGroups> {
-  const outcomes = await inSlices(groups, async (group) => {
+  const outcomes = await mapConcurrently(groups, async (group) => {
     return {
       group,
       error: await (validateOnly ? predictDeleteError(client, group) : deleteGroup(client.coordinators, group)),

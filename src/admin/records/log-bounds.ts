@@ -1,6 +1,6 @@
 /** Looks up the offsets that limit a read. A partition that fails a lookup gets a gap, and is left out from then on. */
 
-import { inSlices } from '../../base/in-slices.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordRange } from '../../client/record-times.ts';
@@ -48,7 +48,7 @@ export class LogBoundsLookup {
     const stable = new Map<string, number>();
     const searchUntil = cluster.deadline(this.#waits.failoverMs);
     const holdingBack = async (ranges: readonly RecordRange[]) => {
-      const holds = await inSlices(ranges, (range) => mayHoldCommittedRecords(cluster, range, searchUntil));
+      const holds = await mapConcurrently(ranges, (range) => mayHoldCommittedRecords(cluster, range, searchUntil));
       return ranges.filter((_, index) => holds[index]);
     };
     let open = await holdingBack(unstable);

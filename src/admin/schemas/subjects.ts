@@ -1,4 +1,6 @@
 /** Describes and deletes the subjects of a schema registry. */
+
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { isFromOtherContext } from '../../schemas/contexts.ts';
 import {
   RegistryError,
@@ -16,19 +18,9 @@ export interface SubjectSummary extends Pick<SubjectVersion, 'subject' | 'versio
   readonly compatibility: string | null;
 }
 
-/** Like Promise.all over `map`, but with only a few requests in flight. */
-export async function mapRequests<In, Out>(items: readonly In[], request: (item: In) => Promise<Out>): Promise<Out[]> {
-  const results: Out[] = [];
-  let next = 0;
-  const work = async (): Promise<void> => {
-    try {
-      for (let at = next++; at < items.length; at = next++) results[at] = await request(items[at] as In);
-    } finally {
-      next = items.length;
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENT_REQUESTS }, work));
-  return results;
+/** Maps items to registry requests, with only a few in flight. */
+export function mapRequests<In, Out>(items: readonly In[], request: (item: In) => Promise<Out>): Promise<Out[]> {
+  return mapConcurrently(items, request, CONCURRENT_REQUESTS);
 }
 
 /** Returns a version of exactly this subject. A registry also searches other contexts for a subject of the same name. */

@@ -9,7 +9,8 @@
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/image.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import type { DeferredLogs } from '../../storage/directories/deferred-logs.ts';
 import { partitionDirectory } from '../../storage/file-names.ts';
 
@@ -48,7 +49,7 @@ export class DeferredPartitions {
     await inSlices(runtime, logs.all(), ({ topic, partition, name }) => {
       if (!this.#mayDefer(image, topic, partition)) logs.open(name, image.topics.byName(topic)?.id);
     });
-    if (this.isOpeningRequired(image)) await new Promise<void>((resolve) => runtime.timers.after(RETRY_MS, resolve));
+    if (this.isOpeningRequired(image)) await pause(runtime, RETRY_MS);
   }
 
   /** Hosts the partitions that an update deletes or reassigns. Must be called before the update is applied. */

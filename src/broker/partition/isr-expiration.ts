@@ -4,7 +4,7 @@
  */
 
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 export interface IsrExpirationOptions {

@@ -16,6 +16,7 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
 import { produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
 import type { Partition } from '../partition/partition.ts';
 import { appendBatch } from '../produce/append-batch.ts';
@@ -113,7 +114,7 @@ export class DeadLetters {
       } catch (error) {
         if (!(error instanceof KafkaError) || !error.retriable || failures + 1 >= MAX_ATTEMPTS) throw error;
       }
-      await new Promise<void>((resolve) => timers.after(backoffMs(BACKOFF, failures), resolve, { unref: true }));
+      await pause({ timers }, backoffMs(BACKOFF, failures), { unref: true });
     }
   }
 

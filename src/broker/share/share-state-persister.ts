@@ -18,6 +18,7 @@ import {
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
 import { RemoteShareCoordinator } from './remote-share-coordinator.ts';
 
@@ -104,7 +105,7 @@ export class ShareStatePersister implements SharePersister {
         const isRetriable = error instanceof KafkaError && RETRIABLE.has(error.code);
         if (!isRetriable || this.#isClosed || clock.monotonicMs() + pauseMs > giveUpAtMs) throw error;
       }
-      await new Promise<void>((resolve) => timers.after(pauseMs, resolve, { unref: true }));
+      await pause({ timers }, pauseMs, { unref: true });
       if (!mayRepeat())
         throw new KafkaError(ErrorCode.NOT_COORDINATOR, 'Another broker is now the coordinator of the group.');
     }

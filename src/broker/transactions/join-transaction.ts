@@ -8,6 +8,7 @@ import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
 import { NO_SEQUENCE } from '../../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { BrokerServices } from '../services.ts';
 import type { TransactionPartitions, TransactionSupport, TransactionVerifier } from './transaction-verifier.ts';
 
@@ -74,7 +75,7 @@ async function verifyWithRetries(
     const results = await verifyOnce(joining, guarded);
     const isBusy = results.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);
     if (!isBusy || !joining.support.addsPartitions || runtime.clock.monotonicMs() >= giveUpAtMs) return results;
-    await new Promise<void>((resolve) => runtime.timers.after(pauseMs, resolve));
+    await pause(runtime, pauseMs);
   }
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { KtsError } from '../../base/kts-error.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
@@ -409,7 +410,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    */
   async #yieldToEventLoop(): Promise<void> {
     if (this.#now() - this.#yieldedAtMs < STEP_MS) return;
-    await new Promise<void>((resolve) => this.cluster.runtime.timers.soon(resolve));
+    await nextTurn(this.cluster.runtime.timers);
     this.#yieldedAtMs = this.#now();
   }
 

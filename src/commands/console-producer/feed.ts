@@ -9,6 +9,7 @@ import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
 import { PASS_THROUGH } from '../../client/producer/line-encoder.ts';
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import type { Chunk, Chunks } from '../../runtime/terminal/background-reader.ts';
 import type { StartLines } from './background-lines.ts';
 import type { RecordParser } from './line-parser.ts';
@@ -105,7 +106,7 @@ export class Feed {
       total += bytes;
       await this.#processRead(bytes);
       if (slices % SLICES_PER_TURN !== 0) continue;
-      await this.#yieldToEventLoop();
+      await nextTurn(this.#options.runtime.timers);
       const chunks = inBackground(total, this.#held > 0 || this.#discarded > 0);
       if (chunks !== undefined) return chunks;
     }
@@ -129,7 +130,7 @@ export class Feed {
         throw error;
       }
       // While the worker has chunks ready, only its messages are processed, so yield to the event loop periodically.
-      if (taken % CHUNKS_PER_TURN === 0) await this.#yieldToEventLoop();
+      if (taken % CHUNKS_PER_TURN === 0) await nextTurn(this.#options.runtime.timers);
     }
   }
 
@@ -151,10 +152,6 @@ export class Feed {
     for (let chunk = await chunks.next(); chunk !== undefined; chunk = await chunks.next()) {
       this.#unsentLines += chunk.mark === PASS_THROUGH ? countLines(chunk.bytes) : chunk.mark;
     }
-  }
-
-  #yieldToEventLoop(): Promise<void> {
-    return new Promise((resolve) => this.#options.runtime.timers.soon(resolve));
   }
 
   #grow(): void {

@@ -15,6 +15,7 @@ import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { counted, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { generateTable } from './options.ts';
 import { type GeneratedPart, planSamples, type Samples } from './samples.ts';
 
@@ -81,7 +82,7 @@ export default class Generate extends Command<Summary | undefined> {
       const waitMs = rate === undefined ? 0 : startMs + (index * 1000) / rate - clock.monotonicMs();
       if (waitMs > 0) await stop.pause(Math.min(waitMs, MAX_PAUSE_MS));
       else if (!(await emit())) return;
-      else if (++index % RECORDS_PER_TURN === 0) await new Promise<void>((resolve) => timers.soon(resolve));
+      else if (++index % RECORDS_PER_TURN === 0) await nextTurn(timers);
     }
   }
 

@@ -6,6 +6,7 @@ import type { Waiter } from '../../client/producer/accumulator.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
 import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import type { NextBytes } from './payloads.ts';
 
 /** At full speed, the clock is read once for this many records. */
@@ -87,7 +88,7 @@ export async function sendLoad(
       transactionMs = undefined;
     }
     if (nowMs - lastYieldMs < YIELD_INTERVAL_MS) continue;
-    await new Promise<void>((resolve) => timers.soon(resolve));
+    await nextTurn(timers);
     lastYieldMs = clock.monotonicMs();
   }
 }

@@ -3,6 +3,7 @@ import type { Producer } from '../../client/producer/producer.ts';
 import { javaClass } from '../../console/errors/java-exceptions.ts';
 import type { StopRequest } from '../../console/perf/stop-request.ts';
 import type { Events } from '../../console/verifiable/events.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 
 /** The maximum number of records in flight, which bounds memory use. */
 const MAX_PENDING = 10_000;
@@ -56,7 +57,7 @@ export class NumberSender {
     const nowMs = clock.monotonicMs();
     if (dueMs > nowMs) await stop.pause(Math.min(dueMs - nowMs, MAX_TIMER_MS));
     else if (nowMs - this.#lastYieldMs < YIELD_INTERVAL_MS) return;
-    else await new Promise<void>((resolve) => timers.soon(resolve));
+    else await nextTurn(timers);
     this.#lastYieldMs = clock.monotonicMs();
   }
 

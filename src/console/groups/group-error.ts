@@ -7,8 +7,8 @@ import {
   type GroupsClient,
   listConsumerGroups,
 } from '../../admin/groups/groups.ts';
-import { inSlices } from '../../base/in-slices.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
 import { isCoordinatorGone } from '../../client/cluster/coordinator.ts';
@@ -57,7 +57,7 @@ export async function requireGroup(client: GroupsClient, group: string): Promise
 
 /** A listing omits the groups that the user may not describe. Reports those as denied instead of missing. */
 export function withDenials(client: GroupsClient, failed: DeletedGroups['failed']): Promise<DeletedGroups['failed']> {
-  return inSlices(failed, async (one) => {
+  return mapConcurrently(failed, async (one) => {
     if (one.error.code !== ErrorCode.GROUP_ID_NOT_FOUND) return one;
     const [predicted] = (await deleteConsumerGroups(client, [one.group], { validateOnly: true })).failed;
     return predicted?.error.code === ErrorCode.GROUP_AUTHORIZATION_FAILED ? predicted : one;

@@ -3,6 +3,7 @@ import type { FetchedPartition } from '../../client/consumer/fetch/fetched-parti
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { protocolError } from '../convert-error.ts';
 import type { Emitter } from '../events.ts';
 import { flattenOffsets, nestOffsets, parseOffset } from '../offset-text.ts';
@@ -22,10 +23,6 @@ export interface DeliveryContext {
   readonly isRunning: () => boolean;
   readonly setPaused: (topic: string, partitions: number[], isPaused: boolean) => void;
   readonly convert: (error: unknown) => Error;
-}
-
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => nodeTimers.soon(resolve));
 }
 
 export class Delivery {
@@ -100,7 +97,7 @@ export class Delivery {
   }
 
   readonly #heartbeat = async (): Promise<void> => {
-    if (this.#isTurnOver()) await nextTurn();
+    if (this.#isTurnOver()) await nextTurn(nodeTimers);
   };
 
   readonly #pause = (): (() => void) => {
@@ -117,7 +114,7 @@ export class Delivery {
       await handler({ topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
       this.#resolve(offset);
       if (committer.isDue) await committer.auto();
-      if (this.#isTurnOver()) await nextTurn();
+      if (this.#isTurnOver()) await nextTurn(nodeTimers);
     }
   }
 

@@ -7,13 +7,14 @@ import type { FetchedPartition } from '../../client/consumer/fetch/fetched-parti
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { retriesExceeded } from '../convert-error.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { RetryPolicy } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
 import { remainderOf } from './batch.ts';
 import { isRebalanceError } from './committer.ts';
-import { Delivery, type DeliveryContext, nextTurn } from './delivery.ts';
+import { Delivery, type DeliveryContext } from './delivery.ts';
 import type { OwnedPartition } from './partitions.ts';
 
 /** These errors indicate a bug in the handler, which a retry would only repeat. */
@@ -124,7 +125,7 @@ export class Workers {
     const { committer, onCrash } = this.#context;
     await this.#lastCommit;
     this.#lastCommit = committer.auto().catch(onCrash);
-    await nextTurn();
+    await nextTurn(nodeTimers);
   }
 
   /** Schedules a retry, or throws the error that crashes the consumer. */

@@ -4,8 +4,8 @@
  */
 import type { Steps } from '../../base/steps.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 
-const SLICE_MS = 1;
 /** Also bounds a slice in a simulation, where computing takes no time. */
 const MAX_SLICE_STEPS = 2048;
 const MAX_ACTIVE_JOBS = 4;
@@ -34,15 +34,14 @@ export class SliceQueue {
    * leaves the queue, and gets such a slice again when the promise has resolved.
    */
   run(job: SlicedJob): void {
-    const { clock } = this.#runtime;
-    const startMs = clock.monotonicMs();
+    const slicer = new TimeSlicer(this.#runtime);
     let step = job.steps.next();
     for (let count = 1; !step.done && step.value === undefined; count++) {
-      if (count === MAX_SLICE_STEPS || clock.monotonicMs() - startMs >= SLICE_MS) break;
+      if (count === MAX_SLICE_STEPS || slicer.shouldYield) break;
       step = job.steps.next();
     }
     job.slices++;
-    job.busyMs += clock.monotonicMs() - startMs;
+    job.busyMs += slicer.elapsedMs;
     if (step.done || step.value !== undefined) this.#jobs.delete(job);
     else this.#add(job);
     void step.value?.then(() => this.#resume(job));

@@ -1,10 +1,20 @@
 /** Delays and deadlines. */
-import type { Runtime } from '../runtime.ts';
+import type { Runtime, Timers } from '../runtime.ts';
 
-export function pause(runtime: Runtime, ms: number): Promise<void> {
+/** With `unref`, the pause does not keep the process alive. */
+export function pause(
+  { timers }: { readonly timers: Pick<Timers, 'after'> },
+  ms: number,
+  options?: { readonly unref?: boolean },
+): Promise<void> {
   return new Promise((resolve) => {
-    runtime.timers.after(Math.max(0, ms), resolve);
+    timers.after(Math.max(0, ms), resolve, options);
   });
+}
+
+/** Resolves after the event loop has handled the I/O that is ready. */
+export function nextTurn(timers: Timers): Promise<void> {
+  return new Promise((resolve) => timers.soon(resolve));
 }
 
 /** A point in monotonic time by which work must finish. */

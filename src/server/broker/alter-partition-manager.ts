@@ -14,6 +14,7 @@ import {
   alterPartitionResponse,
 } from '../../protocol/messages/alter-partition.ts';
 import type { Timers } from '../../runtime/runtime.ts';
+import { nextTurn, pause } from '../../runtime/scheduling/deadline.ts';
 
 export interface AlterPartitionManagerOptions {
   readonly nodeId: number;
@@ -65,7 +66,7 @@ export class AlterPartitionManager {
 
   async #sendWaiting(): Promise<void> {
     // Wait one event-loop turn, so that its proposals share a request.
-    await new Promise<void>((resolve) => this.#options.timers.soon(resolve));
+    await nextTurn(this.#options.timers);
     while (!this.#stopped && this.#waiting.size > 0) {
       const batch = new Map([...this.#waiting].filter(([, proposal]) => proposal.isCurrent()));
       this.#waiting.clear();
@@ -102,7 +103,7 @@ export class AlterPartitionManager {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#options.timers.after(ms, resolve, { unref: true }));
+    return pause(this.#options, ms, { unref: true });
   }
 }
 

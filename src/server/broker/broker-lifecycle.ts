@@ -14,6 +14,7 @@ import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../../protocol/
 import { brokerRegistrationRequest, brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 
 type Registration = Encodable<typeof brokerRegistrationRequest>;
 type HeartbeatResult = Decoded<typeof brokerHeartbeatResponse>;
@@ -330,7 +331,7 @@ export class BrokerLifecycle {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#options.runtime.timers.after(ms, resolve));
+    return pause(this.#options.runtime, ms);
   }
 }
 

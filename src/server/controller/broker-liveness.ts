@@ -17,6 +17,7 @@ import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import type { BrokerRegistrationRequest } from '../../protocol/messages/broker-registration.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { probe } from '../probe.ts';
 
 export interface BrokerLivenessOptions {
@@ -165,6 +166,6 @@ export class BrokerLiveness {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#options.runtime.timers.after(ms, resolve, { unref: true }));
+    return pause(this.#options.runtime, ms, { unref: true });
   }
 }

@@ -2,8 +2,8 @@
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
 import { type Attribute, decompressMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
+import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
-import type { TimeSlicer } from './time-slicer.ts';
 
 /** Beyond these limits, the least recently seen clients are omitted. */
 export const MAX_SERIES = 50_000;

@@ -10,11 +10,13 @@ import { causeText, type Logger } from '../../base/logger.ts';
 import { RecentRate } from '../../base/recent-rate.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
+import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { Metric, MetricGroup, MetricKind, Sample } from './metric.ts';
-import { TimeSlicer } from './time-slicer.ts';
 
 /** The number of series between two clock checks. */
 const SERIES_BETWEEN_CHECKS = 64;
+/** A node may have hundreds of thousands of series, so they are read in slices between the node's own work. */
+const SLICE_MS = 2;
 
 /** The quantiles of Kafka's histograms, written as the common exporter rules write them. */
 const QUANTILES = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
@@ -53,7 +55,7 @@ export class Exposition<Node> {
 
   async *text(): AsyncGenerator<string> {
     const { groups, node } = this.#options;
-    const slicer = new TimeSlicer(this.#options);
+    const slicer = new TimeSlicer(this.#options, SLICE_MS);
     for (const { source, metrics, others } of groups) {
       const from = await source(node(), slicer);
       if (from === null) continue;

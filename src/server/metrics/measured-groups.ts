@@ -3,9 +3,9 @@ import type { GroupCoordinator } from '../../coordinator/group/group-coordinator
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
 import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
-import type { TimeSlicer } from './time-slicer.ts';
 
 const EVERY_GROUP = { states: new Set<string>(), types: new Set<string>() };
 

@@ -7,7 +7,7 @@
  * a few names. A row with several names is exposed under each.
  */
 import type { Histogram } from '../../base/histogram.ts';
-import type { TimeSlicer } from './time-slicer.ts';
+import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 
 /**
  * A `counter` only grows. A `summary` is a Histogram. For `rate` and `share` the row returns a total, which is exposed

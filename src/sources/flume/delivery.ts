@@ -8,6 +8,7 @@ import { Producer } from '../../client/producer/producer.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { type AgentHost, InvalidEventError, type KafkaSink, type Pipeline, type Target } from './components.ts';
 import type { FlumeEvent } from './event.ts';
 import { openCluster } from './kafka-clients.ts';
@@ -92,7 +93,7 @@ export class Delivery {
       if (this.#isClosed) throw new Error(`stopped with ${retries.length} undelivered events`);
       log.warn(`${this.#name}: retrying ${retries.length} events: ${causeText(retries[0].error)}`);
       writes = retries.map(({ write }) => write);
-      await new Promise<void>((resolve) => runtime.timers.after(backoffMs(RETRY, attempt), resolve));
+      await pause(runtime, backoffMs(RETRY, attempt));
     }
   }
 

@@ -9,6 +9,7 @@ import type { ProducerSettings } from '../../client/producer/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { nextTurn, pause } from '../../runtime/scheduling/deadline.ts';
 import { ContainerReader } from './container-reader.ts';
 import { FileTracker } from './file-tracker.ts';
 import { LineReader } from './line-reader.ts';
@@ -223,7 +224,7 @@ class RunningCollector implements Collector {
         }));
       if (this.#settings.once && unread.size === 0 && !this.#tracker.isBehind) return;
       // Without a cluster nothing above waits for the event loop, which signals and the other loops need.
-      if (isFull) await new Promise<void>((resolve) => this.#runtime.timers.soon(resolve));
+      if (isFull) await nextTurn(this.#runtime.timers);
       if (isFull || (hasSent && this.#settings.once)) continue;
       if (hasSent) await this.#alarms.retry.wait(PACE_MS);
       else await this.#alarms.send.wait(SAVE_MS);
@@ -255,7 +256,7 @@ class RunningCollector implements Collector {
       const startMs = this.#runtime.clock.monotonicMs();
       await this.#alarms.follow.wait(this.#tracker.isBehind ? PACE_MS : POLL_MS);
       const earlyMs = PACE_MS - (this.#runtime.clock.monotonicMs() - startMs);
-      if (earlyMs > 1 && !this.#isStopped) await new Promise<void>((resolve) => timers.after(earlyMs, resolve));
+      if (earlyMs > 1 && !this.#isStopped) await pause({ timers }, earlyMs);
     }
   }
 

@@ -8,7 +8,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Files, Runtime, Timers } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { isDiskError, isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { encodeOffsetEntry, encodeOffsetHeader } from './checkpoint-file.ts';
 

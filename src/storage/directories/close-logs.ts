@@ -6,7 +6,7 @@
 
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem, Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import type { UnsyncedLog } from '../log/log-closing.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';

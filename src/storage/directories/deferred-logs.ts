@@ -4,7 +4,7 @@
  */
 import type { Uuid } from '../../base/uuid.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { partitionDirectory } from '../file-names.ts';
 import type { FoundLog, LogDirectory } from './log-directory.ts';
 

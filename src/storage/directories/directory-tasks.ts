@@ -4,7 +4,7 @@
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { inSlices } from '../../runtime/scheduling/in-slices.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';

@@ -4,6 +4,7 @@
  */
 import { isTransactionalAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -14,7 +15,7 @@ import type { ProducerState } from './producer-state.ts';
 
 /** About a millisecond of work. */
 const BATCHES_PER_STEP = 2000;
-const MAX_TURN_MS = 5;
+const SLICE_MS = 5;
 
 export function indexAborted(
   context: LogContext,
@@ -32,17 +33,14 @@ export async function indexWholeLog(
   context: LogContext,
   log: { readonly path: string; readonly segments: readonly LogSegment[] },
 ): Promise<void> {
-  const { clock, timers, files } = context;
-  let turnStarted = clock.monotonicMs();
+  const slicer = new TimeSlicer(context, SLICE_MS);
   for (const _ of indexAbortedInSteps(context, log.segments, new Set(log.segments))) {
-    if (clock.monotonicMs() - turnStarted < MAX_TURN_MS) continue;
-    await new Promise<void>((resolve) => timers.soon(resolve));
-    turnStarted = clock.monotonicMs();
+    if (slicer.shouldYield) await slicer.next();
   }
   const written = log.segments.filter((segment) => segment.transactionIndex.entries > 0);
   if (written.length === 0) return;
   for (const segment of written) await segment.transactionIndex.sync();
-  await syncDirectory(files, log.path);
+  await syncDirectory(context.files, log.path);
 }
 
 /** Rebuilds the transaction indexes of the `wanted` segments incrementally. The log must not change between steps. */

@@ -6,6 +6,7 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Files, Timers } from '../../runtime/runtime.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import type { FoundLog, LoadedCheckpoints, LogDirectory } from '../directories/log-directory.ts';
 import {
   childPath,
@@ -84,7 +85,7 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
       if (recoveryPoints.has(name) && mayDefer(load, found, path)) directory.deferred.set(name, found);
       else await openOrConvert(load, found);
     }
-    if (++done % LOGS_PER_TURN === 0) await new Promise<void>((resolve) => load.timers.soon(resolve));
+    if (++done % LOGS_PER_TURN === 0) await nextTurn(load.timers);
   }
 }
 

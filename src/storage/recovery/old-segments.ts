@@ -26,6 +26,7 @@ import { MIN_MESSAGE_BYTES } from '../../protocol/batch/old-messages.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { FileHandle } from '../../runtime/runtime.ts';
+import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { removeAllCleaned } from '../cleaner/cleaned-files.ts';
 import { CleanedWriter } from '../cleaner/cleaned-writer.ts';
 import type { AbortedTransaction, CleanerSource } from '../cleaner/cleaner-job.ts';
@@ -170,7 +171,7 @@ class SegmentUpgrade {
         position = next;
       }
       if (more > 0) chunk = Buffer.allocUnsafeSlow(more);
-      await new Promise<void>((resolve) => this.#context.timers.soon(resolve));
+      await nextTurn(this.#context.timers);
     }
     upgrade.end();
   }

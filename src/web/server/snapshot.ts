@@ -11,7 +11,7 @@ import { causeOfError, type Gap, type Listing } from '../../admin/completeness/g
 import { exact, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../admin/completeness/offset-lookup.ts';
 import { type GroupDelay, GroupDelays } from '../../admin/groups/group-delays.ts';
-import { inSlices } from '../../base/in-slices.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -226,7 +226,7 @@ export class Sampler {
     const client = this.#client;
     const described = topics.length === 0 ? [] : (await client.refresh(topics)).topics;
     const denied = described.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    const gaps = await inSlices(
+    const gaps = await mapConcurrently(
       groups,
       async (group) => groupGaps[0] ?? explainUnlistedGroup(client, group, groupGaps),
     );

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import type { ClientInstance } from '../../../src/broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../../src/broker/telemetry/client-metrics-manager.ts';
 import { CODEC, compress } from '../../../src/protocol/compression/compression.ts';
+import { TimeSlicer } from '../../../src/runtime/scheduling/time-slicer.ts';
 import { ClientSeries } from '../../../src/server/metrics/client-series.ts';
-import { TimeSlicer } from '../../../src/server/metrics/time-slicer.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { metricsData } from '../../support/otlp.ts';
 

@@ -11,6 +11,7 @@ import {
   shareFetchResponse,
 } from '../../../protocol/messages/share-fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
 import { maxBytesWithinQuota, maxResponseBytes } from '../../fetch/fetch-limits.ts';
 import type { BrokerServices } from '../../services.ts';
@@ -111,7 +112,7 @@ async function openSession(
   const session = shares.join(requester, partitions, context);
   if (session !== null) return session;
   // Delay the error, or the member would retry immediately.
-  await new Promise<void>((resolve) => runtime.timers.after(request.maxWaitMs, resolve, { unref: true }));
+  await pause(runtime, request.maxWaitMs, { unref: true });
   throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED, 'This broker has reached its limit of share sessions.');
 }
 

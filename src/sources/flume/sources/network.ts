@@ -4,6 +4,7 @@ import { causeText } from '../../../base/logger.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { type ByteStream, serveStreams } from '../../../runtime/net/stream-server.ts';
 import type { ListenerHandle } from '../../../runtime/runtime.ts';
+import { nextTurn } from '../../../runtime/scheduling/deadline.ts';
 import type { AgentHost, RunningSource, Source } from '../components.ts';
 import type { Delivery } from '../delivery.ts';
 import type { FlumeEvent } from '../event.ts';
@@ -91,7 +92,7 @@ export class Intake {
   async drain(): Promise<void> {
     this.#isStopping = true;
     await Promise.allSettled(this.#inFlight);
-    await new Promise<void>((resolve) => this.#host.runtime.timers.soon(resolve));
+    await nextTurn(this.#host.runtime.timers);
   }
 }
 

@@ -1,0 +1,20 @@
+/** Runs asynchronous work on many items with bounded concurrency, which saves round trips without flooding a server. */
+
+/** Like `Promise.all` over `map`, with at most `concurrency` calls in flight. No call starts after one has failed. */
+export async function mapConcurrently<Item, Result>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<Result>,
+  concurrency = 16,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  let next = 0;
+  const worker = async (): Promise<void> => {
+    try {
+      for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at] as Item);
+    } finally {
+      next = items.length;
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, worker));
+  return results;
+}
