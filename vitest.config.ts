@@ -55,7 +55,7 @@ const LONG_TESTS = [
   'test/simulation/determinism.test.ts',
   'test/simulation/more-canaries.test.ts',
   'test/simulation/scenario.test.ts',
-  'test/simulation/teams/team.test.ts',
+  'test/simulation/deployment/deployment.test.ts',
   'test/storage/cleaner/crash-points.test.ts',
   'test/storage/producers/transaction-crash-points.test.ts',
   'test/web/server/access/administrator.test.ts',

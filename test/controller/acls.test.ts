@@ -10,7 +10,7 @@ import { createAclsRequest, createAclsResponse } from '../../src/protocol/messag
 import { AclAuthorizer } from '../../src/security/authorizer/acl-authorizer.ts';
 import { ALLOW_ALL, Authorization } from '../../src/security/authorizer/authorization.ts';
 import { LocalControllerChannel } from '../../src/server/channel/local-controller-channel.ts';
-import { playAcls, type Send } from './acls/game.ts';
+import { runAcls, type Send } from './acls/scenario.ts';
 import { Harness, type HarnessOptions } from './harness.ts';
 
 const SUPER = { superUsers: new Set(['User:admin']), allowIfNoAcl: false, logger: SILENT_LOGGER };
@@ -40,7 +40,7 @@ describe('ACLs', () => {
   it('are created, described and deleted like in Kafka, with the same errors', async () => {
     const { send } = await controllerWith(new Authorization(new AclAuthorizer(SUPER)));
     const expected = readFileSync(path.join(import.meta.dirname, 'acls', 'expected.txt'), 'utf8');
-    expect(`${(await playAcls(send)).join('\n')}\n`).toBe(expected);
+    expect(`${(await runAcls(send)).join('\n')}\n`).toBe(expected);
   });
 
   it('cannot have resource type ANY, and duplicates write only one record', async () => {

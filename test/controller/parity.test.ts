@@ -6,8 +6,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { KtsTarget } from './parity/kts-target.ts';
-import { playRandom, RANDOM } from './parity/random.ts';
-import { play } from './parity/script.ts';
+import { RANDOM, runRandom } from './parity/random.ts';
+import { runScript } from './parity/script.ts';
 import { RELEASES, type Release, World } from './parity/world.ts';
 
 /** Keyed by step name. */
@@ -21,23 +21,23 @@ function steps(text: string): Map<string, string> {
   );
 }
 
-function recorded(game: string): Map<string, string> {
-  return steps(readFileSync(path.join(import.meta.dirname, `parity/expected-${game}.txt`), 'utf8'));
+function recorded(scenario: string): Map<string, string> {
+  return steps(readFileSync(path.join(import.meta.dirname, `parity/expected-${scenario}.txt`), 'utf8'));
 }
 
-const games = [
-  ...RELEASES.map((release) => ({ name: release.name, release, play })),
+const scenarios = [
+  ...RELEASES.map((release) => ({ name: release.name, release, run: runScript })),
   {
     name: RANDOM.name,
     release: RELEASES[0] as Release,
-    play: (world: World) => playRandom(world, RANDOM.seed, RANDOM.steps),
+    run: (world: World) => runRandom(world, RANDOM.seed, RANDOM.steps),
   },
 ];
 
-describe.each(games)('$name', async (game) => {
-  const expected = recorded(game.name);
-  const world = new World(await KtsTarget.started(game.release));
-  await game.play(world);
+describe.each(scenarios)('$name', async (scenario) => {
+  const expected = recorded(scenario.name);
+  const world = new World(await KtsTarget.started(scenario.release));
+  await scenario.run(world);
   const actual = steps(world.lines.join('\n'));
 
   it('has the recorded steps', () => {

@@ -1,10 +1,10 @@
 /** The command line of the simulation. */
 import { parseArgs } from 'node:util';
 import type { Trace } from '../support/sim/world.ts';
-import { GROUP_KINDS } from './groups/scene.ts';
+import { simulateDeployment } from './deployment/deployment.ts';
+import { GROUP_KINDS } from './groups/workload.ts';
 import { type RunOptions, type RunResult, simulate } from './scenario.ts';
 import { SHAPES, type Shape } from './shapes.ts';
-import { simulateTeam } from './teams/team.ts';
 
 const LAST_LINES = 200;
 const PROGRESS_RUNS = 20;
@@ -20,7 +20,7 @@ export async function main(words: readonly string[]): Promise<number> {
       transactions: { type: 'boolean' },
       groups: { type: 'boolean' },
       'slow-writes': { type: 'boolean' },
-      team: { type: 'boolean', default: false },
+      deployment: { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
     },
@@ -35,7 +35,7 @@ export async function main(words: readonly string[]): Promise<number> {
   const first = Number(values.seed ?? Math.floor(Math.random() * 1_000_000_000));
   const untilMs = values.seconds === undefined ? Number.POSITIVE_INFINITY : Number(values.seconds) * 1000;
   const runs = Number(values.runs ?? (values.seconds === undefined ? 1 : Number.MAX_SAFE_INTEGER));
-  if (values.team) return await teams(first, runs, values.trace ? (line) => console.log(line) : null);
+  if (values.deployment) return await deployments(first, runs, values.trace ? (line) => console.log(line) : null);
   const started = performance.now();
   let failed = 0;
   let events = 0;
@@ -64,10 +64,10 @@ export async function main(words: readonly string[]): Promise<number> {
 }
 
 /** Runs the deployment simulation instead of the fault simulation. */
-async function teams(first: number, runs: number, trace: Trace | null): Promise<number> {
+async function deployments(first: number, runs: number, trace: Trace | null): Promise<number> {
   let failed = 0;
   for (let seed = first; seed < first + runs; seed++) {
-    const { failure, counts } = await simulateTeam(String(seed), trace);
+    const { failure, counts } = await simulateDeployment(String(seed), trace);
     if (failure !== null) failed++;
     const words = Object.entries(counts).map(([name, n]) => `${name} ${n}`);
     console.log(`seed ${seed}: ${failure ?? 'passed'}; ${words.join(', ')}`);

@@ -1,5 +1,5 @@
 /** A planted bug changes the product for one run, and a checker has to detect it. */
-import type { GroupKind } from './groups/scene.ts';
+import type { GroupKind } from './groups/workload.ts';
 import type { Shape } from './shapes.ts';
 
 export interface Canary {

@@ -7,13 +7,13 @@ import { SimNetwork } from '../support/sim/sim-network.ts';
 import type { SimNode } from '../support/sim/sim-node.ts';
 import { type Trace, World } from '../support/sim/world.ts';
 import { type FaultKind, Faults } from './faults.ts';
-import { drawnKinds, type GroupKind, GroupScene } from './groups/scene.ts';
+import { type GroupKind, GroupWorkload, randomKinds } from './groups/workload.ts';
 import { Ledger, type PartitionEnd } from './ledger.ts';
 import { Load, type LoadOptions } from './load.ts';
 import { MembersLedger } from './members-ledger.ts';
 import { differenceOf, readReplica } from './replicas.ts';
 import { buildCluster, type Cluster, SHAPES, type Shape } from './shapes.ts';
-import { TransactionScene } from './transactions/scene.ts';
+import { TransactionWorkload } from './transactions/workload.ts';
 import { Watch } from './watch.ts';
 
 export interface RunOptions {
@@ -107,8 +107,8 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   const load = new Load({ ...loadOptions, process: client.boot(), random: world.random.fork('load') });
   const readers = readersOn(network.host('readers'), loadOptions);
   const hasTransactions = options.transactions ?? world.random.fork('has transactions').chance(TRANSACTIONS_SHARE);
-  const scene = hasTransactions
-    ? new TransactionScene(network, {
+  const transactions = hasTransactions
+    ? new TransactionWorkload(network, {
         input: TOPIC,
         partitions: loadOptions.partitions,
         replicationFactor: cluster.replicationFactor,
@@ -116,9 +116,9 @@ function runSeed(seed: string, options: RunOptions): RunResult {
         bootstrapServers: cluster.bootstrapServers,
       })
     : null;
-  const kinds = options.groups ?? drawnKinds(world.random.fork('added groups'));
+  const kinds = options.groups ?? randomKinds(world.random.fork('added groups'));
   const groups =
-    kinds.length > 0 ? new GroupScene(network, { kinds, cluster, terms: watch.terms, untilMs: troubleMs }) : null;
+    kinds.length > 0 ? new GroupWorkload(network, { kinds, cluster, terms: watch.terms, untilMs: troubleMs }) : null;
   const faults = new Faults({
     world,
     network,
@@ -126,27 +126,27 @@ function runSeed(seed: string, options: RunOptions): RunResult {
     mayLosePages: (node) => mayLosePages(node, cluster, watch),
     isRecovered: (node) => node.state === 'running' && everyIsr(cluster, watch, () => true),
     lossBinds: (node) => !cluster.syncsEach && cluster.brokers.includes(node),
-    clients: [client, ...(scene?.hosts ?? []), ...(groups?.hosts ?? [])],
+    clients: [client, ...(transactions?.hosts ?? []), ...(groups?.hosts ?? [])],
     controller: () => watch.leader,
     reader: () => readers.change(),
-    transactors: () => scene?.replace(),
+    transactors: () => transactions?.replace(),
     untilMs: troubleMs,
     hasSlowWrites,
-    weights: scene === null ? WEIGHTS : { ...WEIGHTS, transactors: 3 },
+    weights: transactions === null ? WEIGHTS : { ...WEIGHTS, transactors: 3 },
   });
   for (const node of nodes) node.start();
   load.start(1 + random.int(3), 1 + random.int(3));
   if (hasSlowWrites) load.startExpiring();
-  scene?.start();
+  transactions?.start();
   groups?.start();
   faults.start();
   world.run(troubleMs);
   if (world.failure === null) {
     faults.repair();
-    heal({ world, load, ledger, cluster, watch, transactions: scene, groups });
+    heal({ world, load, ledger, cluster, watch, transactions, groups });
   }
   load.finish();
-  scene?.finish();
+  transactions?.finish();
   groups?.finish();
   readers.finish();
   watch.stop();
@@ -174,7 +174,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
       voterChanges: load.operations?.voterChanges ?? 0,
       epochs: watch.leaders,
       metadata: watch.committedOffset,
-      ...scene?.counts,
+      ...transactions?.counts,
       ...groups?.counts,
     },
   };
@@ -232,17 +232,17 @@ function everyIsr(cluster: Cluster, watch: Watch, isMeant: (node: SimNode) => bo
   return watch.isrs.every((isr) => isr.some(running));
 }
 
-interface Scene {
+interface RunState {
   readonly world: World;
   readonly load: Load;
   readonly ledger: Ledger;
   readonly cluster: Cluster;
   readonly watch: Watch;
-  readonly transactions: TransactionScene | null;
-  readonly groups: GroupScene | null;
+  readonly transactions: TransactionWorkload | null;
+  readonly groups: GroupWorkload | null;
 }
 
-function heal({ world, load, ledger, cluster, watch, transactions, groups }: Scene): void {
+function heal({ world, load, ledger, cluster, watch, transactions, groups }: RunState): void {
   let until = world.nowMs + HEAL_MS;
   const reached = (isDone: () => boolean, otherwise: string): boolean => {
     if (!world.run(until, isDone)) world.fail(`${otherwise} ${HEAL_MS} ms after the last fault`);

@@ -55,7 +55,7 @@ class Ledger {
   }
 }
 
-class Game {
+class Scenario {
   readonly #harness: BrokerHarness;
   readonly #random: SeededRandom;
   readonly #ledger = new Ledger();
@@ -68,7 +68,7 @@ class Game {
     this.#members = ['a', 'b', 'c'].map((memberId) => new ShareMember(harness, memberId));
   }
 
-  async play(): Promise<void> {
+  async run(): Promise<void> {
     for (let step = 0; step < STEPS; step++) await this.#step();
     // Finally stop the faults and let one member consume the rest.
     this.#harness.persister.failNext = ErrorCode.NONE;
@@ -157,7 +157,7 @@ describe('the records of a share group', () => {
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       harness = await startShareHarness();
       try {
-        await new Game(harness, seed).play();
+        await new Scenario(harness, seed).run();
       } catch (error) {
         throw new Error(`KTS_TEST_SEED=${seed} KTS_TEST_RUNS=1`, { cause: error });
       }

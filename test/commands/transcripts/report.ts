@@ -7,7 +7,7 @@ import type { ToolRun } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { DIFFERENT, DIFFERENT_BY_BROKER, ELSEWHERE, TIMING_DEPENDENT } from './known-differences.ts';
 import { difference, play } from './replay.ts';
-import { isPlayed, reasonIn, recordedIn, SCENES, type Scene } from './scenes.ts';
+import { isPlayed, reasonIn, recordedIn, SCENARIOS, type Scenario } from './scenarios.ts';
 import { embeddedWorld, type World } from './world.ts';
 
 /** A command that runs longer than this in default mode is assumed to run until it is stopped. */
@@ -32,37 +32,37 @@ interface Row {
   defaultRun?: ToolRun | 'runs on';
 }
 
-type Play = (scene: Scene, test: TranscriptCase, world: World) => Promise<void>;
+type Play = (scenario: Scenario, test: TranscriptCase, world: World) => Promise<void>;
 
 async function playAll(what: Play): Promise<void> {
   await using world = await embeddedWorld();
-  for (const scene of SCENES) {
-    await scene.prepare?.(world);
+  for (const scenario of SCENARIOS) {
+    await scenario.prepare?.(world);
     const one = async (test: TranscriptCase) => {
       if (!isPlayed(test, world)) return;
-      await scene.before?.(world, test);
-      await what(scene, (await scene.adapt?.(test, world)) ?? test, world);
+      await scenario.before?.(world, test);
+      await what(scenario, (await scenario.adapt?.(test, world)) ?? test, world);
     };
-    if (scene.isConcurrent) await Promise.all(scene.cases.map(one));
-    else for (const test of scene.cases) await one(test);
-    await scene.after?.();
+    if (scenario.isConcurrent) await Promise.all(scenario.cases.map(one));
+    else for (const test of scenario.cases) await one(test);
+    await scenario.after?.();
   }
 }
 
 const rows = new Map<string, Row>();
-const keyOf = (scene: Scene, { id }: TranscriptCase) => `${scene.file} ${id}`;
+const keyOf = (scenario: Scenario, { id }: TranscriptCase) => `${scenario.file} ${id}`;
 
-await playAll(async (scene, test, world) => {
+await playAll(async (scenario, test, world) => {
   const found = difference(test, await play(test, world.values), world.values);
-  const isIntentional = reasonIn(INTENTIONAL, scene.file, test.id) !== undefined;
+  const isIntentional = reasonIn(INTENTIONAL, scenario.file, test.id) !== undefined;
   const strict = found === undefined ? 'same' : isIntentional ? 'different' : 'unexpected';
-  rows.set(keyOf(scene, test), { file: scene.file, test, strict });
+  rows.set(keyOf(scenario, test), { file: scenario.file, test, strict });
 });
 
-await playAll(async (scene, test, world) => {
-  const row = rows.get(keyOf(scene, test));
+await playAll(async (scenario, test, world) => {
+  const row = rows.get(keyOf(scenario, test));
   // Without a file, default mode would start a trial broker.
-  if (row === undefined || (scene.file === 'server-start' && test.argv.length === 1)) return;
+  if (row === undefined || (scenario.file === 'server-start' && test.argv.length === 1)) return;
   let stop: (why: StopReason) => void = () => undefined;
   const timer = setTimeout(() => {
     row.defaultRun = 'runs on';
@@ -100,7 +100,7 @@ const left: string[] = [];
 let same = 0;
 print('| file | recorded | same | intentionally different | different | elsewhere |');
 print('|---|---|---|---|---|---|');
-for (const file of new Set(SCENES.map((scene) => scene.file))) {
+for (const file of new Set(SCENARIOS.map((scenario) => scenario.file))) {
   const recorded = recordedIn(file);
   const played = recorded.flatMap(({ id }) =>
     [...rows.values()].filter((row) => row.file === file && row.test.id === id),

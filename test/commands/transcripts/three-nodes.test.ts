@@ -63,7 +63,7 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
 }
 
 /** Recreates the state that each recorded run waited for. */
-async function stage({ id, argv }: TranscriptCase): Promise<void> {
+async function setUp({ id, argv }: TranscriptCase): Promise<void> {
   const node = cluster.node(3);
   const noneMoves = async () => (await runKts('reassign-partitions', '--list')).startsWith('No partition');
   if (id === 'down-describe-rf3') {
@@ -102,7 +102,7 @@ const cases = readTranscript('cluster-3-nodes').filter(
 
 describe('three nodes', () => {
   it.each(cases.map((test) => [test.id, test] as const))('%s', async (_, test) => {
-    await stage(test);
+    await setUp(test);
     expect(await replay(withProposal(withoutTraces(test)), values)).toBeUndefined();
   });
 

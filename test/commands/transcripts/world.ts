@@ -1,4 +1,4 @@
-/** The environment in which scenes are replayed: a broker, a scratch directory and setup helpers. */
+/** The environment in which scenarios are replayed: a broker, a scratch directory and setup helpers. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -7,7 +7,7 @@
 import process from 'node:process';
 import { KafkaTarget } from './kafka-target.ts';
 import { KtsTarget } from './kts-target.ts';
-import { playRandom } from './random.ts';
+import { runRandom } from './random.ts';
 import { RELEASES, type Release, World } from './world.ts';
 
 const CONTEXT_LINES = 12;
@@ -16,8 +16,8 @@ const [seed, steps, port, directory] = process.argv.slice(2);
 const target = await KafkaTarget.connect(Number(port), String(directory));
 const kafka = new World(target);
 const kts = new World(await KtsTarget.started(RELEASES[0] as Release));
-await playRandom(kafka, Number(seed), Number(steps));
-await playRandom(kts, Number(seed), Number(steps));
+await runRandom(kafka, Number(seed), Number(steps));
+await runRandom(kts, Number(seed), Number(steps));
 target.close();
 const at = kafka.lines.findIndex((line, i) => line !== kts.lines[i]);
 if (at < 0) {

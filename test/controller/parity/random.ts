@@ -213,11 +213,11 @@ class Play {
   }
 }
 
-export async function playRandom(world: World, seed: number, steps: number): Promise<void> {
-  const play = new Play(world, seed);
-  await play.begin();
+export async function runRandom(world: World, seed: number, steps: number): Promise<void> {
+  const runScript = new Play(world, seed);
+  await runScript.begin();
   for (let i = 0; i < steps; i++) {
     if (i % 20 === 0) world.step(`random steps from ${i}`);
-    await play.step();
+    await runScript.step();
   }
 }

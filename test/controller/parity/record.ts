@@ -13,16 +13,16 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { KafkaTarget } from './kafka-target.ts';
-import { playRandom, RANDOM } from './random.ts';
-import { play } from './script.ts';
+import { RANDOM, runRandom } from './random.ts';
+import { runScript } from './script.ts';
 import { World } from './world.ts';
 
 const [what, port, directory] = process.argv.slice(2);
 const target = await KafkaTarget.connect(Number(port), String(directory));
 const world = new World(target);
 try {
-  if (what === RANDOM.name) await playRandom(world, RANDOM.seed, RANDOM.steps);
-  else await play(world);
+  if (what === RANDOM.name) await runRandom(world, RANDOM.seed, RANDOM.steps);
+  else await runScript(world);
 } finally {
   target.close();
   writeFileSync(path.join(import.meta.dirname, `expected-${what}.txt`), `${world.lines.join('\n').trim()}\n`);

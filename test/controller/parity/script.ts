@@ -508,7 +508,7 @@ async function configsAndFeatures(world: World): Promise<void> {
   await world.deleteTopic('t');
 }
 
-export async function play(world: World): Promise<void> {
+export async function runScript(world: World): Promise<void> {
   await world.begin();
   await registration(world);
   await topics(world);

@@ -15,7 +15,7 @@ import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
 import { type Harness, startCoordinator } from './harness.ts';
-import { type Answer, GAME_COUNT, MemberGame, type Target } from './parity/member-game.ts';
+import { type AnyResponse, MemberScenario, SCENARIO_COUNT, type Target } from './parity/member-scenario.ts';
 import { recordLines } from './parity/record-lines.ts';
 
 const PARTITION = {
@@ -47,7 +47,7 @@ function targetOf({ coordinator, time }: Harness): Target {
       logger: SILENT_LOGGER,
     }),
   );
-  const ask = async (_client: number, apiKey: number, apiVersion: number, body: object): Promise<Answer> => {
+  const send = async (_client: number, apiKey: number, apiVersion: number, body: object): Promise<AnyResponse> => {
     const row = rows.get(apiKey) as ApiRow;
     const request = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, body as never));
     const context = {
@@ -67,7 +67,7 @@ function targetOf({ coordinator, time }: Harness): Target {
     await time.advance(1);
     return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
   };
-  const comes = async (reply: Promise<Answer>): Promise<boolean> => {
+  const isAvailable = async (reply: Promise<AnyResponse>): Promise<boolean> => {
     let isThere = false;
     void reply.then(() => {
       isThere = true;
@@ -75,11 +75,11 @@ function targetOf({ coordinator, time }: Harness): Target {
     for (let turn = 0; turn < 5 && !isThere; turn++) await time.advance(1);
     return isThere;
   };
-  return { topicId: TOPIC.id, ask, comes };
+  return { topicId: TOPIC.id, send, isAvailable };
 }
 
 /**
- * Games that end differently in kts. See src/coordinator/group/README.md.
+ * Scenarios that end differently in kts. See src/coordinator/group/README.md.
  */
 const DIFFERENT = [
   // Kafka rejects the final commits of a member that is unaware of the downgrade.
@@ -90,21 +90,21 @@ const DIFFERENT = [
 
 it('responds to members and administrators like Kafka and writes the same records', async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'members.txt'), 'utf8');
-  const games = recorded.split(/^== \d+\n/m).slice(1);
-  expect(games).toHaveLength(GAME_COUNT);
+  const scenarios = recorded.split(/^== \d+\n/m).slice(1);
+  expect(scenarios).toHaveLength(SCENARIO_COUNT);
   const consumer = { ...DEFAULT_CONSUMER_GROUP_CONFIG, assignmentIntervalMs: 0 };
   const harness = await startCoordinator({ consumer, initialRebalanceDelayMs: 0, gatheringMs: 0 });
   harness.coordinator.onMetadataUpdate(new MetadataDelta(IMAGE), IMAGE);
-  for (const [i, expected] of games.entries()) {
+  for (const [i, expected] of scenarios.entries()) {
     if (DIFFERENT.includes(i)) continue;
-    const game = new MemberGame(targetOf(harness), i, `game ${i}`);
-    await game.play();
+    const scenario = new MemberScenario(targetOf(harness), i, `scenario ${i}`);
+    await scenario.run();
     const [responses = '', records = ''] = expected.split('records\n');
-    expect([`game ${i}`, ...game.lines]).toEqual([`game ${i}`, ...responses.trimEnd().split('\n')]);
-    const kept = recordLines(harness.logs.records(game.groupId), game);
+    expect([`scenario ${i}`, ...scenario.lines]).toEqual([`scenario ${i}`, ...responses.trimEnd().split('\n')]);
+    const kept = recordLines(harness.logs.records(scenario.groupId), scenario);
     const wanted = records.trimEnd().split('\n');
     // Kafka writes the members of mixed groups in hash table order.
-    if (game.isMixed) expect(kept.sort()).toEqual(wanted.sort());
+    if (scenario.isMixed) expect(kept.sort()).toEqual(wanted.sort());
     else expect(kept).toEqual(wanted);
   }
 });

@@ -9,8 +9,8 @@ import { handlerTable, type RequestContext } from '../../../src/network/server/h
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts';
 import { ALLOW_ALL } from '../../../src/security/authorizer/authorization.ts';
 import { type Harness, logsWith, startCoordinator } from './harness.ts';
-import { playGame, type Target } from './parity/game.ts';
-import { gamesOf, NEARLY_EXHAUSTED } from './parity/games.ts';
+import { runScenario, type Target } from './parity/scenario.ts';
+import { NEARLY_EXHAUSTED, scenariosOf } from './parity/scenarios.ts';
 
 const PARTITION = {
   ...{ replicas: [1], directories: [], isr: [1], elr: [], lastKnownElr: [], adding: [], removing: [] },
@@ -30,9 +30,9 @@ function targetOf(harness: Harness): Target {
     }),
   );
   return {
-    ask: async (apiKey, apiVersion, body) => {
+    send: async (apiKey, apiVersion, body) => {
       const row = rows.get(apiKey);
-      if (row === undefined) throw new Error(`nothing answers API ${apiKey}`);
+      if (row === undefined) throw new Error(`no handler for API ${apiKey}`);
       const request = decodeMessage(row.request, apiVersion, encodeMessage(row.request, apiVersion, body as never));
       const reply = await row.handle(request, { apiKey, apiVersion } as RequestContext);
       return decodeMessage(row.response, apiVersion, encodeMessage(row.response, apiVersion, reply as never));
@@ -44,19 +44,23 @@ function targetOf(harness: Harness): Target {
 function recorded(level: number): Map<string, string[]> {
   const text = readFileSync(path.join(import.meta.dirname, 'parity', `expected-${level}.txt`), 'utf8');
   // Kafka fails on a producer that continues from an old epoch after its epochs are exhausted. kts fences it.
-  const games = text
+  const scenarios = text
     .replaceAll(/^(init .*): -1$/gm, '$1: 90')
     .split(/^== /m)
     .slice(1);
-  return new Map(games.map((game) => game.trimEnd().split('\n')).map(([name, ...lines]) => [name as string, lines]));
+  return new Map(
+    scenarios.map((scenario) => scenario.trimEnd().split('\n')).map(([name, ...lines]) => [name as string, lines]),
+  );
 }
 
 describe.each([0, 2])('at transaction.version %i', (level) => {
   const expected = recorded(level);
 
-  it.each(gamesOf(level))("$name matches Kafka's responses", async (game) => {
-    const logs = game.isNearlyExhausted ? logsWith({ producerEpoch: NEARLY_EXHAUSTED }, 'tx') : undefined;
+  it.each(scenariosOf(level))("$name matches Kafka's responses", async (scenario) => {
+    const logs = scenario.isNearlyExhausted ? logsWith({ producerEpoch: NEARLY_EXHAUSTED }, 'tx') : undefined;
     const harness = await startCoordinator({ level, nextProducerId: 2000, ...(logs && { logs }) });
-    expect(await playGame(targetOf(harness), { ...game, transactionalId: 'tx' })).toEqual(expected.get(game.name));
+    expect(await runScenario(targetOf(harness), { ...scenario, transactionalId: 'tx' })).toEqual(
+      expected.get(scenario.name),
+    );
   });
 });

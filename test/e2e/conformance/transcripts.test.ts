@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DIFFERENT, TIMING_DEPENDENT } from '../../commands/transcripts/known-differences.ts';
 import { replay } from '../../commands/transcripts/replay.ts';
-import { reasonIn, SCENES } from '../../commands/transcripts/scenes.ts';
+import { reasonIn, SCENARIOS } from '../../commands/transcripts/scenarios.ts';
 import {
   AUTHORIZER,
   freshAddresses,
@@ -91,16 +91,16 @@ describe.runIf(KAFKA_JARS !== undefined)('the recorded runs, with Apache Kafka a
     await world?.[Symbol.asyncDispose]();
   });
 
-  describe.each(SCENES.filter((scene) => scene.isLocal !== true))('$title', (scene) => {
-    beforeAll(() => scene.prepare?.(world));
-    afterAll(() => scene.after?.());
+  describe.each(SCENARIOS.filter((scenario) => scenario.isLocal !== true))('$title', (scenario) => {
+    beforeAll(() => scenario.prepare?.(world));
+    afterAll(() => scenario.after?.());
 
-    it.each(scene.cases.filter(isPlayable).map((test) => [test.id, test] as const))('%s', async (_, test) => {
-      await scene.before?.(world, test);
-      const adapted = (await scene.adapt?.(test, world)) ?? test;
-      const isIntentional = reasonIn(DIFFERENT, scene.file, test.id) !== undefined;
+    it.each(scenario.cases.filter(isPlayable).map((test) => [test.id, test] as const))('%s', async (_, test) => {
+      await scenario.before?.(world, test);
+      const adapted = (await scenario.adapt?.(test, world)) ?? test;
+      const isIntentional = reasonIn(DIFFERENT, scenario.file, test.id) !== undefined;
       const difference = isIntentional ? await replay(adapted, world.values) : await replayed(adapted, world);
-      if (reasonIn(TIMING_DEPENDENT, scene.file, test.id) !== undefined) return;
+      if (reasonIn(TIMING_DEPENDENT, scenario.file, test.id) !== undefined) return;
       if (isIntentional) expect(difference).toBeDefined();
       else expect(difference).toBeUndefined();
     });

@@ -1,4 +1,4 @@
-/** Planted bugs of share groups and streams groups, for share-ledger.ts and the tasks in scene.ts. */
+/** Planted bugs of share groups and streams groups, for share-ledger.ts and the tasks in workload.ts. */
 import { InFlight } from '../../../src/broker/share/in-flight.ts';
 import { SharePartition } from '../../../src/broker/share/share-partition.ts';
 import { TaskOwners } from '../../../src/coordinator/group/streams/task-owners.ts';

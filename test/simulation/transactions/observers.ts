@@ -7,19 +7,19 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { clusterClient } from '../client.ts';
 import type { PartitionEnd, StoredRecord } from '../ledger.ts';
-import { COPIERS, COPIES, LATEST, partitionsOf, type StageClient, TRANSFERS } from './stage.ts';
+import { type ClientContext, COPIERS, COPIES, LATEST, partitionsOf, TRANSFERS } from './shared-state.ts';
 
 const TOPIC_EXISTS = 36;
 /** Enough time for the cleaner to compact everything. */
 const CLEANING_MS = 10_000;
 
 export class Onlookers {
-  readonly #options: StageClient;
+  readonly #options: ClientContext;
   isChecked = false;
   /** The final end offsets of the uncompacted topics. */
   ends: readonly PartitionEnd[] = [];
 
-  constructor(options: StageClient) {
+  constructor(options: ClientContext) {
     this.#options = options;
   }
 
@@ -34,13 +34,13 @@ export class Onlookers {
 
   #keep(what: string, run: () => Promise<void>): void {
     run().catch((error: unknown) => {
-      this.#options.stage.fail(`${what} ended: ${error instanceof Error ? error.stack : String(error)}`);
+      this.#options.shared.fail(`${what} ended: ${error instanceof Error ? error.stack : String(error)}`);
     });
   }
 
   async #makeTopics(): Promise<void> {
     const { random, pause } = this.#options;
-    const { partitions, replicationFactor } = this.#options.stage;
+    const { partitions, replicationFactor } = this.#options.shared;
     const admin = new Admin(clusterClient(this.#options, 'topics'));
     const latest = {
       'cleanup.policy': 'compact',
@@ -59,18 +59,18 @@ export class Onlookers {
   }
 
   async #read(): Promise<void> {
-    const { stage } = this.#options;
+    const { shared } = this.#options;
     const consumer = this.#committedReader([COPIES, TRANSFERS]);
-    while (!stage.isFinished) {
+    while (!shared.isFinished) {
       for (const { topic, partition, offset, value } of await this.#poll(consumer)) {
-        stage.ledger.consumed(partitionKey(topic, partition), offset, String(value));
+        shared.ledger.consumed(partitionKey(topic, partition), offset, String(value));
       }
     }
     await consumer.close({ timeoutMs: 1_000 });
   }
 
   #committedReader(topics: readonly string[]): Consumer {
-    const { random, stage } = this.#options;
+    const { random, shared } = this.#options;
     const consumer = new Consumer(clusterClient(this.#options, 'committed'), {
       autoCommit: false,
       offsetReset: 'earliest',
@@ -78,7 +78,7 @@ export class Onlookers {
       fetchMaxWaitMs: random.pick([50, 500]),
       maxPollRecords: random.pick([10, 500]),
     });
-    consumer.assign(topics.flatMap((topic) => partitionsOf(topic, stage)));
+    consumer.assign(topics.flatMap((topic) => partitionsOf(topic, shared)));
     return consumer;
   }
 
@@ -93,33 +93,35 @@ export class Onlookers {
   }
 
   async #askOffsets(): Promise<void> {
-    const { random, stage, pause } = this.#options;
+    const { random, shared, pause } = this.#options;
     const admin = new Admin(clusterClient(this.#options, 'copied'));
-    while (!stage.isFinished) {
+    while (!shared.isFinished) {
       await pause(random.between(50, 1_500));
-      const known = partitionsOf(stage.input, stage).map(({ partition }) => stage.ledger.acknowledgedOffset(partition));
+      const known = partitionsOf(shared.input, shared).map(({ partition }) =>
+        shared.ledger.acknowledgedOffset(partition),
+      );
       const isStable = random.chance(0.5);
       const response = await admin.groupOffsets(COPIERS, { requireStable: isStable }).catch(() => null);
       if (response === null) continue;
       for (const [partition, atLeast] of known.entries()) {
-        const told = response.get(partitionKey(stage.input, partition))?.offset ?? -1;
+        const told = response.get(partitionKey(shared.input, partition))?.offset ?? -1;
         // A commit is acknowledged before its offsets apply, and a deposed coordinator may return stale offsets.
-        stage.ledger.checkCommittedOffset(partition, told, isStable && stage.replicationFactor === 1 ? atLeast : -1);
+        shared.ledger.checkCommittedOffset(partition, told, isStable && shared.replicationFactor === 1 ? atLeast : -1);
       }
     }
   }
 
   /** Sends non-transactional writes alongside the transactional ones. */
   async #writeLatest(): Promise<void> {
-    const { random, stage, pause } = this.#options;
-    const { latest } = stage;
+    const { random, shared, pause } = this.#options;
+    const { latest } = shared;
     const producer = new Producer<string, string>(clusterClient(this.#options, 'latest'), {
       maxBlockMs: 120_000,
       deliveryTimeoutMs: 120_000,
       requestTimeoutMs: 1_500,
     });
-    for (let number = 0; !stage.isStopped; number++) {
-      const partition = random.int(stage.partitions);
+    for (let number = 0; !shared.isStopped; number++) {
+      const partition = random.int(shared.partitions);
       const key = `k${random.int(6)}`;
       const value = random.chance(0.1) ? null : `plain-${number}`;
       const write = { partition, key, value };
@@ -134,33 +136,33 @@ export class Onlookers {
   }
 
   async #readLatest(): Promise<void> {
-    const { random, stage, pause } = this.#options;
-    while (!stage.isStopped) {
+    const { random, shared, pause } = this.#options;
+    while (!shared.isStopped) {
       await pause(random.between(2_000, 8_000));
       await this.#checkLatest();
     }
   }
 
   async #checkLatest(): Promise<void> {
-    const { stage } = this.#options;
-    const expected = stage.latest.expected();
+    const { shared } = this.#options;
+    const expected = shared.latest.expected();
     const { content, ends } = await this.#readAll([LATEST]);
-    stage.latest.left = 0;
-    for (const { topic, partition } of partitionsOf(LATEST, stage)) {
+    shared.latest.left = 0;
+    for (const { topic, partition } of partitionsOf(LATEST, shared)) {
       const records = content.get(partitionKey(topic, partition)) ?? [];
-      stage.latest.left += records.length;
+      shared.latest.left += records.length;
       const keyed = records.map(({ offset, key, value }) => {
         return { offset, key: String(key), value: value === null ? null : String(value) };
       });
       const end = ends.get(partitionKey(topic, partition)) ?? 0;
-      stage.latest.check({ partition, records: keyed, end }, expected);
+      shared.latest.check({ partition, records: keyed, end }, expected);
     }
   }
 
   /** Up to the last stable offset as it is now. */
   async #readAll(topics: readonly string[]) {
-    const { stage } = this.#options;
-    const all = topics.flatMap((topic) => partitionsOf(topic, stage));
+    const { shared } = this.#options;
+    const all = topics.flatMap((topic) => partitionsOf(topic, shared));
     const ends = await this.#ends(all, true);
     const consumer = this.#committedReader(topics);
     const content = new Map<string, ConsumerRecord[]>(all.map((one) => [keyOf(one), []]));
@@ -193,22 +195,22 @@ export class Onlookers {
   /** Starts the final check after the writers have stopped. `input` holds the records to copy, by partition. */
   check(input: ReadonlyMap<number, readonly StoredRecord[]>): void {
     this.#keep('the last look at transactions', async () => {
-      const { stage, pause } = this.#options;
-      stage.latest.isWritten = false;
+      const { shared, pause } = this.#options;
+      shared.latest.isWritten = false;
       const committed = await this.#allCopied(input);
-      stage.isFinished = true;
+      shared.isFinished = true;
       const topics = [COPIES, TRANSFERS];
       await this.#allEnded([...topics, LATEST]);
       const { content: found, ends } = await this.#readAll(topics);
       this.ends = topics.flatMap((topic) => {
-        return partitionsOf(topic, stage).map((one) => ({ ...one, end: ends.get(keyOf(one)) ?? 0 }));
+        return partitionsOf(topic, shared).map((one) => ({ ...one, end: ends.get(keyOf(one)) ?? 0 }));
       });
       const content = new Map([...found].map(([key, records]) => [key, records.map(stored)]));
-      stage.ledger.checkContent(content);
+      shared.ledger.checkContent(content);
       for (const [partition, records] of input) {
         const copies = content.get(partitionKey(COPIES, partition)) ?? [];
         const offsets = records.map(({ offset }) => offset);
-        stage.ledger.checkCopies(partition, offsets, copies, committed.get(partition) ?? 0);
+        shared.ledger.checkCopies(partition, offsets, copies, committed.get(partition) ?? 0);
       }
       await this.#checkLatest();
       await pause(CLEANING_MS);
@@ -219,12 +221,12 @@ export class Onlookers {
 
   /** Waits until the group has reached the end of each input partition, and returns its offsets. */
   async #allCopied(input: ReadonlyMap<number, readonly StoredRecord[]>): Promise<ReadonlyMap<number, number>> {
-    const { stage, pause } = this.#options;
+    const { shared, pause } = this.#options;
     const admin = new Admin(clusterClient(this.#options, 'copied'));
     for (;;) {
       const response = await admin.groupOffsets(COPIERS, { requireStable: true }).catch(() => null);
       const committed = new Map(
-        [...input.keys()].map((partition) => [partition, response?.get(`${stage.input}-${partition}`)?.offset ?? 0]),
+        [...input.keys()].map((partition) => [partition, response?.get(`${shared.input}-${partition}`)?.offset ?? 0]),
       );
       const isAll = [...input].every(([partition, records]) => {
         return (committed.get(partition) ?? 0) > (records.at(-1)?.offset ?? -1);
@@ -236,7 +238,7 @@ export class Onlookers {
 
   /** No transaction is open any more: everything is stable. */
   async #allEnded(topics: readonly string[]): Promise<void> {
-    const all = topics.flatMap((topic) => partitionsOf(topic, this.#options.stage));
+    const all = topics.flatMap((topic) => partitionsOf(topic, this.#options.shared));
     for (;;) {
       const stable = await this.#ends(all, true);
       const ends = await this.#ends(all, false);

@@ -9,7 +9,7 @@ import { type InputOffset, type TransactionalClient, TransactionClient } from '.
 import { clusterClient } from '../client.ts';
 import type { Write } from './latest-ledger.ts';
 import { LibraryClient } from './library-client.ts';
-import { COPIERS, COPIES, LATEST, partitionsOf, type StageClient, TRANSFERS } from './stage.ts';
+import { type ClientContext, COPIERS, COPIES, LATEST, partitionsOf, TRANSFERS } from './shared-state.ts';
 
 const KEYS = 6;
 const WRITERS = 2;
@@ -27,13 +27,13 @@ interface KeptWrite {
 }
 
 export class Transactors {
-  readonly #options: StageClient;
+  readonly #options: ClientContext;
   /** Set when another process has taken over. A fenced client then exits. */
   isReplaced = false;
   /** Writers that have not ended. */
   writing = WRITERS;
 
-  constructor(options: StageClient) {
+  constructor(options: ClientContext) {
     this.#options = options;
   }
 
@@ -65,38 +65,38 @@ export class Transactors {
 
   /** Returns either the real producer or the minimal test client. */
   #clientOf(transactionalId: string): TransactionalClient {
-    const { random, stage } = this.#options;
+    const { random, shared } = this.#options;
     const newCluster = () => clusterClient(this.#options, transactionalId);
     const timeoutMs = random.pick([3_000, 10_000, 60_000]);
     if (random.chance(0.5)) return new LibraryClient({ newCluster, transactionalId, timeoutMs });
-    const protocol = random.chance(0.8) ? stage.protocol : 1;
+    const protocol = random.chance(0.8) ? shared.protocol : 1;
     return new TransactionClient({ cluster: newCluster(), transactionalId, timeoutMs, protocol });
   }
 
   async #write(transactionalId: string, client: TransactionalClient): Promise<void> {
-    const { random, stage, pause } = this.#options;
-    while (!stage.isStopped) {
+    const { random, shared, pause } = this.#options;
+    while (!shared.isStopped) {
       const kept: KeptWrite[] = [];
       const isCommitted = random.chance(0.8);
       let isAsked = false;
       try {
-        const transaction = stage.ledger.begin(transactionalId);
+        const transaction = shared.ledger.begin(transactionalId);
         await inTurnOrTogether(this.#writesOf(client, transaction, kept), random.chance(0.5));
         if (random.chance(0.3)) await pause(random.pick([10, 500, 4_000]));
         isAsked = isCommitted;
         await this.#end(client, transaction, isCommitted);
-        if (isCommitted) for (const { write, offset } of kept) stage.latest.acknowledged(write, offset);
+        if (isCommitted) for (const { write, offset } of kept) shared.latest.acknowledged(write, offset);
       } finally {
         // A transaction whose commit was never requested can never become visible.
-        if (!isAsked) for (const { write } of kept) stage.latest.dropped(write);
+        if (!isAsked) for (const { write } of kept) shared.latest.dropped(write);
       }
       await pause(random.between(20, 500));
     }
   }
 
   #writesOf(client: TransactionalClient, transaction: string, kept: KeptWrite[]): (() => Promise<void>)[] {
-    const { random, stage } = this.#options;
-    const some = partitionsOf(TRANSFERS, stage).filter(({ partition }) => partition === 0 || random.chance(0.7));
+    const { random, shared } = this.#options;
+    const some = partitionsOf(TRANSFERS, shared).filter(({ partition }) => partition === 0 || random.chance(0.7));
     const writes = some.map(
       ({ partition }) =>
         () =>
@@ -107,36 +107,36 @@ export class Transactors {
   }
 
   async #transfer(client: TransactionalClient, transaction: string, partition: number): Promise<void> {
-    const { random, stage } = this.#options;
+    const { random, shared } = this.#options;
     const records = Array.from({ length: 1 + random.int(3) }, () => {
-      return { key: null, value: stage.ledger.nextValue(transaction) };
+      return { key: null, value: shared.ledger.nextValue(transaction) };
     });
     await client.send(TRANSFERS, partition, records);
   }
 
   async #keepLatest(client: TransactionalClient, transaction: string, kept: KeptWrite[]): Promise<void> {
-    const { random, stage } = this.#options;
+    const { random, shared } = this.#options;
     const write = {
-      partition: random.int(stage.partitions),
+      partition: random.int(shared.partitions),
       key: `k${random.int(KEYS)}`,
       value: random.chance(0.1) ? null : `${transaction}*`,
     };
-    stage.latest.sending(write);
+    shared.latest.sending(write);
     const one: KeptWrite = { write, offset: -1 };
     kept.push(one);
     one.offset = await client.send(LATEST, write.partition, [write]);
   }
 
   async #end(client: TransactionalClient, transaction: string, isCommitted: boolean): Promise<void> {
-    const { ledger } = this.#options.stage;
+    const { ledger } = this.#options.shared;
     if (isCommitted) ledger.committing(transaction);
     await client.end(isCommitted);
     if (isCommitted) ledger.acknowledged(transaction);
   }
 
   async #copy(index: number, client: TransactionalClient): Promise<void> {
-    const { stage, random, pause } = this.#options;
-    const mine = partitionsOf(stage.input, stage).filter(({ partition }) => partition % COPIER_COUNT === index);
+    const { shared, random, pause } = this.#options;
+    const mine = partitionsOf(shared.input, shared).filter(({ partition }) => partition % COPIER_COUNT === index);
     if (mine.length === 0) return;
     const cluster = clusterClient(this.#options, `copier${index}`);
     const consumer = new Consumer(cluster, {
@@ -156,7 +156,7 @@ export class Transactors {
         }),
       );
       const pauseMs = random.pick(COPIER_PAUSES_MS);
-      while (!stage.isFinished) {
+      while (!shared.isFinished) {
         const records = await consumer.poll(200);
         if (records.length === 0) continue;
         if (!(await this.#copyAll(`c${index}`, client, records))) return await this.#copy(index, client);
@@ -173,11 +173,11 @@ export class Transactors {
    * therefore retries if it has committed more, but only for a while, since the offsets may really be lost.
    */
   async #committedOffsets(admin: Admin, mine: readonly { readonly topic: string; readonly partition: number }[]) {
-    const { stage, pause } = this.#options;
+    const { shared, pause } = this.#options;
     for (let question = 1; ; question++) {
       const committed = await admin.groupOffsets(COPIERS, { requireStable: true });
       const isBehind = mine.some(({ topic, partition }) => {
-        return (committed.get(`${topic}-${partition}`)?.offset ?? -1) < stage.ledger.acknowledgedOffset(partition);
+        return (committed.get(`${topic}-${partition}`)?.offset ?? -1) < shared.ledger.acknowledgedOffset(partition);
       });
       if (!isBehind || question === MOST_QUESTIONS) return committed;
       await pause(100);
@@ -186,15 +186,15 @@ export class Transactors {
 
   /** Returns false if the transaction was aborted, in which case its records must be read again. */
   async #copyAll(transactionalId: string, client: TransactionalClient, records: readonly ConsumerRecord[]) {
-    const { random, stage } = this.#options;
-    const { ledger } = stage;
+    const { random, shared } = this.#options;
+    const { ledger } = shared;
     const transaction = ledger.begin(transactionalId);
     const partitions = [...new Set(records.map(({ partition }) => partition))];
     const offsets: InputOffset[] = [];
     const writes = partitions.map((partition) => {
       const read = records.filter((record) => record.partition === partition);
       const last = read.at(-1) as ConsumerRecord;
-      offsets.push({ topic: stage.input, partition, offset: last.offset + 1, leaderEpoch: last.leaderEpoch });
+      offsets.push({ topic: shared.input, partition, offset: last.offset + 1, leaderEpoch: last.leaderEpoch });
       const copies = read.map(({ offset }) => {
         return { key: null, value: ledger.nextValue(transaction, `${partition}:${offset}`) };
       });

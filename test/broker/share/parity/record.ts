@@ -1,8 +1,8 @@
 /**
- * Records Apache Kafka's responses to the games of game.ts in expected.txt. Needs a broker running with
+ * Records Apache Kafka's responses to the scenarios of scenario.ts in expected.txt. Needs a broker running with
  * `group.share.min.record.lock.duration.ms=1000`:
  *
- * node test/broker/share/parity/record.ts HOST:PORT [FIRST_SEED GAMES]
+ * node test/broker/share/parity/record.ts HOST:PORT [FIRST_SEED SCENARIOS]
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -27,7 +27,7 @@ import type { Message } from '../../../../src/protocol/schema.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
 import { records } from '../../harness.ts';
-import { DELIVERY_LIMIT, LOCK_MS, playGame, type Target } from './game.ts';
+import { DELIVERY_LIMIT, LOCK_MS, runScenario, type Target } from './scenario.ts';
 
 const SET = 0;
 const AT_A_TIME = 8;
@@ -36,7 +36,7 @@ const MESSAGES = new Map<number, readonly [Message, Message]>([
   [79, [shareAcknowledgeRequest, shareAcknowledgeResponse]],
 ] as const as never);
 
-const [address = '', firstSeed = '1', games = '12'] = process.argv.slice(2);
+const [address = '', firstSeed = '1', scenarios = '12'] = process.argv.slice(2);
 const cluster = new ClusterClient({ runtime: nodeRuntime, settings: { bootstrapServers: address } });
 const run = process.pid;
 
@@ -72,8 +72,8 @@ async function join(connection: RawConnection, name: string): Promise<string> {
   }
 }
 
-async function play(seed: number): Promise<string[]> {
-  const name = `game-${run}-${seed}`;
+async function record(seed: number): Promise<string[]> {
+  const name = `scenario-${run}-${seed}`;
   await createTopics(cluster, [{ name, partitions: 1, replicationFactor: 1 }]);
   await configure(name);
   const producer = await RawConnection.open(address);
@@ -87,7 +87,7 @@ async function play(seed: number): Promise<string[]> {
       const topicData = [{ name, partitionData: [{ index: 0, records: batch }] }];
       await producer.send(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 5_000, topicData });
     },
-    ask: async (memberId, apiKey, body) => {
+    send: async (memberId, apiKey, body) => {
       const connection = members.get(memberId) ?? (await RawConnection.open(address));
       members.set(memberId, connection);
       const [request, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
@@ -102,19 +102,19 @@ async function play(seed: number): Promise<string[]> {
     topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
   };
   const fetch = { maxWaitMs: 300, minBytes: 1, maxBytes: 1_000, maxRecords: 1, batchSize: 1, forgottenTopicsData: [] };
-  await target.ask('first', 78, { ...loading, ...fetch, shareSessionEpoch: 0 });
-  const lines = await playGame(target, seed);
+  await target.send('first', 78, { ...loading, ...fetch, shareSessionEpoch: 0 });
+  const lines = await runScenario(target, seed);
   for (const connection of [producer, ...members.values()]) connection.close();
   return lines;
 }
 
-const all = Array.from({ length: Number(games) }, (_, at) => Number(firstSeed) + at);
-const played: string[][] = [];
-// Play only a few games at a time, so that locks do not expire on a busy machine.
+const all = Array.from({ length: Number(scenarios) }, (_, at) => Number(firstSeed) + at);
+const recordings: string[][] = [];
+// Run only a few scenarios at a time, so that locks do not expire on a busy machine.
 while (all.length > 0) {
   const now = all.splice(0, AT_A_TIME);
-  played.push(...(await Promise.all(now.map(async (seed) => [`== ${seed}`, ...(await play(seed))]))));
+  recordings.push(...(await Promise.all(now.map(async (seed) => [`== ${seed}`, ...(await record(seed))]))));
 }
 cluster.close();
 const file = path.join(import.meta.dirname, 'expected.txt');
-writeFileSync(file, `${played.flat().join('\n')}\n`);
+writeFileSync(file, `${recordings.flat().join('\n')}\n`);

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { digest, drawGroup, GROUP_COUNT, responseOf, textOf } from './parity/drawn-groups.ts';
+import { digest, drawGroup, GROUP_COUNT, responseOf, textOf } from './parity/random-groups.ts';
 
 it("matches Kafka's assignments in thousands of groups", () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'assignors.txt'), 'utf8').replaceAll('\n', '');

@@ -6,11 +6,11 @@ import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../../../../src/coordinator/group
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { startCoordinator } from '../harness.ts';
 import { send, Topics } from './consumers.ts';
-import { GAME_COUNT, playHeartbeats, type Target } from './parity/heartbeat-game.ts';
+import { runHeartbeats, SCENARIO_COUNT, type Target } from './parity/heartbeat-scenario.ts';
 
 it('responds to heartbeats like Kafka', async () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'heartbeats.txt'), 'utf8');
-  const [head = '', ...games] = recorded.trimEnd().split(/\n== \d+\n/);
+  const [head = '', ...scenarios] = recorded.trimEnd().split(/\n== \d+\n/);
   const ids = head.split('\n').map((line) => line.split(' ') as [string, string]);
   const harness = await startCoordinator({ consumer: { ...DEFAULT_CONSUMER_GROUP_CONFIG, assignmentIntervalMs: 0 } });
   const topics = new Topics(harness);
@@ -23,7 +23,7 @@ it('responds to heartbeats like Kafka', async () => {
     topics: new Map(ids),
     heartbeat: (request) => send(harness, request).then((response) => ({ errorCode: 0, ...response }), rejected),
   };
-  expect(games).toHaveLength(GAME_COUNT);
-  for (const [game, expected] of games.entries())
-    expect(await playHeartbeats(target, game, `game ${game}`)).toEqual(expected.split('\n'));
+  expect(scenarios).toHaveLength(SCENARIO_COUNT);
+  for (const [scenario, expected] of scenarios.entries())
+    expect(await runHeartbeats(target, scenario, `scenario ${scenario}`)).toEqual(expected.split('\n'));
 });

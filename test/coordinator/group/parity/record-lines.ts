@@ -1,6 +1,6 @@
 /** Formats a group's records as lines, without timestamps, generated ids and hosts. */
 import type { GroupRecord } from '../../../../src/coordinator/group/group-records.ts';
-import type { MemberGame } from './member-game.ts';
+import type { MemberScenario } from './member-scenario.ts';
 
 const LEFT_OUT = new Set([
   'assignmentTimestamp',
@@ -20,10 +20,10 @@ function lengthOf(value: { readonly length?: number; readonly data?: readonly nu
   return value?.data?.length ?? value?.length ?? 0;
 }
 
-export function recordLines(records: readonly GroupRecord[], game: MemberGame): string[] {
-  const nameOf = (memberId: string) => game.nameOf(memberId);
-  const own = records.filter((record) => ('group' in record ? record.group : record.groupId) === game.groupId);
-  return own.map((record) => lineOf(record, nameOf, game.isMixed));
+export function recordLines(records: readonly GroupRecord[], scenario: MemberScenario): string[] {
+  const nameOf = (memberId: string) => scenario.nameOf(memberId);
+  const own = records.filter((record) => ('group' in record ? record.group : record.groupId) === scenario.groupId);
+  return own.map((record) => lineOf(record, nameOf, scenario.isMixed));
 }
 
 function lineOf(record: GroupRecord, nameOf: (memberId: string) => string, isMixed: boolean): string {

@@ -1,5 +1,5 @@
 /**
- * Records Apache Kafka's responses and records for the games of member-game.ts in members.txt. Needs a broker with a
+ * Records Apache Kafka's responses and records for the scenarios of member-scenario.ts in members.txt. Needs a broker with a
  * topic `t` of four partitions and these properties:
  *
  * offsets.topic.num.partitions=1 group.initial.rebalance.delay.ms=0 group.consumer.assignment.interval.ms=0
@@ -31,7 +31,7 @@ import { offsetFetchRequest, offsetFetchResponse } from '../../../../src/protoco
 import { syncGroupRequest, syncGroupResponse } from '../../../../src/protocol/messages/sync-group.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
-import { type Answer, API, GAME_COUNT, MemberGame, type Target } from './member-game.ts';
+import { type AnyResponse, API, MemberScenario, SCENARIO_COUNT, type Target } from './member-scenario.ts';
 import { recordLines } from './record-lines.ts';
 
 const MESSAGES = new Map<number, readonly [Message, Message]>([
@@ -52,7 +52,7 @@ const SETTLED_MS = 10;
 
 const [address, file = path.join(import.meta.dirname, 'members.txt')] = process.argv.slice(2) as [string, string?];
 
-/** The offset at which the next game's records start. */
+/** The offset at which the next scenario's records start. */
 let nextOffset = 0;
 
 /** The `__consumer_offsets` records since the last call. Sessions of silent members expire later. */
@@ -85,22 +85,22 @@ for (const keys = { keyType: 0, coordinatorKeys: ['g'] }; ; await sleep(100)) {
 }
 const known = await admin.send(metadataRequest, metadataResponse, 12, { topics: [{ name: 't' }] });
 const lines: string[] = [];
-for (let i = 0; i < GAME_COUNT; i++) {
+for (let i = 0; i < SCENARIO_COUNT; i++) {
   const clients = await Promise.all([0, 1].map(() => RawConnection.open(address)));
   const target: Target = {
     topicId: known.topics[0]?.topicId as string,
-    ask: async (client, apiKey, version, body): Promise<Answer> => {
+    send: async (client, apiKey, version, body): Promise<AnyResponse> => {
       const [request, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
       const reply = await (clients[client] ?? admin).send(request, response, version, body as never);
       // Wait for the request's effects to become visible.
       await sleep(SETTLED_MS);
       return reply;
     },
-    comes: (reply) => Promise.race([reply.then(() => true), sleep(PATIENCE_MS, false)]),
+    isAvailable: (reply) => Promise.race([reply.then(() => true), sleep(PATIENCE_MS, false)]),
   };
-  const game = new MemberGame(target, i, `game ${i} ${process.pid}`);
-  await game.play();
-  lines.push(`== ${i}`, ...game.lines, 'records', ...recordLines(await newRecords(admin), game));
+  const scenario = new MemberScenario(target, i, `scenario ${i} ${process.pid}`);
+  await scenario.run();
+  lines.push(`== ${i}`, ...scenario.lines, 'records', ...recordLines(await newRecords(admin), scenario));
   for (const client of clients) client.close();
 }
 admin.close();

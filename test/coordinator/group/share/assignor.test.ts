@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { digest } from '../consumer/parity/drawn-groups.ts';
-import { drawGroup, GROUP_COUNT, responseOf, textOf } from './parity/drawn-shares.ts';
+import { digest } from '../consumer/parity/random-groups.ts';
+import { drawGroup, GROUP_COUNT, responseOf, textOf } from './parity/random-shares.ts';
 
 it("matches Kafka's assignments in thousands of groups", () => {
   const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'assignor.txt'), 'utf8').replaceAll('\n', '');

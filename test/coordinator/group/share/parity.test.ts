@@ -1,4 +1,4 @@
-/** Compares heartbeat responses and records with Kafka's, recorded by parity/record-game.ts. */
+/** Compares heartbeat responses and records with Kafka's, recorded by parity/record-scenario.ts. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -6,12 +6,18 @@ import { DEFAULT_SHARE_GROUP_CONFIG } from '../../../../src/coordinator/group/sh
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { Topics } from '../consumer/consumers.ts';
 import { startCoordinator } from '../harness.ts';
-import { GAME_COUNT, playShareGame, type Target, textOfRecord, withoutRepeats } from './parity/share-game.ts';
+import {
+  runShareScenario,
+  SCENARIO_COUNT,
+  type Target,
+  textOfRecord,
+  withoutRepeats,
+} from './parity/share-scenario.ts';
 import { send } from './shares.ts';
 
 it('responds to heartbeats and writes records like Kafka', async () => {
-  const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'games.txt'), 'utf8');
-  const [head = '', ...games] = recorded.trimEnd().split(/\n== \d+\n/);
+  const recorded = readFileSync(path.join(import.meta.dirname, 'parity', 'scenarios.txt'), 'utf8');
+  const [head = '', ...scenarios] = recorded.trimEnd().split(/\n== \d+\n/);
   const ids = new Map(head.split('\n').map((line) => line.split(' ') as [string, string]));
   const harness = await startCoordinator({ share: { ...DEFAULT_SHARE_GROUP_CONFIG, assignmentIntervalMs: 0 } });
   const topics = new Topics(harness);
@@ -28,10 +34,10 @@ it('responds to heartbeats and writes records like Kafka', async () => {
       return response;
     },
   };
-  expect(games).toHaveLength(GAME_COUNT);
-  for (const [game, expected] of games.entries()) {
-    const groupId = `game ${game}`;
-    const responses = await playShareGame(target, game, groupId);
+  expect(scenarios).toHaveLength(SCENARIO_COUNT);
+  for (const [scenario, expected] of scenarios.entries()) {
+    const groupId = `scenario ${scenario}`;
+    const responses = await runShareScenario(target, scenario, groupId);
     const records = harness.logs.records(groupId).filter((record) => 'groupId' in record && record.groupId === groupId);
     const lines = [...responses, ...records.map((record) => textOfRecord(record, ids))];
     expect(withoutRepeats(lines)).toEqual(withoutRepeats(expected.split('\n')));

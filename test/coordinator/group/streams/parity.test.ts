@@ -8,10 +8,10 @@ import { expect, it } from 'vitest';
 import { DEFAULT_STREAMS_GROUP_CONFIG } from '../../../../src/coordinator/group/streams/streams-config.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { Topics } from '../consumer/consumers.ts';
-import { digest } from '../consumer/parity/drawn-groups.ts';
+import { digest } from '../consumer/parity/random-groups.ts';
 import { startCoordinator } from '../harness.ts';
-import { drawTasks, GROUP_COUNT, responseOf, textOf } from './parity/drawn-tasks.ts';
-import { GAME_COUNT, type GameTarget, playHeartbeats, TOPICS } from './parity/heartbeat-game.ts';
+import { runHeartbeats, SCENARIO_COUNT, type ScenarioTarget, TOPICS } from './parity/heartbeat-scenario.ts';
+import { drawTasks, GROUP_COUNT, responseOf, textOf } from './parity/random-tasks.ts';
 import { send } from './streams-members.ts';
 
 const recorded = (name: string) => readFileSync(path.join(import.meta.dirname, 'parity', name), 'utf8').trimEnd();
@@ -27,7 +27,7 @@ it("matches Kafka's task assignments in a thousand groups", () => {
 });
 
 it('responds to heartbeats and writes records like Kafka', async () => {
-  const [head = '', ...games] = recorded('heartbeats.txt').split(/\n== \d+\n/);
+  const [head = '', ...scenarios] = recorded('heartbeats.txt').split(/\n== \d+\n/);
   const streams = { ...DEFAULT_STREAMS_GROUP_CONFIG, initialRebalanceDelayMs: 0, assignmentIntervalMs: 0 };
   const harness = await startCoordinator({ streams });
   const topics = new Topics(harness);
@@ -42,12 +42,12 @@ it('responds to heartbeats and writes records like Kafka', async () => {
       ...{ activeTasks: null, standbyTasks: null, warmupTasks: null, partitionsByUserEndpoint: null },
     };
   };
-  expect(games).toHaveLength(GAME_COUNT);
-  for (const [game, expected] of games.entries()) {
-    const groupId = `game ${game}`;
-    topics.configure(groupId, 'streams.num.standby.replicas', String(game % 3));
+  expect(scenarios).toHaveLength(SCENARIO_COUNT);
+  for (const [scenario, expected] of scenarios.entries()) {
+    const groupId = `scenario ${scenario}`;
+    topics.configure(groupId, 'streams.num.standby.replicas', String(scenario % 3));
     let seen = harness.logs.records(groupId).length;
-    const target: GameTarget = {
+    const target: ScenarioTarget = {
       heartbeat: (request) => send(harness, request).then(({ response }) => ({ errorCode: 0, ...response }), rejected),
       records: async () => {
         const records = harness.logs.records(groupId).slice(seen);
@@ -55,6 +55,6 @@ it('responds to heartbeats and writes records like Kafka', async () => {
         return records;
       },
     };
-    expect(await playHeartbeats(target, game, groupId), groupId).toEqual(expected.split('\n'));
+    expect(await runHeartbeats(target, scenario, groupId), groupId).toEqual(expected.split('\n'));
   }
 });

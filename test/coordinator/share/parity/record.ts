@@ -1,5 +1,5 @@
 /**
- * Records Apache Kafka's responses and records for the game of game.ts in answers.txt and records.txt. Starts its own
+ * Records Apache Kafka's responses and records for the scenario of scenario.ts in responses.txt and records.txt. Starts its own
  * node. Needs java, and mvn on the first run.
  *
  * node test/coordinator/share/parity/record.ts
@@ -14,7 +14,7 @@ import { createTopicsRequest, createTopicsResponse } from '../../../../src/proto
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../../../src/protocol/messages/find-coordinator.ts';
 import { makeHome, startNode } from '../../../e2e/conformance/support/node.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
-import { play, recordText, UPDATES_PER_SNAPSHOT } from './game.ts';
+import { recordText, run, UPDATES_PER_SNAPSHOT } from './scenario.ts';
 
 const UNKNOWN_ID = 'AAAAAAAAAAAAAAAAAAAAdg';
 
@@ -41,9 +41,9 @@ try {
     await sleep(100);
   }
   await sleep(2000);
-  const ask = (...[request, response, version, body]: Parameters<Parameters<typeof play>[0]['ask']>) =>
+  const send = (...[request, response, version, body]: Parameters<Parameters<typeof run>[0]['send']>) =>
     connection.send(request, response, version, body as never) as never;
-  const answers = await play({ topicIds, ask });
+  const responses = await run({ topicIds, send });
   connection.close();
   await node.stop();
   const log = readFileSync(path.join(home.logDirectory, '__share_group_state-0/00000000000000000000.log'));
@@ -55,7 +55,7 @@ try {
       if (record !== null) records.push(record);
     });
   });
-  const texts = { answers, records: records.map((record) => recordText(record, topicIds)) };
+  const texts = { responses, records: records.map((record) => recordText(record, topicIds)) };
   for (const [name, lines] of Object.entries(texts)) {
     writeFileSync(path.join(import.meta.dirname, `${name}.txt`), `${lines.join('\n')}\n`);
   }

@@ -1,5 +1,5 @@
 /**
- * Records Apache Kafka's responses to the games of games.ts in expected-LEVEL.txt. Needs a broker with this
+ * Records Apache Kafka's responses to the scenarios of scenarios.ts in expected-LEVEL.txt. Needs a broker with this
  * `transaction.version` level and a topic `t` with three partitions:
  *
  * node test/coordinator/transaction/parity/record.ts LEVEL HOST:PORT
@@ -25,8 +25,8 @@ import { findCoordinatorRequest, findCoordinatorResponse } from '../../../../src
 import { initProducerIdRequest, initProducerIdResponse } from '../../../../src/protocol/messages/init-producer-id.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
 import { RawConnection } from '../../../support/raw-connection.ts';
-import { type Answer, playGame, type Target } from './game.ts';
-import { gamesOf, NEARLY_EXHAUSTED } from './games.ts';
+import { type AnyResponse, runScenario, type Target } from './scenario.ts';
+import { NEARLY_EXHAUSTED, scenariosOf } from './scenarios.ts';
 
 const MESSAGES = new Map<number, readonly [Message, Message]>([
   [22, [initProducerIdRequest, initProducerIdResponse]],
@@ -39,7 +39,7 @@ const MESSAGES = new Map<number, readonly [Message, Message]>([
 const [level, address] = process.argv.slice(2) as [string, string];
 const connection = await RawConnection.open(address);
 const target: Target = {
-  ask: (apiKey, version, body): Promise<Answer> => {
+  send: (apiKey, version, body): Promise<AnyResponse> => {
     const [request, response] = MESSAGES.get(apiKey) as readonly [Message, Message];
     return connection.send(request, response, version, body as never);
   },
@@ -55,17 +55,17 @@ async function prepare(transactionalId: string, epoch: number): Promise<void> {
   }
   const request = { transactionalId, transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 };
   for (let next = -1; next < epoch; ) {
-    const reply = await target.ask(22, 4, request);
+    const reply = await target.send(22, 4, request);
     if (reply.errorCode === 0) next = reply.producerEpoch;
     else await sleep(20);
   }
 }
 
 const lines: string[] = [];
-for (const game of gamesOf(Number(level))) {
-  const transactionalId = `${game.name} ${process.pid}`;
-  await prepare(transactionalId, game.isNearlyExhausted ? NEARLY_EXHAUSTED : -1);
-  lines.push(`== ${game.name}`, ...(await playGame(target, { ...game, transactionalId })));
+for (const scenario of scenariosOf(Number(level))) {
+  const transactionalId = `${scenario.name} ${process.pid}`;
+  await prepare(transactionalId, scenario.isNearlyExhausted ? NEARLY_EXHAUSTED : -1);
+  lines.push(`== ${scenario.name}`, ...(await runScenario(target, { ...scenario, transactionalId })));
 }
 connection.close();
 writeFileSync(path.join(import.meta.dirname, `expected-${level}.txt`), `${lines.join('\n')}\n`);

@@ -9,7 +9,7 @@ import type { StoredRecord } from '../../../simulation/ledger.ts';
 import { LatestLedger } from '../../../simulation/transactions/latest-ledger.ts';
 import { TransactionLedger } from '../../../simulation/transactions/ledger.ts';
 import { Onlookers } from '../../../simulation/transactions/observers.ts';
-import type { Stage, StageClient } from '../../../simulation/transactions/stage.ts';
+import type { ClientContext, SharedState } from '../../../simulation/transactions/shared-state.ts';
 import { Transactors } from '../../../simulation/transactions/transactors.ts';
 import { Seeded } from '../../../support/sim/seeded.ts';
 
@@ -19,7 +19,7 @@ const TIMEOUT_MS = 180_000;
 
 export class TransactionLoad {
   readonly #bootstrapServers: string;
-  readonly #stage: Stage;
+  readonly #shared: SharedState;
   readonly #onlookers: Onlookers;
   #transactors: Transactors | undefined;
   #feeding: Promise<Map<number, StoredRecord[]>> | undefined;
@@ -31,7 +31,7 @@ export class TransactionLoad {
     const fail = (reason: string) => {
       this.#failure ??= reason;
     };
-    this.#stage = {
+    this.#shared = {
       ledger: new TransactionLedger(fail),
       latest: new LatestLedger(fail),
       input: INPUT,
@@ -47,7 +47,7 @@ export class TransactionLoad {
 
   async start(): Promise<void> {
     await using client = connect({ bootstrapServers: this.#bootstrapServers, logger: null });
-    const { replicationFactor } = this.#stage;
+    const { replicationFactor } = this.#shared;
     await client.createTopics([{ name: INPUT, partitions: PARTITIONS, replicationFactor }]);
     await this.#onlookers.start();
     this.#feeding = this.#feed();
@@ -63,8 +63,8 @@ export class TransactionLoad {
 
   /** Rejects with the first violation, or returns a summary. */
   async finish(): Promise<string> {
-    const { ledger, latest } = this.#stage;
-    this.#stage.isStopped = true;
+    const { ledger, latest } = this.#shared;
+    this.#shared.isStopped = true;
     await this.#until(() => this.#transactors?.writing === 0, 'transactions do not end');
     this.#onlookers.check((await this.#feeding) ?? new Map());
     await this.#until(() => this.#onlookers.isChecked, 'not everything is copied, committed and read');
@@ -85,7 +85,7 @@ export class TransactionLoad {
     await using client = connect({ bootstrapServers: this.#bootstrapServers, logger: null });
     const content = new Map<number, StoredRecord[]>();
     const producer = client.producer({ deliveryTimeoutMs: TIMEOUT_MS });
-    for (let number = 0; !this.#stage.isStopped; number++) {
+    for (let number = 0; !this.#shared.isStopped; number++) {
       const partition = number % PARTITIONS;
       const { offset } = await producer.send({ topic: INPUT, partition, value: `${number}` });
       content.set(partition, [...(content.get(partition) ?? []), { offset, value: `${number}` }]);
@@ -94,12 +94,12 @@ export class TransactionLoad {
     return content;
   }
 
-  #client(name: string): StageClient {
+  #client(name: string): ClientContext {
     return {
       runtime: nodeRuntime,
       random: new Seeded(`${name} ${Date.now()}`),
       bootstrapServers: this.#bootstrapServers,
-      stage: this.#stage,
+      shared: this.#shared,
       pause: (ms) => sleep(ms),
       say: () => {},
     };

@@ -1,7 +1,7 @@
 /** Verifies that all replicas are identical after the cluster has recovered from the last fault. */
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LATEST } from '../../../simulation/transactions/stage.ts';
+import { LATEST } from '../../../simulation/transactions/shared-state.ts';
 import type { TestCluster } from './nodes.ts';
 import { compareReplicas, replicaDirectory } from './replica-bytes.ts';
 

@@ -10,10 +10,10 @@ import org.apache.kafka.coordinator.group.modern.*;
 public class Assignors {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = lines.readLine()) != null; ) System.out.println(answer(line.split(" ")));
+        for (String line; (line = lines.readLine()) != null; ) System.out.println(response(line.split(" ")));
     }
 
-    static String answer(String[] words) {
+    static String response(String[] words) {
         Map<Uuid, Integer> counts = new HashMap<>();
         for (String topic : words[2].split(";")) counts.put(Uuid.fromString(topic.split("=")[0]), Integer.parseInt(topic.split("=")[1]));
         Map<String, MemberSubscriptionAndAssignmentImpl> members = new LinkedHashMap<>();

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { digest, drawGroup, GROUP_COUNT, textOf } from './drawn-groups.ts';
+import { digest, drawGroup, GROUP_COUNT, textOf } from './random-groups.ts';
 
 const groups = Array.from({ length: GROUP_COUNT }, (_, index) => textOf(drawGroup(index)));
 const program = path.join(import.meta.dirname, 'Assignors.java');

@@ -1,5 +1,5 @@
 /**
- * Records Apache Kafka's responses to the games of heartbeat-game.ts in heartbeats.txt. Needs a broker with the topics
+ * Records Apache Kafka's responses to the scenarios of heartbeat-scenario.ts in heartbeats.txt. Needs a broker with the topics
  * `t` (four partitions) and `u` (three):
  *
  * node test/coordinator/group/consumer/parity/record-heartbeats.ts HOST:PORT
@@ -18,7 +18,7 @@ import {
 } from '../../../../../src/protocol/messages/incremental-alter-configs.ts';
 import { metadataRequest, metadataResponse } from '../../../../../src/protocol/messages/metadata.ts';
 import { RawConnection } from '../../../../support/raw-connection.ts';
-import { GAME_COUNT, playHeartbeats, type Target } from './heartbeat-game.ts';
+import { runHeartbeats, SCENARIO_COUNT, type Target } from './heartbeat-scenario.ts';
 
 const GROUP = 32;
 const connection = await RawConnection.open(process.argv[2] as string);
@@ -30,14 +30,14 @@ const target: Target = {
     connection.send(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, 1, request as never),
 };
 const lines = ids.map((id) => id.join(' '));
-for (let game = 0; game < GAME_COUNT; game++) {
-  const resourceName = `game ${game} ${process.pid}`;
+for (let scenario = 0; scenario < SCENARIO_COUNT; scenario++) {
+  const resourceName = `scenario ${scenario} ${process.pid}`;
   // With no minimum interval between assignments, no response depends on timing.
   const configs = [{ name: 'consumer.assignment.interval.ms', configOperation: 0, value: '0' }];
   const request = { resources: [{ resourceType: GROUP, resourceName, configs }], validateOnly: false };
   await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);
   await sleep(300);
-  lines.push(`== ${game}`, ...(await playHeartbeats(target, game, resourceName)));
+  lines.push(`== ${scenario}`, ...(await runHeartbeats(target, scenario, resourceName)));
 }
 connection.close();
 writeFileSync(path.join(import.meta.dirname, 'heartbeats.txt'), `${lines.join('\n')}\n`);

@@ -10,7 +10,7 @@ import org.apache.kafka.coordinator.group.modern.*;
 public class ShareAssignor {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = lines.readLine()) != null; ) System.out.println(answer(line.split(" ")));
+        for (String line; (line = lines.readLine()) != null; ) System.out.println(response(line.split(" ")));
     }
 
     static Map<Uuid, Set<Integer>> partitions(String text) {
@@ -24,7 +24,7 @@ public class ShareAssignor {
         return partitions;
     }
 
-    static String answer(String[] words) {
+    static String response(String[] words) {
         Map<Uuid, Set<Integer>> assignable = partitions(words[1]);
         Map<String, MemberSubscriptionAndAssignmentImpl> members = new LinkedHashMap<>();
         Set<Uuid> subscribed = new HashSet<>();

@@ -9,7 +9,7 @@ import org.apache.kafka.coordinator.group.streams.assignor.*;
 public class Tasks {
     public static void main(String[] args) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = lines.readLine()) != null; ) System.out.println(answer(line.split(" ")));
+        for (String line; (line = lines.readLine()) != null; ) System.out.println(response(line.split(" ")));
     }
 
     static <T> Map<String, T> bySubtopology(String text, Function<String, T> read) {
@@ -28,7 +28,7 @@ public class Tasks {
         return map;
     }
 
-    static String answer(String[] words) {
+    static String response(String[] words) {
         TreeMap<String, String> subtopologies = new TreeMap<>(bySubtopology(words[1], text -> text));
         Map<String, MemberMetadataAndStateImpl> members = new HashMap<>();
         for (String word : Arrays.copyOfRange(words, 2, words.length)) {

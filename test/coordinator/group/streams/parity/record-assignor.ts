@@ -8,8 +8,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { digest } from '../../consumer/parity/drawn-groups.ts';
-import { drawTasks, GROUP_COUNT, textOf } from './drawn-tasks.ts';
+import { digest } from '../../consumer/parity/random-groups.ts';
+import { drawTasks, GROUP_COUNT, textOf } from './random-tasks.ts';
 
 const groups = Array.from({ length: GROUP_COUNT }, (_, index) => textOf(drawTasks(index)));
 const program = path.join(import.meta.dirname, 'Tasks.java');

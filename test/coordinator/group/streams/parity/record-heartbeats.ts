@@ -1,6 +1,6 @@
 /**
- * Records Apache Kafka's responses and records for the games of heartbeat-game.ts in heartbeats.txt. Needs a broker
- * with the topics of heartbeat-game.ts, and with group.streams.initial.rebalance.delay.ms=0 and
+ * Records Apache Kafka's responses and records for the scenarios of heartbeat-scenario.ts in heartbeats.txt. Needs a broker
+ * with the topics of heartbeat-scenario.ts, and with group.streams.initial.rebalance.delay.ms=0 and
  * group.streams.assignment.interval.ms=0 so that no response depends on timing:
  *
  * node test/coordinator/group/streams/parity/record-heartbeats.ts HOST:PORT
@@ -28,7 +28,7 @@ import {
   streamsGroupHeartbeatResponse,
 } from '../../../../../src/protocol/messages/streams-group-heartbeat.ts';
 import { RawConnection } from '../../../../support/raw-connection.ts';
-import { GAME_COUNT, type GameTarget, playHeartbeats, TOPICS } from './heartbeat-game.ts';
+import { runHeartbeats, SCENARIO_COUNT, type ScenarioTarget, TOPICS } from './heartbeat-scenario.ts';
 
 const GROUP = 32;
 const OFFSETS = '__consumer_offsets';
@@ -68,25 +68,28 @@ class NewRecords {
   }
 }
 
-await connection.send(findCoordinatorRequest, findCoordinatorResponse, 4, { keyType: 0, coordinatorKeys: ['game'] });
+await connection.send(findCoordinatorRequest, findCoordinatorResponse, 4, {
+  keyType: 0,
+  coordinatorKeys: ['scenario'],
+});
 await sleep(3_000);
 const known = await connection.send(metadataRequest, metadataResponse, 12, { topics: null });
 const topicOf = (name: string) => known.topics.find((topic) => topic.name === name);
 const lines = Object.keys(TOPICS).map((name) => `${topicOf(name)?.topicId} ${name}`);
-for (let game = 0; game < GAME_COUNT; game++) {
-  const resourceName = `game ${game} ${process.pid}`;
-  const configs = [{ name: 'streams.num.standby.replicas', configOperation: 0, value: String(game % 3) }];
+for (let scenario = 0; scenario < SCENARIO_COUNT; scenario++) {
+  const resourceName = `scenario ${scenario} ${process.pid}`;
+  const configs = [{ name: 'streams.num.standby.replicas', configOperation: 0, value: String(scenario % 3) }];
   const request = { resources: [{ resourceType: GROUP, resourceName, configs }], validateOnly: false };
   await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);
   await sleep(300);
   const offsets = topicOf(OFFSETS);
-  const news = new NewRecords(partitionFor(resourceName, offsets?.partitions.length ?? 0), offsets?.topicId ?? '');
-  await news.read();
-  const target: GameTarget = {
+  const appended = new NewRecords(partitionFor(resourceName, offsets?.partitions.length ?? 0), offsets?.topicId ?? '');
+  await appended.read();
+  const target: ScenarioTarget = {
     heartbeat: (beat) => connection.send(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, 1, beat as never),
-    records: () => news.read(),
+    records: () => appended.read(),
   };
-  lines.push(`== ${game}`, ...(await playHeartbeats(target, game, resourceName)));
+  lines.push(`== ${scenario}`, ...(await runHeartbeats(target, scenario, resourceName)));
 }
 connection.close();
 writeFileSync(path.join(import.meta.dirname, 'heartbeats.txt'), `${lines.join('\n')}\n`);
