@@ -11,14 +11,16 @@ import { fetchKafka, KAFKA_VERSION } from '../scripts/foreign-programs.ts';
 import { type Engine, TestCluster } from '../test/e2e/cluster/support/nodes.ts';
 import { CLUSTER_LOADS, type ClusterLoad } from './cluster/loads.ts';
 import { settleDisk, within } from './harness/programs.ts';
+import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Runs } from './harness/rows.ts';
 
-const USAGE = `npm run bench:cluster -- [--only NAME,...] [--quick] [--engine kts|kafka] [--json FILE]
+const USAGE = `npm run bench:cluster -- [--only NAME,...] [--quick] [--engine kts|kafka] [--json FILE] [--record FILE]
 
   --only NAME,...   only these: ${Object.keys(CLUSTER_LOADS).join(', ')}
   --quick           a fifth of each load, one run of each
   --engine NAME     only this cluster
   --json FILE       every run of every row
+  --record FILE     add the medians to a result file, such as bench/results.json
 `;
 
 const RUN_TIMEOUT_MS = 900_000;
@@ -32,9 +34,11 @@ function options() {
       quick: { type: 'boolean', default: false },
       engine: { type: 'string' },
       json: { type: 'string' },
+      record: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
+  checkRecordable(values, ['quick']);
   const names = values.only?.split(',') ?? Object.keys(CLUSTER_LOADS);
   const unknown = names.find((name) => CLUSTER_LOADS[name] === undefined);
   if (unknown !== undefined) throw new Error(`there is no load '${unknown}'\n\n${USAGE}`);
@@ -124,6 +128,8 @@ async function main(): Promise<void> {
   }
   const outcomes = report(given.names, readings);
   if (given.json !== undefined) fs.writeFileSync(given.json, `${JSON.stringify(outcomes, null, 2)}\n`);
+  if (given.record !== undefined)
+    recordFigures(given.record, 'npm run bench:cluster --', figuresOf(outcomes, 'cluster-'));
 }
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));

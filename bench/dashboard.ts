@@ -1,6 +1,6 @@
 /**
  * Measures the dashboard: page weight, message latency, search throughput, lists of a large cluster, and its idle cost.
- * Run: node bench/dashboard.ts [--megabytes N] [--topics N] [--groups N] [--idle-seconds N] [--only NAME,...]
+ * Run: node bench/dashboard.ts [--megabytes N] [--topics N] [--groups N] [--idle-seconds N] [--only NAME,...] [--record FILE]
  * The names are idle, page, messages and lists.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -14,21 +14,25 @@ import { parseArgs } from 'node:util';
 import { type Client, connect } from '../src/entry/client.ts';
 import { KTS_BIN } from './harness/broker.ts';
 import { cleanEnvironment, cpuSeconds, residentMegabytes, run, sleep } from './harness/programs.ts';
+import { checkRecordable, type Figures, recordFigures } from './harness/results.ts';
 import { median } from './harness/rows.ts';
 
 const RUNS = 5;
 const RECORD = Buffer.from(JSON.stringify({ status: 'paid', note: 'lorem ipsum '.repeat(81) }).padEnd(1_000));
 const LISTS = ['topics', 'topics?sort=-sizeBytes', 'groups', 'groups?sort=name', 'overview', 'flow', 'search?q=1'];
 
-const { values: options } = parseArgs({
+const { values } = parseArgs({
   options: {
-    megabytes: { type: 'string', default: '1000' },
-    topics: { type: 'string', default: '5000' },
-    groups: { type: 'string', default: '10000' },
+    megabytes: { type: 'string' },
+    topics: { type: 'string' },
+    groups: { type: 'string' },
     'idle-seconds': { type: 'string', default: '30' },
     only: { type: 'string', default: 'idle,page,messages,lists' },
+    record: { type: 'string' },
   },
 });
+checkRecordable(values, ['megabytes', 'topics', 'groups']);
+const options = { megabytes: '1000', topics: '5000', groups: '10000', ...values };
 const home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-dashboard-'));
 const children = new Set<ChildProcess>();
 
@@ -118,7 +122,7 @@ async function produce(client: Client, topic: string, megabytes: number): Promis
   await Promise.all([lane(), lane(), lane(), lane()]);
 }
 
-async function measureIdle(): Promise<void> {
+async function measureIdle(): Promise<Figures> {
   const megabytes = Math.min(200, Number(options.megabytes));
   const seconds = Number(options['idle-seconds']);
   const sides = [false, true].map((hasDashboard) => ({ hasDashboard, starts: [] as number[], rates: [] as number[] }));
@@ -141,9 +145,11 @@ async function measureIdle(): Promise<void> {
   await sleep(seconds * 1000);
   const share = ((cpuSeconds(node.pid) - before) / seconds) * 100;
   report('idle node with its dashboard', `${share.toFixed(2)} % of a core`, 'under 1 %');
+  const ratio = (field: 'starts' | 'rates') => median(sides[1]?.[field] ?? []) / median(sides[0]?.[field] ?? []);
+  return { 'ui-idle': { percent: share, startRatio: ratio('starts'), produceRatio: ratio('rates') } };
 }
 
-async function measurePage(): Promise<void> {
+async function measurePage(): Promise<Figures> {
   await using node = await startNode(true);
   const { url } = node;
   const assets = [...(await (await fetch(url)).text()).matchAll(/"(assets\/[^"]+)"/g)].map(([, name]) => name);
@@ -154,11 +160,13 @@ async function measurePage(): Promise<void> {
     await transferredBytes(`${url}/api/session`);
     await call(url, 'overview');
   });
-  report('first page, compressed', `${(sizes.reduce((sum, size) => sum + size) / 1000).toFixed(0)} KB`, 'under 300 KB');
+  const kilobytes = sizes.reduce((sum, size) => sum + size) / 1000;
+  report('first page, compressed', `${kilobytes.toFixed(0)} KB`, 'under 300 KB');
   report('first page and its data, without rendering', `${firstMs.toFixed(0)} ms`, 'under 300 ms');
+  return { 'ui-page': { kilobytes, ms: firstMs } };
 }
 
-async function measureMessages(): Promise<void> {
+async function measureMessages(): Promise<Figures> {
   const megabytes = Number(options.megabytes);
   await using node = await startNode(false);
   const { bootstrapServers } = node;
@@ -168,9 +176,11 @@ async function measureMessages(): Promise<void> {
   await using dashboard = await startDashboard(bootstrapServers);
   const search = (topic: string, body: object) =>
     call<{ remaining: object[] }>(dashboard.url, `topics/${topic}/messages/search`, body);
+  const newest: Record<string, { ms: number }> = {};
   for (const topic of ['empty', 'full']) {
     const ms = await medianTimeOf(() => search(topic, {}));
     report(`newest 50 messages of ${topic === 'full' ? megabytes : 0} MB`, `${ms.toFixed(0)} ms`, 'under 100 ms');
+    newest[`ui-newest-${topic}`] = { ms };
   }
   const searchMs = await medianTimeOf(async () => {
     let page = await search('full', { where: 'needle' });
@@ -180,8 +190,10 @@ async function measureMessages(): Promise<void> {
   await client.producer().send({ topic: 'full', value: 'needle' });
   const grep = [KTS_BIN, 'grep', 'needle', 'full', '--bootstrap-server', bootstrapServers];
   const grepMs = await medianTimeOf(() => run(process.execPath, grep));
-  const rates = [searchMs, grepMs].map((ms) => ((megabytes / ms) * 1000).toFixed(0)).join(' / ');
+  const rate = (ms: number) => (megabytes / ms) * 1000;
+  const rates = [searchMs, grepMs].map((ms) => rate(ms).toFixed(0)).join(' / ');
   report('text search, dashboard / kts grep', `${rates} MB/s`, `${(grepMs / searchMs).toFixed(2)}; at least 0.7`);
+  return { ...newest, 'ui-search': { dashboard: rate(searchMs), grep: rate(grepMs) } };
 }
 
 /** Every topic has a record and every group has not read it, so that the dashboard must measure each group's lag. */
@@ -204,7 +216,7 @@ async function createLargeCluster(bootstrapServers: string): Promise<void> {
   await Promise.all(Array.from({ length: 50 }, lane));
 }
 
-async function measureLists(): Promise<void> {
+async function measureLists(): Promise<Figures> {
   await using node = await startNode(false);
   await createLargeCluster(node.bootstrapServers);
   await using dashboard = await startDashboard(node.bootstrapServers);
@@ -235,6 +247,7 @@ async function measureLists(): Promise<void> {
     '',
   );
   report('dashboard memory', `${peakMegabytes.toFixed(0)} MB`, 'under 300 MB');
+  return { 'ui-lists': { firstMs, slowestMs: Math.max(...times.flat()), megabytes: peakMegabytes } };
 }
 
 const MEASUREMENTS = new Map(
@@ -245,7 +258,8 @@ try {
   for (const name of options.only.split(',')) {
     const measurement = MEASUREMENTS.get(name);
     if (measurement === undefined) throw new Error(`unknown measurement '${name}'`);
-    await measurement();
+    const figures = await measurement();
+    if (options.record !== undefined) recordFigures(options.record, 'npx node bench/dashboard.ts', figures);
   }
 } finally {
   for (const child of children) child.kill('SIGKILL');

@@ -1,7 +1,7 @@
 /**
  * Compares the library with other JavaScript clients on one kts broker, in records per second, CPU time and peak memory. Each
  * measurement runs in its own process, and the clients alternate.
- * Run: node bench/library.ts [--quick] [--runs N] [--only NAME,...] [--libraries NAME,...] [--json FILE]
+ * Run: node bench/library.ts [--quick] [--runs N] [--only NAME,...] [--libraries NAME,...] [--json FILE] [--record FILE]
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -13,6 +13,8 @@ import { connect } from '../src/entry/client.ts';
 import type * as KafkajsApi from '../src/entry/kafkajs.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
 import { settleDisk } from './harness/programs.ts';
+import { checkRecordable, recordFigures } from './harness/results.ts';
+import { median } from './harness/rows.ts';
 
 const PARTITIONS = 3;
 const RECORDS_PER_CALL = 1_000;
@@ -255,10 +257,6 @@ async function measure(broker: Broker, library: string, load: Load, topic: strin
 
 // The parent process, which runs all measurements.
 
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] as number;
-}
-
 function options() {
   const { values } = parseArgs({
     options: {
@@ -267,8 +265,10 @@ function options() {
       only: { type: 'string' },
       libraries: { type: 'string' },
       json: { type: 'string' },
+      record: { type: 'string' },
     },
   });
+  checkRecordable(values, ['quick']);
   return { ...values, runs: values.quick ? 1 : Number(values.runs), names: values.only?.split(',') };
 }
 
@@ -286,6 +286,20 @@ async function fill(broker: Broker, topic: string, load: Load): Promise<void> {
 
 /** The records per second of each run, by library. */
 type Rates = Record<string, number[]>;
+
+/** Records the rows of two tables: the kts client's and that of the kafkajs API. */
+function record(file: string, load: Load, results: ReadonlyMap<string, readonly Outcome[]>): void {
+  const columns: Record<string, number> = {};
+  for (const [name, outcomes] of results) {
+    const column = name.replaceAll(/\W+/g, '-');
+    columns[column] = median(outcomes.map((one) => one.recordsPerSecond));
+    columns[`${column}-memory`] = median(outcomes.map((one) => one.peakMegabytes));
+  }
+  recordFigures(file, 'npx node bench/library.ts', {
+    ...(results.has('kts') && { [`client-${load.name}`]: columns }),
+    ...(results.has('kts/kafkajs') && { [`api-${load.name}`]: columns }),
+  });
+}
 
 async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof options>): Promise<Rates> {
   const names = Object.keys(LIBRARIES).filter((name) => given.libraries?.split(',').includes(name) ?? true);
@@ -318,6 +332,7 @@ async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof opti
     const columns = [load.name.padEnd(13), name.padEnd(17), `${Math.round(rate / 1_000)} k records/s`.padStart(18)];
     process.stdout.write(`${columns.join('')}${`${cpu.toFixed(2)} µs CPU`.padStart(16)}${memory}   ${ratio}\n`);
   }
+  if (given.record !== undefined) record(given.record, load, results);
   return Object.fromEntries([...results].map(([name, all]) => [name, all.map((one) => one.recordsPerSecond)]));
 }
 

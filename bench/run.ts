@@ -6,6 +6,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { fetchKafka, installKcat, KAFKA_VERSION } from '../scripts/foreign-programs.ts';
 import { type Engine, KTS_BIN } from './harness/broker.ts';
+import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { Session, type SharedLoad } from './harness/session.ts';
 import { acls } from './loads/acls.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
@@ -114,7 +115,8 @@ const LOADS: Readonly<Record<string, Load>> = {
 const DEFAULT_TIMEOUT_SECONDS = 180;
 
 const USAGE = `npm run bench -- [--only NAME,...] [--quick] [--runs N] [--engine kts|kafka] [--against DIR]
-              [--scale N] [--partitions N] [--minutes N] [--timeout SECONDS] [--json FILE] [--cpu-prof DIR]
+              [--scale N] [--partitions N] [--minutes N] [--timeout SECONDS] [--json FILE] [--record FILE]
+              [--cpu-prof DIR]
 
   --only NAME,...   run only these loads: ${Object.keys(LOADS).join(', ')}
   --quick           a fifth of each load, one run each, at most 1,000 partitions
@@ -127,6 +129,7 @@ const USAGE = `npm run bench -- [--only NAME,...] [--quick] [--runs N] [--engine
   --timeout SECONDS give up on a run after this time and continue (default: ${DEFAULT_TIMEOUT_SECONDS}); each step
                     of 'partitions' gets this time per 10,000 partitions
   --json FILE       write all measurements and the machine's details to this file
+  --record FILE     add the medians to a result file; bench/publish.ts writes the docs from bench/results.json
   --cpu-prof DIR    write CPU profiles of the kts brokers to this directory (slows kts down)
 `;
 
@@ -149,10 +152,12 @@ function options() {
       minutes: { type: 'string' },
       timeout: { type: 'string' },
       json: { type: 'string' },
+      record: { type: 'string' },
       'cpu-prof': { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
+  checkRecordable(values, ['quick', 'against', 'scale', 'minutes', 'cpu-prof']);
   const names = values.only?.split(',') ?? Object.keys(LOADS).filter((name) => !LOADS[name]?.isLong);
   const unknown = names.find((name) => LOADS[name] === undefined);
   if (unknown !== undefined) throw new Error(`there is no load '${unknown}'\n\n${USAGE}`);
@@ -239,8 +244,9 @@ async function main(): Promise<void> {
     `kts and ${given.against === undefined ? `Apache Kafka ${KAFKA_VERSION}` : `the kts of ${given.against}`}; ${about.cores} x ${about.cpu}, ${about.memoryGiB} GiB, Linux ${about.kernel}, ` +
       `Node ${about.node}; load ${about.load.join(' ')}; ${given.runs} runs each, medians${given.sizes.scale === 1 ? '' : `, scale ${given.sizes.scale}`}\n\n`,
   );
-  // The file is rewritten after each load, so that an interrupted run keeps its results.
+  // The files are rewritten after each load, so that an interrupted run keeps its results.
   const save = () => {
+    if (given.record !== undefined) recordFigures(given.record, 'npm run bench --', figuresOf(session.outcomes));
     if (given.json === undefined) return;
     const result = {
       machine: about,

@@ -25,7 +25,7 @@ const JVM_RESERVE = 1000;
 
 function rowsOf(partitions: number): Row[] {
   const row = (key: string, title: string, targetSeconds?: number): Row => ({
-    key: `partitions-${key}`,
+    key: `partitions-${partitions}-${key}`,
     title,
     better: 'less',
     ratio: 'times',
@@ -102,7 +102,7 @@ async function measure(session: Session, broker: Broker): Promise<void> {
 
   const record = (key: string, value: number) => {
     session.say(`partitions: ${broker.name}, ${key} ${value.toFixed(2)}`);
-    session.record(broker.name, { [`partitions-${key}`]: value });
+    session.record(broker.name, { [`partitions-${session.settings.partitions}-${key}`]: value });
   };
   const timed = async (what: string, step: () => Promise<unknown>) => {
     const startedMs = performance.now();

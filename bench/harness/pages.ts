@@ -1,0 +1,45 @@
+/**
+ * Fills the blocks between `<!-- figures: NAME -->` and `<!-- /figures -->` in a page with the table NAME. A table
+ * states its machine, and never mixes two.
+ */
+import type { Measurement } from './results.ts';
+import { TABLES } from './tables.ts';
+
+export const RESULT_FILE = 'bench/results.json';
+export const PAGES = ['README.md', 'docs/benchmarks.md'];
+
+const BLOCK = /(<!-- figures: ([\w-]+) -->\n)[\s\S]*?(<!-- \/figures -->)/g;
+const PLACEHOLDER = /\{([\w-]+)\.([\w-]+)\}/g;
+
+export function renderPage(text: string, results: readonly Measurement[], tables = TABLES): string {
+  return text.replace(BLOCK, (_, open: string, name: string, close: string) => {
+    const table = tables[name];
+    if (table === undefined) throw new Error(`unknown table '${name}'; the tables are in bench/harness/tables.ts`);
+    return `${open}${renderTable(name, table.trim().split('\n'), results)}\n${close}`;
+  });
+}
+
+function renderTable(name: string, [head = '', ...rows]: readonly string[], results: readonly Measurement[]): string {
+  const used = new Set<Measurement>();
+  const renderCell = (cell: string) => {
+    let isComplete = true;
+    const text = cell.replace(PLACEHOLDER, (_, key: string, column: string) => {
+      const measurement = results.find(({ figures }) => key in figures);
+      const value = measurement?.figures[key]?.[column];
+      if (measurement === undefined || value === undefined) isComplete = false;
+      else used.add(measurement);
+      return value?.toLocaleString('en', { maximumFractionDigits: 6 }) ?? '';
+    });
+    return isComplete ? text : ' not measured ';
+  };
+  const body = rows.map((row) => row.split('|').map(renderCell).join('|'));
+  if (used.size === 0) return 'Not measured yet.';
+  const machines = new Set([...used].map(({ machine }) => machine));
+  if (machines.size > 1) {
+    throw new Error(`table '${name}' mixes machines (${[...machines].join('; ')}); record all its rows on one`);
+  }
+  const sources = [...used].flatMap(({ command, note }) => [command && `\`${command}\`.`, note].filter(Boolean));
+  // The README links to the page that has the commands.
+  const caption = [`Measured on ${[...machines].join()}.`, ...(name === 'headline' ? [] : sources)];
+  return [...caption, '', head, head.replace(/[^|]+/g, '---'), ...body].join('\n');
+}

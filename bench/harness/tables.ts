@@ -1,0 +1,150 @@
+/** The tables of the README and of docs/benchmarks.md. `{ROW.COLUMN}` is a figure of the result file. */
+export const TABLES: Readonly<Record<string, string>> = {
+  headline: `
+| | kts | Apache Kafka 4.4 |
+| Start to first response | {start.kts} ms | {start.rival} ms |
+| Memory after start | {memory-fresh.kts} MB | {memory-fresh.rival} MB |
+| Broker CPU time for the same produce load | {perf-1k-cpu.kts} s | {perf-1k-cpu.rival} s |
+`,
+  'one-node': `
+| Measurement | kts | Kafka |
+| Process start to first Metadata response | {start.kts} ms | {start.rival} ms |
+| Resident memory after start | {memory-fresh.kts} MB | {memory-fresh.rival} MB |
+| \`producer-perf-test\`, 1 KB records, \`acks=all\` | {perf-1k.kts} MB/s | {perf-1k.rival} MB/s |
+| Broker CPU time for that load | {perf-1k-cpu.kts} s | {perf-1k-cpu.rival} s |
+`,
+  neighbours: `
+| The neighbour | kts | Kafka |
+| None | {beside-none-p99.kts} ms | {beside-none-p99.rival} ms |
+| Writes to a partition whose disk takes 300 ms per write | {beside-slow-disk-p99.kts} ms | {beside-slow-disk-p99.rival} ms |
+| Creates a topic of 2,000 partitions | {beside-create-p99.kts} ms | {beside-create-p99.rival} ms |
+| Deletes that topic | {beside-delete-p99.kts} ms | {beside-delete-p99.rival} ms |
+| Produces zstd batches of JSON with kcat | {beside-zstd-p99.kts} ms | {beside-zstd-p99.rival} ms |
+| Reads a 1.5 GB backlog that is not in the page cache | {beside-backlog-p99.kts} ms | {beside-backlog-p99.rival} ms |
+`,
+  throughput: `
+| Load | kts | Kafka | Broker CPU time, kts / Kafka |
+| 50 producers with keys, 100 partitions | {keyed.kts} records/s | {keyed.rival} records/s | {keyed-cpu.kts} / {keyed-cpu.rival} s |
+| Draining a cold 2 GB backlog under 16 MB/s of writes | {drain.kts} MB/s | {drain.rival} MB/s | {drain-cpu.kts} / {drain-cpu.rival} s |
+| The p99 of those writes | {drain-p99.kts} ms | {drain-p99.rival} ms | |
+| kcat reads a cold 1.5 GB backlog | {beside-backlog-time.kts} s | {beside-backlog-time.rival} s | {beside-backlog-cpu.kts} / {beside-backlog-cpu.rival} s |
+| \`consumer-perf-test\`, 1 KB records, warm | {consume-1k.kts} MB/s | {consume-1k.rival} MB/s | {consume-1k-cpu.kts} / {consume-1k-cpu.rival} s |
+`,
+  retention: `
+| Measurement | kts | Kafka |
+| Resident memory, first minute | {retention-memory-first.kts} MB | {retention-memory-first.rival} MB |
+| Resident memory, worst minute | {retention-memory-worst.kts} MB | {retention-memory-worst.rival} MB |
+| Resident memory, last minute | {retention-memory-last.kts} MB | {retention-memory-last.rival} MB |
+| A quiet client's p99, worst minute | {retention-p99-worst.kts} ms | {retention-p99-worst.rival} ms |
+`,
+  'cpu-per-gb': `
+| Load | kts, event loop | kts, process | Kafka | MB/s, kts / Kafka |
+| Produce | {gb-produce-loop.kts} | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-rate.kts} / {gb-produce-rate.rival} |
+| Produce zstd batches of JSON | {gb-zstd-loop.kts} | {gb-zstd-cpu.kts} | {gb-zstd-cpu.rival} | {gb-zstd-rate.kts} / {gb-zstd-rate.rival} |
+| Produce over TLS | {gb-tls-produce-loop.kts} | {gb-tls-produce-cpu.kts} | {gb-tls-produce-cpu.rival} | {gb-tls-produce-rate.kts} / {gb-tls-produce-rate.rival} |
+| Warm fetch | {gb-fetch-loop.kts} | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-rate.kts} / {gb-fetch-rate.rival} |
+| Warm fetch over TLS | {gb-tls-fetch-loop.kts} | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-rate.kts} / {gb-tls-fetch-rate.rival} |
+| For comparison, a C loop that only reads and writes those bytes | | {copy-loop.kts} | | |
+`,
+  partitions: `
+| Measurement | 2,000 partitions | 20,000 partitions |
+| Creating them, until all are served | {partitions-2000-create.kts} s | {partitions-20000-create.kts} s |
+| First clean stop after creating them | {partitions-2000-first-stop.kts} s | {partitions-20000-first-stop.kts} s |
+| Later clean stop | {partitions-2000-stop.kts} s | {partitions-20000-stop.kts} s |
+| Clean start to first Metadata response | {partitions-2000-start.kts} s | {partitions-20000-start.kts} s |
+| The same, until the active partitions are served | {partitions-2000-start-served.kts} s | {partitions-20000-start-served.kts} s |
+| \`kill -9\` to next Metadata response | {partitions-2000-recover.kts} s | {partitions-20000-recover.kts} s |
+| The same, until the active partitions are served | {partitions-2000-recover-served.kts} s | {partitions-20000-recover-served.kts} s |
+| Resident memory after the start | {partitions-2000-memory.kts} MB | {partitions-20000-memory.kts} MB |
+`,
+  replication: `
+| Measurement | kts | Kafka |
+| Produce over TLS with three replicas | {cluster-tls.kts} MB/s | {cluster-tls.rival} MB/s |
+| CPU time of the three nodes per GB | {cluster-tls-cpu.kts} s | {cluster-tls-cpu.rival} s |
+`,
+  failover: `
+| Measurement | kts |
+| \`kill -9\` to the next acknowledged write | {cluster-failover.kts} ms |
+`,
+  tls: `
+| Over TLS | kts | Kafka | Broker CPU relative to Kafka |
+| Produce, load generator | {tls-produce.kts} MB/s | {tls-produce.rival} MB/s | {tls-produce-cpu.ratio} |
+| Produce, kcat | {tls-kcat.kts} MB/s | {tls-kcat.rival} MB/s | {tls-kcat-cpu.ratio} |
+| Produce, Java's \`producer-perf-test\` | {tls-perf.kts} MB/s | {tls-perf.rival} MB/s | {tls-perf-cpu.ratio} |
+| Fetch, load generator | {tls-fetch.kts} MB/s | {tls-fetch.rival} MB/s | {tls-fetch-cpu.ratio} |
+| Fetch, Java's \`consumer-perf-test\` | {tls-consume.kts} MB/s | {tls-consume.rival} MB/s | {tls-consume-cpu.ratio} |
+| New connections with SCRAM | {log-ins.kts}/s | {log-ins.rival}/s | |
+`,
+  acls: `
+| With 10,000 ACLs, relative to no authorizer | kts |
+| Time to produce 4 KB batches | {acls.kts} |
+| Broker CPU time | {acls-cpu.kts} |
+`,
+  client: `
+| Load | kts \`sendAll\` or \`poll\` | kts \`send\` or \`for await\` | kafkajs | @platformatic/kafka |
+| Produce 100 B | {client-produce-100.kts} | {client-produce-100.kts-one-by-one} | {client-produce-100.kafkajs} | {client-produce-100.platformatic} |
+| Produce 1 KB | {client-produce-1k.kts} | {client-produce-1k.kts-one-by-one} | {client-produce-1k.kafkajs} | {client-produce-1k.platformatic} |
+| Consume 100 B | {client-consume-100.kts} | {client-consume-100.kts-one-by-one} | {client-consume-100.kafkajs} | {client-consume-100.platformatic} |
+| Consume 1 KB | {client-consume-1k.kts} | {client-consume-1k.kts-one-by-one} | {client-consume-1k.kafkajs} | {client-consume-1k.platformatic} |
+`,
+  kafkajs: `
+| Load | kts/kafkajs, records/s | kafkajs, records/s | Memory, kts / kafkajs |
+| Produce 100 B | {api-produce-100.kts-kafkajs} | {api-produce-100.kafkajs} | {api-produce-100.kts-kafkajs-memory} / {api-produce-100.kafkajs-memory} MB |
+| Produce 1 KB | {api-produce-1k.kts-kafkajs} | {api-produce-1k.kafkajs} | {api-produce-1k.kts-kafkajs-memory} / {api-produce-1k.kafkajs-memory} MB |
+| Consume 100 B | {api-consume-100.kts-kafkajs} | {api-consume-100.kafkajs} | {api-consume-100.kts-kafkajs-memory} / {api-consume-100.kafkajs-memory} MB |
+| Consume 1 KB | {api-consume-1k.kts-kafkajs} | {api-consume-1k.kafkajs} | {api-consume-1k.kts-kafkajs-memory} / {api-consume-1k.kafkajs-memory} MB |
+`,
+  'log-collection': `
+| Measurement | \`kts tail-source\` | Flume | Flume, tuned |
+| CPU time | {tail-default-cpu.kts} s | {tail-default-cpu.rival} s | {tail-tuned-cpu.rival} s |
+| Lines per second | {tail-default-rate.kts} | {tail-default-rate.rival} | {tail-tuned-rate.rival} |
+| Peak memory | {tail-default-memory.kts} MB | {tail-default-memory.rival} MB | {tail-tuned-memory.rival} MB |
+| Peak memory with ten times the input | {tail-large.kts} MB | | |
+| Line written to record readable, when idle | {tail-latency.kts} ms | {tail-latency.rival} ms | |
+| Watching 10,000 idle files | {tail-idle.kts}% of a core | | |
+`,
+  dashboard: `
+| Measurement | Result |
+| First page, compressed | {ui-page.kilobytes} KB |
+| First page with its data | {ui-page.ms} ms |
+| Newest 50 messages of an empty topic; of a 1 GB topic | {ui-newest-empty.ms} ms; {ui-newest-full.ms} ms |
+| Text search, dashboard and \`kts grep\` | {ui-search.dashboard} and {ui-search.grep} MB/s |
+| Lists with 5,000 topics and 10,000 groups: slowest request | {ui-lists.slowestMs} ms |
+| The dashboard's memory with that cluster | {ui-lists.megabytes} MB |
+| The first list of that cluster after the dashboard starts | {ui-lists.firstMs} ms |
+| An idle node with its dashboard | {ui-idle.percent}% of a core |
+| A node's start time, relative to a node without a dashboard | {ui-idle.startRatio} |
+| A node's produce rate, relative to a node without a dashboard | {ui-idle.produceRatio} |
+`,
+  'schema-registry': `
+| With 10,000 schemas | kts |
+| Process start to first response | {registry-start.kts} ms |
+| Resident memory | {registry-memory.kts} MB |
+`,
+  decoding: `
+| Decoding to JSON | \`kts tail\` | confluent-kafka for Python |
+| Avro | {decode-Avro.kts} records/s | {decode-Avro.rival} records/s |
+| Protobuf | {decode-Protobuf.kts} records/s | {decode-Protobuf.rival} records/s |
+`,
+  commands: `
+| Command | CPU time |
+| \`node -e 0\` | {topics-list-cpu.rival} ms |
+| \`kts storage random-uuid\` | {storage-random-uuid-cpu.kts} ms |
+| \`kts topics --list\`, including the request | {topics-list-cpu.kts} ms |
+| \`kts consumer-groups --list\` | {consumer-groups-list-cpu.kts} ms |
+`,
+  codec: `
+| Message | Generated | Closures | Hand-written |
+| Encode Produce v9, 1 partition of 100 B | {encode-produce-1.generated} | {encode-produce-1.closures} | {encode-produce-1.hand} |
+| Decode Produce v9, 1 partition | {decode-produce-1.generated} | {decode-produce-1.closures} | {decode-produce-1.hand} |
+| Encode Produce v9, 100 partitions | {encode-produce-100.generated} | {encode-produce-100.closures} | {encode-produce-100.hand} |
+| Decode Produce v9, 100 partitions | {decode-produce-100.generated} | {decode-produce-100.closures} | {decode-produce-100.hand} |
+| Encode Fetch v12, 100 partitions, no records | {encode-fetch-empty.generated} | {encode-fetch-empty.closures} | {encode-fetch-empty.hand} |
+| Decode Fetch v12, 100 partitions, no records | {decode-fetch-empty.generated} | {decode-fetch-empty.closures} | {decode-fetch-empty.hand} |
+| Encode Fetch v12, 100 × 1 KB, pooled frame | {encode-fetch-pooled.generated} | {encode-fetch-pooled.closures} | {encode-fetch-pooled.hand} |
+| Encode Fetch v12, 100 × 1 KB, new frame | {encode-fetch.generated} | {encode-fetch.closures} | {encode-fetch.hand} |
+| Decode Fetch v12, 100 × 1 KB | {decode-fetch.generated} | {decode-fetch.closures} | {decode-fetch.hand} |
+| Encode Metadata v12, 5,000 partitions | {encode-metadata.generated} | {encode-metadata.closures} | {encode-metadata.hand} |
+| Decode Metadata v12, 5,000 partitions | {decode-metadata.generated} | {decode-metadata.closures} | {decode-metadata.hand} |
+`,
+};

@@ -1,0 +1,77 @@
+/** The result file of the benchmarks, and the tables that are written from it. */
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { PAGES, RESULT_FILE, renderPage } from '../../bench/harness/pages.ts';
+import {
+  checkRecordable,
+  figuresOf,
+  type Measurement,
+  readResults,
+  recordFigures,
+  thisMachine,
+} from '../../bench/harness/results.ts';
+import { judge, type Runs } from '../../bench/harness/rows.ts';
+import { TABLES } from '../../bench/harness/tables.ts';
+
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const read = (page: string) => fs.readFileSync(path.join(ROOT, page), 'utf8');
+
+const TABLE = { t: '| Load | kts | Kafka |\n| A | {a.kts} ms | {a.rival} ms |\n| B | {b.kts} s | {b.rival} s |' };
+const block = (text: string) => `before\n<!-- figures: t -->\n${text}\n<!-- /figures -->\nafter`;
+
+it.each(PAGES)('%s has the figures of the result file (run npx node bench/publish.ts)', (page) => {
+  expect(read(page)).toBe(renderPage(read(page), readResults(path.join(ROOT, RESULT_FILE))));
+});
+
+it('publishes each table once', () => {
+  const names = PAGES.flatMap((page) =>
+    Array.from(read(page).matchAll(/<!-- figures: (\S+) -->/g), ([, name]) => name),
+  );
+  expect(names.sort()).toEqual(Object.keys(TABLES).sort());
+});
+
+it('states the machine and the command, and marks what was not measured', () => {
+  const results = [{ machine: 'M', command: 'run', figures: { a: { kts: 0.25, rival: 6360 }, b: { kts: 2 } } }];
+  expect(renderPage(block('old'), results, TABLE)).toBe(
+    block(
+      'Measured on M.\n`run`.\n\n| Load | kts | Kafka |\n|---|---|---|\n| A | 0.25 ms | 6,360 ms |\n| B | 2 s | not measured |',
+    ),
+  );
+  expect(renderPage(block('old'), [], TABLE)).toBe(block('Not measured yet.'));
+});
+
+it('rejects a table whose rows come from two machines', () => {
+  const results: Measurement[] = [
+    { machine: 'M', figures: { a: { kts: 1 } } },
+    { machine: 'N', figures: { b: { kts: 1 } } },
+  ];
+  expect(() => renderPage(block(''), results, TABLE)).toThrow("table 't' mixes machines (M; N)");
+});
+
+it('replaces whole rows when recording, and keeps the rows that failed or did not run', () => {
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-results-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const file = path.join(directory, 'results.json');
+  const record = (argv: string[], rows: Record<string, Runs>) => {
+    const outcomes = Object.entries(rows).map(([key, runs]) =>
+      judge({ key, title: key, better: 'less', ratio: 'share' }, runs),
+    );
+    recordFigures(file, 'npm run bench --', figuresOf(outcomes), argv);
+  };
+  record(['--record', file], { a: { kts: [1], kafka: [2] }, b: { kts: [1], kafka: [3] } });
+  record(['--only', 'a'], { a: { kts: [5], kafka: [6] } });
+  record([`--record=${file}`, '--engine', 'kts'], { a: { kts: [1234.5] }, b: { kafka: [4] } });
+  record(['--engine', 'kts'], { c: { kts: [7] } });
+  expect(readResults(file)).toEqual([
+    { machine: thisMachine(), command: 'npm run bench', figures: { b: { kts: 1, rival: 3, ratio: 0.333 } } },
+    { machine: thisMachine(), command: 'npm run bench -- --engine kts', figures: { a: { kts: 1230 }, c: { kts: 7 } } },
+  ]);
+});
+
+it('does not record a run of another size', () => {
+  expect(() => checkRecordable({ record: 'f', quick: true }, ['quick'])).toThrow('cannot be combined with --quick');
+  expect(() => checkRecordable({ record: 'f', quick: false }, ['quick'])).not.toThrow();
+  expect(() => checkRecordable({ quick: true }, ['quick'])).not.toThrow();
+});
