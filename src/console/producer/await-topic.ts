@@ -3,19 +3,13 @@
  * `max.block.ms`.
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { isUnknownTopic, pollTopics } from '../../client/cluster/wait-for-topics.ts';
 
 /** How long the brokers may take to create a topic. */
 const AUTO_CREATE_TIMEOUT_MS = 3_000;
 
 export async function awaitTopic(cluster: ClusterClient, topic: string): Promise<void> {
-  const deadline = cluster.deadline(AUTO_CREATE_TIMEOUT_MS);
-  for (let attempt = 0; ; attempt++) {
-    await cluster.refresh([topic], { create: true });
-    if (cluster.metadata.topic(topic)?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-    if (deadline.passed) break;
-    await cluster.pause(attempt, deadline);
-  }
+  if (await pollTopics(cluster, [topic], isUnknownTopic, { timeoutMs: AUTO_CREATE_TIMEOUT_MS, create: true })) return;
   const { listTopics } = await import('../../client/admin/topics.ts');
   const { noSuchTopic } = await import('../topics/select.ts');
   throw noSuchTopic(

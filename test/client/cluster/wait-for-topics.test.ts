@@ -25,3 +25,16 @@ it('stops waiting after a timeout, since the topic exists', async () => {
   cluster.brokers.clear();
   await cluster.until(waitForTopics(cluster.view(), ['late']), 6_000);
 });
+
+it('waits for the condition that the caller gives', async () => {
+  const cluster = new FakeCluster();
+  cluster.topic('growing', 1);
+  let hasGrown = false;
+  const waiting = waitForTopics(cluster.view(), ['growing'], ({ partitions }) => partitions.length < 2).then(() => {
+    hasGrown = true;
+  });
+  await cluster.run(1_000);
+  expect(hasGrown).toBe(false);
+  cluster.topic('growing', 2);
+  await cluster.until(waiting, 1_500);
+});

@@ -14,8 +14,8 @@ import {
   type NewTopic,
   type TopicDescription,
 } from '../../../client/admin/topics.ts';
+import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { pause } from '../../../runtime/scheduling/deadline.ts';
 import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
@@ -24,9 +24,6 @@ import { HttpError } from '../http-error.ts';
 import { optional } from '../snapshot.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
-
-const PROPAGATION_CHECKS = 20;
-const PROPAGATION_PAUSE_MS = 100;
 
 const partitionCount = z.int().min(1).max(MAX_PARTITIONS);
 const lossSchema = z.object({
@@ -58,15 +55,6 @@ async function userTopic(cluster: Cluster, name: string): Promise<TopicDescripti
   const topic = await existingTopic(cluster, name);
   if (topic.isInternal) throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
   return topic;
-}
-
-/** Brokers learn of a change after the controller has confirmed it. Waits briefly, so that the next page shows it. */
-async function awaitPartitions({ client }: Cluster, name: string, isExpected: (count: number) => boolean) {
-  for (let check = 0; check < PROPAGATION_CHECKS; check++) {
-    const topic = (await optional(describeTopics(client, [name])))?.get(name);
-    if (topic === undefined || isExpected(topic instanceof KafkaError ? 0 : topic.partitions.length)) return;
-    await pause(client.runtime, PROPAGATION_PAUSE_MS);
-  }
 }
 
 async function describeLoss(cluster: Cluster, access: Access, { name, partitions }: TopicDescription) {
@@ -109,12 +97,12 @@ async function creationError({ client }: Cluster, name: string, settings: TopicS
 
 async function createTopic(cluster: Cluster, topic: string, settings: TopicSettings): Promise<void> {
   throwFirstError([await creationError(cluster, topic, settings, false)]);
-  await awaitPartitions(cluster, topic, (count) => count > 0);
+  await waitForTopics(cluster.client, [topic]);
 }
 
 async function deleteTopic(cluster: Cluster, topic: string): Promise<void> {
   throwFirstError((await deleteTopics(cluster.client, [topic])).values());
-  await awaitPartitions(cluster, topic, (count) => count === 0);
+  await waitForTopics(cluster.client, [topic], ({ partitions }) => partitions.length > 0);
 }
 
 /** Rules out the foreseeable reasons why a topic could be deleted but not created again. */
@@ -167,7 +155,7 @@ export const topicChanges = [
         topics: [topic],
         apply: async () => {
           await add(false);
-          await awaitPartitions(cluster, topic, (current) => current >= count);
+          await waitForTopics(cluster.client, [topic], ({ partitions }) => partitions.length < count);
         },
       };
     },
