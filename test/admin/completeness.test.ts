@@ -1,6 +1,6 @@
 /** Arithmetic on quantities that may be unknown, and the text of gaps. */
 import { expect, it } from 'vitest';
-import { rateOf } from '../../src/admin/cluster/log-figures.ts';
+import { rateOf } from '../../src/admin/cluster/cluster-sampler.ts';
 import { causeOfCode, type Gap } from '../../src/admin/completeness/gap.ts';
 import { summarizeGaps } from '../../src/admin/completeness/gap-summary.ts';
 import { exact, type Measured, maxOf, rankOf, sumOf, unknown } from '../../src/admin/completeness/measured.ts';

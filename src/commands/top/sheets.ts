@@ -1,6 +1,7 @@
 /** The tables of `kts top`, and the sort orders for topics. */
 
-import type { BrokerActivity, ClusterActivity, Rates, TopicActivity } from '../../admin/cluster/cluster-activity.ts';
+import type { BrokerActivity, ClusterActivity, TopicActivity } from '../../admin/cluster/cluster-activity.ts';
+import type { Rates } from '../../admin/cluster/cluster-sampler.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, rankOf } from '../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../admin/groups/group-delays.ts';

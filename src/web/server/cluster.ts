@@ -11,7 +11,7 @@ import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { ClusterPolicy } from './cluster-policy.ts';
 import { History } from './history.ts';
-import { type Names, Sampler, type Snapshot } from './snapshot.ts';
+import { type Names, type Snapshot, SnapshotBuilder } from './snapshot.ts';
 
 const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
 /** A snapshot of this age is served without asking the brokers. */
@@ -50,7 +50,7 @@ export class Cluster {
   onSample: ((snapshot: Snapshot | undefined) => void) | undefined;
   /** Returns the topics and groups for which it matters whether they were deleted or have become inaccessible. */
   watchedNames: () => Names = () => ({ topics: [], groups: [] });
-  readonly #sampler: Sampler;
+  readonly #snapshots: SnapshotBuilder;
   #latest: Promise<Snapshot> | undefined;
   #pending: Promise<Snapshot> | undefined;
   #freshUntilMs = 0;
@@ -83,7 +83,7 @@ export class Cluster {
       schemaRegistry && new RegistryClient({ timeoutMs: TIMEOUTS.requestTimeoutMs, ...schemaRegistry });
     this.localSchemaOf = localSchemaOf;
     this.coordinators = new Coordinators(this.client);
-    this.#sampler = new Sampler(this.client, policy.hiddenTopics);
+    this.#snapshots = new SnapshotBuilder(this.client, policy.hiddenTopics);
   }
 
   /** Takes a sample unless one is in flight. Sampling then continues until `close()`. */
@@ -110,7 +110,7 @@ export class Cluster {
   #refresh(): Promise<Snapshot> {
     const { clock, timers } = this.client.runtime;
     const startMs = clock.monotonicMs();
-    const pending = this.#sampler.sample(this.watchedNames());
+    const pending = this.#snapshots.build(this.watchedNames());
     this.#pending = pending;
     const settle = (snapshot?: Snapshot) => {
       if (this.client.isClosed) return;

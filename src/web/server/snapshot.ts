@@ -1,21 +1,25 @@
 /**
- * Takes snapshots of a cluster: brokers, topics and groups with their sizes, rates and lag. A snapshot costs a few
- * requests per broker, however many topics and groups exist. A figure that is unavailable has a gap that says why.
+ * Builds the dashboard's snapshot of a cluster. It adds to a cluster sample the record counts, the offline brokers, and
+ * the reason why a watched topic or group is missing.
  */
 
+import {
+  type ClusterSample,
+  ClusterSampler,
+  currentTopics,
+  type PartitionSample,
+  type Rates,
+  sampleOffsets,
+} from '../../admin/cluster/cluster-sampler.ts';
 import { directoryGaps } from '../../admin/cluster/log-directories.ts';
-import { liveDirectories, rateOf, sizesOnLeaders } from '../../admin/cluster/log-figures.ts';
-import { type QuorumSample, QuorumWatch, quorumGaps } from '../../admin/cluster/quorum-watch.ts';
+import { type QuorumSample, quorumGaps } from '../../admin/cluster/quorum-watch.ts';
 import { explainUnlistedGroup } from '../../admin/completeness/coordinator-listing.ts';
-import { causeOfError, type Gap, type Listing } from '../../admin/completeness/gap.ts';
+import type { Gap } from '../../admin/completeness/gap.ts';
 import { exact, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
-import { BRIEF_WAITS, lookUpOffsets } from '../../admin/completeness/offset-lookup.ts';
-import { type GroupDelay, GroupDelays } from '../../admin/groups/group-delays.ts';
+import type { GroupDelay } from '../../admin/groups/group-delays.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
-import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { PartitionView } from '../../client/cluster/metadata.ts';
 import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -24,14 +28,11 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 /** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
 const SCHEMAS_TOPIC = '_schemas';
 
-export interface PartitionSnapshot extends PartitionView {
+export interface PartitionSnapshot extends PartitionSample {
   readonly startOffset: number | Gap;
-  readonly highWatermark: number | Gap;
-  /** The size on the leader. */
-  readonly sizeBytes: number | Gap;
 }
 
-export interface TopicSnapshot {
+export interface TopicSnapshot extends Rates {
   readonly name: string;
   readonly id: string;
   readonly isInternal: boolean;
@@ -39,9 +40,6 @@ export interface TopicSnapshot {
   /** The metadata may be outdated, because there is no active controller or a leader does not respond. */
   readonly isHealthUnknown: boolean;
   readonly messages: Measured;
-  readonly sizeBytes: Measured;
-  readonly messagesPerSecond: Measured;
-  readonly bytesPerSecond: Measured;
 }
 
 export interface BrokerSnapshot {
@@ -90,64 +88,36 @@ function recordCount({ startOffset, highWatermark }: PartitionSnapshot): Measure
   return typeof startOffset === 'number' ? exact(Math.max(0, highWatermark - startOffset)) : measured(startOffset);
 }
 
-function topicFigures(partitions: readonly PartitionSnapshot[], previous: TopicSnapshot | undefined, seconds: number) {
-  const rate = (field: 'highWatermark' | 'sizeBytes') =>
-    rateOf(
-      partitions.map((now) => [now[field], previous?.partitions[now.partition]?.[field]]),
-      seconds > 0 ? seconds : undefined,
-    );
-  return {
-    messages: sumOf(partitions.map(recordCount)),
-    sizeBytes: sumOf(partitions.map(({ sizeBytes }) => measured(sizeBytes))),
-    messagesPerSecond: rate('highWatermark'),
-    bytesPerSecond: rate('sizeBytes'),
-  };
-}
-
-export class Sampler {
+export class SnapshotBuilder {
   readonly #client: ClusterClient;
-  readonly #delays = new GroupDelays();
-  readonly #quorum: QuorumWatch;
+  readonly #sampler: ClusterSampler;
   readonly #isShown: (topic: string) => boolean;
-  #previous: Snapshot | undefined;
 
   constructor(client: ClusterClient, hiddenTopics: readonly string[] = []) {
     const hidden = new Set(hiddenTopics);
     this.#isShown = (topic) => !hidden.has(topic);
     this.#client = client;
-    this.#quorum = new QuorumWatch(client);
+    this.#sampler = new ClusterSampler(client);
   }
 
   /** For each `watched` name that is not listed, the snapshot says whether it was deleted or is inaccessible. */
-  async sample(watched: Names): Promise<Snapshot> {
+  async build(watched: Names): Promise<Snapshot> {
     const client = this.#client;
-    const listed = (await listTopics(client)).filter(({ name }) => this.#isShown(name));
+    const views = (await currentTopics(client)).filter(({ name }) => this.#isShown(name));
     const atMs = client.runtime.clock.nowMs();
-    const views = listed.flatMap(({ name }) => client.metadata.topic(name) ?? []);
-    const all = views.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, partition })),
-    );
-    const offsets = (timestamp: number) =>
-      lookUpOffsets(client, all, timestamp, { what: 'offsets', waits: BRIEF_WAITS });
-    const [starts, ends, directories, listing, quorum, described] = await Promise.all([
-      offsets(OffsetSpec.earliest),
-      offsets(OffsetSpec.latest),
-      liveDirectories(client),
-      this.#groups(),
-      this.#quorum.sample(),
+    const [starts, sample, described] = await Promise.all([
+      sampleOffsets(client, views, OffsetSpec.earliest),
+      this.#sampler.sample(views),
       optional(describeCluster(client, { includeFenced: true })),
     ]);
-    const sizeOf = sizesOnLeaders(directories);
-    const seconds = (atMs - (this.#previous?.atMs ?? atMs)) / 1000;
+    const { quorum } = sample;
     const hasNoController = quorumGaps(quorum).some(({ reason }) => reason === 'no-controller');
     const topics = new Map<string, TopicSnapshot>();
-    for (const { name, id, isInternal, partitions: plain } of views) {
-      const partitions = plain.map((view) => {
-        const key = partitionKey(name, view.partition);
-        const [startOffset, highWatermark] = [starts.get(key) as number | Gap, ends.get(key) as number | Gap];
-        return { ...view, startOffset, highWatermark, sizeBytes: sizeOf(name, view) };
-      });
-      const previous = this.#previous?.topics.get(name);
+    for (const { name, id, isInternal, partitions: sampled } of sample.topics) {
+      const partitions = sampled.map((one) => ({
+        ...one,
+        startOffset: starts.get(partitionKey(name, one.partition)) as number | Gap,
+      }));
       const hasSilentLeader = partitions.some(
         ({ highWatermark: end }) => typeof end === 'object' && end.reason === 'unreachable',
       );
@@ -157,52 +127,28 @@ export class Sampler {
         isInternal: isInternal || name === SCHEMAS_TOPIC,
         partitions,
         isHealthUnknown: hasNoController || hasSilentLeader,
-        ...topicFigures(partitions, previous?.id === id ? previous : undefined, seconds),
+        messages: sumOf(partitions.map(recordCount)),
+        ...sample.ratesOf(sampled),
       });
     }
-    const assigned = views.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
-    const brokers = this.#brokers(described?.nodes ?? [], assigned, directories, listing.gaps);
-    const groups = new Map(listing.found.map((group) => [group.id, group]));
+    const brokers = this.#brokers(described?.nodes ?? [], sample);
+    const groups = new Map(sample.groups.found.map((group) => [group.id, group]));
+    const groupGaps = sample.groups.gaps;
     const inaccessible = await this.#inaccessible(
       {
         topics: watched.topics.filter((name) => !topics.has(name)),
         groups: watched.groups.filter((name) => !groups.has(name)),
       },
-      listing.gaps,
+      groupGaps,
     );
     const { clusterId } = client.metadata;
-    const mayView = this.#isShown;
-    this.#previous = {
-      atMs,
-      clusterId,
-      quorum,
-      brokers,
-      topics,
-      groups,
-      groupGaps: listing.gaps,
-      inaccessible,
-      mayView,
-    };
-    return this.#previous;
+    return { atMs, clusterId, quorum, brokers, topics, groups, groupGaps, inaccessible, mayView: this.#isShown };
   }
 
-  async #groups(): Promise<Listing<GroupDelay>> {
-    try {
-      return await this.#delays.sample(this.#client, { waits: BRIEF_WAITS, hasMetadata: true });
-    } catch (error) {
-      return { found: [], gaps: [{ what: 'groups', ...causeOfError(error) }] };
-    }
-  }
-
-  #brokers(
-    registered: readonly ClusterNode[],
-    assigned: readonly number[],
-    directories: Listing<LogDirectory>,
-    groupGaps: readonly Gap[],
-  ): BrokerSnapshot[] {
+  #brokers(registered: readonly ClusterNode[], { topics, directories, isSilent }: ClusterSample): BrokerSnapshot[] {
     const { metadata } = this.#client;
     const nodes = new Map([...registered, ...metadata.brokers].map((node) => [node.id, node]));
-    const silent = [...directories.gaps, ...groupGaps].filter(({ reason }) => reason === 'unreachable');
+    const assigned = topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
     return [...new Set([...nodes.keys(), ...assigned])]
       .sort((a, b) => a - b)
       .map((id) => {
@@ -214,7 +160,7 @@ export class Sampler {
           id,
           address: node === undefined ? null : `${node.host}:${node.port}`,
           rack: node?.rack ?? null,
-          isOnline: !isFenced && silent.every(({ broker }) => broker !== id),
+          isOnline: !isFenced && !isSilent(id),
           directories: own,
           gaps: isFenced ? [{ what: 'size', reason: 'offline', broker: id }] : gaps,
         };

@@ -1,0 +1,179 @@
+/**
+ * Samples a cluster for `kts top` and the dashboard: end offsets, sizes, rates, group lag and the quorum. A sample costs
+ * a few requests per broker, however many topics and groups exist. A figure that is unavailable has a gap that says why.
+ */
+import { describeLogDirs, type LogDirectory } from '../../client/admin/cluster.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { PartitionView, TopicView } from '../../client/cluster/metadata.ts';
+import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
+import { causeOfError, type Gap, type Listing } from '../completeness/gap.ts';
+import { exact, type Measured, measured, sumOf, unknown } from '../completeness/measured.ts';
+import { BRIEF_WAITS, type FoundOffsets, lookUpOffsets } from '../completeness/offset-lookup.ts';
+import { type GroupDelay, GroupDelays } from '../groups/group-delays.ts';
+import { type QuorumSample, QuorumWatch } from './quorum-watch.ts';
+
+export interface Rates {
+  /** Unknown in the first sample. */
+  readonly messagesPerSecond: Measured;
+  /** Unknown in the first sample, and while old segments are being deleted. */
+  readonly bytesPerSecond: Measured;
+  /** The size on the leaders. */
+  readonly sizeBytes: Measured;
+}
+
+export interface PartitionSample extends PartitionView {
+  readonly highWatermark: number | Gap;
+  /** The size on the leader. */
+  readonly sizeBytes: number | Gap;
+}
+
+export interface TopicSample extends TopicView {
+  readonly partitions: readonly PartitionSample[];
+}
+
+export interface ClusterSample {
+  readonly topics: readonly TopicSample[];
+  readonly groups: Listing<GroupDelay>;
+  readonly directories: Listing<LogDirectory>;
+  readonly quorum: QuorumSample;
+  /** False if the brokers do not support DescribeQuorum, as with ZooKeeper. */
+  readonly hasQuorum: boolean;
+  /** Whether the broker failed to respond, so that its groups or the sizes of its partitions are missing. */
+  readonly isSilent: (broker: number) => boolean;
+  /** Adds up partitions of this sample. The rates cover the time since the previous sample. */
+  readonly ratesOf: (partitions: readonly PartitionSample[]) => Rates;
+}
+
+export interface SamplerOptions {
+  /** Selects the groups to measure. By default all groups are measured. */
+  readonly filter?: ((group: string) => boolean) | undefined;
+  /** How long to wait for the controller. A later sample reports a response that takes longer. */
+  readonly controllerWaitMs?: number;
+}
+
+/** Refreshes the metadata of all topics, as each sample requires. */
+export async function currentTopics(cluster: ClusterClient): Promise<TopicView[]> {
+  return (await listTopics(cluster)).flatMap(({ name }) => cluster.metadata.topic(name) ?? []);
+}
+
+/** Looks up an `OffsetSpec` for all partitions of the topics, without waiting for elections. */
+export function sampleOffsets(
+  cluster: ClusterClient,
+  topics: readonly TopicView[],
+  spec: number,
+): Promise<FoundOffsets> {
+  const all = topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+  return lookUpOffsets(cluster, all, spec, { what: 'offsets', waits: BRIEF_WAITS });
+}
+
+export class ClusterSampler {
+  readonly #cluster: ClusterClient;
+  readonly #delays = new GroupDelays();
+  readonly #quorum: QuorumWatch;
+  #previous: { readonly atMs: number; readonly topics: ReadonlyMap<string, TopicSample> } | undefined;
+
+  constructor(cluster: ClusterClient) {
+    this.#cluster = cluster;
+    this.#quorum = new QuorumWatch(cluster);
+  }
+
+  /** `views` is a selection from `currentTopics`. */
+  async sample(views: readonly TopicView[], { filter, controllerWaitMs }: SamplerOptions = {}): Promise<ClusterSample> {
+    const cluster = this.#cluster;
+    // Working brokers respond at once, so the time that a hung broker takes must not count.
+    const atMs = cluster.runtime.clock.monotonicMs();
+    const [ends, directories, groups, quorum] = await Promise.all([
+      sampleOffsets(cluster, views, OffsetSpec.latest),
+      liveDirectories(cluster),
+      this.#groups(filter),
+      this.#quorum.sample(controllerWaitMs),
+    ]);
+    const sizeOf = sizesOnLeaders(directories);
+    const topics = views.map((topic) => ({
+      ...topic,
+      partitions: topic.partitions.map((view) => ({
+        ...view,
+        highWatermark: ends.get(partitionKey(topic.name, view.partition)) as number | Gap,
+        sizeBytes: sizeOf(topic.name, view),
+      })),
+    }));
+    const ratesOf = this.#ratesSincePrevious(topics, atMs);
+    this.#previous = { atMs, topics: new Map(topics.map((topic) => [topic.name, topic])) };
+    const unreachable = [...directories.gaps, ...groups.gaps].filter(({ reason }) => reason === 'unreachable');
+    const isSilent = (id: number) => unreachable.some(({ broker }) => broker === id);
+    return { topics, groups, directories, quorum, hasQuorum: !this.#quorum.isAbsent, isSilent, ratesOf };
+  }
+
+  async #groups(filter: SamplerOptions['filter']): Promise<Listing<GroupDelay>> {
+    try {
+      return await this.#delays.sample(this.#cluster, { filter, waits: BRIEF_WAITS, hasMetadata: true });
+    } catch (error) {
+      return { found: [], gaps: [{ what: 'groups', ...causeOfError(error) }] };
+    }
+  }
+
+  #ratesSincePrevious(topics: readonly TopicSample[], atMs: number): ClusterSample['ratesOf'] {
+    const seconds = (atMs - (this.#previous?.atMs ?? atMs)) / 1000;
+    const before = new Map<PartitionSample, PartitionSample | undefined>();
+    for (const { name, id, partitions } of topics) {
+      const previous = this.#previous?.topics.get(name);
+      // A topic that was deleted and created again has nothing to compare with.
+      if (previous?.id === id) for (const now of partitions) before.set(now, previous.partitions[now.partition]);
+    }
+    return (partitions) => {
+      const rate = (field: 'highWatermark' | 'sizeBytes') =>
+        rateOf(
+          partitions.map((now) => [now[field], before.get(now)?.[field]]),
+          seconds > 0 ? seconds : undefined,
+        );
+      return {
+        sizeBytes: sumOf(partitions.map(({ sizeBytes }) => measured(sizeBytes))),
+        messagesPerSecond: rate('highWatermark'),
+        bytesPerSecond: rate('sizeBytes'),
+      };
+    };
+  }
+}
+
+/** Describes the log directories of the live brokers. A gap without a broker applies to all of them. */
+async function liveDirectories(cluster: ClusterClient): Promise<Listing<LogDirectory>> {
+  const gaps: Gap[] = [];
+  const leaveOut = (broker: number, error: unknown) => gaps.push({ what: 'size', broker, ...causeOfError(error) });
+  try {
+    return { found: await describeLogDirs(cluster, { leaveOut }), gaps };
+  } catch (error) {
+    return { found: [], gaps: [{ what: 'size', ...causeOfError(error) }] };
+  }
+}
+
+/** Returns a function that looks up the size of a partition on its leader. */
+function sizesOnLeaders({ found, gaps }: Listing<LogDirectory>): (topic: string, view: PartitionView) => number | Gap {
+  const sizes = new Map<string, number>();
+  for (const { brokerId, replicas } of found) {
+    for (const { topic, partition, sizeBytes, isFuture } of replicas) {
+      if (!isFuture) sizes.set(`${partitionKey(topic, partition)} ${brokerId}`, sizeBytes);
+    }
+  }
+  return (topic, { partition, leader }) => {
+    const place = { what: 'size', topic, partition } as const;
+    if (leader < 0) return { ...place, reason: 'no-leader' };
+    const size = sizes.get(`${partitionKey(topic, partition)} ${leader}`);
+    const gap = size === undefined ? gaps.find(({ broker = leader }) => broker === leader) : undefined;
+    return size ?? gap ?? { ...place, broker: leader, reason: 'error', errorName: 'REPLICA_NOT_AVAILABLE' };
+  };
+}
+
+/** An offset or a size in two samples. `before` is undefined for a partition that is new. */
+export type Change = readonly [now: number | Gap, before: number | Gap | undefined];
+
+/** Returns the total increase per second. A new partition counts from its second sample on. */
+export function rateOf(changes: readonly Change[], seconds: number | undefined): Measured {
+  const rates = changes.flatMap(([now, before]): Measured[] => {
+    if (typeof now !== 'number') return [unknown([now])];
+    if (seconds === undefined || before === undefined) return [];
+    // Retention shrinks a log, which says nothing about the bytes that were produced.
+    return [typeof before !== 'number' || now < before ? unknown([]) : exact((now - before) / seconds)];
+  });
+  return rates.length === 0 && changes.length > 0 ? unknown([]) : sumOf(rates);
+}
