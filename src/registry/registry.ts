@@ -5,11 +5,11 @@ import { isLoopbackHost } from '../base/ip-address.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { printable } from '../base/printable.ts';
 import { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { serveHttp } from '../runtime/net/http-server.ts';
+import { LoginThrottle } from '../http/login-throttle.ts';
+import { serveHttp } from '../http/server.ts';
 import type { ListenerHandle, Runtime } from '../runtime/runtime.ts';
 import type { RegistryConfig, RegistryListener } from './config.ts';
-import { createApp } from './http/app.ts';
-import { LoginThrottle } from './http/login-throttle.ts';
+import { createApp, LOGIN_LIMITS } from './http/app.ts';
 import type { RouteDeps } from './http/routes.ts';
 import { Registration } from './registration.ts';
 import { SchemaParser } from './schema-parser.ts';
@@ -95,7 +95,7 @@ export async function startRegistry(given: RegistryOptions): Promise<RunningRegi
     const registration = new Registration({ state, parser, defaultLevel, runtime });
     const clusterId = cluster.metadata.clusterId ?? '';
     const deps = { state, log, parser, registration, defaultLevel, isModeMutable, clusterId, runtime, warn };
-    const throttle = new LoginThrottle(runtime.clock);
+    const throttle = new LoginThrottle(runtime.clock, LOGIN_LIMITS);
     for (const listener of config.listeners) servers.push(await listen(listener, deps, throttle, options));
     return { url: servers.map(({ url }) => url).join(','), close };
   } catch (error) {

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
 import { EXIT } from '../../src/base/kts-error.ts';
-import { serveHttp } from '../../src/runtime/net/http-server.ts';
+import { serveHttp } from '../../src/http/server.ts';
 import { nodeTimers } from '../../src/runtime/node/node-timers.ts';
 import { type RegistryClientOptions, RegistryTransport } from '../../src/schemas/registry-transport.ts';
 

@@ -1,13 +1,13 @@
 /** A schema registry whose topic is a list in memory. It serves the real REST API, and needs no broker. */
 import { onTestFinished } from 'vitest';
-import { createApp } from '../../src/registry/http/app.ts';
-import { LoginThrottle } from '../../src/registry/http/login-throttle.ts';
+import { LoginThrottle } from '../../src/http/login-throttle.ts';
+import { serveHttp } from '../../src/http/server.ts';
+import { createApp, LOGIN_LIMITS } from '../../src/registry/http/app.ts';
 import { Registration } from '../../src/registry/registration.ts';
 import { SchemaParser } from '../../src/registry/schema-parser.ts';
 import type { LogRecord } from '../../src/registry/store/records.ts';
 import type { Change, SchemaLog } from '../../src/registry/store/schema-log.ts';
 import { RegistryState } from '../../src/registry/store/state.ts';
-import { serveHttp } from '../../src/runtime/net/http-server.ts';
 import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
 import { RegistryClient } from '../../src/schemas/registry-client.ts';
 import { callRegistry, type TestRegistry } from './schema-registry.ts';
@@ -57,7 +57,7 @@ export async function startMemoryRegistry(options: MemoryRegistryOptions = {}): 
     { ...shared, log: log as SchemaLog, registration: new Registration(shared), isModeMutable: true, clusterId: '' },
     {
       ...{ auth: undefined, openPaths: [], hostName: undefined, allowedOrigins: [], allowedMethods: [] },
-      ...{ reliesOnLoopback: true, throttle: new LoginThrottle(runtime.clock), warn: console.error },
+      ...{ reliesOnLoopback: true, throttle: new LoginThrottle(runtime.clock, LOGIN_LIMITS), warn: console.error },
     },
   );
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, app);

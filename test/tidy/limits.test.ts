@@ -33,6 +33,7 @@ import {
   MAX_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
   MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
+import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
 import { MAX_WAITING as CONNECTION_RATES_MAX_WAITING } from '../../src/network/quotas/connection-rates.ts';
 import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
 import {
@@ -47,8 +48,8 @@ import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.
 import { MAX_ELEMENTS, MAX_STRING_BYTES } from '../../src/protocol/compiler/reader.ts';
 import { MAX_DECOMPRESSED_BYTES } from '../../src/protocol/otlp/reader.ts';
 import { MAX_TOPIC_NAME_LENGTH } from '../../src/protocol/topic-name.ts';
+import { MAX_WRONG_PASSWORDS } from '../../src/registry/http/app.ts';
 import { MAX_BODY_BYTES as REGISTRY_MAX_BODY_BYTES } from '../../src/registry/http/http-request.ts';
-import { MAX_WRONG_PASSWORDS } from '../../src/registry/http/login-throttle.ts';
 import { MAX_SUBJECT_LENGTH } from '../../src/registry/http/request.ts';
 import { MAX_LISTED_BYTES, MAX_LISTED_SCHEMAS } from '../../src/registry/http/routes.ts';
 import { MAX_CONNECTIONS as REGISTRY_MAX_CONNECTIONS } from '../../src/registry/registry.ts';
@@ -57,7 +58,6 @@ import { WRITE_TIMEOUT_MS as REGISTRY_WRITE_TIMEOUT_MS } from '../../src/registr
 import { MAX_WORK_MS } from '../../src/registry/work-limit.ts';
 import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
 import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/net/http-client.ts';
-import { MAX_CONNECTIONS } from '../../src/runtime/net/http-listener.ts';
 import * as schemaLimits from '../../src/schemas/limits.ts';
 import { MAX_PROTO_NESTING } from '../../src/schemas/protobuf/syntax.ts';
 import { MAX_RESPONSE_BYTES as REGISTRY_MAX_RESPONSE_BYTES } from '../../src/schemas/registry-client.ts';
@@ -85,9 +85,9 @@ import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { BACKLOG_BYTES } from '../../src/storage/log/write-batch.ts';
 import { MAX_ACCOUNTS, MAX_ROLES } from '../../src/web/server/access/accounts.ts';
 import { MAX_AUDIT_ENTRIES, MAX_AUDIT_TEXT_LENGTH } from '../../src/web/server/access/audit-log.ts';
+import { SIGN_IN_LIMITS } from '../../src/web/server/access/authenticator.ts';
 import { MAX_API_TOKENS, MAX_SESSIONS_PER_USER } from '../../src/web/server/access/credentials.ts';
 import { MAX_PASSWORD_LENGTH, MAX_WAITING_HASHES } from '../../src/web/server/access/passwords.ts';
-import { MAX_FAILURES } from '../../src/web/server/access/throttle.ts';
 import { TIMEOUT_MS as CHANNEL_TIMEOUT_MS } from '../../src/web/server/alerts/channels.ts';
 import { MAX_UNDELIVERED } from '../../src/web/server/alerts/delivery-store.ts';
 import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/web/server/alerts/monitor.ts';
@@ -161,9 +161,9 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   'Rows in one page of a list': MAX_PAGE_SIZE,
   'Time that the regexes of a search may block other requests': MAX_REGEX_TIME_MS,
   'Heap of a dashboard beside a node': MAX_HEAP_MB * 1024 * 1024,
-  'Failed sign-ins for one account from one address in 5 minutes': MAX_FAILURES.pair,
-  'Failed sign-ins for one account in 5 minutes': MAX_FAILURES.account,
-  'Failed sign-ins from one address in 5 minutes': MAX_FAILURES.address,
+  'Failed sign-ins for one account from one address in 5 minutes': SIGN_IN_LIMITS.pair,
+  'Failed sign-ins for one account in 5 minutes': SIGN_IN_LIMITS.account,
+  'Failed sign-ins from one address in 5 minutes': SIGN_IN_LIMITS.address,
   'Passwords waiting to be checked': MAX_WAITING_HASHES,
   'Body of a sign-in request': MAX_SIGN_IN_BYTES,
   'Characters in a password': MAX_PASSWORD_LENGTH,

@@ -1,7 +1,7 @@
 /** Serves a collector's status in Prometheus' text format. */
 import { causeText } from '../../base/logger.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { listenHttp } from '../../runtime/net/http-listener.ts';
+import { startMetricsServer } from '../../http/metrics-server.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import type { CollectorStatus } from '../../sources/tail/options.ts';
 
@@ -53,7 +53,7 @@ export async function serveMetrics(
   }
   const contentType = 'text/plain; version=0.0.4; charset=utf-8';
   try {
-    return await listenHttp({ host, port: Number(port) }, (path) => {
+    return await startMetricsServer({ host, port: Number(port) }, (path) => {
       const current = path === '/metrics' ? status() : undefined;
       if (current === undefined) return { status: 404, contentType, body: 'the metrics are at /metrics\n' };
       return { status: 200, contentType, body: metricsText(current) };

@@ -2,17 +2,22 @@
  * Serves HTTP requests: the checks that apply to every request, the routing, and the error responses. It uses Node's
  * server directly, because a framework loads the Fetch API, which would take a third of the registry's start-up time.
  */
+
 import { isAddress } from '../../base/ip-address.ts';
 import { causeText } from '../../base/logger.ts';
+import type { LoginLimits, LoginThrottle } from '../../http/login-throttle.ts';
+import { checkOrigin } from '../../http/origin-guard.ts';
 import type { HttpIncoming, HttpOutgoing } from '../../runtime/net/http-server.ts';
 import { InvalidSchemaError } from '../../schemas/errors.ts';
 import { REGISTRY_CONTENT_TYPE, RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import type { RegistryConfig } from '../config.ts';
 import { invalidSchema } from '../schema-parser.ts';
 import { HttpRequest } from './http-request.ts';
-import { type LoginThrottle, MAX_WRONG_PASSWORDS } from './login-throttle.ts';
 import { type Handler, ROUTES, type RouteDeps } from './routes.ts';
 
+export const MAX_WRONG_PASSWORDS = 20;
+/** Clients often share an account, so accounts are never locked. */
+export const LOGIN_LIMITS: LoginLimits = { address: MAX_WRONG_PASSWORDS, counters: 10_000 };
 /** Another instance may have registered the missing item a moment ago. */
 const MISSING: readonly number[] = [
   RegistryErrorCode.SUBJECT_NOT_FOUND,
@@ -35,8 +40,9 @@ export interface AppOptions
 
 function respond(response: HttpOutgoing, body: unknown, status = 200): void {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
-  const headers = { 'content-type': REGISTRY_CONTENT_TYPE, 'x-content-type-options': 'nosniff' };
-  response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(text) }).end(text);
+  response
+    .writeHead(status, { 'content-type': REGISTRY_CONTENT_TYPE, 'content-length': Buffer.byteLength(text) })
+    .end(text);
 }
 
 /** Sets the CORS headers. Returns whether the request is a preflight, which has no credentials. */
@@ -54,19 +60,19 @@ function applyCors(request: HttpRequest, response: HttpOutgoing, options: AppOpt
 
 /** Keeps web pages from using a registry that their visitor can reach, directly or by DNS rebinding. */
 function checkBrowser(request: HttpRequest, { allowedOrigins, reliesOnLoopback, hostName }: AppOptions): void {
-  const origin = request.header('origin');
-  const isAllowed = origin === undefined || allowedOrigins.includes('*') || allowedOrigins.includes(origin);
-  if (!isAllowed && request.method !== 'GET') {
-    throw new RegistryError(403, 'Requests from this web origin are not allowed; see access.control.allow.origin');
-  }
-  if (!reliesOnLoopback) return;
-  const host = (request.header('host') ?? '')
-    .toLowerCase()
-    .replace(/:\d+$/, '')
-    .replace(/^\[|\]$/g, '');
   // A name without a dot, or below these reserved domains, cannot be registered on the internet.
-  if (/^[^.]*$|\.(?:localhost|internal)$/.test(host) || isAddress(host) || host === hostName?.toLowerCase()) return;
-  throw new RegistryError(403, 'The registry does not serve this host name; use localhost, or set host.name');
+  const isExpectedHost = (name: string): boolean =>
+    !reliesOnLoopback ||
+    /^[^.]*$|\.(?:localhost|internal)$/.test(name) ||
+    isAddress(name) ||
+    name === hostName?.toLowerCase();
+  const verdict = checkOrigin(request, { isExpectedHost, allowedOrigins, foreignAccess: 'get' });
+  if (verdict === 'allowed') return;
+  const message =
+    verdict === 'unexpected-host'
+      ? 'The registry does not serve this host name; use localhost, or set host.name'
+      : 'Requests from this web origin are not allowed; see access.control.allow.origin';
+  throw new RegistryError(403, message);
 }
 
 function checkCredentials(request: HttpRequest, response: HttpOutgoing, options: AppOptions): void {
@@ -75,7 +81,7 @@ function checkCredentials(request: HttpRequest, response: HttpOutgoing, options:
   const isOpen = (open: string): boolean =>
     open.endsWith('/*') ? `${path}/`.startsWith(open.slice(0, -1)) : path === open;
   if (auth === undefined || openPaths.some(isOpen)) return;
-  const seconds = Math.ceil(throttle.waitMs(address) / 1000);
+  const seconds = throttle.waitSeconds({ address });
   if (seconds > 0) {
     response.setHeader('retry-after', seconds);
     throw new RegistryError(429, `Too many wrong passwords from this address; try again in ${seconds} seconds`);
@@ -84,7 +90,9 @@ function checkCredentials(request: HttpRequest, response: HttpOutgoing, options:
   const verdict = auth.check(authorization);
   if (verdict === 'forbidden') throw new RegistryError(403, 'The user has none of the roles in authentication.roles');
   if (verdict === 'allowed') return;
-  if (authorization !== undefined && throttle.recordFailure(address, authorization)) {
+  // Clients send their password with every request, so only different passwords are counted.
+  if (authorization !== undefined) throttle.recordFailure({ address }, authorization);
+  if (throttle.waitSeconds({ address }) > 0) {
     warn(`${address} has tried ${MAX_WRONG_PASSWORDS} wrong passwords, and is blocked for up to five minutes`);
   }
   response.setHeader('www-authenticate', 'Basic realm="schema registry", charset="UTF-8"');

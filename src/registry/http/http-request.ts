@@ -1,4 +1,5 @@
 /** The parts of an HTTP request, and the matching of its path against routes such as `/subjects/:subject`. */
+import { readBody } from '../../http/body.ts';
 import type { HttpIncoming } from '../../runtime/net/http-server.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 
@@ -13,8 +14,13 @@ function decodeSegment(text: string): string {
   }
 }
 
-function tooLarge(): RegistryError {
-  return new RegistryError(RegistryErrorCode.SCHEMA_TOO_LARGE, `The request is larger than ${MAX_BODY_BYTES} bytes`);
+async function readText(incoming: HttpIncoming): Promise<string> {
+  const body = await readBody(incoming, MAX_BODY_BYTES);
+  if (body === 'incomplete') throw new RegistryError(400, 'The request is incomplete');
+  if (typeof body === 'string') {
+    throw new RegistryError(RegistryErrorCode.SCHEMA_TOO_LARGE, `The request is larger than ${MAX_BODY_BYTES} bytes`);
+  }
+  return new TextDecoder().decode(body);
 }
 
 export class HttpRequest {
@@ -71,23 +77,7 @@ export class HttpRequest {
 
   /** The body, without a byte order mark. */
   text(): Promise<string> {
-    this.#text ??= new Promise((resolve, reject) => {
-      if (Number(this.header('content-length')) > MAX_BODY_BYTES) return reject(tooLarge());
-      const chunks: Buffer[] = [];
-      let size = 0;
-      const receive = (chunk: Buffer): void => {
-        size += chunk.length;
-        if (size <= MAX_BODY_BYTES) return void chunks.push(chunk);
-        // The rest is discarded, so that the client can finish sending and read the response.
-        this.#incoming.off('data', receive);
-        chunks.length = 0;
-        reject(tooLarge());
-      };
-      this.#incoming
-        .on('data', receive)
-        .on('end', () => resolve(new TextDecoder().decode(Buffer.concat(chunks))))
-        .on('error', () => reject(new RegistryError(400, 'The request is incomplete')));
-    });
+    this.#text ??= readText(this.#incoming);
     return this.#text;
   }
 }

@@ -1,41 +1,48 @@
-/** An HTTP or HTTPS server for applications that handle requests themselves, such as the dashboard. */
+/** Node's HTTP and HTTPS servers. Servers are started through src/http, which sets their limits. */
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import type { TlsOptions } from 'node:tls';
+import { createGzip } from 'node:zlib';
 import type { ListenerHandle } from '../runtime.ts';
 
 export type HttpIncoming = IncomingMessage;
 export type HttpOutgoing = ServerResponse;
 
-const MAX_CONNECTIONS = 512;
-/** The time that a client has to send a whole request. Responses may stream for longer. */
-const REQUEST_TIMEOUT_MS = 30_000;
+export interface HttpServerOptions {
+  /** An empty host binds all addresses. */
+  readonly host: string;
+  readonly port: number;
+  readonly tls?: TlsOptions | undefined;
+  readonly maxConnections: number;
+  /** The time that a client has for the TLS handshake, and to send a whole request. Responses may stream for longer. */
+  readonly requestTimeoutMs: number;
+  /** Closes a silent connection, also during a response. Without it, Node closes one a few seconds after a response. */
+  readonly idleTimeoutMs?: number;
+}
+
+/** Even the fastest level compresses repetitive text, such as metrics, to a twentieth. */
+const GZIP_LEVEL = 1;
 
 /** Rejects with the socket's error, such as EADDRINUSE. */
-export async function serveHttp(
-  address: {
-    readonly host: string;
-    readonly port: number;
-    readonly tls?: TlsOptions | undefined;
-    readonly maxConnections?: number;
-  },
-  listener: RequestListener,
-): Promise<ListenerHandle> {
-  const options = { requestTimeout: REQUEST_TIMEOUT_MS };
-  const server = address.tls
-    ? (await import('node:https')).createServer(
-        { ...options, ...address.tls, handshakeTimeout: REQUEST_TIMEOUT_MS },
-        listener,
-      )
-    : createServer(options, listener);
+export async function openHttpServer(options: HttpServerOptions, listener: RequestListener): Promise<ListenerHandle> {
+  const { host, port, tls, maxConnections, requestTimeoutMs: requestTimeout, idleTimeoutMs } = options;
+  const server = tls
+    ? (await import('node:https')).createServer({ ...tls, requestTimeout, handshakeTimeout: requestTimeout }, listener)
+    : createServer({ requestTimeout }, listener);
+  if (idleTimeoutMs !== undefined) {
+    server.keepAliveTimeout = idleTimeoutMs;
+    server.setTimeout(idleTimeoutMs);
+  }
   // `closeAllConnections` would miss the sockets that have not finished the TLS handshake.
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
-  server.maxConnections = address.maxConnections ?? MAX_CONNECTIONS;
+  server.maxConnections = maxConnections;
   await new Promise<void>((resolve, reject) => {
     // The handler stays registered, so that a later failure to accept a connection does not end the process.
     server.on('error', reject);
-    server.listen({ host: address.host, port: address.port }, resolve);
+    server.listen({ host, port }, resolve);
   });
   const bound = server.address() as AddressInfo;
   return {
@@ -47,4 +54,10 @@ export async function serveHttp(
       return closed;
     },
   };
+}
+
+/** Writes the chunks as fast as the client reads them. A failure closes the connection, so no partial body looks complete. */
+export function streamBody(response: HttpOutgoing, chunks: AsyncIterable<string>, isGzipped: boolean): Promise<void> {
+  const source = Readable.from(chunks);
+  return isGzipped ? pipeline(source, createGzip({ level: GZIP_LEVEL }), response) : pipeline(source, response);
 }

@@ -2,8 +2,8 @@
 import { addressText } from '../../base/address-text.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { METRICS_PORT } from '../../config/keys/kts-keys.ts';
+import { type HttpReply, startMetricsServer } from '../../http/metrics-server.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
-import { type HttpReply, listenHttp } from '../../runtime/net/http-listener.ts';
 import { ProcessWatch } from '../../runtime/process/process-watch.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { Exposition } from './exposition.ts';
@@ -50,7 +50,7 @@ export class MetricsEndpoint {
   async open(): Promise<void> {
     const { address, logger } = this.#options;
     try {
-      this.#listener = await listenHttp(address, (path) => this.#respond(path));
+      this.#listener = await startMetricsServer(address, (path) => this.#respond(path));
       logger.info(`Metrics are served at http://${addressText(this.#listener)}${PATH}`);
     } catch (error) {
       this.#watch.stop();

@@ -1,5 +1,7 @@
 /** Assembles the HTTP application: the guards, then the API routes, then the pages. */
+
 import { Hono } from 'hono';
+import { acceptsGzip } from '../../http/server.ts';
 import { type SenderOptions, senderOf } from './access/sender.ts';
 import { Assets } from './assets.ts';
 import { ROUTES } from './features.ts';
@@ -35,7 +37,7 @@ export function createApp(services: Services, options: SenderOptions & OriginOpt
     return Response.json(openApiDocument(routes, prefix));
   });
   app.get('/assets/:name', ({ req }) => {
-    const response = assets.response(req.param('name'), /\bgzip\b/.test(req.header('accept-encoding') ?? ''));
+    const response = assets.response(req.param('name'), acceptsGzip(req.header('accept-encoding')));
     return response ?? Response.json({ error: `no asset '${req.param('name')}'` }, { status: 404 });
   });
   app.notFound((context) => {

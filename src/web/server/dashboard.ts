@@ -2,7 +2,7 @@
 
 import { getRequestListener } from '@hono/node-server';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { serveHttp } from '../../runtime/net/http-server.ts';
+import { serveHttp } from '../../http/server.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { checkAccessOptions, requiresSignIn, setUpAccess } from './access/setup.ts';

@@ -1,6 +1,8 @@
 /** Serves one API request: authentication, the permission check, validation, the handler and the audit log. */
+import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
 import type { z } from 'zod';
+import { readBody } from '../../http/body.ts';
 import { AuditTrail } from './access/audit-trail.ts';
 import type { Sender } from './access/sender.ts';
 import { Access, type Identity } from './access.ts';
@@ -22,28 +24,18 @@ function validated<Schema extends z.ZodType>(schema: Schema, value: unknown): z.
   throw new HttpError(400, `invalid ${path.length === 0 ? 'request' : `'${path.join('.')}'`}: ${message}`);
 }
 
-async function jsonBody({ req }: Context, maxBytes: number): Promise<unknown> {
-  const limit = maxBytes < 2 ** 20 ? `${maxBytes / 2 ** 10} KiB` : `${maxBytes / 2 ** 20} MiB`;
-  const tooLarge = () => new HttpError(413, `the request body is larger than ${limit}`);
-  if (Number(req.header('content-length')) > maxBytes) throw tooLarge();
+async function jsonBody({ req, env }: Context, maxBytes: number): Promise<unknown> {
+  const body = await readBody((env as HttpBindings).incoming, maxBytes);
+  if (body === 'incomplete') throw new HttpError(400, 'the request body is incomplete');
+  if (typeof body === 'string') {
+    const limit = maxBytes < 2 ** 20 ? `${maxBytes / 2 ** 10} KiB` : `${maxBytes / 2 ** 20} MiB`;
+    throw new HttpError(413, `the request body is larger than ${limit}`);
+  }
   if (!/^application\/json\b/i.test(req.header('content-type') ?? '')) {
     throw new HttpError(415, 'the request body must be JSON', 'send Content-Type: application/json');
   }
-  const chunks: Uint8Array[] = [];
-  let size = 0;
   try {
-    // Cancelling the stream would close the connection before the client has read the error.
-    for await (const chunk of req.raw.body?.values({ preventCancel: true }) ?? []) {
-      size += chunk.length;
-      if (size > maxBytes) break;
-      chunks.push(chunk);
-    }
-  } catch {
-    throw new HttpError(400, 'the request body is incomplete');
-  }
-  if (size > maxBytes) throw tooLarge();
-  try {
-    return JSON.parse(new TextDecoder().decode(Buffer.concat(chunks)));
+    return JSON.parse(new TextDecoder().decode(body));
   } catch {
     throw new HttpError(400, 'the request body is not valid JSON');
   }

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { exportSchemas, parseSchemaExport } from '../../../src/admin/schemas/export.ts';
-import { serveHttp } from '../../../src/runtime/net/http-server.ts';
+import { serveHttp } from '../../../src/http/server.ts';
 import { RegistryClient } from '../../../src/schemas/registry-client.ts';
 
 it('exports no contexts from a registry that lists `:.:` and reports a config for any subject', async () => {

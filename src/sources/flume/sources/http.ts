@@ -1,7 +1,10 @@
 /** The http source with Flume's JSON handler. It responds with 200 once Kafka has acknowledged all events. */
+
 import { TextDecoder } from 'node:util';
 import { causeText } from '../../../base/logger.ts';
-import { serveHttp } from '../../../runtime/net/http-server.ts';
+import { readBody } from '../../../http/body.ts';
+import { serveHttp } from '../../../http/server.ts';
+import type { HttpIncoming } from '../../../runtime/net/http-server.ts';
 import { type AgentHost, InvalidEventError, type Source } from '../components.ts';
 import { isInvalidEvent } from '../delivery.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';
@@ -12,7 +15,6 @@ const JSON_HANDLER = 'org.apache.flume.source.http.JSONHandler';
 const EXPECTED = 'the body must be a JSON array such as [{"headers":{"name":"value"},"body":"text"}]';
 const TOO_LARGE = `the request exceeds ${MAX_SOURCE_REQUEST_BYTES} bytes`;
 
-type Request = Parameters<Parameters<typeof serveHttp>[1]>[0];
 type Response = readonly [status: number, text: string];
 
 function isObject(value: unknown): value is Record<string, unknown> {
@@ -45,25 +47,26 @@ function parseEvents(bytes: Buffer, contentType: string): FlumeEvent[] {
   });
 }
 
-async function handle(request: Request, intake: Intake): Promise<Response> {
+async function handle(request: HttpIncoming, intake: Intake): Promise<Response> {
   if (request.method !== 'POST' && request.method !== 'GET') return [405, 'use POST'];
-  if (Number(request.headers['content-length']) > MAX_SOURCE_REQUEST_BYTES) return [413, TOO_LARGE];
-  const chunks: Buffer[] = [];
-  let size = 0;
+  let reservedBytes = 0;
+  const reserve = (bytes: number): boolean => {
+    const fits = intake.reserve(bytes);
+    if (fits) reservedBytes += bytes;
+    return fits;
+  };
   try {
-    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-      if (size + chunk.length > MAX_SOURCE_REQUEST_BYTES) return [413, TOO_LARGE];
-      if (!intake.reserve(chunk.length)) return [503, 'too many pending requests; retry later'];
-      size += chunk.length;
-      chunks.push(chunk);
-    }
-    await intake.send(parseEvents(Buffer.concat(chunks), request.headers['content-type'] ?? ''));
+    const body = await readBody(request, MAX_SOURCE_REQUEST_BYTES, reserve);
+    if (body === 'too-large') return [413, TOO_LARGE];
+    if (body === 'no-memory') return [503, 'too many pending requests; retry later'];
+    if (body === 'incomplete') throw new Error('the request is incomplete');
+    await intake.send(parseEvents(body, request.headers['content-type'] ?? ''));
     return [200, ''];
   } catch (error) {
     intake.warn(request.socket.remoteAddress ?? 'client', error);
     return isInvalidEvent(error) ? [400, causeText(error)] : [503, 'the events were not stored; retry later'];
   } finally {
-    intake.release(size);
+    intake.release(reservedBytes);
   }
 }
 
@@ -75,9 +78,7 @@ export function planHttp(section: Section, host: AgentHost): Source {
   return networkSource(section, host, { protocol: 'http', address }, (intake) =>
     serveHttp(address, async (request, response) => {
       const [status, text] = await handle(request, intake);
-      // Discard the rest of a rejected request, so that the client can finish sending and read the response.
-      request.resume();
-      response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' });
+      response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' });
       response.end(text === '' ? '' : `${text}\n`);
     }),
   );

@@ -1,5 +1,7 @@
 /** Identifies the sender of each request, and signs users in with the printed link, a password or OIDC. */
+
 import { createHmac } from 'node:crypto';
+import { type Login, type LoginLimits, LoginThrottle } from '../../../http/login-throttle.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { Identity } from '../access.ts';
 import { HttpError } from '../http-error.ts';
@@ -11,10 +13,10 @@ import { isSameSecret, randomSecret, type SessionSecrets } from './credentials.t
 import type { Oidc } from './oidc.ts';
 import { checkNewPassword } from './passwords.ts';
 import type { Sender } from './sender.ts';
-import { Throttle } from './throttle.ts';
 
 export const INITIAL_ACCOUNT = 'admin';
 export const INITIAL_PASSWORD = '123456';
+export const SIGN_IN_LIMITS = { pair: 5, account: 25, address: 50, counters: 100_000 } satisfies LoginLimits;
 /** A session of the printed link lasts as long as its token, but browsers keep no cookie for longer than this. */
 const LINK_COOKIE_MS = 400 * 86_400_000;
 
@@ -44,13 +46,13 @@ export class Authenticator {
   readonly store: AccessStore;
   readonly #runtime: Runtime;
   readonly #options: AuthenticatorOptions;
-  readonly #throttle: Throttle;
+  readonly #throttle: LoginThrottle;
 
   constructor(runtime: Runtime, store: AccessStore, options: AuthenticatorOptions) {
     this.store = store;
     this.#runtime = runtime;
     this.#options = options;
-    this.#throttle = new Throttle(runtime.clock);
+    this.#throttle = new LoginThrottle(runtime.clock, SIGN_IN_LIMITS);
   }
 
   /** The ways in which users sign in. There are none if the dashboard is open or uses the printed link. */
@@ -114,7 +116,7 @@ export class Authenticator {
 
   async #verified(sender: Sender, name: string, password: string, audit: AuditTrail): Promise<Account> {
     if (!this.#options.hasAccounts) throw new HttpError(404, 'this dashboard has no accounts');
-    const refund = this.#throttle.attempt(sender.address, name);
+    const refund = this.#attempt({ address: sender.address, account: name });
     const account = this.store.accounts.find(name);
     // An unknown name is not logged, because it may be a password that was typed into the wrong field.
     if (account !== undefined) audit.set({ user: name });
@@ -140,7 +142,7 @@ export class Authenticator {
 
   async finishSso(sender: Sender, attempt: string, query: string, audit: AuditTrail): Promise<NewSession> {
     const oidc = this.#oidc();
-    const refund = this.#throttle.attempt(sender.address);
+    const refund = this.#attempt({ address: sender.address });
     const { name, subject, roles, missingClaim } = await oidc.finish(
       attempt,
       Object.assign(new URL(`${sender.baseUrl}/sso`), { search: query }),
@@ -157,6 +159,13 @@ export class Authenticator {
     }
     refund();
     return this.#startSession(`sso:${name}`, granted);
+  }
+
+  /** Throws if a limit is reached. Otherwise the attempt counts as a failure until the returned function is called. */
+  #attempt(login: Login): () => void {
+    const seconds = this.#throttle.waitSeconds(login);
+    if (seconds > 0) throw new HttpError(429, 'too many failed sign-ins', `try again in ${seconds} seconds`);
+    return this.#throttle.recordFailure(login);
   }
 
   #oidc(): Oidc {

@@ -1,8 +1,10 @@
 /** Who sent a request: the address, the credentials that it carries, and whether it came from this machine. */
+
 import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
 import { isLoopbackAddress, isLoopbackHost } from '../../../base/ip-address.ts';
+import { hostName } from '../../../http/origin-guard.ts';
 import type { SessionSecrets } from './credentials.ts';
 import { clientAddress } from './trusted-proxies.ts';
 
@@ -25,14 +27,6 @@ export interface SenderOptions {
   readonly prefix: string;
   readonly isHttps: boolean;
   readonly trustedProxies: readonly string[];
-}
-
-/** Returns the name or address in a Host header, without the port and the brackets. */
-export function hostName(host: string): string {
-  return host
-    .replace(/:\d+$/, '')
-    .replace(/^\[(.*)\]$/, '$1')
-    .toLowerCase();
 }
 
 export function senderOf(context: Context, { publicUrl, prefix, isHttps, trustedProxies }: SenderOptions): Sender {

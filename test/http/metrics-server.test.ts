@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type HttpReply, listenHttp } from '../../../src/runtime/net/http-listener.ts';
-import type { ListenerHandle } from '../../../src/runtime/runtime.ts';
+import { type HttpReply, startMetricsServer } from '../../src/http/metrics-server.ts';
+import type { ListenerHandle } from '../../src/runtime/runtime.ts';
 
 let listener: ListenerHandle | null = null;
 
@@ -9,11 +9,15 @@ afterEach(async () => {
 });
 
 async function serve(body: HttpReply['body']): Promise<string> {
-  listener = await listenHttp({ host: '127.0.0.1', port: 0 }, () => ({ status: 200, contentType: 'text/plain', body }));
+  listener = await startMetricsServer({ host: '127.0.0.1', port: 0 }, () => ({
+    status: 200,
+    contentType: 'text/plain',
+    body,
+  }));
   return `http://127.0.0.1:${listener.port}/`;
 }
 
-describe('the HTTP listener', () => {
+describe('the metrics server', () => {
   it('streams a body in chunks', async () => {
     async function* text() {
       yield 'one ';

@@ -1,0 +1,61 @@
+/**
+ * Keeps other sites from using a server that their visitor's browser can reach. The Host check defeats DNS rebinding,
+ * and the origin check defeats cross-site requests. Programs send neither Origin nor Sec-Fetch-Site, so only the Host
+ * check applies to them.
+ */
+
+export interface GuardedRequest {
+  readonly method: string;
+  /** `name` is in lower case. */
+  header(name: string): string | undefined;
+}
+
+export interface OriginPolicy {
+  /** Receives the result of `hostName`. */
+  readonly isExpectedHost: (name: string) => boolean;
+  /** The address at a reverse proxy. Its host and its origin are accepted. */
+  readonly publicUrl?: URL | undefined;
+  /**
+   * Accepts the origin that consists of this scheme and the request's Host, for a server that has pages. A rebound name
+   * has such an origin too, so `isExpectedHost` must then reject unknown names.
+   */
+  readonly ownScheme?: 'http' | 'https';
+  /** Further origins. `*` accepts all. */
+  readonly allowedOrigins?: readonly string[];
+  /**
+   * What any other site may do: nothing, link to the requested page, or send any GET request. Without CORS headers, a
+   * browser does not let that site read the response.
+   */
+  readonly foreignAccess: 'none' | 'links' | 'get';
+}
+
+/** Returns the name or address in a Host header, in lower case and without the port and the brackets. */
+export function hostName(host: string): string {
+  return host
+    .replace(/:\d+$/, '')
+    .replace(/^\[(.*)\]$/, '$1')
+    .toLowerCase();
+}
+
+function isOriginAllowed(request: GuardedRequest, host: string, policy: OriginPolicy): boolean {
+  const { publicUrl, ownScheme, allowedOrigins = [], foreignAccess } = policy;
+  if (allowedOrigins.includes('*') || (foreignAccess === 'get' && request.method === 'GET')) return true;
+  const origin = request.header('origin');
+  if (origin !== undefined) {
+    const isOwn = ownScheme !== undefined && origin === `${ownScheme}://${host}`;
+    return isOwn || origin === publicUrl?.origin || allowedOrigins.includes(origin);
+  }
+  // Browsers omit Origin from the requests for links, images and scripts.
+  const isForeign = ['cross-site', 'same-site'].includes(request.header('sec-fetch-site') ?? '');
+  return !isForeign || (foreignAccess === 'links' && request.header('sec-fetch-dest') === 'document');
+}
+
+/** A request that is not `allowed` must get status 403. */
+export function checkOrigin(
+  request: GuardedRequest,
+  policy: OriginPolicy,
+): 'allowed' | 'unexpected-host' | 'foreign-origin' {
+  const host = request.header('host') ?? '';
+  if (!policy.isExpectedHost(hostName(host)) && host.toLowerCase() !== policy.publicUrl?.host) return 'unexpected-host';
+  return isOriginAllowed(request, host, policy) ? 'allowed' : 'foreign-origin';
+}
