@@ -254,6 +254,13 @@ describe('restore', () => {
     expect([line.timestamp, line.ktsExport.topics[0].configs]).toEqual([OLD, configs]);
   });
 
+  it('reports that a small cluster gets fewer replicas and no min.insync.replicas', async () => {
+    const ktsExport = describing('replicated', { 'min.insync.replicas': '2' });
+    const { stderr } = await kts(['import'], { stdin: lines([{ topic: 'replicated', value: 'a', ktsExport }]) });
+    expect(stderr).toContain('replicated gets 1 replica instead of the exported 3');
+    expect(stderr).toContain('the exported min.insync.replicas=2 of replicated is not restored');
+  });
+
   it('falls back to the data configs if the cluster rejects a config', async () => {
     const ktsExport = describing('foreign', { 'vendor.feature': 'on', 'cleanup.policy': 'compact' });
     const run = await kts(['import'], { stdin: lines([{ topic: 'foreign', key: 'k', value: 'a', ktsExport }]) });

@@ -26,6 +26,10 @@ export function noticeText(notice: ImportNotice, isDryRun = false): string {
     }
     case 'settings-rejected':
       return `the cluster rejected the exported settings of ${notice.topic}, so only its cleanup policy, retention and size limit are restored: ${notice.reason}`;
+    case 'replicas-reduced':
+      return `${notice.topic} gets ${counted(notice.replicas, 'replica')} instead of the exported ${notice.sourceReplicas}, because the cluster has too few brokers`;
+    case 'min-isr-omitted':
+      return `the exported min.insync.replicas=${notice.minIsr} of ${notice.topic} is not restored, because the topic has fewer replicas`;
     case 'policy-differs':
       return `${notice.topic} has cleanup.policy=${notice.policy}, but the exported topic had ${notice.sourcePolicy}; to change it: ${alterCommand(notice.topic, `'cleanup.policy=[${notice.sourcePolicy}]'`)}`;
     case 'repartitioned':

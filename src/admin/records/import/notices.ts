@@ -12,6 +12,10 @@ type TopicNotice = { readonly topic: string } & (
     }
   /** The cluster rejected the exported settings, so the topic was created with the data configs only. */
   | { readonly kind: 'settings-rejected'; readonly reason: string }
+  /** The cluster has fewer brokers than the exported topic had replicas. */
+  | { readonly kind: 'replicas-reduced'; readonly replicas: number; readonly sourceReplicas: number }
+  /** The exported `min.insync.replicas` exceeds the replication factor, so it would reject every record. */
+  | { readonly kind: 'min-isr-omitted'; readonly minIsr: string }
   /** An existing topic has another cleanup policy than the exported topic. */
   | { readonly kind: 'policy-differs'; readonly policy: string; readonly sourcePolicy: string }
   | { readonly kind: 'repartitioned'; readonly partitions: number; readonly sourcePartitions: number }

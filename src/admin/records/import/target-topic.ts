@@ -19,6 +19,7 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 const MIB = 1 << 20;
 /** How long to wait for brokers to apply a new topic or config. */
 const PROPAGATION_TIMEOUT_MS = 5_000;
+const MIN_ISR = 'min.insync.replicas';
 const TIMESTAMP_TYPE = 'message.timestamp.type';
 /** These configs would replace or reject old timestamps, so they are set after the last record. */
 const DEFERRED_CONFIGS = [TIMESTAMP_TYPE, 'message.timestamp.before.max.ms', 'message.timestamp.difference.max.ms'];
@@ -134,7 +135,7 @@ export class TargetTopic {
     const brokers = this.#cluster.metadata.brokers.length || 1;
     const replicationFactor = source && Math.min(source.replicationFactor, brokers);
     const exported = filterConfigs(source?.configs ?? {}, (key, value) => {
-      const exceedsReplicas = key === 'min.insync.replicas' && Number(value) > (replicationFactor ?? 1);
+      const exceedsReplicas = key === MIN_ISR && Number(value) > (replicationFactor ?? 1);
       return !exceedsReplicas && !Object.hasOwn(overrides, key);
     });
     let deferred = filterConfigs(exported, (key, value) => DEFERRED_CONFIGS.includes(key) && value !== 'CreateTime');
@@ -154,7 +155,19 @@ export class TargetTopic {
     if (error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return undefined;
     if (error) throw error;
     this.#deferred = deferred;
+    if (source !== undefined) this.#reportReplication(source, topic);
     return topic;
+  }
+
+  /** A topic that was created without the exported settings has no replication factor, and has its own notice. */
+  #reportReplication(source: TopicSettings, { replicationFactor: replicas, configs }: NewTopic): void {
+    if (replicas === undefined) return;
+    const { name: topic } = this;
+    const { notify } = this.#options;
+    const sourceReplicas = source.replicationFactor;
+    if (replicas < sourceReplicas) notify({ kind: 'replicas-reduced', topic, replicas, sourceReplicas });
+    const minIsr = source.configs?.[MIN_ISR];
+    if (minIsr !== undefined && configs?.[MIN_ISR] === undefined) notify({ kind: 'min-isr-omitted', topic, minIsr });
   }
 
   async #loadConfigs(): Promise<void> {
