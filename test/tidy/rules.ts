@@ -125,11 +125,12 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
 
 /**
  * Exceptions that allow I/O modules outside src/runtime: the console uses the standard descriptors, and native codecs
- * need `require`.
+ * and cli-table3 are loaded with `require` on first use.
  */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/console/input.ts': ['node:fs'],
   'src/console/consumer/bulk-output.ts': ['node:fs'],
+  'src/console/show/grid.ts': ['node:module'],
   'src/protocol/compression/native.ts': ['node:module'],
 };
 

@@ -1,23 +1,30 @@
-/** Draws tables without borders, with a bold heading and columns that fit the terminal. */
+/**
+ * Draws tables without borders, with a bold heading. On a terminal, the columns shrink to fit and their cells wrap. A
+ * name that is too long for its column stays unbroken, so that it can be copied, and its row continues on the next line.
+ */
 import { cellText } from './cell-text.ts';
-import { listText, narrowText } from './narrow-table.ts';
+import { drawLines, GAP, type GridCell, type GridLine, padLines } from './grid.ts';
 import type { Paint } from './paint.ts';
-import type { Cell, Mark, Sheet } from './shown.ts';
+import type { Cell, Sheet } from './shown.ts';
 import { displayWidth } from './width.ts';
-import { longestWord } from './wrap-words.ts';
+import { longestWord, wrapCell } from './wrap-words.ts';
 
-const GAP = 2;
-const SEPARATOR = ' '.repeat(GAP);
 /** Columns do not become narrower than this. */
 const MIN_WIDTH = 8;
+/** Matches topics, ids, addresses, paths and times. */
+const NAME = /^[\w.:/@+*-]+$/;
+const EMPTY: GridCell = { text: '', painted: '' };
+
+type Style = Parameters<Paint>[0] | undefined;
+type Texts = readonly (readonly string[])[];
 
 /** Avoids spreading into Math.max, because a cluster may have more partitions than a call can take arguments. */
-function widest(texts: readonly (readonly string[])[], column: number, minimum: number): number {
+function widest(texts: Texts, column: number, minimum: number): number {
   return texts.reduce((width, row) => Math.max(width, displayWidth(row[column] as string)), minimum);
 }
 
 /** Returns the minimum column widths, which keep numbers and heading words unbroken. */
-function minWidths({ columns }: Sheet, texts: readonly (readonly string[])[]): number[] {
+function minWidths({ columns }: Sheet, texts: Texts): number[] {
   return columns.map(({ head, right }, at) => {
     const width = widest(texts, at, 0);
     const isNumber = right || texts.every((row) => /^[\d.-]+$/.test(row[at] as string));
@@ -44,7 +51,7 @@ function squeeze(natural: readonly number[], minimum: readonly number[], availab
 
 export interface TableOptions {
   readonly paint: Paint;
-  /** The width of the terminal; undefined for no limit. */
+  /** The width of the terminal; undefined in a pipe. */
   readonly columns: number | undefined;
   /** Minimum column widths, used to continue a table that was partly drawn earlier. */
   readonly widths?: readonly number[];
@@ -56,53 +63,70 @@ export interface DrawnTable {
   readonly widths: readonly number[];
 }
 
-function markOf(sheet: Sheet, cell: Cell, column: number): Mark | undefined {
+function styleOf(sheet: Sheet, cell: Cell, column: number): Style {
   return cell === null ? 'dim' : sheet.columns[column]?.mark?.(cell);
 }
 
-function drawNarrow(
-  sheet: Sheet,
-  texts: readonly (readonly string[])[],
-  natural: readonly number[],
-  { paint, columns = 0, withoutHead = false }: TableOptions,
-): DrawnTable {
-  const widths = squeeze(natural, minWidths(sheet, texts), columns);
-  const rows = texts.map((row, r) =>
-    row.map((text, at) => {
-      const mark = markOf(sheet, sheet.rows[r]?.[at] as Cell, at);
-      return { text, mark, right: sheet.columns[at]?.right ?? false };
-    }),
-  );
-  const heads = sheet.columns.map(({ head, right = false }) => ({ text: head, mark: 'head' as const, right }));
-  if (widths === undefined)
-    return {
-      text: listText(
-        heads.map(({ text }) => text),
-        rows,
-        paint,
-      ),
-      widths: natural,
-    };
-  const all = withoutHead ? rows : [heads, ...rows];
-  return { text: narrowText(all, { paint, columns, widths, gap: GAP }), widths };
+/** Returns the column in which an unbroken name starts: `at`, or an earlier one if it must. -1 if the text may wrap. */
+function startOfName(text: string, at: number, widths: readonly number[]): number {
+  if (text.length <= (widths[at] as number) || !NAME.test(text)) return -1;
+  return widths.findLastIndex((_, start) => start <= at && total(widths.slice(start)) >= text.length);
+}
+
+/** Returns the lines of one row. Each line of a cell is painted on its own, so that its colour ends with the line. */
+function wrapRow(
+  texts: readonly string[],
+  widths: readonly number[],
+  cellOf: (text: string, at: number) => GridCell,
+): GridLine[] {
+  const lines: GridCell[][] = [];
+  const put = (line: number, column: number, cell: GridCell): void => {
+    lines[line] ??= [];
+    while (lines[line].length < column) lines[line].push(EMPTY);
+    lines[line].push(cell);
+  };
+  let top = 0;
+  for (const [at, text] of texts.entries()) {
+    const start = startOfName(text, at, widths);
+    if (start >= 0) {
+      if (start < at) top = lines.length;
+      put(top++, start, cellOf(text, at));
+    } else if (text !== '' || at === 0) {
+      for (const [more, part] of wrapCell(text, widths[at] as number).entries()) put(top + more, at, cellOf(part, at));
+    }
+  }
+  return lines;
+}
+
+/** Prints each cell on its own line, for terminals that are too narrow for columns. */
+function listText(heads: readonly string[], rows: readonly GridLine[], paint: Paint): string {
+  const width = Math.max(...heads.map(displayWidth));
+  const labels = heads.map((head) => paint('head', head) + ' '.repeat(width - displayWidth(head) + GAP));
+  return rows.map((cells) => cells.map(({ painted }, at) => `${labels[at]}${painted}\n`).join('')).join('\n');
 }
 
 export function drawTable(sheet: Sheet, options: TableOptions): DrawnTable {
-  const { paint } = options;
+  const { paint, columns, withoutHead } = options;
   const heads = sheet.columns.map((column) => column.head);
   const texts = sheet.rows.map((row) => row.map((cell, at) => cellText(cell, sheet.columns[at])));
-  const widths = heads.map((head, i) => widest(texts, i, Math.max(options.widths?.[i] ?? 0, displayWidth(head))));
-  if (total(widths) > (options.columns ?? Number.POSITIVE_INFINITY)) return drawNarrow(sheet, texts, widths, options);
-  const line = (cells: readonly string[], markAt: (at: number) => Mark | 'head' | undefined): string => {
-    const padded = cells.map((text, at) => {
-      const mark = markAt(at);
-      const painted = mark === undefined ? text : paint(mark, text);
-      const padding = ' '.repeat((widths[at] as number) - displayWidth(text));
-      return sheet.columns[at]?.right ? padding + painted : painted + padding;
-    });
-    return `${padded.join(SEPARATOR).trimEnd()}\n`;
+  const natural = heads.map((head, i) => widest(texts, i, Math.max(options.widths?.[i] ?? 0, displayWidth(head))));
+  const headCell = (text: string): GridCell => ({ text, painted: paint('head', text) });
+  const cellsOf = (row: number) => (text: string, at: number) => {
+    const style = styleOf(sheet, sheet.rows[row]?.[at] as Cell, at);
+    return { text, painted: style === undefined ? text : paint(style, text) };
   };
-  const head = options.withoutHead ? '' : line(heads, () => 'head');
-  const body = texts.map((row, r) => line(row, (at) => markOf(sheet, sheet.rows[r]?.[at] as Cell, at)));
-  return { text: head + body.join(''), widths };
+  const fits = columns === undefined || total(natural) <= columns;
+  const widths = fits ? natural : squeeze(natural, minWidths(sheet, texts), columns);
+  if (widths === undefined) {
+    const rows = texts.map((row, r) => row.map(cellsOf(r)));
+    return { text: listText(heads, rows, paint), widths: natural };
+  }
+  const linesOf = (row: readonly string[], cellOf: (text: string, at: number) => GridCell) =>
+    fits ? [row.map(cellOf)] : wrapRow(row, widths, cellOf);
+  const lines = (withoutHead ? [] : linesOf(heads, headCell)).concat(
+    texts.flatMap((row, r) => linesOf(row, cellsOf(r))),
+  );
+  const grid = widths.map((width, at) => ({ width, right: sheet.columns[at]?.right ?? false }));
+  // A continued table may be a stream of millions of records.
+  return { text: columns === undefined || withoutHead ? padLines(lines, grid) : drawLines(lines, grid), widths };
 }

@@ -10,6 +10,7 @@ export function displayWidth(text: string): number {
   let width = 0;
   for (const character of text) {
     if (character < '\u007f') width++;
+    else if (character >= '\u4e00' && character <= '\u9fff') width += 2;
     else if (!COMBINING.test(character)) width += WIDE.test(character) ? 2 : 1;
   }
   return width;

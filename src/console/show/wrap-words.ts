@@ -1,6 +1,7 @@
-/** Wraps text between words. A word that is longer than a line is not broken. */
+/** Wraps text for help pages and tables. */
 import { displayWidth } from './width.ts';
 
+/** Wraps between words. A word that is longer than a line is not broken. */
 export function wrapWords(text: string, columns: number): string[] {
   const lines: string[] = [];
   for (const paragraph of text.split('\n')) {
@@ -15,6 +16,36 @@ export function wrapWords(text: string, columns: number): string[] {
     lines.push(line);
   }
   return lines;
+}
+
+/** Breaks a word after a comma if there is one near the end of the line, and otherwise between any two characters. */
+function breakWord(word: string, columns: number): string[] {
+  const lines: string[] = [];
+  let line = '';
+  let used = 0;
+  for (const character of word) {
+    const width = displayWidth(character);
+    if (used + width > columns) {
+      const afterComma = line.lastIndexOf(',') + 1;
+      const end = afterComma > line.length / 2 ? afterComma : line.length;
+      lines.push(line.slice(0, end));
+      line = line.slice(end);
+      used = displayWidth(line);
+    }
+    line += character;
+    used += width;
+  }
+  lines.push(line);
+  return lines;
+}
+
+/**
+ * Wraps between words, and within words that are longer than a line. cli-table3 would truncate such words, which
+ * include JSON and Chinese sentences.
+ */
+export function wrapCell(text: string, columns: number): string[] {
+  if (displayWidth(text) <= columns) return [text];
+  return wrapWords(text, columns).flatMap((line) => (displayWidth(line) > columns ? breakWord(line, columns) : line));
 }
 
 /** Avoids spreading into Math.max, because a record may have more words than a call can take arguments. */

@@ -3,11 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { csvLine, withoutFormulaGuard } from '../../../src/base/csv.ts';
 import { printable } from '../../../src/base/printable.ts';
 import { csvText } from '../../../src/console/show/csv.ts';
+import { drawLines, padLines } from '../../../src/console/show/grid.ts';
 import { paints } from '../../../src/console/show/paint.ts';
 import type { Sheet } from '../../../src/console/show/shown.ts';
 import { drawTable } from '../../../src/console/show/table.ts';
 import { displayWidth } from '../../../src/console/show/width.ts';
 import { yamlText } from '../../../src/console/show/yaml.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const plain = await paints(false);
 
@@ -93,6 +95,65 @@ PARTITIONS  3
 CLEANED BY  compact and delete
 `,
     );
+  });
+
+  it('wrap Chinese sentences and JSON within their column', () => {
+    const rows = sheet(['甲', 1, '订单已经支付，等待仓库发货'], ['b', 2, '{"id":1234,"state":"paid"}']);
+    expect(drawTable(rows, { paint: plain, columns: 23 }).text).toBe(
+      `KEY  N  VALUE
+甲   1  订单已经支付，
+        等待仓库发货
+b    2  {"id":1234,
+        "state":"paid"}
+`,
+    );
+  });
+
+  it('align text with combining marks', () => {
+    const { text } = drawTable(sheet(['ที่นี่', 1, 'น้ำดื่ม'], ['abc', 2, 'x']), { paint: plain, columns: 80 });
+    expect(text).toBe('KEY  N  VALUE\nที่นี่   1  น้ำดื่ม\nabc  2  x\n');
+  });
+
+  it('lose no character, fit the terminal, and look the same after the first pages', async () => {
+    const paint = await paints(true);
+    const cell = fc.oneof(
+      fc.string({ unit: fc.constantFrom(...'ab ,"订，한é🎉\u0e34'), maxLength: 60, size: 'max' }),
+      fc.string({ unit: fc.constantFrom(...'ab ,订'), maxLength: 60, size: 'max' }),
+      fc.string({ unit: fc.constantFrom(...'ab-'), maxLength: 60, size: 'max' }),
+    );
+    const sorted = (text: string) => [...text.replaceAll(/\s/g, '')].sort();
+    fc.assert(
+      fc.property(cell, cell, fc.integer({ min: 25, max: 100 }), (key, value, columns) => {
+        const table = sheet([key, 1, value]);
+        const { text } = drawTable(table, { paint, columns });
+        const continued = drawTable(table, { paint, columns, withoutHead: true }).text;
+        expect(text.slice(text.indexOf('\n') + 1)).toBe(continued);
+        const shown = continued.replaceAll(/\u001b\[\d+m/g, '');
+        expect(sorted(shown)).toEqual(sorted(`${key}1${value}`));
+        expect(Math.max(...shown.split('\n').map(displayWidth))).toBeLessThanOrEqual(columns);
+      }),
+    );
+  });
+
+  it('have the same lines whether cli-table3 draws them or they are padded', () => {
+    const columns = [true, false].map((right) => ({ width: 300, right }));
+    for (const [first, count] of [
+      [0x20, 95],
+      [0xae, 594],
+      [0x2010, 24],
+      [0x3000, 42],
+      [0x3041, 86],
+      [0x30a0, 96],
+      [0x4e00, 100],
+      [0xac00, 100],
+      [0xff01, 96],
+    ] as const) {
+      const lines = Array.from({ length: count }, (_, at) => {
+        const text = String.fromCodePoint(first + at);
+        return columns.map(() => ({ text, painted: text }));
+      });
+      expect(drawLines(lines, columns)).toBe(padLines(lines, columns));
+    }
   });
 
   it('can be continued with the same column widths', () => {
