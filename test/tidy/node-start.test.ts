@@ -1,5 +1,5 @@
 /**
- * Checks what a plain node loads before it serves its first client. Every kilobyte slows every start, so code for later
+ * Checks what a plain node loads before it serves its first client. Every module slows every start, so code for later
  * requests is loaded afterwards (docs/internals/architecture.md, "Start and stop").
  */
 import { expect, it } from 'vitest';

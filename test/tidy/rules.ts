@@ -103,6 +103,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],
+  uplot: ['web'],
+  'uplot/dist/uPlot.min.css': ['web'],
   'js-yaml': ['admin'],
   '@msgpack/msgpack': ['admin'],
   '@bufbuild/protobuf': ['schemas'],

@@ -21,9 +21,8 @@ import {
 } from './rules.ts';
 import { blank, folderOf, importsOf, listFiles, ROOT, readSource, type SourceFile } from './tree.ts';
 
-const sources = listFiles('src')
-  .filter((file) => file.endsWith('.ts'))
-  .map(readSource);
+const isTypeScript = (file: string) => /\.tsx?$/.test(file);
+const sources = listFiles('src').filter(isTypeScript).map(readSource);
 const byPath = new Map(sources.map((file) => [file.path, file]));
 
 function allowedFolders(file: SourceFile): readonly string[] {
@@ -176,7 +175,7 @@ describe('bans', () => {
 
   it('no file contains machine-specific paths or hosts', () => {
     const text =
-      /\.(?:ts|js|mjs|json|md|yml|yaml|xml|sh|txt)$|(?:^|\/)(?:Dockerfile|run|\.npmrc|\.gitignore|\.dockerignore)$/;
+      /\.(?:ts|tsx|css|js|mjs|json|md|yml|yaml|xml|sh|txt)$|(?:^|\/)(?:Dockerfile|run|\.npmrc|\.gitignore|\.dockerignore)$/;
     const wrong: string[] = [];
     for (const file of listFiles('').filter((name) => text.test(name) && !/\/(?:fixtures|golden|facts)\//.test(name))) {
       const content = fs.readFileSync(path.join(ROOT, file), 'utf8');
@@ -194,7 +193,7 @@ describe('files', () => {
     ...sources,
     ...listFiles('test')
       .concat(listFiles('bench'))
-      .filter((file) => file.endsWith('.ts'))
+      .filter(isTypeScript)
       .map(readSource),
   ];
 
@@ -216,8 +215,9 @@ describe('files', () => {
 
   it('are not split artificially to meet the limit', () => {
     // A file that has one importer and imports it back is really a part of that importer.
-    const importersOf = (name: string) =>
-      sources.filter((file) => file.imports.some(({ target }) => target === name)).map((file) => file.path);
+    const imports = sources.flatMap((file) => file.imports.map(({ target }) => ({ importer: file.path, target })));
+    const byTarget = Map.groupBy(imports, ({ target }) => target);
+    const importersOf = (name: string) => new Set(byTarget.get(name)?.map(({ importer }) => importer));
     const wrong: string[] = [];
     for (const piece of sources) {
       const [owner, ...others] = importersOf(piece.path);
@@ -232,7 +232,7 @@ describe('files', () => {
   });
 
   it('have kebab-case names', () => {
-    expect(code.map((file) => file.path).filter((name) => !/^[a-z0-9/-]+(?:\.[a-z-]+)*\.ts$/.test(name))).toEqual([]);
+    expect(code.map((file) => file.path).filter((name) => !/^[a-z0-9/-]+(?:\.[a-z-]+)*\.tsx?$/.test(name))).toEqual([]);
   });
 
   it('of src open with a comment that says what they are', () => {
@@ -246,7 +246,7 @@ describe('files', () => {
       const rest = file.code.replace(/^export\s+(?:type\s+)?(?:\*|\{[^}]*\})[^;]*;/gm, '').trim();
       return rest === '' && /^export\s/m.test(file.text);
     };
-    const barrels = sources.filter((file) => isBarrel(file) || path.posix.basename(file.path) === 'index.ts');
+    const barrels = sources.filter((file) => isBarrel(file) || /\/index\.tsx?$/.test(file.path));
     expect(barrels.map((file) => file.path).filter((name) => folderOf(name) !== 'entry')).toEqual([]);
   });
 });
