@@ -189,13 +189,7 @@ describe('bans', () => {
 });
 
 describe('files', () => {
-  const code = [
-    ...sources,
-    ...listFiles('test')
-      .concat(listFiles('bench'))
-      .filter(isTypeScript)
-      .map(readSource),
-  ];
+  const code = [...sources, ...listFiles('test').concat(listFiles('bench')).filter(isTypeScript).map(readSource)];
 
   it('stay under the size limit', () => {
     const wrong: string[] = [];

@@ -90,9 +90,9 @@ export class ChunkReader {
 
   /** Ends the reading of a file that was marked as being read. */
   release(file: TrackedFile): void {
-    file.reading.isBeingRead = false;
+    file.isBeingRead = false;
     this.#options.openFiles.release(file);
-    if (file.reading.isMisplaced) this.#options.tracker.misplaced(file);
+    if (file.isMisplaced) this.#options.tracker.misplaced(file);
   }
 
   /** Returns undefined if the file cannot be read now. */
@@ -107,7 +107,7 @@ export class ChunkReader {
       const isExpected = count >= start && crc32(target.subarray(0, start)) === checksum;
       // The head is checked after the read, because the file can be truncated at any time.
       if (content === undefined || !isExpected || !(await this.#checkHead(file, content))) {
-        file.reading.isMisplaced = true;
+        file.isMisplaced = true;
         return undefined;
       }
       tracker.unreadable.delete(file.path);

@@ -19,7 +19,6 @@ import { type CommittedState, cannotWrite, lockPositionFile, PositionStore } fro
 import type { RecordWriter } from './record-writer.ts';
 import { Sender } from './sender.ts';
 import { type Settings, settingsOf } from './settings.ts';
-import { stateAt } from './tracked-file.ts';
 
 export interface CollectorEnvironment {
   readonly runtime: Runtime;
@@ -66,7 +65,7 @@ class Alarm {
 
 function fileStatuses({ files }: FileTracker): FileStatus[] {
   return Array.from(files)
-    .filter(({ log, reading }) => log.group !== undefined && !reading.isExcluded)
+    .filter(({ log, isExcluded }) => log.group !== undefined && !isExcluded)
     .map(({ path, name, committed: { position }, size }) => ({
       path: path || name,
       position,
@@ -274,7 +273,7 @@ class RunningCollector implements Collector {
 
   async #write(): Promise<void> {
     const version = this.#version;
-    await this.#store.save(Array.from(this.#tracker.files, (file) => stateAt(file, file.committed)));
+    await this.#store.save(Array.from(this.#tracker.files, (file) => file.stateAt(file.committed)));
     this.#savedVersion = version;
   }
 

@@ -85,7 +85,7 @@ class Turn {
     for (const [index, file] of files.entries()) {
       const end = ends[index] as number;
       const previous = files[index - 1];
-      if (file.reading.isMisplaced) return true;
+      if (file.isMisplaced) return true;
       if (!file.hasUnreadBytes) continue;
       if (this.#scanned.size === 0) {
         const { cutStreams = [] } = file.cursor.position === file.head.origin ? (previous ?? file).cursor : file.cursor;
@@ -112,21 +112,21 @@ class Turn {
     const timeoutMs = isOpen ? PARTIAL_LINE_TIMEOUT_MS : settings.multilineTimeoutMs;
     if (settings.once && !isOpen) return true;
     const quietMs = (file: TrackedFile) =>
-      settings.once ? clock.nowMs() - file.disk.modifiedMs : clock.monotonicMs() - file.activeAtMs;
+      settings.once ? clock.nowMs() - file.modifiedMs : clock.monotonicMs() - file.activeAtMs;
     return this.#scanned.keys().every((file) => quietMs(file) >= timeoutMs);
   }
 
   /** Returns whether all complete lines up to `end` have been passed to the joiner. */
   async #readFile(file: TrackedFile, end: number): Promise<boolean> {
     const chunks = this.#chunks;
-    file.reading.isBeingRead = true;
+    file.isBeingRead = true;
     this.#scanned.set(file, file.cursor);
     this.#use(file);
     chunks.reserve(this.#writer.maxLineBytes);
     for (let want = CHUNK_BYTES; !this.#writer.isTurnOver; ) {
       const cursor = this.#scanned.get(file) as Cursor;
       const chunk = await chunks.read(file, cursor, end, want);
-      if (chunk === undefined) return !file.reading.isMisplaced && file.size <= cursor.position;
+      if (chunk === undefined) return !file.isMisplaced && file.size <= cursor.position;
       await this.#scan(file, chunk);
       if (chunk.isAtEnd) return !this.#writer.isFull;
       want = this.#scanned.get(file) === cursor ? chunks.buffer.length : CHUNK_BYTES;

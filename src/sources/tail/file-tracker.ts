@@ -17,7 +17,7 @@ import { ChangedMeanwhileError, type NewFile, type Place, planRotation, type Rot
 import type { Settings } from './settings.ts';
 import { StartPositions } from './start-positions.ts';
 import { type Candidate, Survey } from './survey.ts';
-import { type FileState, type Log, resize, TrackedFile } from './tracked-file.ts';
+import { type FileState, type Log, TrackedFile } from './tracked-file.ts';
 
 export interface TrackerOptions {
   readonly runtime: Runtime;
@@ -145,7 +145,7 @@ export class FileTracker {
     const file = this.#track({ ...state, target: state.target ?? log.target }, log);
     // An earlier release may have tracked the log of another process under this log's name.
     const mayBeStray = state.name === state.log && hasPortNumber(basename(state.path));
-    file.reading.isExcluded = settings.isExcluded(mayBeStray ? state.path : state.name);
+    file.isExcluded = settings.isExcluded(mayBeStray ? state.path : state.name);
     if (isUnmounted && runtime.clock.nowMs() - state.modifiedMs < UNMOUNTED_MS) {
       // A dangling link is polled until its target returns.
       if (log.group !== undefined && log.target !== log.path) this.directories.observe(log.path, log.path, undefined);
@@ -165,7 +165,7 @@ export class FileTracker {
 
   /** Called by the reader if a file's content is not where it was. */
   misplaced(file: TrackedFile): void {
-    file.reading.isMisplaced = true;
+    file.isMisplaced = true;
     this.#options.openFiles.close(file);
     this.#changed.set(file.log.path, 0);
   }
@@ -189,8 +189,8 @@ export class FileTracker {
       this.#changed.set(log, 0);
       return;
     }
-    resize(file, stat.size, this.#nowMs);
-    file.disk.modifiedMs = stat.modifiedMs;
+    file.resize(stat.size, this.#nowMs);
+    file.modifiedMs = stat.modifiedMs;
     this.#options.openFiles.hold(file);
     this.unread.add(file.log);
   }
@@ -308,7 +308,7 @@ export class FileTracker {
     this.#remember(log, plan);
     for (const [file, place] of plan.places) {
       if (!this.files.has(file)) continue;
-      file.reading.isMisplaced = false;
+      file.isMisplaced = false;
       if (place !== undefined) this.#move(file, log, place, plan.overwritten.has(file));
       else if (file.log === log) this.#lose(file, plan.overwritten.has(file));
     }
@@ -337,7 +337,7 @@ export class FileTracker {
   #move(file: TrackedFile, log: Log, place: Place, isOverwritten: boolean): void {
     const { path, stat, size } = place;
     const { openFiles, settings } = this.#options;
-    if (isOverwritten || (stat.inode !== file.disk.inode && compressionOf(path) === undefined)) openFiles.close(file);
+    if (isOverwritten || (stat.inode !== file.inode && compressionOf(path) === undefined)) openFiles.close(file);
     if (path !== file.path) {
       if (!file.hasMoved) {
         this.counts.rotations++;
@@ -352,19 +352,19 @@ export class FileTracker {
       file.target = target;
       this.#logs.attach(file, log);
     }
-    const isCopy = stat.inode !== file.disk.inode || isOverwritten;
+    const isCopy = stat.inode !== file.inode || isOverwritten;
     this.#setInode(file, stat.inode);
     this.#missing.delete(file);
     file.path = path;
-    file.disk.birthMs = stat.birthMs || (isCopy ? 0 : file.disk.birthMs);
-    file.disk.modifiedMs = stat.modifiedMs;
-    file.disk.storedBytes = stat.size;
+    file.birthMs = stat.birthMs || (isCopy ? 0 : file.birthMs);
+    file.modifiedMs = stat.modifiedMs;
+    file.storedBytes = stat.size;
     // The deleted original stays open beside its archive, because its writer may have appended more.
     const isReplaced = isCopy && !openFiles.isDetached(file);
     if (isReplaced) this.#reportLoss(file, Math.max(size, file.cursor.position), 'after it had been copied');
     file.verifiedSize = isReplaced ? size : Math.max(size, file.verifiedSize);
-    resize(file, file.verifiedSize, this.#nowMs);
-    file.searched.to = 0;
+    file.resize(file.verifiedSize, this.#nowMs);
+    file.searchedTo = 0;
   }
 
   #lose(file: TrackedFile, isOverwritten: boolean): void {
@@ -401,15 +401,15 @@ export class FileTracker {
   }
 
   #setInode(file: TrackedFile, inode: string): void {
-    if (this.#byInode.get(file.disk.inode) === file) this.#byInode.delete(file.disk.inode);
-    file.disk.inode = inode;
+    if (this.#byInode.get(file.inode) === file) this.#byInode.delete(file.inode);
+    file.inode = inode;
     if (inode !== '') this.#byInode.set(inode, file);
   }
 
   /** Stops tracking the files that have been gone for this long, and reports what was lost with them. */
   forgetMissing(ms: number): void {
     for (const [file, mayHaveGrown] of this.#missing) {
-      const isInUse = file.content !== undefined || file.reading.isBeingRead || file.cursor !== file.committed;
+      const isInUse = file.content !== undefined || file.isBeingRead || file.cursor !== file.committed;
       if (isInUse || this.#nowMs - file.activeAtMs < ms) continue;
       const { position } = file.committed;
       if (!this.#reportLoss(file, position, 'without a copy') && mayHaveGrown) {
@@ -422,7 +422,7 @@ export class FileTracker {
 
   #reportLoss(file: TrackedFile, from: number, circumstance: string): boolean {
     const bytes = file.verifiedSize - from;
-    if (bytes <= 0 || file.reading.isExcluded) return false;
+    if (bytes <= 0 || file.isExcluded) return false;
     this.counts.lostBytes += bytes;
     const lost = `${bytes} bytes from offset ${from} are lost`;
     this.#options.settings.warn(`${file.name} was truncated or deleted ${circumstance}: ${lost}`);

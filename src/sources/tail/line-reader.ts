@@ -26,13 +26,13 @@ export class LineReader {
     let isPending = false;
     for (const [index, file] of files.entries()) {
       const end = ends[index] as number;
-      if (file.hasUnreadBytes && !file.reading.isMisplaced) await this.#readFile(file, end, writer);
-      if (file.reading.isMisplaced || writer.isTurnOver) return true;
+      if (file.hasUnreadBytes && !file.isMisplaced) await this.#readFile(file, end, writer);
+      if (file.isMisplaced || writer.isTurnOver) return true;
       if (!file.hasUnreadBytes) continue;
       const next = files[index + 1];
       const waitsForTime = file.hasMoved || next !== undefined || settings.multilineStart !== undefined;
-      isPending ||= file.searched.to < file.size || (waitsForTime && !settings.once);
-      if (next !== undefined && (file.searched.to < end || this.#chunks.holdsBack(file, next))) return true;
+      isPending ||= file.searchedTo < file.size || (waitsForTime && !settings.once);
+      if (next !== undefined && (file.searchedTo < end || this.#chunks.holdsBack(file, next))) return true;
     }
     return isPending;
   }
@@ -49,9 +49,8 @@ export class LineReader {
   async #readFile(file: TrackedFile, end: number, writer: RecordWriter): Promise<void> {
     const chunks = this.#chunks;
     const flush = this.#flushOf(file);
-    if (file.searched.to >= end && (flush === 'nothing' || (flush === 'record' && file.searched.isOnlyPartialLine)))
-      return;
-    file.reading.isBeingRead = true;
+    if (file.searchedTo >= end && (flush === 'nothing' || (flush === 'record' && file.isOnlyPartialLine))) return;
+    file.isBeingRead = true;
     try {
       writer.startFile(file);
       chunks.reserve(writer.maxLineBytes);
@@ -114,8 +113,8 @@ export class LineReader {
       isInLine = true;
       await writer.drain();
     }
-    if (!writer.isFull && !chunk.isFull) file.searched.to = chunk.isAtEnd ? base + end : 0;
-    file.searched.isOnlyPartialLine = at >= linesEnd;
+    if (!writer.isFull && !chunk.isFull) file.searchedTo = chunk.isAtEnd ? base + end : 0;
+    file.isOnlyPartialLine = at >= linesEnd;
     if (at === start) return false;
     file.cursor = this.#chunks.cursorAt(file, chunk, at, isInLine);
     writer.advanced(file, at - start);

@@ -5,7 +5,7 @@
 import type { FollowedFiles } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { type Content, openContent } from './content.ts';
-import { resize, type TrackedFile } from './tracked-file.ts';
+import type { TrackedFile } from './tracked-file.ts';
 
 export const MAX_OPEN_FILES = 4_096;
 /** How long a deleted file stays open without growing once its writer has a new file. It occupies disk space. */
@@ -39,15 +39,15 @@ export class OpenFiles {
       throw error;
     }
     file.content = content;
-    this.#inodes.set(file, file.disk.inode);
+    this.#inodes.set(file, file.inode);
     const { inode, size } = content.file.stat();
-    if (inode !== file.disk.inode || (content.isCompressed && size !== file.disk.storedBytes)) this.close(file);
+    if (inode !== file.inode || (content.isCompressed && size !== file.storedBytes)) this.close(file);
     return file.content;
   }
 
   /** Opens a file that has unread bytes or may get some, if the limit allows. */
   hold(file: TrackedFile): void {
-    const isRecent = this.#runtime.clock.nowMs() - file.disk.modifiedMs < this.#idleTimeoutMs;
+    const isRecent = this.#runtime.clock.nowMs() - file.modifiedMs < this.#idleTimeoutMs;
     if (this.#inodes.size >= this.#limit || !(isRecent || file.hasUnreadBytes)) return;
     try {
       this.open(file);
@@ -63,7 +63,7 @@ export class OpenFiles {
 
   /** Whether the open file has been deleted. */
   isDetached(file: TrackedFile): boolean {
-    return file.content !== undefined && (file.path === '' || this.#inodes.get(file) !== file.disk.inode);
+    return file.content !== undefined && (file.path === '' || this.#inodes.get(file) !== file.inode);
   }
 
   /** Closes idle files. Returns the deleted files that have grown, which no path reveals. */
@@ -76,9 +76,8 @@ export class OpenFiles {
       const isDetached = this.isDetached(file);
       if (isDetached && this.refresh(file)) grown.push(file);
       const isReplaced = file.content?.isCompressed || (isDetached && file !== file.log.files.at(-1));
-      if (nowMs - file.activeAtMs < (isReplaced ? REPLACED_MS : this.#idleTimeoutMs) || file.reading.isBeingRead)
-        continue;
-      const hasOnlyPartialLine = !file.hasMoved && file.searched.to >= file.size && file.cursor === file.committed;
+      if (nowMs - file.activeAtMs < (isReplaced ? REPLACED_MS : this.#idleTimeoutMs) || file.isBeingRead) continue;
+      const hasOnlyPartialLine = !file.hasMoved && file.searchedTo >= file.size && file.cursor === file.committed;
       if (file.committed.position >= file.size || hasOnlyPartialLine) this.close(file);
     }
     return grown;
@@ -89,7 +88,7 @@ export class OpenFiles {
     const before = file.size;
     try {
       if (file.content?.isCompressed === false)
-        resize(file, file.content.file.stat().size, this.#runtime.clock.monotonicMs());
+        file.resize(file.content.file.stat().size, this.#runtime.clock.monotonicMs());
     } catch {
       // On NFS, a file that another host has deleted is no longer accessible.
       this.close(file);

@@ -182,7 +182,7 @@ class Planner {
   }
 
   async #findByInode(file: TrackedFile, among: readonly Candidate[]): Promise<boolean> {
-    const links = among.filter(({ stat }) => stat.inode === file.disk.inode);
+    const links = among.filter(({ stat }) => stat.inode === file.inode);
     const at = (wanted: string) => links.find(({ path }) => path === wanted);
     const candidate = at(file.name) ?? at(file.path) ?? links[0];
     this.#places.set(file, undefined);
@@ -197,9 +197,9 @@ class Planner {
   async #sizeIfSame(file: TrackedFile, candidate: Candidate): Promise<number | undefined> {
     const { stat, path } = candidate;
     if (compressionOf(path) !== undefined) {
-      return stat.size === file.disk.storedBytes && stat.modifiedMs === file.disk.modifiedMs ? file.size : undefined;
+      return stat.size === file.storedBytes && stat.modifiedMs === file.modifiedMs ? file.size : undefined;
     }
-    const isReborn = stat.birthMs !== 0 && file.disk.birthMs !== 0 && stat.birthMs !== file.disk.birthMs;
+    const isReborn = stat.birthMs !== 0 && file.birthMs !== 0 && stat.birthMs !== file.birthMs;
     if (isReborn && file.head.length < FINGERPRINT_BYTES) return undefined;
     const match = await this.#match(file, candidate);
     // Without permission to read the file, its inode has to suffice.
@@ -225,7 +225,7 @@ class Planner {
   }
 
   async #findByContent(file: TrackedFile, among: readonly Candidate[], wanted: Match): Promise<boolean> {
-    const notBeforeMs = Math.min(this.#input.sinceMs, file.disk.modifiedMs - TIME_SLACK_MS);
+    const notBeforeMs = Math.min(this.#input.sinceMs, file.modifiedMs - TIME_SLACK_MS);
     // A program such as rsync replaces a file with a longer version. A short file may be a new one with the same start.
     const mayBeReplaced = file.path !== '' && !this.#overwritten.has(file) && file.head.length === FINGERPRINT_BYTES;
     let best: Candidate | undefined;
@@ -303,7 +303,7 @@ class Planner {
     if (file === undefined || file.log === log) return false;
     const size = await this.#sizeIfSame(file, candidate);
     if (size === undefined) return false;
-    const isLink = file.log.group !== undefined && file.path !== '' && files.stat(file.path)?.inode === file.disk.inode;
+    const isLink = file.log.group !== undefined && file.path !== '' && files.stat(file.path)?.inode === file.inode;
     if (!isLink) this.#claim(file, candidate, size);
     return true;
   }

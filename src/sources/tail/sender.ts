@@ -21,7 +21,7 @@ import { encodePosition, type PositionRecord } from './position-topic.ts';
 import { RecordWriter } from './record-writer.ts';
 import { type Destination, MissingTopicError, NO_CLUSTER, Session } from './session.ts';
 import type { Settings } from './settings.ts';
-import { stateAt, type TrackedFile } from './tracked-file.ts';
+import type { TrackedFile } from './tracked-file.ts';
 import { TransactionSize } from './transaction-size.ts';
 
 export interface SenderOptions {
@@ -153,7 +153,7 @@ export class Sender {
       const forgotten = [...tracker.forgotten];
       this.#unresolved = { sequence, cursors, counts: writer.counts };
       const encode = (file: TrackedFile) =>
-        encodePosition({ sequence, run: this.#run, file: stateAt(file, file.cursor) });
+        encodePosition({ sequence, run: this.#run, file: file.stateAt(file.cursor) });
       await session.commit([
         ...writer.files.values().map((file) => ({ key: this.#key(file.id), value: encode(file) })),
         ...forgotten.map((id) => ({ key: this.#key(id), value: null })),
@@ -198,7 +198,7 @@ export class Sender {
     }
     for (const file of tracker.files) {
       file.cursor = file.committed;
-      file.searched.to = 0;
+      file.searchedTo = 0;
       tracker.unread.add(file.log);
     }
   }

@@ -37,8 +37,11 @@ export class TrackedFile {
   log: Log;
   target: string;
   path: string;
-  /** What the file system last reported for the path. */
-  readonly disk: { inode: string; birthMs: number; modifiedMs: number; storedBytes: number };
+  /** This field and the next three are what the file system last reported for the path. */
+  inode: string;
+  birthMs: number;
+  modifiedMs: number;
+  storedBytes: number;
   head: Head;
   /** How far the file has been read, including the open transaction. */
   cursor: Cursor;
@@ -46,19 +49,19 @@ export class TrackedFile {
   /** The latest size. Until the next read, it may be the size of other content that has replaced this one. */
   size: number;
   verifiedSize: number;
-  /** The bytes from the cursor up to `to` hold no complete record: only a partial line, or an open multi-line record. */
-  readonly searched = { to: 0, isOnlyPartialLine: false };
+  /** The bytes from the cursor to this offset are known to hold no complete record. */
+  searchedTo = 0;
+  /** Whether those bytes are a line without an ending, and not the lines of a multi-line record. */
+  isOnlyPartialLine = false;
   /** The group that selects the file's name, or else its log. */
   group: Group | undefined;
   /** The open file. It keeps the content readable after a deletion. */
   content: Content | undefined;
-  readonly reading = {
-    /** Set when the content is not where it was, until the directory has been examined again. */
-    isMisplaced: false,
-    isBeingRead: false,
-    /** An excluded file keeps its position, but is not read. */
-    isExcluded: false,
-  };
+  /** Set when the content is not where it was, until the directory has been examined again. */
+  isMisplaced = false;
+  isBeingRead = false;
+  /** An excluded file keeps its position, but is not read. */
+  isExcluded = false;
   /** In monotonic time: when the file was found, and when it last grew or moved. */
   readonly foundAtMs: number;
   activeAtMs: number;
@@ -70,8 +73,10 @@ export class TrackedFile {
     this.log = log;
     this.target = state.target ?? state.log;
     this.path = state.path;
-    const { inode, birthMs, modifiedMs, storedBytes } = state;
-    this.disk = { inode, birthMs, modifiedMs, storedBytes };
+    this.inode = state.inode;
+    this.birthMs = state.birthMs;
+    this.modifiedMs = state.modifiedMs;
+    this.storedBytes = state.storedBytes;
     this.head = state.head;
     this.cursor = state.cursor;
     this.committed = state.cursor;
@@ -82,26 +87,25 @@ export class TrackedFile {
   }
 
   get hasUnreadBytes(): boolean {
-    return (
-      !this.reading.isExcluded && this.cursor.position < this.size && (this.path !== '' || this.content !== undefined)
-    );
+    return !this.isExcluded && this.cursor.position < this.size && (this.path !== '' || this.content !== undefined);
   }
 
   /** Whether the file has been rotated or deleted. */
   get hasMoved(): boolean {
     return this.path !== this.name;
   }
-}
 
-export function resize(file: TrackedFile, size: number, nowMs: number): void {
-  if (size !== file.size) file.activeAtMs = nowMs;
-  file.size = size;
-}
+  resize(size: number, nowMs: number): void {
+    if (size !== this.size) this.activeAtMs = nowMs;
+    this.size = size;
+  }
 
-export function stateAt(file: TrackedFile, cursor: Cursor): FileState {
-  const { id, order, log, name, path, disk, verifiedSize, head } = file;
-  const target = file.target === log.path ? undefined : file.target;
-  return { id, order, log: log.path, name, target, path, ...disk, size: verifiedSize, head, cursor };
+  stateAt(cursor: Cursor): FileState {
+    const { id, order, name, path, inode, birthMs, modifiedMs, storedBytes, verifiedSize: size, head } = this;
+    const log = this.log.path;
+    const target = this.target === log ? undefined : this.target;
+    return { id, order, log, name, target, path, inode, birthMs, modifiedMs, storedBytes, size, head, cursor };
+  }
 }
 
 export class Log {
