@@ -1,17 +1,17 @@
-/** Every figure on the limits page equals the constant or config default that enforces it. */
-
-import fs from 'node:fs';
-import path from 'node:path';
+/** docs/reference/limits.md is generated from the constants that enforce the limits. Run with `-u` to regenerate it. */
 import { expect, it } from 'vitest';
 import * as clusterFile from '../../src/admin/apply/yaml-events.ts';
 import * as yamlTree from '../../src/admin/apply/yaml-tree.ts';
 import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
+import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
 import { MAX_FAILED_SCHEMA_REQUESTS, MAX_SERVER_ERRORS } from '../../src/admin/records/schema-decoder.ts';
+import * as sql from '../../src/admin/records/sql/query.ts';
+import { MAX_SQL_LENGTH, MAX_TOPICS as MAX_SQL_TOPICS } from '../../src/admin/records/sql/statement.ts';
 import { MAX_OPENED_PER_TURN } from '../../src/broker/partition/deferred-partitions.ts';
 import {
   MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
@@ -99,138 +99,238 @@ import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/web/server/handle-r
 import { MAX_REGEX_TIME_MS } from '../../src/web/server/messages/bounded-filter.ts';
 import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
 import { MAX_BYTES as MAX_HISTORY_BYTES, MAX_SERIES_PER_KIND } from '../../src/web/server/stored-history.ts';
-import { ROOT } from './tree.ts';
 
-/** By the first cell of each row. Rows that name a broker config in parentheses use its default instead. */
-const CONSTANTS: Readonly<Record<string, number>> = {
-  'Line read by `import`': MAX_IMPORT_LINE_BYTES,
-  'Nesting of a line read by `import`': MAX_IMPORT_DEPTH,
-  'Invalid lines that `import` reports individually': MAX_REPORTED_LINES,
-  'Record sent by `console-producer` (`max.request.size`)': DEFAULT_PRODUCER_SETTINGS.maxRequestBytes,
-  'Excess over `max.request.size` that `console-producer` buffers': LINE_SLACK_BYTES,
-  'Line piped to `metadata-shell` or `zk-cli`': MAX_SHELL_LINE_BYTES,
-  'JSON plan or offsets file': MAX_TEXT_FILE_BYTES,
-  'Cluster file of `apply`': clusterFile.MAX_FILE_BYTES,
-  'Cluster file with its aliases expanded': yamlTree.MAX_EXPANDED_LENGTH,
-  'List items and keys of a cluster file': clusterFile.MAX_INDICATORS,
-  'List items and keys with aliases expanded': yamlTree.MAX_EXPANDED_ITEMS,
-  'Nesting of a cluster file': clusterFile.MAX_NESTING,
-  'JSON that is coloured and indented': MAX_PRETTY_LENGTH,
-  'Nesting of JSON that is indented': MAX_PRETTY_DEPTH,
-  'Nesting of a JSON plan': MAX_JSON_DEPTH,
-  'Properties file': MAX_PROPERTIES_BYTES,
-  'Records that `tail -n` holds at once': NEWEST_RECORDS_MAX_HELD_BYTES,
-  'Schema text': schemaLimits.MAX_SCHEMA_BYTES,
-  'Schema with all its references': schemaLimits.MAX_TOTAL_SCHEMA_BYTES,
-  'Direct and indirect references of a schema': schemaLimits.MAX_REFERENCES,
-  'Nesting of a schema or of a record that has one': schemaLimits.MAX_NESTING,
-  'Nesting of Protobuf message definitions': MAX_PROTO_NESTING,
-  'Steps of a compatibility check or of one sample record': schemaLimits.MAX_STEPS,
-  'Differences that a compatibility check reports': schemaLimits.MAX_INCOMPATIBILITIES,
-  'Steps of validating and encoding a record': schemaLimits.MAX_RECORD_STEPS,
-  'Schemas that a reader of records caches': MAX_CACHED_SCHEMA_BYTES,
-  'Failed requests for schemas within 30 seconds': MAX_FAILED_SCHEMA_REQUESTS,
-  'Growth of a record when it is decoded': schemaLimits.MAX_EXPANSION_BYTES,
-  'Digits of a decimal': MAX_DECIMAL_DIGITS,
-  'Record batch after decompression': DEFAULT_MAX_DECOMPRESSED_BYTES,
-  'Array elements in one request': MAX_ELEMENTS,
-  'String in a request or response': MAX_STRING_BYTES,
-  'Topic name': MAX_TOPIC_NAME_LENGTH,
-  'Metadata records created by one admin request': MAX_RECORDS_PER_USER_OPERATION,
-  "Time to match a group's subscription regex": TOPIC_PATTERNS_TIME_LIMIT_MS,
-  'Regex for transactions or client metrics, with repeats expanded': MAX_EXPANDED_LENGTH,
-  'Topology description of a streams group': TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
-  'Topology descriptions on one node': TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
-  'Memory for pending requests, unless `queued.max.request.bytes` is set': DEFAULT_REQUEST_MEMORY_BYTES,
-  'Pending requests on one connection': MAX_WAITING_REQUESTS,
-  'Size of the pending requests on one connection': MAX_WAITING_BYTES,
-  'Connections waiting because of `max.connections`': CONNECTION_LIMITS_MAX_WAITING,
-  'Connections waiting on one listener because of the creation rate': CONNECTION_RATES_MAX_WAITING,
-  'Concurrent TLS handshakes': MAX_IN_PROGRESS,
-  'Waiting TLS handshakes': HANDSHAKES_MAX_WAITING,
-  'Duration of a TLS handshake': HANDSHAKES_TIME_LIMIT_MS,
-  'Duration of the first SASL authentication': SASL_LOGIN_TIME_LIMIT_MS,
-  'Records of one partition that wait for a slow disk': BACKLOG_BYTES,
-  'Records of one log directory that wait for a slow disk': DISK_MAX_QUEUED_BYTES,
-  'Reads of old records that wait for one log directory': MAX_WAITING_PREFETCHES,
-  'Partitions that requests open at once, just after a start': MAX_OPENED_PER_TURN,
-  'Segment and index files that are open at once': MAX_POOL_SIZE,
-  'Alert rules of a cluster': MAX_ALERT_ROWS.rules,
-  'Silences of a cluster': MAX_ALERT_ROWS.silences,
-  'Request body': MAX_BODY_BYTES,
-  'Rows in one page of a list': MAX_PAGE_SIZE,
-  'Time that the regexes of a search may block other requests': MAX_REGEX_TIME_MS,
-  'Heap of a dashboard beside a node': MAX_HEAP_MB * 1024 * 1024,
-  'Failed sign-ins for one account from one address in 5 minutes': SIGN_IN_LIMITS.pair,
-  'Failed sign-ins for one account in 5 minutes': SIGN_IN_LIMITS.account,
-  'Failed sign-ins from one address in 5 minutes': SIGN_IN_LIMITS.address,
-  'Passwords waiting to be checked': MAX_WAITING_HASHES,
-  'Body of a sign-in request': MAX_SIGN_IN_BYTES,
-  'Characters in a password': MAX_PASSWORD_LENGTH,
-  'Sessions of one user': MAX_SESSIONS_PER_USER,
-  Accounts: MAX_ACCOUNTS,
-  'Custom roles': MAX_ROLES,
-  'API tokens': MAX_API_TOKENS,
-  'Changes in the audit log': MAX_AUDIT_ENTRIES,
-  'Characters in a field of the audit log': MAX_AUDIT_TEXT_LENGTH,
-  'Alert channels': MAX_ALERT_ROWS.channels,
-  'Active alerts of a rule': MAX_ALERTS_PER_RULE,
-  'List of alerts in one message': MAX_LIST_BYTES,
-  'Messages waiting for a channel': MAX_QUEUED,
-  'Response time of a channel': CHANNEL_TIMEOUT_MS,
-  'Stored alert events': MAX_EVENTS,
-  'Topics, and groups, in a step of the history': MAX_SERIES_PER_KIND,
-  "Data in the dashboard's file": MAX_HISTORY_BYTES,
-  'Connections to a Flume source': MAX_SOURCE_CONNECTIONS,
-  'Request to an avro or http source': MAX_SOURCE_REQUEST_BYTES,
-  'Events in one request to a Flume source': MAX_REQUEST_EVENTS,
-  'Pending requests of an avro, http or syslogudp source': MAX_SOURCE_PENDING_BYTES,
-  'Highest line limit of a netcat or syslogtcp source': MAX_NETWORK_LINE_LENGTH,
-  'Line from an exec source, in bytes': MAX_EXEC_LINE_BYTES,
-  'Request to the schema registry': REGISTRY_MAX_BODY_BYTES,
-  'Subject name': MAX_SUBJECT_LENGTH,
-  'Schemas in a response to `GET /schemas`': MAX_LISTED_SCHEMAS,
-  'Size of a response to `GET /schemas`': MAX_LISTED_BYTES,
-  'Time to compare a schema with the versions of its subject, or to list schemas': MAX_WORK_MS,
-  'Different wrong passwords from one address within five minutes': MAX_WRONG_PASSWORDS,
-  'Time to store a change': REGISTRY_WRITE_TIMEOUT_MS,
-  'Connections to a registry listener': REGISTRY_MAX_CONNECTIONS,
-  'Heap of a registry beside a node': REGISTRY_MAX_HEAP_MB * 1024 * 1024,
-  'Response of a schema registry to a client': REGISTRY_MAX_RESPONSE_BYTES,
-  'Changed lines in a schema diff': MAX_CHANGED_LINES,
-  'Iterations of a stored SCRAM credential': SCRAM_MAX_ITERATIONS,
-  'Key derivation iterations in a key store': PASSWORD_ENCRYPTION_MAX_ITERATIONS,
-  'Nesting of ASN.1 in a key store': MAX_DEPTH,
-  'Response of an identity provider': HTTP_CLIENT_MAX_BYTES,
-  'Redirects from an identity provider': MAX_REDIRECTS,
-  'Files that a collector keeps open': MAX_OPEN_FILES,
-  'Container log held while a line waits for its last part': MAX_JOINED_BYTES,
-  "Wait for the last part of a container's line": PARTIAL_LINE_TIMEOUT_MS,
-  'Wait for a partition without a leader, or for an open transaction': ELECTION_MS,
-  'Wait for a failover from a leader that does not respond': FAILOVER_MS,
-  'Places that a message about missing data names': MAX_PLACES,
-  'Stored failed notifications': MAX_UNDELIVERED,
-  'Consecutive schemas for which the registry responds with status 500': MAX_SERVER_ERRORS,
-  'Wait for a write to a hung disk (`kts.log.dir.stall.timeout.ms`)': Number(
-    KTS_BROKER_KEYS.get(STALL_TIMEOUT)?.default,
-  ),
-  'Files with their own lag metric': MAX_FILE_SERIES,
-  'Pushed metrics after decompression': MAX_DECOMPRESSED_BYTES,
-  'Clients whose metrics a broker keeps': MAX_INSTANCES,
-  'Memory for pushed metrics': CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
-  'Client series served to Prometheus': MAX_SERIES,
-  'Connections to the metrics endpoint': MAX_CONNECTIONS,
-};
+const count = (value: number) => value.toLocaleString('en-US');
+const seconds = (ms: number) => `${count(ms / 1000)} s`;
 
-const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1000 };
+/** Uses the largest unit in which the size is a whole number. */
+function size(bytes: number): string {
+  const power = [3, 2, 1].find((exponent) => bytes % 1024 ** exponent === 0) ?? 0;
+  return `${count(bytes / 1024 ** power)} ${['bytes', 'KiB', 'MiB', 'GiB'][power]}`;
+}
 
-it('documents the limits that the code enforces', () => {
-  const page = fs.readFileSync(path.join(ROOT, 'docs/reference/limits.md'), 'utf8');
-  const documented: Record<string, number> = {};
-  const enforced = { ...CONSTANTS };
-  for (const [, name = '', figure = '', unit = ''] of page.matchAll(/^\| (.+?) \| ([\d,]+) ?(\w*) \|/gm)) {
-    documented[name] = Number(figure.replaceAll(',', '')) * (UNITS[unit] ?? 1);
-    enforced[name] ??= Number(BROKER_KEYS.get(/\(`(.+)`\)/.exec(name)?.[1] ?? '')?.default);
-  }
-  expect(documented).toEqual(enforced);
+function brokerDefault(name: string): number {
+  const key = BROKER_KEYS.get(name) ?? KTS_BROKER_KEYS.get(name);
+  if (key === undefined) throw new TypeError(`unknown broker config '${name}'`);
+  return Number(key.default);
+}
+
+const PAGE = `# Limits
+
+kts limits the size, nesting and rate of its input, so that a bad file or client gets a clear error instead of exhausting
+memory. Limits that name a config key can be changed, and the table shows their default; the others are fixed.
+
+This page is generated from the constants in \`src\` by \`npx vitest run test/tidy/limits.test.ts -u\`.
+
+## Command input
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Line read by \`import\` | ${size(MAX_IMPORT_LINE_BYTES)} | The line is reported by number and skipped. In Base64, the limit is enough for a record of almost 96 MiB. |
+| Nesting of a line read by \`import\` | ${count(MAX_IMPORT_DEPTH)} levels | The line is reported by number and skipped. |
+| Invalid lines that \`import\` reports individually | ${count(MAX_REPORTED_LINES)} | Further ones are only counted. The same applies to rejected records. |
+| Record sent by \`console-producer\` (\`max.request.size\`) | ${size(DEFAULT_PRODUCER_SETTINGS.maxRequestBytes)} | The record is counted as not delivered, and the following lines are sent. |
+| Excess over \`max.request.size\` that \`console-producer\` buffers | ${size(LINE_SLACK_BYTES)} | The rest of the line is discarded while it is read. |
+| Line piped to \`metadata-shell\` or \`zk-cli\` | ${size(MAX_SHELL_LINE_BYTES)} | The command exits with an error. |
+| JSON plan or offsets file | ${size(MAX_TEXT_FILE_BYTES)} | The command exits with code 2. |
+| Nesting of a JSON plan | ${count(MAX_JSON_DEPTH)} levels | The command exits with code 2 and names the line and column. |
+| Properties file | ${size(MAX_PROPERTIES_BYTES)} | The command exits with code 2. |
+| Cluster file of \`apply\` | ${size(clusterFile.MAX_FILE_BYTES)} | The command exits with code 2. |
+| Cluster file with its aliases expanded | ${size(yamlTree.MAX_EXPANDED_LENGTH)} | The command exits with code 2 and names the line. |
+| List items and keys of a cluster file | ${count(clusterFile.MAX_INDICATORS)} | The command exits with code 2. Commas, colons and brackets in comments and strings count too. |
+| List items and keys with aliases expanded | ${count(yamlTree.MAX_EXPANDED_ITEMS)} | The command exits with code 2 and names the line. |
+| Nesting of a cluster file | ${count(clusterFile.MAX_NESTING)} levels | The command exits with code 2 and names the line. |
+| JSON that is coloured and indented | ${size(MAX_PRETTY_LENGTH)} | The value is printed as plain text. |
+| Nesting of JSON that is indented | ${count(MAX_PRETTY_DEPTH)} levels | The value is printed as plain text. |
+| Filter of \`--where\` | ${count(MAX_FILTER_LENGTH)} characters, ${count(MAX_FILTER_DEPTH)} levels of nesting | The command exits with code 2. |
+| SQL statement | ${count(MAX_SQL_LENGTH)} characters, ${count(MAX_SQL_TOPICS)} topics | The command exits with code 2. |
+| Records that a SQL query loads (\`--max-records\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRecords)}, and ${size(sql.MIN_LOADED_BYTES)} of text | The query runs on the records that were loaded, and \`sql\` warns and exits with code 6. A higher \`--max-records\` allows ${sql.BYTES_PER_RECORD} bytes per record. |
+| Result of a SQL query (\`--max-rows\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRows)} rows, and a quarter of the limit on loaded text | The result is cut off, and \`sql\` warns and exits with code 6. |
+| Time (\`--max-time\`) and memory of a SQL query | ${seconds(sql.DEFAULT_QUERY_LIMITS.timeoutMs)}, and ${sql.MEMORY_FACTOR} times the limit on loaded text | Reading stops after half of the time. A query that exceeds either limit is killed, and \`sql\` exits with code 2. |
+| Records that \`tail -n\` holds at once | ${size(NEWEST_RECORDS_MAX_HELD_BYTES)} | The records are fetched a second time, in parts. The limit is lower for fewer than 64 partitions. \`tail\` also keeps a small index entry for each record. |
+
+\`import\`, \`export\`, \`console-producer\`, \`console-consumer\` and \`grep\` stream their data, so files and topics can have any size.
+
+## Records and requests
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Record batch (\`message.max.bytes\`) | ${size(brokerDefault('message.max.bytes'))} | The batch is rejected. A topic can override this with \`max.message.bytes\`. |
+| Record batch after decompression | ${size(DEFAULT_MAX_DECOMPRESSED_BYTES)} | The batch is rejected. |
+| Request (\`socket.request.max.bytes\`) | ${size(brokerDefault('socket.request.max.bytes'))} | The connection is closed. |
+| Array elements in one request | ${count(MAX_ELEMENTS)} | The request is rejected. Arrays of numbers are not counted. |
+| String in a request or response | ${size(MAX_STRING_BYTES)} | The message is rejected, as in Kafka. |
+| Fetch response (\`fetch.max.bytes\`) | ${size(brokerDefault('fetch.max.bytes'))} | The remaining records follow in the next response. |
+| Topic name | ${count(MAX_TOPIC_NAME_LENGTH)} characters | The name is rejected, as in Kafka. |
+| Metadata of a committed offset (\`offset.metadata.max.bytes\`) | ${size(brokerDefault('offset.metadata.max.bytes'))} | The commit is rejected. |
+| Metadata records created by one admin request | ${count(MAX_RECORDS_PER_USER_OPERATION)} | The request is rejected, as in Kafka. Each new partition is one record. |
+| Time to match a group's subscription regex | ${seconds(TOPIC_PATTERNS_TIME_LIMIT_MS)} | The regex is rejected as invalid. |
+| Regex for transactions or client metrics, with repeats expanded | ${count(MAX_EXPANDED_LENGTH)} tokens | The regex is rejected. |
+| Topology description of a streams group | ${size(TOPOLOGY_DESCRIPTIONS_MAX_BYTES)} | The description is not stored. |
+| Topology descriptions on one node | ${size(TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES)} | The oldest are dropped, and requested from the application again when needed. |
+
+## Incomplete results
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Wait for a partition without a leader, or for an open transaction | ${seconds(ELECTION_MS)} | The result is incomplete (exit code 6). |
+| Wait for a failover from a leader that does not respond | ${seconds(FAILOVER_MS)} | The result is incomplete (exit code 6). |
+| Places that a message about missing data names | ${count(MAX_PLACES)} | The others are counted. |
+
+Without the Describe permission on \`__consumer_offsets\` or \`__transaction_state\`, a listing cannot detect a coordinator that is offline.
+Coordinators omit offsets in topics that the user may not describe, so a single run of \`kts lag\` cannot report them as missing.
+The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` do not report an offline coordinator or a lost quorum.
+
+## Schema formats
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Schema text | ${size(schemaLimits.MAX_SCHEMA_BYTES)} | The schema is rejected. |
+| Schema with all its references | ${size(schemaLimits.MAX_TOTAL_SCHEMA_BYTES)} | The schema is rejected. |
+| Direct and indirect references of a schema | ${count(schemaLimits.MAX_REFERENCES)} | The schema is rejected. |
+| Nesting of a schema or of a record that has one | ${count(schemaLimits.MAX_NESTING)} levels | The schema or record is rejected. |
+| Nesting of Protobuf message definitions | ${count(MAX_PROTO_NESTING)} levels | The schema is rejected. |
+| Steps of a compatibility check or of one sample record | ${count(schemaLimits.MAX_STEPS)} | The schemas count as incompatible, or no record is generated. |
+| Differences that a compatibility check reports | ${count(schemaLimits.MAX_INCOMPATIBILITIES)} | Further differences are omitted. |
+| Steps of validating and encoding a record | ${count(schemaLimits.MAX_RECORD_STEPS)} | The record is rejected. |
+| Growth of a record when it is decoded | ${size(schemaLimits.MAX_EXPANSION_BYTES)} | The record is not decoded. A small record may grow by 4 MiB plus 256 times its size. |
+| Digits of a decimal | ${count(MAX_DECIMAL_DIGITS)} | The record is rejected. An Avro type of greater precision is read as bytes. |
+| Schemas that a reader of records caches | ${size(MAX_CACHED_SCHEMA_BYTES)} | The oldest schemas are fetched again when needed. |
+| Failed requests for schemas within 30 seconds | ${count(MAX_FAILED_SCHEMA_REQUESTS)} | Records with other new schema ids are shown raw until the 30 seconds have passed. An unknown id counts once, although it is requested with and without its subject. |
+| Consecutive schemas for which the registry responds with status 500 | ${count(MAX_SERVER_ERRORS)} | No schema is requested for 30 seconds, and records with new ids are shown raw. |
+
+JSON Schema patterns run on RE2. A pattern with lookaround, backreferences or more than 1,000 elements after expanding its repeats can
+be registered, but a record that needs it is rejected. \`format\` is not checked, and \`$dynamicRef\` resolves as \`$ref\` does. Protobuf
+editions are not supported.
+
+## Connections and rates
+
+By default, a node limits neither the number of connections nor the rate of connections, bytes or requests. Set
+\`max.connections\`, \`max.connections.per.ip\`, \`max.connection.creation.rate\` or client quotas to do so; see
+[operations](../guides/operations.md). The following limits always apply.
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Memory for pending requests, unless \`queued.max.request.bytes\` is set | ${size(DEFAULT_REQUEST_MEMORY_BYTES)} | The node pauses reading from sockets. |
+| Pending requests on one connection | ${count(MAX_WAITING_REQUESTS)} | The node pauses reading from that connection. |
+| Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)} | The node pauses reading from that connection. |
+| Connections waiting because of \`max.connections\` | ${count(CONNECTION_LIMITS_MAX_WAITING)} | Further connections are closed. |
+| Connections waiting on one listener because of the creation rate | ${count(CONNECTION_RATES_MAX_WAITING)} | Further connections are closed. |
+| Concurrent TLS handshakes | ${count(MAX_IN_PROGRESS)} | Further handshakes wait. |
+| Waiting TLS handshakes | ${count(HANDSHAKES_MAX_WAITING)} | Further connections are closed. |
+| Duration of a TLS handshake | ${seconds(HANDSHAKES_TIME_LIMIT_MS)} | The connection is closed, and sooner if other handshakes are waiting. |
+| Duration of the first SASL authentication | ${seconds(SASL_LOGIN_TIME_LIMIT_MS)} | The connection is closed. |
+| Idle time of a connection (\`connections.max.idle.ms\`) | ${seconds(brokerDefault('connections.max.idle.ms'))} | The connection is closed. |
+| Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
+| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. |
+| Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
+| Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
+| Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |
+| Segment and index files that are open at once | ${count(MAX_POOL_SIZE)} | The least recently used are closed. A low \`ulimit -n\` reduces this limit, and so do connections. A connection that would leave too few descriptors is closed. |
+
+## Dashboard requests
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Request body | ${size(MAX_BODY_BYTES)} | The request is rejected. |
+| Rows in one page of a list | ${count(MAX_PAGE_SIZE)} | The request is rejected. |
+| Time that the regexes of a search may block other requests | ${seconds(MAX_REGEX_TIME_MS)} | The search fails with status 400. |
+| Heap of a dashboard beside a node | ${size(MAX_HEAP_MB * 2 ** 20)} | The dashboard stops, and the node keeps running. |
+
+## Dashboard access
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Failed sign-ins for one account from one address in 5 minutes | ${count(SIGN_IN_LIMITS.pair)} | Status 429 until the 5 minutes have passed. |
+| Failed sign-ins for one account in 5 minutes | ${count(SIGN_IN_LIMITS.account)} | The same. Existing sessions keep working. |
+| Failed sign-ins from one address in 5 minutes | ${count(SIGN_IN_LIMITS.address)} | The same. |
+| Passwords waiting to be checked | ${count(MAX_WAITING_HASHES)} | The request fails with status 429. |
+| Body of a sign-in request | ${size(MAX_SIGN_IN_BYTES)} | The request is rejected. |
+| Characters in a password | ${count(MAX_PASSWORD_LENGTH)} | The password is rejected. The minimum is 8. |
+| Sessions of one user | ${count(MAX_SESSIONS_PER_USER)} | The oldest session ends. |
+| Accounts | ${count(MAX_ACCOUNTS)} | The new account is rejected. |
+| Custom roles | ${count(MAX_ROLES)} | The new role is rejected. |
+| API tokens | ${count(MAX_API_TOKENS)} | The new token is rejected. |
+| Changes in the audit log | ${count(MAX_AUDIT_ENTRIES)} | The oldest are deleted. Sign-ins and denied or rejected requests have a separate limit of the same size. |
+| Characters in a field of the audit log | ${count(MAX_AUDIT_TEXT_LENGTH)} | The text is cut off. |
+
+## Dashboard alerts and history
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Alert rules of a cluster | ${count(MAX_ALERT_ROWS.rules)} | The request fails with status 409. |
+| Silences of a cluster | ${count(MAX_ALERT_ROWS.silences)} | The request fails with status 409. |
+| Alert channels | ${count(MAX_ALERT_ROWS.channels)} | The request fails with status 409. |
+| Active alerts of a rule | ${count(MAX_ALERTS_PER_RULE)} | Further alerts are not raised until others resolve. |
+| List of alerts in one message | ${size(MAX_LIST_BYTES)} | The rest are counted. A generic webhook gets all of them in \`alerts\`. |
+| Messages waiting for a channel | ${count(MAX_QUEUED)} | The oldest is dropped, and listed as failed. A channel sends one message about every 3 s. |
+| Stored failed notifications | ${count(MAX_UNDELIVERED)} | The oldest are deleted. The page shows the latest 200. |
+| Response time of a channel | ${seconds(CHANNEL_TIMEOUT_MS)} | The delivery is retried. |
+| Stored alert events | ${count(MAX_EVENTS)} | The oldest are deleted. The page shows the latest 200. |
+| Topics, and groups, in a step of the history | ${count(MAX_SERIES_PER_KIND)} | The least busy have a gap. Groups with ids above 255 characters are not stored. |
+| Data in the dashboard's file | ${size(MAX_HISTORY_BYTES)} | The oldest history is deleted. |
+
+## Flume agents
+
+The avro, http, netcat and syslog sources apply these limits each on their own.
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Connections to a Flume source | ${count(MAX_SOURCE_CONNECTIONS)} | Further connections are closed. |
+| Request to an avro or http source | ${size(MAX_SOURCE_REQUEST_BYTES)} | avro closes the connection, and http responds with 413. |
+| Events in one request to a Flume source | ${count(MAX_REQUEST_EVENTS)} | avro closes the connection, and http responds with 400. |
+| Pending requests of an avro, http or syslogudp source | ${size(MAX_SOURCE_PENDING_BYTES)} | avro closes the connection, http responds with 503, and syslogudp drops messages and logs it. |
+| Highest line limit of a netcat or syslogtcp source | ${size(MAX_NETWORK_LINE_LENGTH)} | The agent does not start. The defaults are Flume's: 512 characters and 2,500 bytes. |
+| Line from an exec source, in bytes | ${count(MAX_EXEC_LINE_BYTES)} | The line becomes several events, with a warning. |
+
+## Schema registry
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Request to the schema registry | ${size(REGISTRY_MAX_BODY_BYTES)} | The request fails with code 42209, as does a schema above the topic's \`max.message.bytes\`. |
+| Subject name | ${count(MAX_SUBJECT_LENGTH)} characters | The request fails with code 42208. |
+| Schemas in a response to \`GET /schemas\` | ${count(MAX_LISTED_SCHEMAS)} | Use \`offset\` for the rest. |
+| Size of a response to \`GET /schemas\` | ${size(MAX_LISTED_BYTES)} | The request fails with code 42209, and names a \`limit\` that fits. |
+| Time to compare a schema with the versions of its subject, or to list schemas | ${seconds(MAX_WORK_MS)} | The request fails with code 50002. Other requests are served in the meantime. |
+| Different wrong passwords from one address within five minutes | ${count(MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
+| Time to store a change | ${seconds(REGISTRY_WRITE_TIMEOUT_MS)} | The request fails with code 50001 or 50002. The change may still take effect. |
+| Connections to a registry listener | ${count(REGISTRY_MAX_CONNECTIONS)} | Further connections are closed. |
+| Heap of a registry beside a node | ${size(REGISTRY_MAX_HEAP_MB * 2 ** 20)} | The registry stops, and the node keeps running. |
+| Response of a schema registry to a client | ${size(REGISTRY_MAX_RESPONSE_BYTES)} | The request fails. |
+| Changed lines in a schema diff | ${count(MAX_CHANGED_LINES)} | One schema is shown as removed and the other as added. |
+
+## Security
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| SASL request before authentication (\`sasl.server.max.receive.size\`) | ${size(brokerDefault('sasl.server.max.receive.size'))} | The connection is closed. |
+| Iterations of a stored SCRAM credential | ${count(SCRAM_MAX_ITERATIONS)} | The credential is rejected, as in Kafka. |
+| Key derivation iterations in a key store | ${count(PASSWORD_ENCRYPTION_MAX_ITERATIONS)} | The store is rejected. |
+| Nesting of ASN.1 in a key store | ${count(MAX_DEPTH)} levels | The store is rejected. |
+| Response of an identity provider | ${size(HTTP_CLIENT_MAX_BYTES)} | The request fails. |
+| Redirects from an identity provider | ${count(MAX_REDIRECTS)} | The request fails. |
+
+## Collecting log files
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Files that a collector keeps open | ${count(MAX_OPEN_FILES)} | Further files are open only while they are read. The limit is at most half of \`ulimit -n\`. |
+| Container log held while a line waits for its last part | ${size(MAX_JOINED_BYTES)} | The line is sent in several records. The limit is at least twice the size limit of a line. |
+| Wait for the last part of a container's line | ${seconds(PARTIAL_LINE_TIMEOUT_MS)} | The line is sent as it is. |
+| Files with their own lag metric | ${count(MAX_FILE_SERIES)} | The files with the smallest lag count only in the total. |
+
+## Metrics
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Metrics pushed by a client (\`telemetry.max.bytes\`) | ${size(brokerDefault('telemetry.max.bytes'))} | The push is rejected. |
+| Pushed metrics after decompression | ${size(MAX_DECOMPRESSED_BYTES)} | The metrics are not decoded. |
+| Clients whose metrics a broker keeps | ${count(MAX_INSTANCES)} | The least recently seen clients are dropped. |
+| Memory for pushed metrics | ${size(CLIENT_METRICS_MANAGER_MAX_HELD_BYTES)} | The least recently seen clients are dropped. |
+| Client series served to Prometheus | ${count(MAX_SERIES)} | The least recently seen clients are omitted. |
+| Connections to the metrics endpoint | ${count(MAX_CONNECTIONS)} | Further connections are closed. |
+`;
+
+it('docs/reference/limits.md is up to date', async () => {
+  await expect(PAGE).toMatchFileSnapshot('../../docs/reference/limits.md');
 });

@@ -6,8 +6,8 @@ import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { type PathStep, parsePath } from '../json-path.ts';
 import type { Relation } from '../values/compare.ts';
 
-const MAX_FILTER_LENGTH = 4096;
-const MAX_DEPTH = 32;
+export const MAX_FILTER_LENGTH = 4096;
+export const MAX_DEPTH = 32;
 
 export interface Field {
   readonly name: 'key' | 'value' | 'header' | 'topic' | 'partition' | 'offset' | 'timestamp' | 'size';

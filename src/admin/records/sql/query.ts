@@ -29,9 +29,9 @@ export interface QueryLimits {
 export const DEFAULT_QUERY_LIMITS: QueryLimits = { maxRows: 5_000, maxRecords: 250_000, timeoutMs: 30_000 };
 
 /** The limits on bytes grow with `maxRecords`. */
-const MIN_LOADED_BYTES = 64 << 20;
-const BYTES_PER_RECORD = 256;
-const MEMORY_FACTOR = 12;
+export const MIN_LOADED_BYTES = 64 << 20;
+export const BYTES_PER_RECORD = 256;
+export const MEMORY_FACTOR = 12;
 const COLUMNS_HINT = "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field";
 
 export interface QueryOptions extends QueryLimits {

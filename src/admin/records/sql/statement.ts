@@ -5,8 +5,8 @@
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { is, type Token, tokenize } from './tokens.ts';
 
-const MAX_SQL_LENGTH = 16_384;
-const MAX_TOPICS = 8;
+export const MAX_SQL_LENGTH = 16_384;
+export const MAX_TOPICS = 8;
 
 export interface Statement {
   /** The statement in SQLite's syntax. */
