@@ -19,7 +19,7 @@ import { openTopic, readTopic } from '../messages/topic-reader.ts';
 import { defineRoute } from '../route.ts';
 
 const SEARCH_BUDGET_MS = 1_000;
-const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000, maxRequestSize: 4 << 20 };
+const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000 };
 
 const topic = z.string().regex(/^[\w.-]{1,249}$/, 'not a topic name');
 const index = z.int().min(0);
