@@ -85,10 +85,10 @@ export class CoordinatorPartitions implements PartitionWriter {
   }
 
   async *#read(partition: Partition): AsyncIterable<Uint8Array> {
-    // After a failure, the coordinator reloads while its earlier appends may still be waiting for a slow disk.
+    // After a failure, the coordinator reloads while its earlier appends may not be written yet.
     partition.log.writePending();
-    const { written } = partition.log.pending;
-    if (written !== null) await written.catch(() => {});
+    const { unfinishedWrites } = partition.log;
+    if (unfinishedWrites !== null) await unfinishedWrites.catch(() => {});
     const end = partition.log.logEndOffset;
     let offset = partition.log.logStartOffset;
     let mayPrefetch = true;

@@ -82,7 +82,7 @@ import { MAX_OPEN_FILES } from '../../src/sources/tail/open-files.ts';
 import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads.ts';
 import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
-import { BACKLOG_BYTES } from '../../src/storage/log/write-batch.ts';
+import { BACKLOG_BYTES } from '../../src/storage/log/threaded-writer.ts';
 import { MAX_ACCOUNTS, MAX_ROLES } from '../../src/web/server/access/accounts.ts';
 import { MAX_AUDIT_ENTRIES, MAX_AUDIT_TEXT_LENGTH } from '../../src/web/server/access/audit-log.ts';
 import { SIGN_IN_LIMITS } from '../../src/web/server/access/authenticator.ts';

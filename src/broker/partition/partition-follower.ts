@@ -16,6 +16,7 @@ import {
 } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { COMPLETE, type Completion } from '../../storage/log/completion.ts';
 import { UNDEFINED_EPOCH, UNDEFINED_EPOCH_OFFSET } from '../../storage/log/leader-epoch-cache.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
@@ -23,34 +24,24 @@ import type { Partition } from './partition.ts';
 
 export interface FetchedAppend {
   readonly bytes: number;
-  /**
-   * Set if `flush.messages` requires a flush. The next fetch acknowledges the records to the leader, so it must wait
-   * for this.
-   */
-  readonly durable: Promise<void> | null;
-  /** Set if a thread writes the records. They are not in the log until this resolves, which includes the flush. */
-  readonly written: Promise<void> | null;
+  /** The next fetch acknowledges the records to the leader, so it must wait for this. */
+  readonly completion: Completion;
 }
 
-const NOTHING: FetchedAppend = { bytes: 0, durable: null, written: null };
+const NOTHING: FetchedAppend = { bytes: 0, completion: COMPLETE };
 
 /**
  * Appends the batches from the leader of `leaderEpoch` in one write. A partial batch at the end is left for the next
  * fetch. On failure, throws a KafkaError and leaves the log unchanged.
  */
-export function appendFetched(
-  log: UnifiedLog,
-  records: Buffer,
-  leaderEpoch: number,
-  mayUseThread = false,
-): FetchedAppend {
+export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: number, mayDefer = false): FetchedAppend {
   const end = validBytes(log, records, leaderEpoch);
   if (end === 0) return NOTHING;
   const bytes = end === records.length ? records : records.subarray(0, end);
   startWithinFirstBatch(log, bytes);
-  const appended = log.appendAsFollower(bytes, mayUseThread);
+  const appended = log.appendAsFollower(bytes, mayDefer);
   if (appended === null) return NOTHING;
-  return { bytes: end, durable: appended.durable, written: appended.writeBatch?.written?.promise ?? null };
+  return { bytes: end, completion: appended.completion };
 }
 
 /** Adopts the leader's high watermark and log start offset. */
@@ -79,8 +70,8 @@ export interface TruncationOptions {
   readonly logger: Logger;
   /** The replica is in the ISR and may be elected leader at any time. */
   readonly isInSync?: boolean;
-  /** On a slow disk a thread may sync the truncation, in which case the caller waits for `log.pending.written`. */
-  readonly mayUseThread?: boolean;
+  /** The caller waits for `log.unfinishedWrites` before it relies on the truncation. */
+  readonly mayDefer?: boolean;
 }
 
 /**
@@ -92,13 +83,13 @@ export interface TruncationOptions {
 export function truncateFollower(
   log: UnifiedLog,
   offset: number,
-  { logger, isInSync = false, mayUseThread = false }: TruncationOptions,
+  { logger, isInSync = false, mayDefer = false }: TruncationOptions,
 ): void {
   if (offset < log.highWatermark) {
     logger.warn(`Truncating ${log.name} to offset ${offset} below high watermark ${log.highWatermark}`);
   }
   try {
-    log.truncateTo(offset, mayUseThread);
+    log.truncateTo(offset, mayDefer);
   } catch (error) {
     if (isInSync || !(error instanceof KafkaError) || error.code !== ErrorCode.CORRUPT_MESSAGE) throw error;
     const start = log.segments.findLast(({ baseOffset }) => baseOffset < offset)?.baseOffset ?? offset;

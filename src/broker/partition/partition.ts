@@ -12,8 +12,8 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { AppendResult } from '../../storage/log/append-result.ts';
+import type { Completion } from '../../storage/log/completion.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import type { WriteListener } from '../../storage/log/write-batch.ts';
 import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import type { AwaitedFollowers } from './awaited-followers.ts';
@@ -119,7 +119,7 @@ export class Partition implements Wakeable {
     this.id = options.id;
     this.name = `${options.topic}-${options.id}`;
     this.#log = options.log;
-    options.log.pending.listener = this.#onThreadedWrite;
+    options.log.onWriteEnded(this.#onWriteEnded);
     this.settings = options.settings;
     this.#context = options.partitionContext;
     const { nodeId } = options.partitionContext;
@@ -137,7 +137,7 @@ export class Partition implements Wakeable {
   /** Replaces the log by its copy in another directory, which holds the same records. */
   replaceLog(replacement: UnifiedLog): void {
     this.#log = replacement;
-    replacement.pending.listener = this.#onThreadedWrite;
+    replacement.onWriteEnded(this.#onWriteEnded);
   }
 
   get leader(): number {
@@ -207,7 +207,7 @@ export class Partition implements Wakeable {
     const isNewEpoch = state.leaderEpoch !== before.leaderEpoch;
     // A leader's epoch starts at the log end offset, which must be final. A follower's fetcher waits without blocking.
     const startsLeading = state.leader === this.#context.nodeId && (isNewEpoch || this.#epochStartOffset === null);
-    if (startsLeading) this.log.pending.finish();
+    if (startsLeading) this.log.finishWrites();
     if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
       if (state.leader === this.#context.nodeId) this.#countIsrChange(before, state.isr);
       this.#state = state;
@@ -238,10 +238,11 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayDefer`, the log
-   * may buffer it in a write batch; it takes effect once that is written and `recheck` is called. On a slow
-   * disk a thread writes it. Either way the caller must call `onCommitted` before it appends again or yields, or else
-   * check the write batch for an error first.
+   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayDefer`, the
+   * caller must call `writePending` in this event-loop turn.
+   *
+   * The offsets of a failed write are reused. So the caller must either call `onCommitted` before it appends again or
+   * yields, or check the completion for an error first.
    */
   append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
     // A leader that is handing over a stalled partition rejects produce requests, instead of queueing their records.
@@ -257,20 +258,27 @@ export class Partition implements Wakeable {
       );
     }
     const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayDefer);
-    if (appended.writeBatch === null) this.#afterWrite(appended.durable);
+    if (appended.completion.isWritten) this.#afterWrite(appended.completion);
     return appended;
   }
 
-  #afterWrite(durable: Promise<void> | null): void {
-    if (durable === null) this.#advanceHighWatermark();
-    else this.#advanceOnceDurable(durable);
+  /** Writes the batches that were appended with `mayDefer`, and lets readers and waiting requests see them. */
+  writePending(): void {
+    this.log.writePending();
+    this.recheck();
+    if (this.appended.waiters.size > 0) wakeAll(this.appended);
+  }
+
+  #afterWrite(completion: Completion): void {
+    if (completion.isComplete) this.#advanceHighWatermark();
+    else this.#advanceOnceDurable(completion.done);
     if (this.appended.waiters.size > 0) wakeAll(this.appended);
   }
 
   /** Later records reuse the offsets of a failed write, so nothing may keep waiting for them to be committed. */
-  readonly #onThreadedWrite: WriteListener = ({ hasFailed, durable }) => {
-    if (hasFailed) this.#commitWaiters.settleAll(ErrorCode.KAFKA_STORAGE_ERROR);
-    else if (this.isLeader) this.#afterWrite(durable);
+  readonly #onWriteEnded = (completion: Completion): void => {
+    if (completion.error !== null) this.#commitWaiters.settleAll(ErrorCode.KAFKA_STORAGE_ERROR);
+    else if (this.isLeader) this.#afterWrite(completion);
   };
 
   /** Reports whether records up to `lastOffset` are already committed, so that the request need not wait. */

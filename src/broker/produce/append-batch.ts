@@ -17,7 +17,7 @@ import {
   validateProducedBatch,
 } from '../../protocol/batch/batch-validation.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { AppendResult } from '../../storage/log/append-result.ts';
+import { COMPLETE, type Completion } from '../../storage/log/completion.ts';
 import type { Partition } from '../partition/partition.ts';
 import { recompress } from './recompress.ts';
 import type { ValidatedBatch } from './validate-batches.ts';
@@ -30,7 +30,7 @@ export interface AppendRequest {
   readonly allowZstd: boolean;
   /** Set for requests with a transactional id. Other requests may not append transactional batches. */
   readonly origin?: AppendOrigin;
-  /** The log may buffer the batch in its write batch instead of writing it immediately. */
+  /** See `Partition.append`. */
   readonly mayDefer?: boolean;
   /** Set if the batch has already been validated under the topic's current configuration. */
   readonly validated?: ValidatedBatch | undefined;
@@ -48,10 +48,7 @@ export interface AppendOutcome {
   readonly lastOffset: number;
   /** The append time if the topic uses LogAppendTime, otherwise -1. */
   readonly logAppendTimeMs: number;
-  /** Set if `flush.messages` requires a flush. Resolves once the batch is on disk. */
-  readonly durable: Promise<void> | null;
-  /** Set if the batch is buffered in a write batch, whose write may still fail. */
-  readonly writeBatch: AppendResult['writeBatch'];
+  readonly completion: Completion;
 }
 
 const NO_RECORD_ERRORS: AppendOutcome['recordErrors'] = [];
@@ -99,8 +96,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
     baseOffset: result.baseOffset,
     lastOffset: result.lastOffset,
     logAppendTimeMs: result.logAppendTimeMs,
-    durable: result.durable,
-    writeBatch: result.writeBatch,
+    completion: result.completion,
   };
 }
 
@@ -128,8 +124,7 @@ function rejected(errorCode: number): AppendOutcome {
     baseOffset: -1,
     lastOffset: -1,
     logAppendTimeMs: -1,
-    durable: null,
-    writeBatch: null,
+    completion: COMPLETE,
   };
 }
 

@@ -10,9 +10,8 @@
  * changed since.
  */
 import { causeText } from '../../base/logger.ts';
-import { microtask } from '../../base/microtask.ts';
 import { COMPRESSION_THREADS } from '../../config/keys/kts-keys.ts';
-import { DeferredResponse, type Handle, type RequestContext } from '../../network/server/handler.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
 import { BATCH_HEADER_BYTES, codecAt, recordCountAt } from '../../protocol/batch/batch.ts';
 import { maxDecompressedBytes, ProducedBatch, validateProducedBatch } from '../../protocol/batch/batch-validation.ts';
 import { CODEC } from '../../protocol/compression/compression.ts';
@@ -65,6 +64,13 @@ export interface ValidationPlan extends Prevalidated {
   readonly mustQueue: boolean;
 }
 
+export interface QueuedRequest {
+  /** The time that counts against the client's request quota. Validation and the append add to it. */
+  busyMs: number;
+  /** Appends the request's batches. Must not throw. */
+  validated(prevalidated: Prevalidated): void;
+}
+
 interface Job {
   readonly partition: Partition;
   readonly records: Buffer;
@@ -78,7 +84,6 @@ interface Job {
 
 type Services = Pick<BrokerServices, 'config' | 'runtime' | 'logger' | 'replicas' | 'image'>;
 type RequestRules = Parameters<typeof batchRules>[1];
-type Result<Res> = ReturnType<Handle<unknown, Res>>;
 
 export class PooledValidation {
   readonly #services: Services;
@@ -114,44 +119,35 @@ export class PooledValidation {
     this.#hasRecompressed = true;
   }
 
-  /** Calls `produce` once the request's batches are validated and the connection's earlier requests have appended. */
-  enqueue<Res>(
+  /** Notifies `queued` once the request's batches are validated and the connection's earlier requests have appended. */
+  enqueue(
     request: ProduceRequest,
     context: RequestContext,
     { jobs, needsThread, validated }: ValidationPlan,
-    produce: (prevalidated: Prevalidated) => Result<Res>,
-  ): DeferredResponse<Res> {
+    queued: QueuedRequest,
+  ): void {
     const queue = this.#queueOf(context);
-    const prevalidated: Prevalidated = { validated, holdQueue: () => this.#queueOf(context).hold() };
     const { clock } = this.#services.runtime;
-    /** The time that counts against the client's request quota. */
-    let busyMs = 0;
-    let compute: DeferredResponse<Res>['compute'];
-    const response = new DeferredResponse<Res>(() => compute());
     const append = (): void => {
       const startMs = clock.monotonicMs();
-      const result = attempt(() => produce(prevalidated));
-      busyMs += clock.monotonicMs() - startMs;
-      compute = result instanceof DeferredResponse ? result.compute : () => result;
-      if (result instanceof DeferredResponse) result.whenDue((writeMs) => response.due(busyMs + writeMs));
-      else microtask(() => response.due(busyMs));
+      queued.validated({ validated, holdQueue: () => this.#queueOf(context).hold() });
+      queued.busyMs += clock.monotonicMs() - startMs;
     };
     const tryValidate = (): boolean => {
       const startMs = clock.monotonicMs();
       const isValidated = this.#tryValidate(jobs, context);
-      busyMs += clock.monotonicMs() - startMs;
+      queued.busyMs += clock.monotonicMs() - startMs;
       return isValidated;
     };
     const entry: QueueEntry = { cancelTask: null, tryValidate, append };
     if (needsThread) {
       entry.cancelTask = this.#start(queue, jobs, context, (tookMs) => {
-        busyMs += tookMs;
+        queued.busyMs += tookMs;
         entry.cancelTask = null;
         queue.advance();
       });
     }
     queue.add(entry, request.acks === 0 ? MAX_WAITING_WITHOUT_ACKS : Number.POSITIVE_INFINITY);
-    return response;
   }
 
   /** Ends the threads. Waiting and later requests are validated on the event loop. */
@@ -276,16 +272,4 @@ function currentResult(job: Job | undefined, partition: Partition): ValidatedBat
   const { compressionType, compressionLevel } = partition.settings();
   const isSame = compressionType === job.settings.compressionType && compressionLevel === job.settings.compressionLevel;
   return isSame ? job.result : undefined;
-}
-
-/** Turns an exception into a rejection, from which the dispatcher builds the error response. */
-function attempt<Res>(produce: () => Result<Res>): Result<Res> {
-  try {
-    return produce();
-  } catch (error) {
-    const rejection = Promise.reject(error);
-    // The dispatcher attaches its handler only in a later microtask.
-    rejection.catch(() => {});
-    return rejection;
-  }
 }

@@ -1,6 +1,6 @@
 /**
- * Handles one partition of a Produce request: appends its batch, updates metrics and builds the partition's response. A
- * response whose outcome is not yet known is also added to `Waits`.
+ * Handles one partition of a Produce request: appends its batch, updates metrics and builds the partition's response. If
+ * the response is not final yet, a `PendingAppend` follows the records until they are written and committed.
  */
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import { CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
@@ -8,7 +8,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { produceResponse } from '../../protocol/messages/produce.ts';
 import type { Encodable } from '../../protocol/schema.ts';
-import type { WriteBatch } from '../../storage/log/write-batch.ts';
+import type { Completion } from '../../storage/log/completion.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { TopicMetrics } from '../partition/topic-metrics.ts';
 import type { BrokerServices } from '../services.ts';
@@ -19,28 +19,15 @@ import type { ProduceAdmission } from './produce-admission.ts';
 type Result = Encodable<typeof produceResponse>['responses'][number]['partitionResponses'][number];
 export type MutablePartitionResponse = { -readonly [K in keyof Result]: Result[K] };
 
-/** Records that are written but not yet committed or, with acks=1, not yet flushed as the topic requires. */
-export interface Pending {
-  readonly result: MutablePartitionResponse;
-  /** Calls `settle` with an error code when the wait ends. Returns a function that cancels the wait. */
-  readonly wait: (settle: (errorCode: number) => void) => () => void;
-}
-
-/** An append that is buffered in a write batch. */
-interface DeferredAppend {
+/** An append whose response may still change, because its records are not yet written, flushed or committed. */
+export interface PendingAppend {
   readonly result: MutablePartitionResponse;
   readonly partition: Partition;
-  readonly writeBatch: WriteBatch;
+  readonly completion: Completion;
+  /** Whether the records were already in the log when the append returned. */
+  readonly wasWritten: boolean;
   readonly lastOffset: number;
   readonly bytes: number;
-}
-
-/** Everything that one request's response waits for. */
-export interface Waits {
-  readonly pending: Pending[];
-  readonly deferred: DeferredAppend[];
-  /** Writes to a slow disk that must end before the client may send more. */
-  backlog: Promise<void>[] | null;
 }
 
 interface PartitionAppend {
@@ -56,10 +43,11 @@ interface PartitionAppend {
   readonly prevalidated: Prevalidated | null;
 }
 
+/** Adds the append to `pending` unless the returned response is final. */
 export function appendPartition(
   services: BrokerServices,
   append: PartitionAppend,
-  waits: Waits,
+  pending: PendingAppend[],
 ): MutablePartitionResponse {
   const { name, index, acks, allowZstd } = append;
   if (name === null) return rejection(index, ErrorCode.UNKNOWN_TOPIC_ID, null);
@@ -112,19 +100,33 @@ export function appendPartition(
     logAppendTimeMs: outcome.logAppendTimeMs,
     logStartOffset: partition.log.logStartOffset,
   };
-  const { lastOffset, durable, writeBatch } = outcome;
-  if (writeBatch !== null) {
-    const deferred = { result, partition, writeBatch, lastOffset, bytes };
-    if (writeBatch.written === null) waits.deferred.push(deferred);
-    else settleDeferred(deferred, acks, waits);
-    return result;
-  }
-  countAppended(metrics, result, lastOffset, bytes);
-  if (acks === -1) awaitCommit(result, partition, lastOffset, waits.pending);
-  else if (acks === 1 && durable !== null) {
-    waits.pending.push({ result, wait: (settle) => whenDurable(durable, settle) });
-  }
+  const { lastOffset, completion } = outcome;
+  if (isAcknowledged(partition, completion, lastOffset, acks)) countAppended(metrics, result, lastOffset, bytes);
+  else pending.push({ result, partition, completion, wasWritten: completion.isWritten, lastOffset, bytes });
   return result;
+}
+
+function isAcknowledged(partition: Partition, completion: Completion, lastOffset: number, acks: number): boolean {
+  return acks === -1 ? completion.isWritten && partition.isCommitted(lastOffset) : completion.isComplete;
+}
+
+/**
+ * Counts a pending append in the metrics, and turns its response into an error if its write has failed. Returns true if
+ * the response must still wait, in which case `awaitAcks` must be called before anything else is appended.
+ */
+export function settleWrite(append: PendingAppend, acks: number): boolean {
+  const { result, partition, completion, lastOffset, bytes } = append;
+  const { error } = completion;
+  if (error === null) {
+    countAppended(partition.metrics, result, lastOffset, bytes);
+    return acks !== 0 && !isAcknowledged(partition, completion, lastOffset, acks);
+  }
+  const isKnown = error instanceof KafkaError;
+  const code = isKnown ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR;
+  countRejection(partition.metrics, code, bytes);
+  const logStartOffset = logStartOffsetForError(partition, code);
+  Object.assign(result, rejection(result.index, code, isKnown ? error.message : null), { logStartOffset });
+  return false;
 }
 
 /** Client and disk errors, which Kafka's metrics do not count as failed requests. */
@@ -159,17 +161,6 @@ function countRejection(metrics: TopicMetrics, errorCode: number, bytes: number)
   if (!UNCOUNTED_ERRORS.has(errorCode)) metrics.failedProduceRequests++;
 }
 
-function whenDurable(durable: Promise<void>, settle: (errorCode: number) => void): () => void {
-  let isGivenUp = false;
-  const end = (code: number) => () => {
-    if (!isGivenUp) settle(code);
-  };
-  durable.then(end(ErrorCode.NONE), end(ErrorCode.KAFKA_STORAGE_ERROR));
-  return () => {
-    isGivenUp = true;
-  };
-}
-
 export function rejection(index: number, errorCode: number, message: string | null): MutablePartitionResponse {
   return {
     index,
@@ -179,47 +170,4 @@ export function rejection(index: number, errorCode: number, message: string | nu
     logStartOffset: -1,
     errorMessage: message,
   };
-}
-
-/**
- * Completes a buffered append after its write batch was written, failed or was left to a thread. It may still have to
- * wait for that thread and for its commit.
- */
-export function settleDeferred(append: DeferredAppend, acks: number, waits: Waits): void {
-  const { result, partition, writeBatch, lastOffset, bytes } = append;
-  const { error } = writeBatch;
-  if (error === null) {
-    countAppended(partition.metrics, result, lastOffset, bytes);
-    if (writeBatch.written !== null) awaitThread(append, writeBatch.written.promise, acks, waits);
-    else if (acks === -1) awaitCommit(result, partition, lastOffset, waits.pending);
-    return;
-  }
-  const isKnown = error instanceof KafkaError;
-  const code = isKnown ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR;
-  countRejection(partition.metrics, code, bytes);
-  const logStartOffset = logStartOffsetForError(partition, code);
-  Object.assign(result, rejection(result.index, code, isKnown ? error.message : null), { logStartOffset });
-}
-
-function awaitThread(append: DeferredAppend, written: Promise<void>, acks: number, waits: Waits): void {
-  const { result, partition, writeBatch, lastOffset } = append;
-  if (partition.log.pending.isBacklogged) waits.backlog = [...(waits.backlog ?? []), written];
-  if (acks === 0) return;
-  const wait: Pending['wait'] = (settle) => {
-    // A later append of the same request may have found that the write failed, and taken over its offsets.
-    if (acks === -1 && writeBatch.error === null) return partition.onCommitted(lastOffset, settle);
-    // A broker that is no longer the leader is about to truncate the records.
-    return whenDurable(written, (code) => settle(partition.isLeader ? code : partition.checkLeader(-1)));
-  };
-  waits.pending.push({ result, wait });
-}
-
-function awaitCommit(
-  result: MutablePartitionResponse,
-  partition: Partition,
-  lastOffset: number,
-  pending: Pending[],
-): void {
-  if (partition.isCommitted(lastOffset)) return;
-  pending.push({ result, wait: (settle) => partition.onCommitted(lastOffset, settle) });
 }

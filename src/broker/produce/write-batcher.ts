@@ -2,10 +2,13 @@
  * Combines the appends of one event-loop turn into one write batch per partition. When requests arrive one at a time,
  * each is written immediately, because delaying it would gain nothing.
  */
-import { DeferredResponse, type HandlerResult } from '../../network/server/handler.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
+
+export interface BatchedRequest {
+  /** Called at the end of the turn. `busyMs` is this request's share of the time spent writing. */
+  turnEnded(busyMs: number): void;
+}
 
 export class WriteBatcher {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
@@ -14,7 +17,7 @@ export class WriteBatcher {
   #requests = 0;
   #isBusy = false;
   readonly #partitions = new Set<Partition>();
-  #responses: { due(busyMs: number): void }[] = [];
+  #waiting: BatchedRequest[] = [];
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
     this.#runtime = runtime;
@@ -27,32 +30,23 @@ export class WriteBatcher {
     return this.#isBusy || this.#requests > 1;
   }
 
-  /** Defers a request's response until the write batches of its partitions have been written or have failed. */
-  whenWritten<Res>(
-    deferred: readonly { readonly partition: Partition }[],
-    compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>,
-  ): DeferredResponse<Res> {
-    for (const { partition } of deferred) this.#partitions.add(partition);
-    const response = new DeferredResponse(compute);
-    this.#responses.push(response);
-    return response;
+  /** Writes the partitions' pending batches at the end of the turn, and then notifies the request. */
+  atEndOfTurn(appends: readonly { readonly partition: Partition }[], request: BatchedRequest): void {
+    for (const { partition } of appends) this.#partitions.add(partition);
+    this.#waiting.push(request);
   }
 
   #endTurn(): void {
     this.#isBusy = this.#requests > 1;
     this.#requests = 0;
-    const responses = this.#responses;
-    if (responses.length === 0) return;
-    this.#responses = [];
+    const waiting = this.#waiting;
+    if (waiting.length === 0) return;
+    this.#waiting = [];
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
-    for (const partition of this.#partitions) {
-      partition.log.writePending();
-      partition.recheck();
-      if (partition.appended.waiters.size > 0) wakeAll(partition.appended);
-    }
+    for (const partition of this.#partitions) partition.writePending();
     this.#partitions.clear();
-    const busyMs = (clock.monotonicMs() - startMs) / responses.length;
-    for (const response of responses) response.due(busyMs);
+    const busyMs = (clock.monotonicMs() - startMs) / waiting.length;
+    for (const request of waiting) request.turnEnded(busyMs);
   }
 }

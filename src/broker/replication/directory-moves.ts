@@ -221,7 +221,7 @@ export class DirectoryMoves {
 
   /** Copies the remaining records. Returns false if too much is left for one step, which blocks the broker. */
   #catchUp({ partition, future }: Move): boolean {
-    partition.log.pending.finish();
+    partition.log.finishWrites();
     for (let chunk = 0; chunk < LAST_CHUNKS; chunk++) {
       if (copyChunk(partition.log, future, this.#options.logger) === 0) return true;
     }

@@ -75,21 +75,21 @@ const FULL_DISK_RETRY_MS = 500;
  * How long other partitions wait for the recovery points of truncated logs, so that one request can include them all.
  */
 const CHECKPOINT_MS = 50;
-/** How long other partitions wait for those on a slow disk, for the same reason. */
+/** How long other partitions wait for those whose records are not written yet, for the same reason. */
 const SLOW_WRITE_MS = 5;
 /** The same for a flush, which takes tens of milliseconds on a healthy disk. */
 const SLOW_FLUSH_MS = 250;
 /**
- * The longest that the leader may delay a request which omits partitions on a slow disk. They rejoin with the next
+ * The longest that the leader may delay a request which omits partitions with unfinished writes. They rejoin with the next
  * request; cancelling this one would cost a new connection for every write.
  */
-const SLOW_DISK_WAIT_MS = 20;
+const UNFINISHED_WRITE_WAIT_MS = 20;
 
 /** The work that remains after all partitions of a response have been appended. */
 interface PendingWork {
   /** Flushes that must finish before the next request. */
   readonly durable: { readonly followed: FollowedPartition; readonly flush: Promise<void> }[];
-  /** Writes to a slow disk. Their partitions are omitted from requests until they have ended. */
+  /** Unfinished writes. Their partitions are omitted from requests until they have ended. */
   readonly writes: Promise<void>[];
   readonly outOfRange: FollowedPartition[];
   readonly rejected: FollowedPartition[];
@@ -111,8 +111,8 @@ export class ReplicaFetcher {
   #isRequestInFlight = false;
   #isCancelled = false;
   #cancelTimer: TimerHandle | null = null;
-  /** The number of partitions whose records a thread is writing. */
-  #slowWrites = 0;
+  /** The number of partitions whose fetched records are not written yet. */
+  #unfinishedWrites = 0;
   #requestCount = 0;
   readonly #requestRate: RecentRate;
 
@@ -246,7 +246,7 @@ export class ReplicaFetcher {
     const topics = [...Map.groupBy(fetch.members, (member) => member.topicId)];
     const forgotten = [...Map.groupBy(fetch.forgotten, (member) => member.topicId)];
     return {
-      maxWaitMs: this.#slowWrites > 0 ? Math.min(waitMaxMs, SLOW_DISK_WAIT_MS) : waitMaxMs,
+      maxWaitMs: this.#unfinishedWrites > 0 ? Math.min(waitMaxMs, UNFINISHED_WRITE_WAIT_MS) : waitMaxMs,
       minBytes,
       maxBytes: responseMaxBytes,
       isolationLevel: 0,
@@ -284,8 +284,8 @@ export class ReplicaFetcher {
     } else if (data.errorCode !== ErrorCode.NONE) {
       this.#logProblem(followed, `the leader returned ${errorName(data.errorCode)}`, isExpected(data.errorCode));
       after.rejected.push(followed);
-    } else if (followed.log.pending.written !== null) {
-      // Retention is rolling the log on a slow disk. An append would block, so the records are fetched again later.
+    } else if (followed.log.unfinishedWrites !== null) {
+      // Retention is still rolling the log. An append would block, so the records are fetched again later.
       this.#admit(followed);
     } else {
       this.#takeData(followed, data, after);
@@ -317,7 +317,7 @@ export class ReplicaFetcher {
   }
 
   #truncationOptions({ partition }: FollowedPartition): TruncationOptions {
-    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayUseThread: true };
+    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayDefer: true };
   }
 
   #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {
@@ -333,7 +333,7 @@ export class ReplicaFetcher {
     const { log } = followed;
     const { logEndOffset, latestEpoch } = log;
     truncateToDivergence(log, data.divergingEpoch, this.#truncationOptions(followed));
-    if (log.pending.written === null) this.#session.put(followed);
+    if (log.unfinishedWrites === null) this.#session.put(followed);
     else this.#admit(followed);
     if (log.logEndOffset < logEndOffset || log.latestEpoch < latestEpoch) return;
     const { epoch, endOffset } = data.divergingEpoch;
@@ -346,12 +346,12 @@ export class ReplicaFetcher {
   #takeRecords(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { log, partition } = followed;
     const records = (data.records as Buffer | null) ?? NO_RECORDS;
-    const { bytes, durable, written } = appendFetched(log, records, followed.leaderEpoch, true);
+    const { bytes, completion } = appendFetched(log, records, followed.leaderEpoch, true);
     followOffsets(partition, data);
-    if (durable !== null) after.durable.push({ followed, flush: durable });
+    if (completion.isWritten && !completion.isComplete) after.durable.push({ followed, flush: completion.done });
     partition.metrics.replicationBytesIn += bytes;
     if (bytes > 0 && isThrottled(followed)) this.#options.quota.record(bytes);
-    if (written !== null) after.writes.push(this.#resumeWhenWritten(followed, written, data));
+    if (!completion.isWritten) after.writes.push(this.#resumeWhenWritten(followed, completion.done, data));
     // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
     else if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) this.#session.put(followed);
     if (bytes === 0 && records.length > 0) {
@@ -367,7 +367,7 @@ export class ReplicaFetcher {
   ): Promise<void> {
     const { partition, leaderEpoch } = followed;
     this.#session.drop(followed);
-    this.#slowWrites++;
+    this.#unfinishedWrites++;
     try {
       await written;
       // The leader does not repeat its offsets, and they could not be adopted beyond the previous log end offset.
@@ -378,7 +378,7 @@ export class ReplicaFetcher {
       this.#pausePartitions([followed], FULL_DISK_RETRY_MS);
       return;
     } finally {
-      this.#slowWrites--;
+      this.#unfinishedWrites--;
     }
     this.#resume([followed]);
   }
@@ -488,11 +488,11 @@ export class ReplicaFetcher {
   /**
    * With `flush.messages`, a fetch tells the leader that everything before its offset is on disk, so flush first. This
    * includes records recovered after a crash and records that this broker wrote as leader. The log end offset must also
-   * be final, so a write to a slow disk has to end first.
+   * be final, so unfinished writes have to end first.
    */
   #admit(followed: FollowedPartition): void {
     const { log } = followed;
-    const durable = log.pending.written ?? (log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null);
+    const durable = log.unfinishedWrites ?? (log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null);
     if (durable === null) this.#session.put(followed);
     else this.#resumeWhenDurable(followed, durable);
   }

@@ -51,8 +51,8 @@ export const CLOSE_CONNECTION: unique symbol = Symbol('close connection');
 export type HandlerResult<Res> = Res | typeof NO_RESPONSE | typeof CLOSE_CONNECTION;
 
 /**
- * A response that becomes available before the current event loop turn ends. It does the job of a promise at a fraction
- * of the cost.
+ * A response that becomes available after its handler has returned. It does the job of a promise at a fraction of the
+ * cost, and reports the time that the request used meanwhile.
  */
 export class DeferredResponse<Res> {
   readonly compute: () => HandlerResult<Res> | Promise<HandlerResult<Res>>;

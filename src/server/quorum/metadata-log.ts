@@ -13,6 +13,7 @@ import { forEachBatch, lastOffsetAt, partitionLeaderEpochAt } from '../../protoc
 import type { OffsetAndEpoch, RaftLog } from '../../raft/log/raft-log.ts';
 import type { SnapshotId } from '../../raft/raft-client.ts';
 import { makePrivateDirectory } from '../../runtime/files/private-files.ts';
+import { COMPLETE } from '../../storage/log/completion.ts';
 import { DEFAULT_LOG_CONFIG, NEVER_MS } from '../../storage/log/log-config.ts';
 import { isOutOfSpace, isShortage, type LogContext } from '../../storage/log/log-context.ts';
 import { UnifiedLog } from '../../storage/log/unified-log.ts';
@@ -52,10 +53,10 @@ export class MetadataLog implements RaftLog {
     this.#log = log;
     this.#context = context;
     this.#tail = new MetadataTail(context.clock, context.logger);
-    log.pending.listener = ({ hasFailed }) => {
-      if (!hasFailed && this.#writing !== null) this.#noteWritten(this.#writing);
+    log.onWriteEnded(({ isWritten }) => {
+      if (isWritten && this.#writing !== null) this.#noteWritten(this.#writing);
       this.#writing = null;
-    };
+    });
   }
 
   static open(context: LogContext, settings: MetadataLogSettings): MetadataLog {
@@ -130,7 +131,7 @@ export class MetadataLog implements RaftLog {
     const mayWait = this.#heldBytes + batches.length <= MAX_SLOW_BYTES;
     if (!mayWait) this.#stopWaitingForThread();
     if (this.#held.length === 0) {
-      this.#waitsForThread = mayWait && this.#log.pending.usesThread;
+      this.#waitsForThread = mayWait && this.#log.isSlow;
       if (!this.#waitsForThread && this.#tryToWrite(batches)) return;
     }
     this.#held.push(Buffer.from(batches));
@@ -200,11 +201,11 @@ export class MetadataLog implements RaftLog {
   async #writeInThread(): Promise<boolean> {
     const bytes = Buffer.concat(this.#held);
     try {
-      const writeBatch = this.#log.appendAsFollower(bytes, true)?.writeBatch;
+      const completion = this.#log.appendAsFollower(bytes, true)?.completion ?? COMPLETE;
       // The write is synchronous if the disk has recovered or the segment is full.
-      if (!writeBatch) this.#noteWritten(bytes);
-      else if (writeBatch.error === null) this.#writing = bytes;
-      await writeBatch?.written?.promise;
+      if (completion.isWritten) this.#noteWritten(bytes);
+      else if (completion.error === null) this.#writing = bytes;
+      await completion.done;
       return true;
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
@@ -223,7 +224,7 @@ export class MetadataLog implements RaftLog {
 
   /** Blocks until the batches that wait for a slow disk are written, or the disk turns out to be full. */
   #stopWaitingForThread(): void {
-    this.#log.pending.finish();
+    this.#log.finishWrites();
     if (!this.#waitsForThread) return;
     this.#waitsForThread = false;
     let hasSpace = true;
@@ -249,7 +250,7 @@ export class MetadataLog implements RaftLog {
     if (!this.#hasSpace(MIN_FREE_BYTES + this.#heldBytes)) return false;
     while (this.#held.length > 0 && !this.#waitsForThread) {
       if (!this.#writeFirstHeld()) return false;
-      this.#waitsForThread = this.#held.length > 0 && this.#heldBytes <= MAX_SLOW_BYTES && this.#log.pending.usesThread;
+      this.#waitsForThread = this.#held.length > 0 && this.#heldBytes <= MAX_SLOW_BYTES && this.#log.isSlow;
     }
     this.#stalled = Promise.withResolvers();
     this.#context.logger.info('Disk space is available again for __cluster_metadata-0');

@@ -49,7 +49,7 @@ async function closeLogs(runtime: ClosingRuntime, disk: DiskMonitor, logs: reado
   const errors: unknown[] = [];
   const changed: UnifiedLog[] = [];
   await inSlices(runtime, logs, (log) => {
-    if (!log.closing.closeIfUnchanged()) changed.push(log);
+    if (!log.closeIfUnchanged()) changed.push(log);
   });
   const fileSystem = (await runtime.files.fileSystemOf?.(disk.directory, changed.length)) ?? null;
   if (fileSystem !== null) await closeTogether(runtime, { fileSystem, disk }, changed, errors);
@@ -74,7 +74,7 @@ async function closeTogether(
   await inSlices(runtime, logs, (log) => {
     try {
       // A partition directory may be a link to another disk.
-      const closed = fileSystem.contains(log.path) ? log.closing.closeUnsynced() : null;
+      const closed = fileSystem.contains(log.path) ? log.closeUnsynced() : null;
       if (closed !== null) unsynced.push(closed);
     } catch (error) {
       errors.push(error);

@@ -37,7 +37,7 @@ type CheckpointedLog = Pick<
   'topic' | 'partition' | 'recoveryPoint' | 'highWatermark' | 'logStartOffset'
 > & {
   readonly segments: readonly { readonly baseOffset: number }[];
-  readonly pending?: { readonly isDeleting: boolean };
+  readonly isDeleting?: boolean;
   readonly cleaning: { readonly checkpoint: number | null };
 };
 
@@ -97,8 +97,8 @@ export class LogDirectory {
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
-    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, ({ logStartOffset, segments, pending }) =>
-      pending?.isDeleting === true || logStartOffset > (segments[0]?.baseOffset ?? 0) ? logStartOffset : null,
+    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, ({ logStartOffset, segments, isDeleting }) =>
+      isDeleting === true || logStartOffset > (segments[0]?.baseOffset ?? 0) ? logStartOffset : null,
     );
     this.#highWatermarks = writer(HIGH_WATERMARK_CHECKPOINT, (log) => log.highWatermark);
     this.#cleanerOffsets = writer(CLEANER_OFFSET_CHECKPOINT, (log) => log.cleaning.checkpoint);

@@ -5,11 +5,11 @@
 import type { FileSystem } from '../../runtime/runtime.ts';
 import type { EpochFile } from './epoch-file.ts';
 import type { LocalLog } from './local-log.ts';
+import type { LogAppender } from './log-appender.ts';
 import { type LogContext, watchSync } from './log-context.ts';
 import type { LogFlushes } from './log-flushes.ts';
 import type { LogHealth } from './log-health.ts';
 import type { LogRolls } from './log-rolls.ts';
-import type { PendingWrites } from './write-batch.ts';
 
 /** A closed log whose files are complete but not durable. Each step must follow a sync of the file system. */
 export interface UnsyncedLog {
@@ -23,7 +23,7 @@ export interface ClosingParts {
   readonly context: LogContext;
   readonly local: LocalLog;
   readonly health: LogHealth;
-  readonly pending: PendingWrites;
+  readonly appender: LogAppender;
   readonly rolls: LogRolls;
   readonly flushes: LogFlushes;
   readonly epochFile: EpochFile;
@@ -38,9 +38,9 @@ export class LogClosing {
 
   /** Closes the log and syncs its files one by one. */
   async close(): Promise<void> {
-    const { log, context, local, health, pending, flushes, epochFile } = this.#parts;
+    const { log, context, local, health, appender, flushes, epochFile } = this.#parts;
     if (health.closed) return;
-    pending.finish();
+    appender.finish();
     if (health.failure !== null) return log.abandon();
     try {
       this.#completeFiles();
@@ -54,7 +54,6 @@ export class LogClosing {
     }
   }
 
-  /** Closes the log and returns true if its files are already as a clean shutdown must leave them. */
   closeIfUnchanged(): boolean {
     const { log, local, rolls, epochFile } = this.#parts;
     if (!this.#isAtRest || local.hasChanged || !local.isDurable || rolls.needsSnapshot || epochFile.isStale)
@@ -63,7 +62,6 @@ export class LogClosing {
     return true;
   }
 
-  /** Closes the log and leaves the syncs to the caller. Returns null, and does nothing, if the log needs `close`. */
   closeUnsynced(): UnsyncedLog | null {
     const { log, local, health, epochFile } = this.#parts;
     if (!this.#isAtRest) return null;
@@ -80,9 +78,9 @@ export class LogClosing {
 
   /** Whether the log is intact and has no write or sync in progress, whose failure `close` would have to report. */
   get #isAtRest(): boolean {
-    const { log, health, pending, rolls, flushes, epochFile } = this.#parts;
+    const { log, health, appender, rolls, flushes, epochFile } = this.#parts;
     if (health.closed || health.failure !== null || log.gapAt !== null) return false;
-    return pending.isEmpty && !rolls.isWriting && !flushes.isRunning && !epochFile.isWriting;
+    return appender.isEmpty && !rolls.isWriting && !flushes.isRunning && !epochFile.isWriting;
   }
 
   #completeFiles(): void {

@@ -9,29 +9,22 @@
 import { dirname } from 'node:path';
 import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
-import {
-  baseOffsetAt,
-  batchSizeAt,
-  maxTimestampAt,
-  NO_TIMESTAMP,
-  partitionLeaderEpochAt,
-} from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
-import type { ProducerBatch, ProducerState } from '../producers/producer-state.ts';
+import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
-import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
-import { assignOffsets, checkAssignedOffsets, checkBatchSizes, latestTimestamp } from './append-checks.ts';
 import type { AppendResult } from './append-result.ts';
 import { EpochFile } from './epoch-file.ts';
 import { EMPTY_SLICE, type FetchSlice } from './fetch-slice.ts';
 import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
 import { LocalLog } from './local-log.ts';
-import { LogClosing } from './log-closing.ts';
+import { LogAppender, type WriteListener } from './log-appender.ts';
+import { LogClosing, type UnsyncedLog } from './log-closing.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 import { LogFlushes } from './log-flushes.ts';
@@ -40,7 +33,6 @@ import { planRetention } from './log-retention.ts';
 import { LogRolls } from './log-rolls.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
 import type { OpenLogOptions } from './open-log-options.ts';
-import { PendingWrites } from './write-batch.ts';
 
 export class UnifiedLog {
   readonly topic: string;
@@ -60,7 +52,7 @@ export class UnifiedLog {
   readonly #epochFile: EpochFile;
   readonly #flushes: LogFlushes;
   readonly #health: LogHealth;
-  readonly #pending: PendingWrites;
+  readonly #appender: LogAppender;
 
   static open(context: LogContext, options: OpenLogOptions): UnifiedLog {
     return new UnifiedLog(context, options, loadLog(context, options));
@@ -92,15 +84,10 @@ export class UnifiedLog {
     this.#epochFile = new EpochFile(parts, loaded.storedEpochs);
     this.#rolls = new LogRolls(parts, loaded.snapshotOffset);
     this.#flushes = new LogFlushes(parts, this.#epochFile);
-    this.#pending = new PendingWrites({
-      local: this.#local,
-      producers,
-      health: this.#health,
+    this.#appender = new LogAppender({
+      ...parts,
       rolls: this.#rolls,
-      disk: context.disk,
-      applyWritten: (bytes) => this.#applyWritten(bytes),
       rebuildProducers: () => this.#rebuildProducers(),
-      flushIfDue: () => this.flushIfDue(),
     });
     this.updateHighWatermark(options.highWatermark ?? loaded.logStartOffset);
   }
@@ -215,21 +202,24 @@ export class UnifiedLog {
     return this.#health;
   }
 
-  /** The appends and deletions that have not reached the files yet. */
-  get pending(): Pick<PendingWrites, 'usesThread' | 'written' | 'isBacklogged' | 'isDeleting' | 'listener' | 'finish'> {
-    return this.#pending;
+  /** Settles when the appends, rolls and truncations that continue in the background have ended. Null if none does. */
+  get unfinishedWrites(): Promise<void> | null {
+    return this.#appender.unfinished;
   }
 
-  /** The ways to close the log cleanly. */
-  get closing(): LogClosing {
-    const files = { local: this.#local, rolls: this.#rolls, flushes: this.#flushes, epochFile: this.#epochFile };
-    return new LogClosing({
-      log: this,
-      context: this.#context,
-      health: this.#health,
-      pending: this.#pending,
-      ...files,
-    });
+  /** Set while so much is waiting to be written that producers should pause. Settles when they may continue. */
+  get backlog(): Promise<void> | null {
+    return this.#appender.backlog;
+  }
+
+  /** Whether an append without `mayDefer` could block the event loop for long. */
+  get isSlow(): boolean {
+    return this.#appender.threadedWriter() !== null;
+  }
+
+  /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
+  get isDeleting(): boolean {
+    return this.#local.isDeleting;
   }
 
   get sizeInBytes(): number {
@@ -257,15 +247,17 @@ export class UnifiedLog {
 
   /** Called when this replica becomes the leader. Its epoch starts at the log end offset, even with no records. */
   assignEpochStartOffset(leaderEpoch: number, startOffset = this.logEndOffset): void {
-    this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when an epoch begins');
+    this.#health.assert(this.#appender.isEmpty, 'no write batch is pending when an epoch begins');
     if (leaderEpoch > this.#epochs.latestEpoch) this.#epochs.assign(leaderEpoch, startOffset);
   }
 
   /**
    * Appends batches as the leader. They must already be validated and, under LogAppendTime, timestamped; offsets and
    * the epoch are written into `bytes`. An idempotent producer's batch must be appended on its own. On error, throws a
-   * KafkaError and leaves the log unchanged. With `mayDefer`, the batch may join a write batch, and its bytes are then
-   * borrowed until `writePending`. On a slow disk it joins one regardless, as a copy.
+   * KafkaError and leaves the log unchanged.
+   *
+   * The records may be written after the call returns; the result's completion reports the outcome. With `mayDefer`, the
+   * caller promises to call `writePending` in this event-loop turn, and lends `bytes` to the log until then.
    */
   appendAsLeader(
     bytes: Buffer,
@@ -273,48 +265,31 @@ export class UnifiedLog {
     origin: AppendOrigin = CLIENT_ORIGIN,
     mayDefer = false,
   ): AppendResult {
-    this.#health.check();
-    checkBatchSizes(bytes, this.config, this.name);
-    const isDeferred = leaderEpoch === this.latestEpoch && this.#pending.accepts(bytes, mayDefer);
-    // Write pending batches before validating the producer: a failed write rolls back producer state and may take the
-    // log offline.
-    if (!isDeferred) this.#pending.finishBeforeAppend();
-    const duplicate = this.#checkProducer(bytes, origin);
-    if (duplicate !== null) {
-      const { lastOffset, offsetDelta, timestamp } = duplicate;
-      const writeBatch = this.#pending.writeBatchOf(lastOffset);
-      return this.#result(lastOffset - offsetDelta, lastOffset, timestamp, { duplicate: true, writeBatch });
-    }
-    this.#pending.admit(bytes.length);
-    this.#health.admit(bytes.length);
-    const baseOffset = this.#pending.nextOffset;
-    const next = assignOffsets(bytes, baseOffset, leaderEpoch);
-    const writeBatch = isDeferred ? this.#pending.add(bytes, next) : null;
-    if (writeBatch === null) this.#write(bytes, next);
-    return this.#result(baseOffset, next - 1, maxTimestampAt(bytes, 0), { writeBatch });
-  }
-
-  /** Writes the pending write batch, if any, or leaves it to a thread if the disk is slow. */
-  writePending(): void {
-    this.#pending.write();
+    return this.#appender.appendAsLeader(bytes, leaderEpoch, origin, mayDefer);
   }
 
   /**
    * Appends batches whose offsets and epochs are already assigned, by the leader or by the log's owner. A partial batch
-   * at the end is ignored. Returns null if there is no complete batch. With `mayUseThread` and a slow disk, the result has
-   * a write batch, and the caller should wait until it is written.
+   * at the end is ignored. Returns null if there is no complete batch. Only with `mayDefer` may the records be written
+   * after the call returns.
    */
-  appendAsFollower(bytes: Buffer, mayUseThread = false): AppendResult | null {
-    this.#pending.finish();
-    this.#health.check();
-    const { next, end } = checkAssignedOffsets(bytes, this.logEndOffset, this.name);
-    if (end === 0) return null;
-    if (mayUseThread) this.#pending.admit(end);
-    this.#health.admit(end);
-    const complete = end === bytes.length ? bytes : bytes.subarray(0, end);
-    const writeBatch = mayUseThread ? this.#pending.addReplicated(complete, next) : null;
-    if (writeBatch === null) this.#write(complete, next);
-    return this.#result(baseOffsetAt(bytes, 0), next - 1, maxTimestampAt(bytes, 0), { writeBatch });
+  appendAsFollower(bytes: Buffer, mayDefer = false): AppendResult | null {
+    return this.#appender.appendAsFollower(bytes, mayDefer);
+  }
+
+  /** Writes, or starts to write, the batches that a leader has appended with `mayDefer`. */
+  writePending(): void {
+    this.#appender.writeHeld();
+  }
+
+  /** Blocks until every append is written or has failed, so that the log end offset is final. */
+  finishWrites(): void {
+    this.#appender.finish();
+  }
+
+  /** Sets the log's only listener. */
+  onWriteEnded(listener: WriteListener): void {
+    this.#appender.listener = listener;
   }
 
   /**
@@ -376,10 +351,10 @@ export class UnifiedLog {
   /**
    * Removes everything from `offset` onwards, and returns true if records were removed. After a truncation below the
    * recovery point, the checkpoint must be written before the next append, because recovery trusts everything below the
-   * recovery point. With `mayUseThread` and a slow disk, the caller should wait for `pending.written`.
+   * recovery point. With `mayDefer`, the truncation is durable only once `unfinishedWrites` has settled.
    */
-  truncateTo(offset: number, mayUseThread = false): boolean {
-    this.#finishWrites();
+  truncateTo(offset: number, mayDefer = false): boolean {
+    this.#finishChanges();
     this.#health.check();
     if (offset >= this.logEndOffset) {
       // The epochs at the very end of the log may still conflict with the leader's.
@@ -391,19 +366,19 @@ export class UnifiedLog {
       this.truncateFullyAndStartAt(offset);
       return true;
     }
-    const usesThread = mayUseThread && this.#pending.usesThread;
+    const threaded = mayDefer ? this.#appender.threadedWriter() : null;
     this.#health.changing(`truncating ${this.name} to offset ${offset}`, () => {
-      this.#local.truncateTo(offset, !usesThread);
+      this.#local.truncateTo(offset, threaded === null);
       this.#afterTruncation();
       this.#rebuildProducers();
     });
-    if (usesThread) this.#pending.startSync();
+    threaded?.startSync();
     return true;
   }
 
   /** Empties the log and restarts it at `offset`. */
   truncateFullyAndStartAt(offset: number): void {
-    this.#finishWrites();
+    this.#finishChanges();
     this.#health.check();
     this.#context.logger.info(`Truncating ${this.name} and starting at offset ${offset}`);
     this.#health.changing(`truncating ${this.name} fully`, () => {
@@ -423,8 +398,9 @@ export class UnifiedLog {
     const plan = this.#health.reading(() => planRetention(this, this.#context.clock.nowMs()));
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
-      if (plan.count === this.segments.length && this.#pending.isEmpty) {
-        if (this.#pending.usesThread) this.#pending.startRoll();
+      if (plan.count === this.segments.length && this.#appender.isEmpty) {
+        const threaded = this.#appender.threadedWriter();
+        if (threaded !== null) threaded.startRoll();
         else this.#health.tryWithSpace(() => this.roll());
       }
       if (this.#health.failure !== null) return 0;
@@ -443,11 +419,11 @@ export class UnifiedLog {
 
   /** Seals the active segment and starts a new one at the log end offset, or at `atOffset` after a gap. */
   roll(atOffset = this.logEndOffset): void {
-    this.#health.assert(this.#pending.isEmpty, 'no write batch is pending when a segment is rolled');
+    this.#health.assert(this.#appender.isEmpty, 'no write batch is pending when a segment is rolled');
     this.#rolls.roll(Math.max(atOffset, this.logEndOffset));
   }
 
-  /** Resolves when all earlier appends are durable, except those left to a thread. Concurrent callers share a flush. */
+  /** Resolves when all earlier appends are durable, except unfinished writes. Concurrent callers share a flush. */
   flush(): Promise<void> {
     this.writePending();
     return this.#flushes.flush();
@@ -465,13 +441,23 @@ export class UnifiedLog {
 
   /** Closes the log cleanly, making its indexes, producer snapshot and epochs complete and durable. */
   close(): Promise<void> {
-    return this.closing.close();
+    return this.#closing().close();
+  }
+
+  /** Closes the log and returns true if its files are already as a clean shutdown must leave them. */
+  closeIfUnchanged(): boolean {
+    return this.#closing().closeIfUnchanged();
+  }
+
+  /** Closes the log and leaves the syncs to the caller. Returns null, and does nothing, if the log needs `close`. */
+  closeUnsynced(): UnsyncedLog | null {
+    return this.#closing().closeUnsynced();
   }
 
   /** Closes all files without flushing. */
   abandon(): void {
     this.#health.closed = true;
-    this.#pending.abandon(true);
+    this.#appender.abandon(true);
     this.#rolls.finish();
     this.#local.closeFiles();
   }
@@ -479,7 +465,7 @@ export class UnifiedLog {
   /** Called when the log's directory goes offline. Every later call throws. */
   markFailed(reason: string): void {
     this.#health.failure ??= reason;
-    this.#pending.abandon(false);
+    this.#appender.abandon(false);
     this.#local.closeFiles();
   }
 
@@ -494,72 +480,20 @@ export class UnifiedLog {
     return this.#epochFile.write();
   }
 
-  #finishWrites(): void {
-    this.#pending.finish();
+  #finishChanges(): void {
+    this.#appender.finish();
     this.#rolls.finish();
   }
 
-  #write(bytes: Buffer, nextOffset: number): void {
-    try {
-      this.#maybeRoll(bytes, nextOffset - 1);
-      this.#local.append([bytes], nextOffset);
-      this.#applyWritten(bytes);
-      this.#health.lacksSpace = false;
-    } catch (error) {
-      throw this.#health.appendError(error);
-    }
-  }
-
-  #applyWritten(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
-      const epoch = partitionLeaderEpochAt(bytes, at);
-      if (epoch > this.#epochs.latestEpoch) this.#epochs.assign(epoch, baseOffsetAt(bytes, at));
-      const ended = this.#producers.apply(bytes, at);
-      if (ended?.isAborted === true) this.#local.activeSegment.transactionIndex.append(ended);
-    }
-  }
-
-  #maybeRoll(bytes: Buffer, lastOffset: number): void {
-    if (baseOffsetAt(bytes, 0) < this.#local.activeSegment.baseOffset) this.#removeSegmentAfterGap();
-    const maxTimestamp = latestTimestamp(bytes);
-    if (!this.#local.shouldRoll({ batches: 1, bytes: bytes.length, maxTimestamp, maxOffset: lastOffset })) return;
-    // The leader's cleaner may have removed everything between the log end and this batch. After a crash, a segment
-    // that started after such a gap would look like data loss. So skip the gap only if relative offsets would not fit
-    // into four bytes.
-    const isNear = lastOffset - this.logEndOffset <= MAX_RELATIVE_OFFSET;
-    this.roll(isNear ? this.logEndOffset : baseOffsetAt(bytes, 0));
-  }
-
-  /** Removes an empty segment after a gap, left by an append to a full disk. The incoming records precede it. */
-  #removeSegmentAfterGap(): void {
-    this.#rolls.finish();
-    this.#local.truncateTo(this.logEndOffset);
-    this.#rebuildProducers();
-  }
-
-  #checkProducer(bytes: Buffer, origin: AppendOrigin): ProducerBatch | null {
-    for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
-      const duplicate = this.#producers.check(bytes, at, this.#pending.nextOffset, origin);
-      if (duplicate !== null) return duplicate;
-    }
-    return null;
-  }
-
-  #result(
-    baseOffset: number,
-    lastOffset: number,
-    timestamp: number,
-    { duplicate = false, writeBatch = null }: Partial<Pick<AppendResult, 'duplicate' | 'writeBatch'>> = {},
-  ): AppendResult {
-    return {
-      baseOffset,
-      lastOffset,
-      logAppendTimeMs: this.config.messageTimestampType === 'LogAppendTime' ? timestamp : NO_TIMESTAMP,
-      logStartOffset: this.#logStartOffset,
-      duplicate,
-      durable: writeBatch === null ? this.flushIfDue() : null,
-      writeBatch,
-    };
+  #closing(): LogClosing {
+    const files = { local: this.#local, rolls: this.#rolls, flushes: this.#flushes, epochFile: this.#epochFile };
+    return new LogClosing({
+      log: this,
+      context: this.#context,
+      health: this.#health,
+      appender: this.#appender,
+      ...files,
+    });
   }
 
   #replaceSegments(replaced: readonly LogSegment[], cleaned: CleanedSegment): boolean {

@@ -14,13 +14,13 @@ afterEach(() => broker.remove());
 
 const FULL_DISK = { operation: 'write', path: /slow-0.*\.log$/, code: 'ENOSPC', partialBytes: 30, times: 1 } as const;
 
-async function start(configs: Record<string, string> = {}) {
+async function start(configs: Record<string, string> = {}, isSlow = true) {
   files = new FaultyFiles();
   broker = await BrokerHarness.start({ files, directories: 2 });
   broker.withTopics({ slow: { configs }, fast: { directories: [DIRECTORY_IDS[1]] } });
   const disk = broker.logs.directories[0]?.context?.disk;
   if (disk === undefined) throw new Error('the directory has no monitor');
-  disk.recordWrite(300);
+  if (isSlow) disk.recordWrite(300);
   return { disk, log: broker.partition('slow').log };
 }
 
@@ -58,12 +58,37 @@ describe('a partition on a slow disk', () => {
     expect([readAll(log).length, disk.queuedBytes, files.threadedWrites.size]).toEqual([3, 0, 0]);
   });
 
+  it.each([1, -1])('leaves acks=%i batches that are held when the disk becomes slow to a thread', async (acks) => {
+    const { disk, log } = await start({}, false);
+    const asked = [0, 1].map((sequence) => produce(inSequence(sequence), acks));
+    disk.recordWrite(300);
+    asked.push(produce(inSequence(2), acks));
+    await turn();
+    expect([log.logEndOffset, ...asked.map(({ settled }) => settled() !== undefined)]).toEqual([1, true, false, false]);
+    log.finishWrites();
+    expect(await Promise.all(asked.map(resultOf))).toMatchObject(
+      [0, 1, 2].map((baseOffset) => ({ errorCode: 0, baseOffset })),
+    );
+    expect([readAll(log).length, disk.queuedBytes]).toEqual([3, 0]);
+  });
+
+  it('fails an acks=-1 append whose write fails and whose offset is committed again in the same turn', async () => {
+    const { log } = await start();
+    produce(records({}, 'other'), 1, 'fast');
+    const lost = produce(records({}, 'lost'));
+    files.failWith(FULL_DISK);
+    runWrite();
+    broker.partition('slow').append(records({}, 'kept'), true);
+    expect(log.highWatermark).toBe(1);
+    expect(await resultOf(lost)).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, baseOffset: -1 });
+  });
+
   it('does not depend on the buffer of an acks=0 request', async () => {
     const { log } = await start();
     const batches = [records({}, 'a'), records({}, 'b')];
     for (const batch of batches) broker.partition('slow').append(batch, false);
     for (const batch of batches) batch.fill(0);
-    log.pending.finish();
+    log.finishWrites();
     expect(readAll(log).map((batch) => batch.isIntact())).toEqual([true, true]);
   });
 
@@ -84,7 +109,7 @@ describe('a partition on a slow disk', () => {
     const retries = [produce(inSequence(0), acks), produce(inSequence(1), acks)];
     for (const asked of lost) expect((await resultOf(asked)).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     await turn();
-    log.pending.finish();
+    log.finishWrites();
     expect(await Promise.all(retries.map(resultOf))).toMatchObject(
       [0, 1].map((baseOffset) => ({ errorCode: 0, baseOffset })),
     );
@@ -98,7 +123,7 @@ describe('a partition on a slow disk', () => {
     files.failWith(FULL_DISK);
     runWrite();
     const storageError = expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR });
-    expect(appended.map(({ writeBatch }) => writeBatch?.error)).toEqual([storageError, storageError]);
+    expect(appended.map(({ completion }) => completion.error)).toEqual([storageError, storageError]);
     expect([log.segments.length, log.logEndOffset, append().baseOffset]).toEqual([1, 0, 0]);
   });
 
@@ -158,7 +183,7 @@ describe('a partition on a slow disk', () => {
     const asked = Array.from({ length: 5 }, () => produce(records({}, 'x'.repeat(1_000_000)), 0));
     const other = produce(records({}, 'a'), 0, 'fast');
     expect([...asked, other].map(({ isHeld }) => isHeld())).toEqual([false, false, false, false, true, false]);
-    log.pending.finish();
+    log.finishWrites();
     await turn();
     expect([log.logEndOffset, asked[4]?.isHeld()]).toEqual([5, false]);
   });

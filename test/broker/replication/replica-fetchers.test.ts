@@ -69,10 +69,10 @@ describe('fetching', () => {
     world.leader.append(fast.led, batch());
     await world.pass(30);
     expect([slow.logEndOffset, fast.own.logEndOffset, files.threadedWrites.size]).toEqual([0, 1, 1]);
-    slow.pending.finish();
+    slow.finishWrites();
     await world.pass(30);
     expect([slow.logEndOffset, slow.highWatermark, slow.latestEpoch]).toEqual([3, 3, 1]);
-    slow.pending.finish();
+    slow.finishWrites();
     expect(bytesOf(slow)).toEqual(bytesOf(led.log));
     await world.pass(30);
     expect(world.leader.connections).toHaveLength(1);

@@ -80,7 +80,7 @@ describe('a roll on a slow disk', () => {
     'fails, and keeps the segment from retention, if %s does not fit',
     async (path) => {
       const { log, files, context, append, runAll, read, names, bases } = rolling({ retentionMs: 1 });
-      const { written } = log.pending;
+      const written = log.unfinishedWrites;
       files.failWith({ operation: 'write', path, code: 'ENOSPC' });
       runAll();
       await expect(written).rejects.toThrow('Error while appending');

@@ -351,8 +351,8 @@ describe('flushing', () => {
 
   it('returns a flush promise when flush.messages requires it', async () => {
     const log = openLog(testContext(), directory, { config: logConfig({ flushMessages: 2 }) });
-    expect(log.appendAsLeader(batch(), 0).durable).toBeNull();
-    const { durable } = log.appendAsLeader(batch(), 0);
+    expect(log.appendAsLeader(batch(), 0).completion.isComplete).toBe(true);
+    const durable = log.appendAsLeader(batch(), 0).completion.done;
     await durable;
     expect(log.recoveryPoint).toBe(2);
     log.abandon();

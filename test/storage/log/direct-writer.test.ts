@@ -34,7 +34,7 @@ describe('record batches in a write batch', () => {
       { baseOffset: 2, lastOffset: 4 },
       { baseOffset: 5, lastOffset: 5 },
     ]);
-    expect(first.writeBatch).toBe(second.writeBatch);
+    expect(first.completion).toBe(second.completion);
     expect(log.logEndOffset).toBe(2);
     expect(offsets(log)).toEqual([0]);
     log.writePending();
@@ -44,7 +44,7 @@ describe('record batches in a write batch', () => {
       [2, 3, true],
       [5, 3, true],
     ]);
-    expect(first.writeBatch?.error).toBeNull();
+    expect(first.completion.error).toBeNull();
     log.abandon();
   });
 
@@ -71,10 +71,10 @@ describe('record batches in a write batch', () => {
     ['retention', (log: ReturnType<typeof openLog>) => log.deleteOldSegments(), [0]],
   ])('are written before %s', async (_, change, expected) => {
     const { log, defer } = opened();
-    const { writeBatch } = defer(batch());
+    const { completion } = defer(batch());
     await change(log);
     expect(offsets(log)).toEqual(expected);
-    expect(writeBatch?.error).toBeNull();
+    expect(completion.error).toBeNull();
     log.abandon();
   });
 
@@ -105,7 +105,7 @@ describe('record batches in a write batch', () => {
     expect(defer(producer(0, { records: 2 }))).toMatchObject({
       duplicate: true,
       baseOffset: 0,
-      writeBatch: first.writeBatch,
+      completion: first.completion,
     });
     expect(() => defer(producer(3))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
     defer(producer(2));
@@ -118,11 +118,11 @@ describe('record batches in a write batch', () => {
     const files = new FaultyFiles();
     const { log, defer } = opened(testContext({ files }));
     log.appendAsLeader(producer(0), 3);
-    const { writeBatch } = defer(producer(1));
+    const { completion } = defer(producer(1));
     defer(producer(2));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1, partialBytes: 30 });
     log.writePending();
-    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(completion.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.logEndOffset).toBe(1);
     expect(log.health.failure).toBeNull();
     expect(() => defer(producer(2))).toThrow(expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }));
@@ -145,12 +145,12 @@ describe('record batches in a write batch', () => {
     const marker = { producerId: 8, producerEpoch: 0, coordinatorEpoch: 0, isCommit: true, timestampMs: 1 };
     log.appendAsLeader(encodeEndTxnMarker(marker), 3);
     const next = verified(1);
-    const { writeBatch } = defer(producer(0));
+    const { completion } = defer(producer(0));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'ENOSPC', times: 1 });
     files.failWith({ operation: 'read', path: /./, code: 'EIO' });
     log.writePending();
     files.heal();
-    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(completion.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.producers.get(9)).toBeUndefined();
     expect(log.appendAsLeader(transactional(1), 3, next)).toMatchObject({ baseOffset: 2 });
     log.abandon();
@@ -162,11 +162,11 @@ describe('record batches in a write batch', () => {
   ])('take the log offline on a disk failure, before %s is validated', (_, baseSequence) => {
     const files = new FaultyFiles();
     const { log, defer } = opened(testContext({ files }));
-    const { writeBatch } = defer(producer(0));
+    const { completion } = defer(producer(0));
     files.failWith({ operation: 'write', path: /\.log$/, code: 'EIO', times: 1 });
     const append = () => log.appendAsLeader(producer(baseSequence), 3);
     expect(append).toThrow(expect.objectContaining({ code: ErrorCode.KAFKA_STORAGE_ERROR }));
-    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(completion.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(log.logEndOffset).toBe(0);
     log.abandon();
   });
@@ -186,21 +186,21 @@ describe('record batches in a write batch', () => {
 
   it('fail if the log is closed before they are written', () => {
     const { log, defer } = opened();
-    const { writeBatch } = defer(batch());
+    const { completion } = defer(batch());
     log.abandon();
     log.writePending();
-    expect(writeBatch?.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
+    expect(completion.error).toMatchObject({ code: ErrorCode.KAFKA_STORAGE_ERROR });
   });
 
   it('exclude transactions, other epochs, and topics with flush.messages', () => {
     const { log, defer } = opened();
-    expect(defer(batch()).writeBatch).not.toBeNull();
+    expect(defer(batch()).completion.isWritten).toBe(false);
     const guard = log.producers.startVerification(8, 0, 0, false);
     const bytes = batch({ producerId: 8, producerEpoch: 0, baseSequence: 0, isTransactional: true });
-    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, true).writeBatch).toBeNull();
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).writeBatch).toBeNull();
+    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, true).completion.isWritten).toBe(true);
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).completion.isWritten).toBe(true);
     log.updateConfig(logConfig({ flushMessages: 5 }));
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).writeBatch).toBeNull();
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).completion.isWritten).toBe(true);
     log.abandon();
   });
 });

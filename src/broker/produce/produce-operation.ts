@@ -1,0 +1,231 @@
+/**
+ * Takes one authorized Produce request through its stages, which are the private methods below in this order:
+ *
+ * 1. Large compressed batches are validated in a thread.
+ * 2. Transactional batches are verified with their coordinator.
+ * 3. Each partition's batch is appended.
+ * 4. If the turn has several requests, their batches are written together at its end.
+ * 5. The appends complete (acks=1) or are committed (acks=-1).
+ *
+ * A stage with nothing to wait for calls the next one directly, so most requests get their response from `start`.
+ *
+ * Invariant: the requests of a connection append in the order of their arrival.
+ */
+import { microtask } from '../../base/microtask.ts';
+import {
+  CLOSE_CONNECTION,
+  DeferredResponse,
+  type HandlerResult,
+  NO_RESPONSE,
+  type RequestContext,
+} from '../../network/server/handler.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ProduceRequest } from '../../protocol/messages/produce.ts';
+import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
+import type { BrokerServices } from '../services.ts';
+import type { Prevalidated, QueuedRequest } from './pooled-validation.ts';
+import { awaitAcks } from './produce-acks.ts';
+import { admitTransactional, type ProduceAdmissions } from './produce-admission.ts';
+import { appendPartition, type PendingAppend, rejection, settleWrite } from './produce-partition.ts';
+import { type Response, topicName, withLeaders } from './produce-response.ts';
+import type { BatchedRequest } from './write-batcher.ts';
+
+/** The client id that Kafka allows to write to internal topics. Otherwise only the coordinators write to them. */
+const ADMIN_CLIENT_ID = '__admin_client';
+
+type TopicData = ProduceRequest['topicData'][number];
+
+const NO_RESPONSES: Response['responses'] = [];
+
+export class ProduceOperation implements QueuedRequest, BatchedRequest {
+  busyMs = 0;
+  readonly #services: BrokerServices;
+  readonly #request: ProduceRequest;
+  readonly #context: RequestContext;
+  /** Null if authorization is not enforced. */
+  readonly #writable: AuthorizedNames | null;
+  /**
+   * Topics whose ids were unknown when authorization or the transaction was checked. The client must retry these even
+   * if the broker has learned of them while the request waited.
+   */
+  #unknown: Set<TopicData> | null = null;
+  #prevalidated: Prevalidated | null = null;
+  #responses = NO_RESPONSES;
+  readonly #pending: PendingAppend[] = [];
+  #hasEnded = false;
+  /** Set if a stage has thrown, which fails the whole request. */
+  #failure: { readonly error: unknown } | null = null;
+  /** Set if `start` has returned before the operation ended. */
+  #deferred: DeferredResponse<Response> | null = null;
+
+  constructor(
+    services: BrokerServices,
+    request: ProduceRequest,
+    context: RequestContext,
+    writable: AuthorizedNames | null,
+  ) {
+    this.#services = services;
+    this.#request = request;
+    this.#context = context;
+    this.#writable = writable;
+  }
+
+  start(): HandlerResult<Response> | DeferredResponse<Response> {
+    this.#validate();
+    return this.#hasEnded ? this.#response() : this.#defer();
+  }
+
+  validated(prevalidated: Prevalidated): void {
+    this.#prevalidated = prevalidated;
+    try {
+      this.#admit();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  turnEnded(busyMs: number): void {
+    this.busyMs += busyMs;
+    try {
+      this.#awaitAcks();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #validate(): void {
+    const { validation } = this.#services;
+    const plan = validation?.plan(this.#request, this.#context, this.#writable) ?? null;
+    if (validation !== null && plan?.mustQueue) {
+      this.#noteUnknownTopics();
+      validation.enqueue(this.#request, this.#context, plan, this);
+      return;
+    }
+    this.#prevalidated = plan;
+    this.#admit();
+  }
+
+  #admit(): void {
+    if (this.#request.transactionalId === null) this.#append(null);
+    else this.#admitTransactional();
+  }
+
+  #admitTransactional(): void {
+    const admissions = admitTransactional(this.#services, this.#request, this.#context, (topic) => {
+      const name = this.#nameOf(topic);
+      return name === null || this.#writable?.has(name) === false ? null : name;
+    });
+    if (!(admissions instanceof Promise)) {
+      this.#append(admissions);
+      return;
+    }
+    this.#noteUnknownTopics();
+    // Later requests on the connection wait, so that their batches are appended after these.
+    const release = this.#prevalidated?.holdQueue?.() ?? this.#context.holdConnection?.();
+    void this.#appendOnceAdmitted(admissions, release);
+  }
+
+  async #appendOnceAdmitted(admissions: Promise<ProduceAdmissions>, release: (() => void) | undefined): Promise<void> {
+    try {
+      this.#append(await admissions);
+    } catch (error) {
+      this.#fail(error);
+    }
+    release?.();
+  }
+
+  /** `admissions` is null for a non-transactional request. */
+  #append(admissions: ProduceAdmissions | null): void {
+    const services = this.#services;
+    const { acks, topicData } = this.#request;
+    const { apiVersion, clientId } = this.#context;
+    // An acks=0 request is not batched: with no response pending, its buffer would be released before the write.
+    const mayDefer = acks !== 0 && admissions === null && services.appends.begin();
+    this.#responses = topicData.map((topic) => {
+      const name = this.#nameOf(topic);
+      const isDenied = name !== null && this.#writable?.has(name) === false;
+      const partitionResponses = topic.partitionData.map((data) => {
+        if (isDenied) return rejection(data.index, ErrorCode.TOPIC_AUTHORIZATION_FAILED, null);
+        const append = {
+          name,
+          index: data.index,
+          records: data.records,
+          acks,
+          allowZstd: apiVersion >= 7,
+          mayWriteInternal: clientId === ADMIN_CLIENT_ID,
+          mayDefer,
+          admission: admissions?.get(data),
+          prevalidated: this.#prevalidated,
+        };
+        return appendPartition(services, append, this.#pending);
+      });
+      return { name: topic.name, topicId: topic.topicId, partitionResponses };
+    });
+    if (this.#pending.length === 0) this.#end();
+    else this.#awaitWrites(mayDefer);
+  }
+
+  #awaitWrites(mayDefer: boolean): void {
+    let isWritten = true;
+    for (const { partition, wasWritten } of this.#pending) {
+      if (wasWritten) continue;
+      isWritten = false;
+      const { backlog } = partition.log;
+      if (backlog !== null) this.#pauseClientUntil(backlog);
+    }
+    if (mayDefer && !isWritten) this.#services.appends.atEndOfTurn(this.#pending, this);
+    else this.#awaitAcks();
+  }
+
+  #awaitAcks(): void {
+    const waiting = this.#pending.filter((append) => settleWrite(append, this.#request.acks));
+    if (waiting.length === 0) this.#end();
+    else awaitAcks(this.#services.runtime.timers, this.#request, waiting, () => this.#end());
+  }
+
+  #end(): void {
+    this.#hasEnded = true;
+    if (this.#deferred !== null) this.#sendLater(this.#deferred);
+  }
+
+  #response(): HandlerResult<Response> {
+    if (this.#failure !== null) throw this.#failure.error;
+    const hasFailed = this.#responses.some(hasFailedPartition);
+    if (this.#request.acks === 0) return hasFailed ? CLOSE_CONNECTION : NO_RESPONSE;
+    const response = { responses: this.#responses, throttleTimeMs: 0 };
+    return hasFailed ? withLeaders(this.#services, response, this.#context) : response;
+  }
+
+  #fail(error: unknown): void {
+    this.#failure = { error };
+    this.#end();
+  }
+
+  #defer(): DeferredResponse<Response> {
+    this.#deferred = new DeferredResponse(() => this.#response());
+    return this.#deferred;
+  }
+
+  /** An operation may end inside another request's handler, and sending a response starts the connection's next one. */
+  #sendLater(deferred: DeferredResponse<Response>): void {
+    microtask(() => deferred.due(this.busyMs));
+  }
+
+  #pauseClientUntil(backlog: Promise<void>): void {
+    const resume = this.#context.pauseConnection?.();
+    void Promise.allSettled([backlog]).then(this.#prevalidated?.holdQueue?.()).then(resume);
+  }
+
+  #nameOf(topic: TopicData): string | null {
+    return this.#unknown?.has(topic) ? null : topicName(this.#services, topic, this.#context.apiVersion);
+  }
+
+  #noteUnknownTopics(): void {
+    this.#unknown = new Set(this.#request.topicData.filter((topic) => this.#nameOf(topic) === null));
+  }
+}
+
+function hasFailedPartition({ partitionResponses }: Response['responses'][number]): boolean {
+  for (const { errorCode } of partitionResponses) if (errorCode !== ErrorCode.NONE) return true;
+  return false;
+}
