@@ -1,14 +1,14 @@
 /**
- * Manages all partition logs of a node, across one or more log directories: loading at start-up, lookup, creation and
- * deletion. The metadata log is managed separately.
+ * Owns a node's log directories from start-up to shutdown, and finds or creates the log of a partition in them. Loading
+ * is left to `LogLoading`, and the list of logs to `LogTable`. The metadata log is managed separately.
  *
  * If a disk fails, its directory and logs go offline. The owner is notified, and stops the node if no directory is
  * left.
  */
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { causeText, type Logger } from '../../base/logger.ts';
+import type { Logger } from '../../base/logger.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -18,29 +18,22 @@ import { LogCleaner, startCleanerThread } from '../cleaner/log-cleaner.ts';
 import { partitionDirectory } from '../file-names.ts';
 import { FilePool } from '../file-pool.ts';
 import type { LogConfig } from '../log/log-config.ts';
-import { hasDiskFailed, isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
+import { hasDiskFailed, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
-import { indexWholeLog } from '../producers/aborted-transactions.ts';
-import {
-  type DirectoryLoad,
-  type FoundDirectory,
-  loadDirectory,
-  openDeferred,
-  openPromoted,
-} from '../recovery/log-directory-loader.ts';
-import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
 import { checkNoCaseCollision } from './case-collisions.ts';
-import { removeCleanShutdownFile, UNKNOWN_BROKER_EPOCH } from './clean-shutdown-file.ts';
+import { UNKNOWN_BROKER_EPOCH } from './clean-shutdown-file.ts';
 import { closeDirectory } from './close-logs.ts';
 import { ColdReads } from './cold-reads.ts';
-import { DeferredLogs } from './deferred-logs.ts';
+import type { DeferredLogs } from './deferred-logs.ts';
 import { DirectoryTasks } from './directory-tasks.ts';
 import { FutureLogs } from './future-logs.ts';
-import { type FoundLog, LogDirectory } from './log-directory.ts';
+import { LogDirectory } from './log-directory.ts';
+import { LogLoading } from './log-loading.ts';
 import { DEFAULT_LOG_MANAGER_INTERVALS, type LogManagerOptions, type ProducerSettings } from './log-manager-options.ts';
 import { chooseDirectory } from './log-placement.ts';
 import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
+import { LogTable } from './log-table.ts';
 import { SpaceGuard } from './space-guard.ts';
 
 export interface LogRequest {
@@ -68,16 +61,8 @@ export class LogManager {
   readonly tasks: DirectoryTasks;
   readonly #options: LogManagerOptions;
   readonly #logger: Logger;
-  readonly #logs = new Map<string, UnifiedLog>();
-  /**
-   * Logs that have the same name as a log of a different topic. Only the metadata can tell which of the two is stray.
-   */
-  readonly #duplicates: UnifiedLog[] = [];
-  /**
-   * Partitions whose directory is offline or whose log could not be opened, with the reason and the topic id if it is
-   * known.
-   */
-  readonly #unusable = new Map<string, { readonly reason: string; readonly topicId: Uuid | null }>();
+  readonly #table: LogTable;
+  readonly #loading: LogLoading;
   /** Future logs of partitions that move between log directories. */
   readonly futures: FutureLogs;
   /** Logs that are not open yet. `logs()` and the background tasks leave them out. */
@@ -89,16 +74,13 @@ export class LogManager {
    * Set during shutdown. No log may be created from then on, because the clean shutdown marker is about to be written.
    */
   #closing = false;
-  #isLoaded = false;
   #firstFailure: unknown;
-  #hasLackedDescriptors = false;
 
   /** Locks the directories, loads or defers every log and removes the clean-shutdown markers. */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
     try {
-      await manager.#loadAll();
-      manager.#isLoaded = true;
+      await manager.#loading.loadAll();
     } catch (error) {
       manager.abandon();
       throw error;
@@ -120,12 +102,22 @@ export class LogManager {
       runtime: options,
       logger: this.#logger,
       directories: this.directories,
-      isInService: (log) => this.#logs.get(log.name) === log && !this.#closing && !this.#scheduler.isStopped,
+      isInService: (log) => this.#table.isCurrent(log) && !this.#closing && !this.#scheduler.isStopped,
       isCleaning: (log) => this.cleaner.isCleaning(log),
       producerIdExpirationMs: () => this.producerSettings.idExpirationMs,
       failDirectory: (...failure) => this.failDirectory(...failure),
     });
-    this.deferred = new DeferredLogs(this.directories, (...deferred) => this.#openDeferred(...deferred));
+    const parts = { logger: this.#logger, removal: this.#removal };
+    this.#table = new LogTable({
+      ...parts,
+      directories: this.directories,
+      onRemoved: () => {
+        if (this.#loading.isLoaded) void this.tasks.rewriteCheckpoints();
+      },
+      failDirectory: (...failure) => this.failDirectory(...failure),
+    });
+    this.#loading = new LogLoading(this, options, { ...parts, table: this.#table });
+    this.deferred = this.#loading.deferred;
     try {
       for (const directory of this.directories) this.#openDirectory(directory);
     } catch (error) {
@@ -140,12 +132,16 @@ export class LogManager {
     return this.directories.filter((directory) => !directory.offline);
   }
 
+  get isStopped(): boolean {
+    return this.#scheduler.isStopped;
+  }
+
   logs(): IterableIterator<UnifiedLog> {
-    return this.#logs.values();
+    return this.#table.logs();
   }
 
   getLog(topic: string, partition: number): UnifiedLog | null {
-    return this.#loaded(partitionDirectory(topic, partition)) ?? null;
+    return this.#loading.find(partitionDirectory(topic, partition)) ?? null;
   }
 
   /**
@@ -154,7 +150,7 @@ export class LogManager {
    */
   getOrCreateLog(request: LogRequest): UnifiedLog {
     const name = partitionDirectory(request.topic, request.partition);
-    const existing = this.#loaded(name, request.topicId);
+    const existing = this.#loading.find(name, request.topicId);
     if (existing !== undefined) {
       if (existing.topicId === request.topicId || existing.topicId === ZERO_UUID) {
         // The log was opened at start-up with the broker's defaults; the topic's configuration arrives with the
@@ -162,20 +158,20 @@ export class LogManager {
         existing.updateConfig(request.config);
         return existing;
       }
-      this.#renameToStray(existing);
+      this.#table.renameToStray(existing);
     }
     if (this.deferred.has(request.topic, request.partition)) {
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `The log for partition ${name} cannot be opened yet`);
     }
     for (const { path } of this.liveDirectories) checkNoCaseCollision(this.#options.files, path, name);
-    const unusable = this.#unusable.get(name);
+    const unusable = this.#table.unusable.get(name);
     const isOfTopic = unusable !== undefined && (unusable.topicId ?? request.topicId) === request.topicId;
     if (isOfTopic && !this.#removal.setAside(this.liveDirectories, request)) {
       const text = `The log for partition ${name} is offline: ${unusable.reason}`;
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
     }
     // Clear the old entry first: creating the log may fail on a full disk now and succeed later.
-    if (this.#unusable.delete(name)) {
+    if (this.#table.unusable.delete(name)) {
       for (const { unopened } of this.directories) unopened.delete(name);
       void this.tasks.rewriteCheckpoints();
     }
@@ -193,7 +189,7 @@ export class LogManager {
         recoveryPoint: 0,
         logStartOffset: 0,
       });
-      this.#add(directory, log);
+      this.#table.add(directory, log);
       this.#logger.info(
         `Created log for partition ${name} in ${log.path} with properties ${overridesText(request.overrides)}`,
       );
@@ -211,53 +207,25 @@ export class LogManager {
 
   /** Makes a log that was moved from another directory the partition's current log. */
   takeLog(log: UnifiedLog): void {
-    this.#logs.set(log.name, log);
-    this.#unusable.delete(log.name);
+    this.#table.put(log);
   }
 
   /** Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. */
   deleteLog(log: UnifiedLog): void {
-    const path = this.#moveOut(log, 'delete');
-    if (path === null) return;
-    this.#logger.info(`Log for partition ${log.name} is renamed to ${path} and is scheduled for deletion`);
-    this.#removal.removeLater(path, log.config.fileDeleteDelayMs);
-  }
-
-  /** Renames a log that the cluster does not know, and keeps it so that an operator can inspect it. */
-  #renameToStray(log: UnifiedLog): void {
-    const path = this.#moveOut(log, 'stray');
-    if (path !== null) this.#logger.warn(`Log for partition ${log.name} is stray and is renamed to ${path}`);
+    this.#table.deleteLog(log);
   }
 
   /** Marks the logs that `isAssigned` rejects as stray, and returns their number. Called once the metadata is known. */
   renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
-    const all = [...this.#logs.values(), ...this.#duplicates.splice(0)];
-    const strays = all.filter((log) => !isAssigned(log));
-    for (const log of strays) {
-      this.#logs.set(log.name, log);
-      this.#renameToStray(log);
-    }
-    for (const log of all) if (isAssigned(log) && log.health.failure === null) this.#logs.set(log.name, log);
-    return strays.length;
+    return this.#table.renameStrays(isAssigned);
   }
 
   /**
    * Builds the transaction indexes that an earlier version of kts did not write. Called once the metadata is known,
    * before the logs are used. The scan is skipped unless `hasTransactions` is true.
    */
-  async completeTransactionIndexes(hasTransactions: boolean): Promise<void> {
-    await this.tasks.eachDirectory(async (directory) => {
-      if (!directory.hasTransactionIndexes && hasTransactions && directory.logs.size > 0) {
-        this.#logger.info(
-          `Scanning ${directory.path} once for aborted transactions, because an earlier version wrote no index`,
-        );
-        for (const log of [...directory.logs]) await indexWholeLog(directory.context as LogContext, log);
-      }
-      // A log that could not be opened still has to be scanned.
-      if (!directory.hasTransactionIndexes && hasTransactions && directory.unopened.size > 0) return;
-      directory.hasTransactionIndexes = true;
-      writeIndexMark(this.#options.files, directory.path, null);
-    });
+  completeTransactionIndexes(hasTransactions: boolean): Promise<void> {
+    return this.#loading.completeTransactionIndexes(hasTransactions);
   }
 
   /** Starts the background tasks. */
@@ -278,13 +246,21 @@ export class LogManager {
     this.#logger.error(`Stopping serving logs in dir ${path}`);
     for (const log of directory.logs) {
       log.markFailed(message);
-      if (this.futures.forget(log) || this.#logs.get(log.name) !== log) continue;
-      this.#logs.delete(log.name);
-      this.#unusable.set(log.name, { reason: message, topicId: log.topicId });
+      if (!this.futures.forget(log)) this.#table.markOffline(log, message);
     }
     const last = this.liveDirectories.length === 0;
     if (last) this.#logger.error(`Shutdown broker because all log dirs in ${this.#paths()} have failed`);
     this.#options.onDirectoryFailure({ path, id: directory.id, reason: message, last });
+  }
+
+  /** Fails the start if every directory is offline. */
+  checkAnyDirectoryIsLive(): void {
+    if (this.liveDirectories.length === 0) {
+      throw new KtsError(
+        `Shutdown broker because none of the specified log dirs from ${this.#paths()} can be created or validated`,
+        { cause: this.#firstFailure },
+      );
+    }
   }
 
   /** Shuts down cleanly; appends must already have stopped. A directory whose disk has stalled is left as after a crash. */
@@ -314,7 +290,7 @@ export class LogManager {
   abandon(): void {
     this.#scheduler.stop();
     this.cleaner?.abandon();
-    for (const log of this.#logs.values()) log.abandon();
+    for (const log of this.#table.logs()) log.abandon();
     this.futures.abandon();
     // A write that is still in a thread could corrupt the logs of the directory's next user.
     for (const directory of this.directories ?? [])
@@ -362,112 +338,13 @@ export class LogManager {
     };
   }
 
-  async #loadAll(): Promise<void> {
-    const started = this.#options.clock.monotonicMs();
-    this.#logger.info(`Loading logs from log dirs ArraySeq(${this.#options.directories.join(', ')})`);
-    const futures: FoundDirectory[] = [];
-    for (const directory of this.liveDirectories) {
-      try {
-        await loadDirectory(this.#loadOf(directory, futures));
-        // Appends may follow, so the marker's removal must be durable first.
-        removeCleanShutdownFile(this.#options.files, directory.path);
-      } catch (error) {
-        if (error instanceof KtsError) throw error;
-        this.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
-      }
-    }
-    // An operator may have removed a log while the node was down.
-    if (this.directories.some(({ hasCheckpoints }) => hasCheckpoints)) await this.tasks.rewriteCheckpoints();
-    if (this.liveDirectories.length === 0) {
-      throw new KtsError(
-        `Shutdown broker because none of the specified log dirs from ${this.#paths()} can be created or validated`,
-        { cause: this.#firstFailure },
-      );
-    }
-    await this.#settleFutures(futures);
-    const took = Math.round(this.#options.clock.monotonicMs() - started);
-    this.#logger.info(`Loaded ${this.#logs.size + this.deferred.size} logs in ${took}ms`);
-  }
-
-  #loadOf(directory: LogDirectory, futures: FoundDirectory[]): DirectoryLoad {
-    return {
-      directory,
-      files: this.#options.files,
-      timers: this.#options.timers,
-      logger: this.#logger,
-      configOf: this.#options.configOf,
-      defersLogs: this.#options.defersLogs === true,
-      loaded: (name) => this.#loaded(name),
-      onNeverUsed: (found) => this.#discard(found),
-      onLog: (log) => this.#add(directory, log),
-      onDuplicate: (log) => void this.#duplicates.push(log),
-      onBroken: (name, reason) => this.#unusable.set(name, { reason, topicId: null }),
-      onStray: (log) => this.#renameToStray(log),
-      onReplaced: (log) => this.deleteLog(log),
-      onDeleted: (path) => this.#removal.removeLater(path, 60_000),
-      onFuture: (future) => futures.push(future),
-    };
-  }
-
-  /** An interrupted move starts over, unless the node was killed in its final step and only the future log is left. */
-  async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
-    for (const future of futures) {
-      const name = partitionDirectory(future.topic, future.partition);
-      if (this.#loaded(name) !== undefined) {
-        this.futures.noteInterrupted(name, future.directory.path);
-        this.#discard(future);
-      } else if (this.#unusable.has(name) || this.liveDirectories.length < this.directories.length) {
-        this.#logger.warn(`Found future log dir ${future.path}, whose current log is offline; it is kept`);
-      } else {
-        await openPromoted(this.#loadOf(future.directory, []), future);
-      }
-    }
-  }
-
-  #loaded(name: string, topicId?: Uuid): UnifiedLog | undefined {
-    this.deferred.open(name, topicId);
-    return this.#logs.get(name);
-  }
-
-  #openDeferred(directory: LogDirectory, found: FoundLog, topicId: Uuid | null): void {
-    try {
-      if (directory.offline || this.#scheduler.isStopped) directory.unopened.set(found.name, found);
-      else {
-        const log = openDeferred(this.#loadOf(directory, []), found);
-        // Recovery trusts everything below the checkpoint, so it must not stay beyond a log that has lost its end.
-        if (this.#isLoaded && log !== null && log.recoveryPoint < found.recoveryPoint)
-          void this.tasks.rewriteCheckpoints();
-        return;
-      }
-    } catch (error) {
-      if (isOutOfDescriptors(error)) {
-        this.#deferAgain(directory, found, error);
-        return;
-      }
-      this.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
-    }
-    this.#unusable.set(found.name, { reason: directory.failure ?? 'the logs are closed', topicId });
-  }
-
-  #deferAgain(directory: LogDirectory, found: FoundLog, error: unknown): void {
-    directory.deferred.set(found.name, found);
-    if (this.#hasLackedDescriptors) return;
-    this.#hasLackedDescriptors = true;
-    this.#logger.warn(`The log of ${found.name} and possibly others will be opened later: ${causeText(error)}`);
-  }
-
-  #add(directory: LogDirectory, log: UnifiedLog): void {
-    this.takeLog(log);
-    directory.logs.add(log);
-  }
-
   #makeCleaner(): LogCleaner {
     const options = this.#options;
     return new LogCleaner({
       ...options,
       settings: options.cleaner ?? DEFAULT_CLEANER_SETTINGS,
-      logs: () => this.#logs.values(),
-      isCurrent: (log) => this.#logs.get(log.name) === log,
+      logs: () => this.#table.logs(),
+      isCurrent: (log) => this.#table.isCurrent(log),
       startThread: () => startCleanerThread(options),
       checkpoint: async (log) => {
         await this.tasks.eachDirectory(async (directory) => {
@@ -476,38 +353,6 @@ export class LogManager {
       },
       onDirectoryFailure: (path, message, cause) => this.failDirectory(path, message, cause),
     });
-  }
-
-  /**
-   * Renames a live log's directory with a `-delete` or `-stray` suffix and forgets the log. Returns null if the rename
-   * fails.
-   */
-  #moveOut(log: UnifiedLog, kind: 'delete' | 'stray'): string | null {
-    const directory = this.directories.find((d) => d.logs.has(log));
-    if (directory === undefined || this.#logs.get(log.name) !== log) return null;
-    const path = this.#removal.markedPath(directory, log, kind);
-    this.#logs.delete(log.name);
-    directory.logs.delete(log);
-    try {
-      log.abandon();
-      log.rename(path);
-      // During loading, the checkpoint files still list logs that are not open yet, so they must not be rewritten.
-      if (this.#isLoaded) void this.tasks.rewriteCheckpoints();
-      return path;
-    } catch (error) {
-      const text = `Error while renaming dir for ${basename(log.path)} in log dir ${directory.path}`;
-      this.failDirectory(directory.path, text, error);
-      return null;
-    }
-  }
-
-  /** Silently deletes a partial future log, or the remains of a failed attempt to create a log. */
-  #discard(found: FoundDirectory): void {
-    try {
-      this.#removal.discard(found.directory, found.path, found);
-    } catch (error) {
-      this.failDirectory(found.directory.path, `Error while renaming ${found.path}`, error);
-    }
   }
 
   #paths(): string {
