@@ -70,12 +70,13 @@ check('the tarball holds the build with its types, the pages, the examples, and 
   const names = packed.files.map((file) => file.path);
   const stray = names.filter(
     (name) =>
-      !/^(?:bin\/kts\.js|dist\/.+\.(?:js|cjs|d\.c?ts)|dist\/web\/(?:app\.css|icon\.svg)|docs\/.+\.(?:md|png)|examples\/.+\.(?:[cm]?[jt]s|json|conf|go|mod|py|java|xml)|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|README\.md|package\.json)$/.test(
+      !/^(?:bin\/kts\.js|dist\/.+\.(?:js|cjs|d\.c?ts)|dist\/web\/(?:app\.css|icon\.svg)|docs\/.+\.(?:md|png)|examples\/.+\.(?:[cm]?[jt]s|json|conf|go|mod|py|java|xml)|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|README(?:\.zh-CN)?\.md|package\.json)$/.test(
         name,
       ),
   );
   if (stray.length > 0) throw new Error(`stray files: ${stray.join(', ')}`);
   for (const name of [
+    'README.zh-CN.md',
     'bin/kts.js',
     'dist/start.js',
     'dist/index.js',

@@ -6,7 +6,7 @@ import { listFiles, ROOT } from './tree.ts';
 
 const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
 const FOLDER_PAGES = listFiles('src').filter((file) => file.endsWith('.md'));
-const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS, ...FOLDER_PAGES];
+const PAGES = ['README.md', 'README.zh-CN.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS, ...FOLDER_PAGES];
 
 const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');
@@ -18,7 +18,7 @@ function anchorsOf(page: string): Set<string> {
   for (const [, heading = ''] of prose(page).matchAll(/^#+ (.*)$/gm)) {
     const anchor = heading
       .toLowerCase()
-      .replace(/[^\w -]/g, '')
+      .replace(/[^\p{L}\p{N}_ -]/gu, '')
       .replaceAll(' ', '-');
     let unique = anchor;
     for (let count = 1; anchors.has(unique); count++) unique = `${anchor}-${count}`;

@@ -38,7 +38,6 @@ const COMMANDS = [
   ].map((name) => notesOf(pageText(`docs/reference/commands/${name}.md`))),
 ].join('\n');
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
-const GETTING_STARTED = guide('getting-started');
 const CONCEPTS = guide('concepts');
 const DEPLOYMENT = guide('deployment');
 const OPERATIONS = guide('operations');
@@ -168,13 +167,12 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     expect(more.get('/opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --list')).toContain('orders\n');
   });
 
-  it('work in the guides for getting started, monitoring and managed services', async () => {
+  it('work in the guides for monitoring and managed services', async () => {
     const broker = await startBroker({ properties: { 'kts.client.metrics': true } });
     closers.push(() => broker.stop());
     const shell = newShell(broker.bootstrapServers);
     fs.writeFileSync(path.join(shell.folder, 'cloud.properties'), `bootstrap.servers=${broker.bootstrapServers}\n`);
-    const output = await type(shell, [GETTING_STARTED, MONITORING, MANAGED].join('\n'));
-    expect(output.get('kts grep hola greetings')).toContain('hola');
+    const output = await type(shell, `${MONITORING}\n${MANAGED}`, [], 'kts topics --create greetings');
     expect(output.get('kts topics --list --profile cloud')).toBe('greetings\n');
   });
 

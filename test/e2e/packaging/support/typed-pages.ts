@@ -32,6 +32,15 @@ export function commandsOf(text: string): string[] {
   return lines.map((line) => line.replace(/\s+# .*$/, '').trim()).filter((line) => line !== '');
 }
 
+/** Returns the commands of the `console` blocks, each with the output that is shown below it. */
+export function sessionOf(text: string): { readonly command: string; readonly output: string }[] {
+  const entries = blocksOf(text, /^console$/).flatMap((block) => block.split(/^\$ /m).slice(1));
+  return entries.map((entry) => {
+    const end = entry.indexOf('\n');
+    return { command: entry.slice(0, end), output: entry.slice(end + 1) };
+  });
+}
+
 export function inlineCommandsOf(text: string): string[] {
   const prose = text.replace(/^```[\s\S]*?^```/gm, '').replace(/\s+/g, ' ');
   return [...prose.matchAll(INLINE)].map(([, command = '']) => command);
