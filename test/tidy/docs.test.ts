@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { listFiles, ROOT } from './tree.ts';
+import { folderOf, importsOf, listFiles, ROOT } from './tree.ts';
 
 const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
 const FOLDER_PAGES = listFiles('src').filter((file) => file.endsWith('.md'));
@@ -82,4 +82,33 @@ it('is referred to only by pages that exist', () => {
       .map((page) => `${file}: ${page}`),
   );
   expect(missing).toEqual([]);
+});
+
+it('draws the imports that the code has', () => {
+  const diagram = /^## Layers$[\s\S]*?^flowchart TD\n([^`]*)/m.exec(read('docs/internals/architecture.md'))?.[1] ?? '';
+  const arrows = diagram
+    .trim()
+    .split('\n')
+    .flatMap((line) => {
+      const [sources = [], targets = []] = line.split(/(?:-- ".*" )?-->/).map((side) => side.match(/\w+/g) ?? []);
+      return sources.flatMap((from) => targets.map((to) => ({ from, to })));
+    });
+  const leadsTo = (start: string, end: string): boolean =>
+    start === end || arrows.some(({ from, to }) => from === start && leadsTo(to, end));
+  const imports = new Map<string, { from: string; to: string }>();
+  for (const file of listFiles('src').filter((name) => /\.tsx?$/.test(name))) {
+    for (const { target } of importsOf(file, read(file))) {
+      if (!target?.startsWith('src/')) continue;
+      const [from, to] = [folderOf(file), folderOf(target)];
+      imports.set(`${from} ${to}`, { from, to });
+    }
+  }
+  expect(
+    arrows.filter(({ from, to }) => !imports.has(`${from} ${to}`)),
+    'arrows without an import',
+  ).toEqual([]);
+  expect(
+    [...imports.values()].filter(({ from, to }) => !leadsTo(from, to)),
+    'imports without a path',
+  ).toEqual([]);
 });
