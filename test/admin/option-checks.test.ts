@@ -16,6 +16,7 @@ import {
 import { AdminCluster } from './support/admin-cluster.ts';
 
 const PLAN = { partitions: [], moves: [] };
+const TOPIC = { types: ['topics'], names: ['a'] } as const;
 const NO_CHANGES = { set: new Map<string, string>(), removed: [] };
 const { admin, requests } = new AdminCluster();
 
@@ -69,6 +70,14 @@ const REFUSED: readonly (readonly [call: () => Promise<unknown>, text: string])[
   [
     () => alterEntityConfigs(admin, { types: ['users', 'ips'], names: ['', ''] }, NO_CHANGES),
     'types must be one type, or',
+  ],
+  [
+    () => alterEntityConfigs(admin, TOPIC, NO_CHANGES, { dryRun: true } as never),
+    'dryRun is not an option of alterEntityConfigs(); use validateOnly',
+  ],
+  [
+    () => alterEntityConfigs(admin, TOPIC, NO_CHANGES, { validateOnly: 1 as never }),
+    'validateOnly must be true or false',
   ],
 ];
 

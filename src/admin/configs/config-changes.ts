@@ -10,6 +10,8 @@ import {
   type ScramMechanism,
   type ScramUpsertion,
 } from '../../client/admin/scram.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { flag, type OptionTable } from '../../client/options/option.ts';
 import { type AdminClient, requireBrokers } from '../admin-client.ts';
 import {
   checkChangedEntities,
@@ -67,6 +69,8 @@ export type ConfigFault =
 export interface AlterOptions {
   readonly validateOnly?: boolean;
 }
+
+const ALTER_OPTIONS: OptionTable<AlterOptions> = { validateOnly: flag('dryRun') };
 
 function isScram(key: string): key is ScramMechanism {
   return (SCRAM_MECHANISMS as readonly string[]).includes(key);
@@ -218,6 +222,7 @@ export async function alterEntityConfigs(
   options: AlterOptions = {},
 ): Promise<ConfigFault | null> {
   checkChangedEntities(entities);
+  checkFields('alterEntityConfigs()', ALTER_OPTIONS, options);
   const type = entities.types[0] as EntityType;
   const name = entities.names[0] as string;
   if (!isQuotaType(type)) return alterResource(client, { type, name }, changes, options);
