@@ -165,6 +165,25 @@ describe('network sources', () => {
     expect(await values('syslog', 2)).toEqual(['su: failed', 'db app text']);
   });
 
+  it.each(['syslogtcp', 'syslogudp'])('%s drops only the message for which an interceptor throws', async (type) => {
+    const module = write(
+      'Picky.mjs',
+      "export default (event) => { if (event.body.includes('bad')) throw new Error('boom'); return event; }",
+    );
+    await using agent = await start(
+      agentFile(type, [...listener(type), 'interceptors = i', `interceptors.i.type = ${path.basename(module)}`]),
+    );
+    await using socket = type === 'syslogtcp' ? net.connect(agent.port, '127.0.0.1') : dgram.createSocket('udp4');
+    const send = (...lines: string[]) => {
+      if (socket instanceof net.Socket) socket.write(`${lines.join('\n')}\n`);
+      else for (const line of lines) socket.send(line, agent.port, '127.0.0.1');
+    };
+    send('a', 'bad', 'b');
+    await agent.logs('dropped a message of 3 bytes: the interceptor');
+    send('c');
+    expect(await values(type, 3)).toEqual(['a', 'b', 'c']);
+  });
+
   it('fails if the port is in use', async () => {
     await using first = await start(agentFile('busy', listener('netcat')));
     await using second = await start(agentFile('busy', [...listener('netcat'), `port = ${first.port}`]));

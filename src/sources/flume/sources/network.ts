@@ -73,10 +73,21 @@ export class Intake {
     return this.#track(this.#delivery.send(events));
   }
 
-  /** For protocols without acknowledgements: retries until the events are stored. */
-  async sendUntilStored(events: readonly FlumeEvent[]): Promise<void> {
+  /**
+   * For protocols without acknowledgements: retries until the events are stored. As in Flume, an event for which an
+   * interceptor throws is logged and dropped, because the sender would not resend the events around it.
+   */
+  async sendUntilStored(peer: string, events: readonly FlumeEvent[]): Promise<void> {
     if (this.#isStopping) throw new Error('the agent is stopping');
-    return this.#track(this.#delivery.sendUntilStored(this.#delivery.route(events)));
+    const writes = events.flatMap((event) => {
+      try {
+        return this.#delivery.route([event]);
+      } catch (error) {
+        this.warn(peer, `dropped a message of ${event.body.length} bytes: ${causeText(error)}`);
+        return [];
+      }
+    });
+    return this.#track(this.#delivery.sendUntilStored(writes));
   }
 
   #track(sent: Promise<void>): Promise<void> {

@@ -67,6 +67,7 @@ export function planSyslogTcp(section: Section, host: AgentHost): Source {
     const splitter = new LineSplitter(maxBytes);
     const send = (lines: readonly Line[]) =>
       intake.sendUntilStored(
+        stream.remoteAddress,
         lines.filter(({ bytes }) => bytes.length > 0).map((line) => parse(line, stream.remoteAddress)),
       );
     for await (const chunk of stream.chunks) await send(splitter.push(chunk));
@@ -89,7 +90,7 @@ export function planSyslogUdp(section: Section, host: AgentHost): Source {
       }
       const bytes = datagram.at(-1) === 0x0a ? datagram.subarray(0, -1) : datagram;
       intake
-        .sendUntilStored([parse({ bytes, isCut: false }, peer)])
+        .sendUntilStored(peer, [parse({ bytes, isCut: false }, peer)])
         .catch((error) => intake.warn(peer, error))
         .finally(() => intake.release(size));
     });
