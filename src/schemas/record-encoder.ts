@@ -68,16 +68,10 @@ export async function findSchema(
 }
 
 /**
- * Returns the version of the subject with which to write this schema. With `registers`, a new schema is registered first.
- * A schema text says nothing about rules, so those of the subject's latest version and of its config count: an older
- * version with the same text must not be a way around them.
+ * Throws if the subject has a rule that a serializer must apply. A schema text says nothing about rules, so those of the
+ * subject's latest version and of its config count: an older version with the same text must not be a way around them.
  */
-export async function ensureSchema(
-  client: RegistryClient,
-  subject: string,
-  schema: RegistrySchema,
-  registers: boolean,
-): Promise<RegisteredSchema & { readonly version: number }> {
+export async function checkSubjectRules(client: RegistryClient, subject: string, registers = false): Promise<void> {
   const [latest, config] = await Promise.all([
     ifVisible(client.version(subject)),
     // Writing needs no permission for the config, and not every registry has that route.
@@ -89,6 +83,16 @@ export async function ensureSchema(
   const isInherited = latest !== undefined && !(registers && isFromOtherContext(client, subject, latest));
   const rules = mergeRuleSets(config?.defaultRuleSet, isInherited && latest.ruleSet, config?.overrideRuleSet);
   checkWriteRules(rules, `subject ${subject}`);
+}
+
+/** Returns the version of the subject with which to write this schema. With `registers`, a new schema is registered first. */
+export async function ensureSchema(
+  client: RegistryClient,
+  subject: string,
+  schema: RegistrySchema,
+  registers: boolean,
+): Promise<RegisteredSchema & { readonly version: number }> {
+  await checkSubjectRules(client, subject, registers);
   return ensureVersion(client, subject, schema, registers);
 }
 

@@ -1,7 +1,7 @@
 /** Decodes and encodes the messages of a cluster with its schema registry or with local schema files. */
 import { SchemaDecoder } from '../../../admin/records/schema-decoder.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
-import { findSchema, RecordEncoder, registeredEncoder } from '../../../schemas/record-encoder.ts';
+import { checkSubjectRules, findSchema, RecordEncoder, registeredEncoder } from '../../../schemas/record-encoder.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -30,8 +30,10 @@ async function encoderOf(
   part: SchemaPart,
   { schemaId, message }: JsonWithSchema,
 ): Promise<{ readonly encoder: RecordEncoder; readonly name: string }> {
+  const subject = `${topic}-${part}`;
   const local = localSchemaOf?.(topic, part);
   if (local !== undefined && (schemaId === undefined || schemaRegistry === undefined)) {
+    if (schemaRegistry !== undefined) await checkSubjectRules(schemaRegistry, subject);
     const codec = local.schema.codec(message ?? local.message);
     return { encoder: new RecordEncoder(codec, part, schemaId), name: 'the schema file' };
   }
@@ -39,7 +41,6 @@ async function encoderOf(
     const hint = `start the dashboard with --schema-registry URL or --${part}-schema TOPIC=FILE`;
     throw new HttpError(400, `there is no schema for the ${part}s of this topic`, hint);
   }
-  const subject = `${topic}-${part}`;
   const found = await findSchema(schemaRegistry, subject, schemaId ?? 'latest');
   const encoder = await registeredEncoder(schemaRegistry, found, { part, subject, message });
   return { encoder, name: `schema ${found.id}` };

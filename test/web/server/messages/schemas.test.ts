@@ -1,11 +1,12 @@
 /** Messages with schemas, through the HTTP API. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parseMaskOption } from '../../../../src/commands/ui/mask-rules.ts';
 import { type Broker, startBroker } from '../../../../src/entry/broker.ts';
 import { connect } from '../../../../src/entry/client.ts';
 import { nodeRuntime as runtime } from '../../../../src/runtime/node/node-runtime.ts';
+import { parseSchema } from '../../../../src/schemas/schema.ts';
 import { type Dashboard, startDashboard } from '../../../../src/web/server/dashboard.ts';
 import { runTool } from '../../../support/run-tool.ts';
 import { avroRecord, startTestRegistry, type TestRegistry } from '../../../support/schema-registry.ts';
@@ -32,7 +33,9 @@ beforeAll(async () => {
     schema: avroRecord('Order', 'id:long', 'card:string'),
   });
   await using client = connect({ bootstrapServers });
-  await client.createTopics(['orders', 'masked', 'local-clicks'].map((name) => ({ name, partitions: 1 })));
+  await client.createTopics(
+    ['orders', 'masked', 'local-clicks', 'payments', 'without-subject'].map((name) => ({ name, partitions: 1 })),
+  );
   const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
   const schemaRegistry = { url: registry.url, timeoutMs: 60_000 };
   const policy = { masks: [parseMaskOption('masked=card')] };
@@ -70,6 +73,26 @@ it('masks decoded fields, and withholds the stored bytes', async () => {
   expect(await call(`${messages}/0/0`)).toMatchObject({ value: { text, base64: btoa(text) } });
   expect(await call(`${messages}/export`)).toMatchObject({ value: text });
   expect(await call(`${messages}/search`, { where: 'private' })).toMatchObject({ messages: [] });
+});
+
+it("rejects a write with a schema file if the topic's subject has a rule that kts cannot apply", async () => {
+  const schema = avroRecord('Payment', 'card:string');
+  const ruleSet = { domainRules: [{ name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT' }] };
+  await registry.call('POST', '/subjects/payments-value/versions', { schema, ruleSet });
+  const local = { schema: await parseSchema({ type: 'AVRO', schema }), message: undefined };
+  const { bootstrapServers } = broker;
+  const schemaRegistry = { url: registry.url, timeoutMs: 60_000 };
+  const clusters = [{ name: 'c', settings: { bootstrapServers }, schemaRegistry, localSchemaOf: () => local }];
+  const withFile = await startDashboard({ runtime, port: 0, clusters });
+  onTestFinished(() => withFile.close());
+  const produce = (topic: string) =>
+    request(`topics/${topic}/messages`, { value: { json: '{"card":"private"}' } }, withFile.url);
+  const rejected = await produce('payments');
+  expect([rejected.status, await rejected.text()]).toEqual([
+    403,
+    expect.stringContaining('subject payments-value has'),
+  ]);
+  expect((await produce('without-subject')).status).toBe(200);
 });
 
 it('reads and writes matching topics with the schema file of kts ui', async () => {
