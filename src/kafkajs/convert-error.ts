@@ -1,6 +1,7 @@
 /** Converts the client's errors to those of kafkajs. The original error, which often says more, becomes the `cause`. */
 import { asError } from '../base/as-error.ts';
 import { KtsError } from '../base/kts-error.ts';
+import { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 import { errorText } from '../client/error-text.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
 import { LinkError } from '../network/client/link.ts';
@@ -98,6 +99,7 @@ export function convertError(thrown: unknown, retry: RetryPolicy, mechanism = ''
   const unreachable = causesOf(error).find(isUnreachable);
   const isOurs = error instanceof KafkaError || error instanceof KtsError || error instanceof LinkError;
   if (isOurs && unreachable !== undefined) return retriesExceeded(connectionError(unreachable), retry);
+  if (error instanceof CorruptBatchError) return new KafkaJSNonRetriableError(error, { cause: error });
   if (error instanceof KafkaError) return protocolError(error.code, error);
   return isOurs ? new KafkaJSNonRetriableError(error, { cause: error }) : error;
 }

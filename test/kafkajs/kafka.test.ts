@@ -1,5 +1,7 @@
 // What kts/kafkajs does beyond kafkajs or differently on purpose, and its security options, against one broker.
+import fs from 'node:fs';
 import net from 'node:net';
+import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Consumer as ClientConsumer } from '../../src/client/consumer/consumer.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
@@ -13,6 +15,7 @@ import {
   type Mechanism,
 } from '../../src/entry/kafkajs.ts';
 import { Partitions } from '../../src/kafkajs/consumer/partitions.ts';
+import { BATCH_HEADER_BYTES, batchSizeAt, sealCrc } from '../../src/protocol/batch/batch.ts';
 import { freePort } from '../support/free-port.ts';
 import { Clients, Collected, KTS, numbered, QUICK_BROKER } from './support/libraries.ts';
 
@@ -39,6 +42,30 @@ function joinsOf(consumer: Consumer): Collected<number[]> {
 }
 
 describe('the consumer', () => {
+  it.each(['checksum', 'compression'])(
+    'delivers the messages before a batch with a corrupt %s, and stops',
+    async (part) => {
+      const topic = await filledTopic(2);
+      const producer = await clients.producer();
+      for (let i = 0; i < 2; i++)
+        await producer.send({ topic, messages: numbered(3), compression: CompressionTypes.GZIP });
+      const [segment = ''] = fs.globSync(path.join(broker.dataDirectory, '**', `${topic}-0`, '*.log'));
+      const bytes = fs.readFileSync(segment);
+      const second = batchSizeAt(bytes, 0);
+      bytes.writeUInt16BE(0, second + BATCH_HEADER_BYTES);
+      if (part === 'compression') sealCrc(bytes, second);
+      fs.writeFileSync(segment, bytes, { flag: 'r+' });
+
+      const consumer = await clients.consumer(topic, { retry: { retries: 1, initialRetryTime: 10 } });
+      const crashed = new Promise((resolve) => consumer.on(consumer.events.CRASH, ({ payload }) => resolve(payload)));
+      const offsets: string[] = [];
+      await consumer.run({ eachMessage: async ({ message }) => void offsets.push(message.offset) });
+      const message = expect.stringMatching(/corrupt batch of topic-\d+-0 at offset 2.*seek to offset 5 /);
+      expect(await crashed).toMatchObject({ restart: false, error: { name: 'KafkaJSNonRetriableError', message } });
+      expect(offsets).toEqual(['0', '1']);
+    },
+  );
+
   it('sends heartbeats while a handler is running', async () => {
     const consumer = await clients.consumer(await filledTopic(1));
     const beats = new Collected<void>();

@@ -1,4 +1,5 @@
 /** Decodes fetched records into the batch and messages that handlers receive. Keys and values are views of the response. */
+import { CorruptBatchError } from '../../client/consumer/corrupt-batch-error.ts';
 import { ChunkReader, type FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import * as header from '../../protocol/batch/batch.ts';
 import { RecordCursor, type RecordHeader } from '../../protocol/batch/record.ts';
@@ -65,23 +66,43 @@ async function openWithCodec(records: Buffer, at: number, codec: number): Promis
   return RecordCursor.over(records, at, await codecFor(codec).decompress(packed), 0);
 }
 
+/** Builds the error for the batch at this position, whose checksum is valid but whose records cannot be read. */
+function unreadableBatch(chunk: FetchedPartition, at: number, cause: Error): CorruptBatchError {
+  const offset = Math.max(chunk.offset, header.baseOffsetAt(chunk.records, at));
+  return new ChunkReader({ ...chunk, offset, records: chunk.records.subarray(at) }, false).corrupt(cause);
+}
+
+/** The result ends before a corrupt batch. Throws a `CorruptBatchError` only if the chunk starts with that batch. */
 export async function decodeBatch(chunk: FetchedPartition): Promise<Batch> {
   const { records } = chunk;
   // The reader verifies the checksums, and skips control batches and aborted transactions.
   const positions: number[] = [];
   const reader = new ChunkReader(chunk, true, (_, at) => positions.push(at) < 0);
-  const messages: KafkaMessage[] = [];
+  let corrupt: CorruptBatchError | undefined;
   try {
     reader.next();
-    for (const at of positions) {
+  } catch (error) {
+    if (error instanceof CorruptBatchError) corrupt = error;
+    else if (error instanceof ProtocolError) corrupt = reader.corrupt(error);
+    else throw error;
+  }
+  const messages: KafkaMessage[] = [];
+  for (const at of positions) {
+    const validCount = messages.length;
+    try {
       const codec = header.codecAt(records, at);
       const cursor = isReplaced(codec) ? await openWithCodec(records, at, codec) : RecordCursor.open(records, at);
       appendMessages(messages, cursor, chunk.offset, contextOf(records, at));
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      messages.length = validCount;
+      corrupt = unreadableBatch(chunk, at, error);
+      break;
     }
-  } catch (error) {
-    throw error instanceof ProtocolError ? reader.corrupt(error) : error;
   }
-  return new FetchedBatch(chunk, messages);
+  if (corrupt === undefined) return new FetchedBatch(chunk, messages);
+  if (corrupt.offset <= chunk.offset) throw corrupt;
+  return new FetchedBatch({ ...chunk, nextOffset: corrupt.offset }, messages);
 }
 
 /**

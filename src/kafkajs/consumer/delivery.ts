@@ -33,6 +33,8 @@ export class Delivery {
   readonly #chunk: FetchedPartition;
   readonly #epoch: number;
   #lastMessage = Number.NaN;
+  /** The offset after the decoded batch. It is before the end of the chunk if the chunk has a corrupt batch. */
+  #endOffset = Number.NaN;
   #yieldedAtMs = nodeClock.monotonicMs();
 
   constructor(context: DeliveryContext, owned: OwnedPartition, chunk: FetchedPartition) {
@@ -47,7 +49,7 @@ export class Delivery {
     return this.#epoch !== this.#owned.epoch;
   }
 
-  /** Rejects with the handler's error. */
+  /** Rejects with the handler's error, or with a `CorruptBatchError`. */
   async run(): Promise<void> {
     const { config, emitter } = this.#context;
     const batch = await decodeBatch(this.#chunk);
@@ -55,6 +57,7 @@ export class Delivery {
     const { topic, partition, highWatermark, messages } = batch;
     const batchSize = messages.length;
     this.#lastMessage = Number(messages.at(-1)?.offset);
+    this.#endOffset = Number(batch.lastOffset()) + 1;
     const progress = () => ({
       topic,
       partition,
@@ -67,7 +70,7 @@ export class Delivery {
     });
     const startedMs = nodeClock.monotonicMs();
     emitter.emit('START_BATCH_PROCESS', progress);
-    if (batchSize === 0) this.#resolve(this.#chunk.nextOffset - 1);
+    if (batchSize === 0) this.#resolve(this.#endOffset - 1);
     else if (config.eachMessage) await this.#eachMessage(batch, config.eachMessage);
     else if (config.eachBatch) await this.#eachBatch(batch, config.eachBatch);
     emitter.emit('END_BATCH_PROCESS', () => ({
@@ -83,7 +86,7 @@ export class Delivery {
   #resolve(offset: number): void {
     if (this.isStale) return;
     // Only transaction markers and aborted records follow the last message.
-    const next = offset === this.#lastMessage ? this.#chunk.nextOffset : offset + 1;
+    const next = offset === this.#lastMessage ? this.#endOffset : offset + 1;
     this.#context.committer.resolvedCount += Math.max(0, next - this.next);
     this.next = next;
     this.#owned.resolved = next;
@@ -140,6 +143,6 @@ export class Delivery {
           .catch((error) => Promise.reject(convert(error)));
       },
     });
-    if (config.eachBatchAutoResolve ?? true) this.#resolve(this.#chunk.nextOffset - 1);
+    if (config.eachBatchAutoResolve ?? true) this.#resolve(this.#endOffset - 1);
   }
 }

@@ -1,6 +1,7 @@
 /** Starts and stops a consumer's runs, and restarts it after a crash. Stopping cancels a pending restart. */
 import { asError } from '../../base/as-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { CorruptBatchError } from '../../client/consumer/corrupt-batch-error.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { causesOf, ensure } from '../convert-error.ts';
@@ -15,6 +16,8 @@ export interface LifecycleOptions extends Omit<RunnerOptions, 'onCrash'> {
 }
 
 function isRestartable(error: Error): boolean {
+  // A restart would fetch the same batch again. kafkajs also stops at a batch that it cannot decode.
+  if (error.cause instanceof CorruptBatchError) return false;
   return (
     error.name === 'KafkaJSNumberOfRetriesExceeded' ||
     (causesOf(error).at(-1) as { retriable?: boolean }).retriable === true

@@ -3,6 +3,7 @@
  * handler has not resolved are delivered again before any later record of their partition.
  */
 import { asError } from '../../base/as-error.ts';
+import { CorruptBatchError } from '../../client/consumer/corrupt-batch-error.ts';
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
@@ -130,6 +131,7 @@ export class Workers {
 
   /** Schedules a retry, or throws the error that crashes the consumer. */
   #failed(owned: OwnedPartition, error: Error & { retriable?: boolean }, offset: number): void {
+    if (error instanceof CorruptBatchError) throw error;
     const { config, logger, retry } = this.#context;
     const { topic, partition } = owned;
     const handler = config.eachMessage ? 'eachMessage' : 'eachBatch';
