@@ -31,6 +31,23 @@ it('sets up a channel and a rule, silences the alert, and deletes both', { timeo
   await click('Send test');
   await page.getByText('The test message was delivered').waitFor();
 
+  await click('Edit');
+  await page.getByLabel('Type').selectOption('webhook');
+  await page.getByLabel('Webhook URL').fill(receiver.url);
+  await page.getByLabel('Signing secret').fill('first');
+  await submit();
+  await page.getByRole('cell', { name: 'Webhook', exact: true }).waitFor();
+  await click('Edit');
+  const secret = page.getByLabel('Signing secret');
+  const warning = page.getByText('Saving removes the stored signing secret');
+  expect([await secret.getAttribute('placeholder'), await warning.count()]).toEqual(['Unchanged', 0]);
+  await page.getByLabel('Webhook URL').fill(receiver.url);
+  await warning.waitFor();
+  await secret.fill('second');
+  await warning.waitFor({ state: 'detached' });
+  await page.getByLabel('Type').selectOption('slack');
+  await submit();
+
   await open('Rules');
   await click('New rule');
   await page.getByLabel('Condition').selectOption('disk-usage');

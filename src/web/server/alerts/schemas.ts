@@ -50,7 +50,7 @@ function isWebhookUrl(text: string): boolean {
 
 const common = { name, language: z.enum(['en', 'zh']).default('en') };
 
-/** An update that omits `url`, `secret` or `password` keeps the stored value. */
+/** An update that omits `url` or `password` keeps the stored value. An omitted `secret` is kept only with the stored URL. */
 export const channelSchema = z.discriminatedUnion('type', [
   z.strictObject({
     ...common,

@@ -49,6 +49,7 @@ export const alertChannelRoutes = [
           id: z.number(),
           settings: channelSchema,
           destination: z.string(),
+          hasSecret: z.boolean(),
           queued: z.number(),
           lastAttemptMs: z.number().nullable(),
           lastError: z.string().nullable(),
@@ -59,8 +60,9 @@ export const alertChannelRoutes = [
       const isAdministrator = access.can('admin', EVERYTHING);
       const channels = storage.alerts.channels().map(({ settings, ...status }) => {
         const channel = { ...status, settings: publicSettings(settings), queued: storage.outbox.queued(status.id) };
-        if (isAdministrator) return { ...channel, destination: destinationOf(settings) };
-        const hidden = { destination: '', lastAttemptMs: null, lastError: null };
+        const hasSecret = settings.type !== 'email' && Boolean(settings.secret);
+        if (isAdministrator) return { ...channel, destination: destinationOf(settings), hasSecret };
+        const hidden = { destination: '', hasSecret: false, lastAttemptMs: null, lastError: null };
         return { ...channel, ...hidden, settings: withoutDestination(channel.settings) };
       });
       return { channels };
@@ -79,7 +81,7 @@ export const alertChannelRoutes = [
   defineRoute({
     method: 'put',
     path: '/alert-channels/:id',
-    summary: 'Replace an alert channel; omitted secrets are kept if the destination is the same',
+    summary: 'Replace an alert channel; an omitted secret is kept only if the URL is omitted too',
     action: 'admin',
     auditAs: 'set-alert-channel',
     input: byId,

@@ -26,6 +26,9 @@ it('alerts on a real broker, hides secrets, and keeps its state across a restart
   await call('PUT', '/alert-channels/1', channel);
   expect(await call('POST', '/alert-channels/1/test')).toMatchObject({ status: 200 });
   expect(requests[0]?.headers).toHaveProperty('x-kts-signature');
+  expect(await call('GET', '/alert-channels')).toMatchObject({ channels: [{ hasSecret: true }] });
+  await call('PUT', '/alert-channels/1', { ...channel, url });
+  expect(await call('GET', '/alert-channels')).toMatchObject({ channels: [{ hasSecret: false }] });
   const mail = {
     type: 'email',
     name: 'mail',

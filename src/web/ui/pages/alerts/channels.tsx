@@ -67,6 +67,43 @@ function EmailFields({ stored }: { stored: EmailSettings | undefined }) {
   );
 }
 
+/** The server keeps a stored secret only with the stored URL, so that an edit cannot send it to another receiver. */
+function WebhookFields({ canSign, stored }: { canSign: boolean; stored: Channel | undefined }) {
+  const [url, setUrl] = useState('');
+  const [secret, setSecret] = useState('');
+  const hasSecret = stored?.hasSecret === true;
+  return (
+    <>
+      <Field label={text.url}>
+        <input
+          class="field"
+          name="url"
+          type="url"
+          autocomplete="off"
+          required={!stored}
+          placeholder={stored ? text.unchanged : 'https://'}
+          value={url}
+          onInput={(event) => setUrl(event.currentTarget.value)}
+        />
+      </Field>
+      {canSign && (
+        <Field label={text.secret} hint={text.secretHint}>
+          <input
+            class="field"
+            name="secret"
+            type="password"
+            autocomplete="new-password"
+            placeholder={hasSecret && url === '' ? text.unchanged : ''}
+            value={secret}
+            onInput={(event) => setSecret(event.currentTarget.value)}
+          />
+        </Field>
+      )}
+      {hasSecret && url !== '' && secret.trim() === '' && <Note tone="warn">{text.secretRemoved}</Note>}
+    </>
+  );
+}
+
 function Choice({ name, initial, labels }: { name: string; initial: string; labels: Record<string, string> }) {
   const [value, setValue] = useState(initial);
   return (
@@ -141,27 +178,10 @@ export function ChannelDialog({ channel, onClose }: { channel?: Channel; onClose
       {type === 'email' ? (
         <EmailFields stored={stored?.type === 'email' ? stored : undefined} />
       ) : (
-        <Field label={text.url}>
-          <input
-            class="field"
-            name="url"
-            type="url"
-            autocomplete="off"
-            required={!stored}
-            placeholder={stored ? text.unchanged : 'https://'}
-          />
-        </Field>
-      )}
-      {['dingtalk', 'feishu', 'webhook'].includes(type) && (
-        <Field label={text.secret} hint={text.secretHint}>
-          <input
-            class="field"
-            name="secret"
-            type="password"
-            autocomplete="new-password"
-            placeholder={stored ? text.unchanged : ''}
-          />
-        </Field>
+        <WebhookFields
+          canSign={['dingtalk', 'feishu', 'webhook'].includes(type)}
+          stored={stored === undefined ? undefined : channel}
+        />
       )}
     </FormDialog>
   );

@@ -94,6 +94,8 @@ export const text = defineStrings({
     url: 'Webhook URL',
     secret: 'Signing secret',
     secretHint: 'Optional. Needed if the receiver checks signatures.',
+    secretRemoved:
+      'Saving removes the stored signing secret, because you entered a URL. Enter the secret again to keep signing.',
     unchanged: 'Unchanged',
     language: 'Message language',
     host: 'SMTP server',
@@ -180,6 +182,7 @@ export const text = defineStrings({
     url: 'Webhook 地址',
     secret: '签名密钥',
     secretHint: '可选。接收方启用签名校验时填写。',
+    secretRemoved: '填写新地址后，保存时会删除已存储的签名密钥。如需继续签名，请重新填写密钥。',
     unchanged: '保持不变',
     language: '消息语言',
     host: 'SMTP 服务器',
