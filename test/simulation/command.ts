@@ -9,9 +9,9 @@ import { SHAPES, type Shape } from './shapes.ts';
 const LAST_LINES = 200;
 const PROGRESS_RUNS = 20;
 
-export async function main(words: readonly string[]): Promise<number> {
+export async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
-    args: [...words],
+    args: [...args],
     options: {
       seed: { type: 'string' },
       runs: { type: 'string' },
@@ -35,15 +35,17 @@ export async function main(words: readonly string[]): Promise<number> {
   const first = Number(values.seed ?? Math.floor(Math.random() * 1_000_000_000));
   const untilMs = values.seconds === undefined ? Number.POSITIVE_INFINITY : Number(values.seconds) * 1000;
   const runs = Number(values.runs ?? (values.seconds === undefined ? 1 : Number.MAX_SAFE_INTEGER));
-  if (values.deployment) return await deployments(first, runs, values.trace ? (line) => console.log(line) : null);
   const started = performance.now();
+  const hasNextRun = (done: number) => done < runs && performance.now() - started < untilMs;
+  const trace: Trace | null = values.trace ? (line) => console.log(line) : null;
+  if (values.deployment) return await deployments(first, hasNextRun, trace);
   let failed = 0;
   let events = 0;
   const totals = new Map<string, number>();
   let done = 0;
-  for (; done < runs && performance.now() - started < untilMs; done++) {
+  for (; hasNextRun(done); done++) {
     const seed = String(first + done);
-    const result = await simulate(seed, { ...which, trace: values.trace ? (line) => console.log(line) : null });
+    const result = await simulate(seed, { ...which, trace });
     events += result.events;
     for (const [name, count] of Object.entries(result.counts)) totals.set(name, (totals.get(name) ?? 0) + count);
     if (runs === 1 || result.failure !== null) console.log(describe(result));
@@ -64,9 +66,9 @@ export async function main(words: readonly string[]): Promise<number> {
 }
 
 /** Runs the deployment simulation instead of the fault simulation. */
-async function deployments(first: number, runs: number, trace: Trace | null): Promise<number> {
+async function deployments(first: number, hasNextRun: (done: number) => boolean, trace: Trace | null): Promise<number> {
   let failed = 0;
-  for (let seed = first; seed < first + runs; seed++) {
+  for (let seed = first; hasNextRun(seed - first); seed++) {
     const { failure, counts } = await simulateDeployment(String(seed), trace);
     if (failure !== null) failed++;
     const words = Object.entries(counts).map(([name, n]) => `${name} ${n}`);
