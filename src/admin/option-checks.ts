@@ -1,5 +1,6 @@
 /** Checks shared by the option tables of the admin functions. */
-import { isObject } from '../client/options/option.ts';
+
+import { isObject } from '../base/is-object.ts';
 import { ConfigError } from '../config/config-error.ts';
 
 export function isIndex(value: unknown): boolean {

@@ -58,8 +58,3 @@ class Spinner implements Progress {
 export function startProgress(context: CommandContext, text: () => string): Progress {
   return canSpin(context) ? new Spinner(context, text) : NONE;
 }
-
-/** Formats a count with a noun, such as `1 record` or `1,234,567 records`. */
-export function counted(count: number, what: string): string {
-  return `${count.toLocaleString('en-US')} ${what}${count === 1 ? '' : 's'}`;
-}

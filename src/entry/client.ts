@@ -14,6 +14,7 @@
  * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
  * See docs/guides/client.md.
  */
+import { isObject } from '../base/is-object.ts';
 import '../runtime/process/check-node-version.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
@@ -36,7 +37,6 @@ import {
   checkConsumer,
   consumerSettingsOf,
 } from '../client/options/consumer-options.ts';
-import { isObject } from '../client/options/option.ts';
 import {
   type AnyProducerOptions,
   checkProducer,

@@ -1,18 +1,19 @@
 /** Lets the encoders read parsed JSON (see json.ts) and a program's own values alike. */
 import { types } from 'node:util';
+import { isObject } from '../base/is-object.ts';
 import { shortened } from './errors.ts';
 import { JsonNumber, MAX_NUMBER_LENGTH } from './json.ts';
 
 /** Returns the properties of a Map or an object, without those that are undefined. */
 export function membersOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (value instanceof Map) return value;
-  if (!isObject(value)) return undefined;
+  if (!hasFields(value)) return undefined;
   return new Map(Object.entries(value).filter(([, member]) => member !== undefined));
 }
 
-export function isObject(value: unknown): value is object {
-  if (typeof value !== 'object' || value === null) return false;
-  return !(Array.isArray(value) || value instanceof JsonNumber || ArrayBuffer.isView(value) || types.isDate(value));
+/** Whether the value has fields, as a record or a map does. Dates, bytes and exact numbers are scalars here. */
+export function hasFields(value: unknown): value is object {
+  return isObject(value) && !(value instanceof JsonNumber || ArrayBuffer.isView(value) || types.isDate(value));
 }
 
 export function isNumeric(value: unknown): value is JsonNumber | number | bigint {
@@ -77,7 +78,7 @@ export function describeValue(value: unknown): string {
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
   if (types.isDate(value)) return 'a Date';
   if (typeof value === 'function') return 'a function';
-  return isObject(value) ? 'an object' : shortened(String(value), 60);
+  return hasFields(value) ? 'an object' : shortened(String(value), 60);
 }
 
 /** Sets a property, also one named `__proto__`. */

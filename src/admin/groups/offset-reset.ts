@@ -3,11 +3,12 @@
  * `alterGroupOffsets` commits the planned offsets, which brokers reject while the group has members.
  */
 
+import { isObject } from '../../base/is-object.ts';
 import { describeGroup, fetchOffsets } from '../../client/admin/groups.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { checkFields } from '../../client/options/check-options.ts';
-import { custom, isObject, listOf, type OptionTable } from '../../client/options/option.ts';
+import { custom, listOf, type OptionTable } from '../../client/options/option.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -3,10 +3,11 @@
  * invalid value immediately throws a ConfigError that names the correct option. Undefined fields count as omitted.
  */
 
+import { isObject } from '../../base/is-object.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { describeValue } from '../describe-value.ts';
-import { isObject, type Option } from './option.ts';
+import type { Option } from './option.ts';
 import {
   CONNECT_OPTIONS,
   CONSUMER_OPTIONS,
@@ -78,7 +79,7 @@ export function checkOptions<T extends object>(of: OptionOwner, options: T): T {
 
 /** Like `checkOptions`, with the caller's own table. `of` names the call or the created object in error messages. */
 export function checkFields<T extends object>(of: string, table: Table, options: T): T {
-  if (!isObject(options) || Array.isArray(options)) {
+  if (!isObject(options)) {
     throw new ConfigError(`${of} expects an options object, not ${describeValue(options)}`);
   }
   const given = Object.entries(options).filter(([, value]) => value !== undefined);

@@ -3,6 +3,8 @@
  * name in Java (shared by node-rdkafka), kafkajs and other clients, so that an error can point a user of those names to
  * the kts name.
  */
+
+import { isObject } from '../../base/is-object.ts';
 import type { NewTopic } from '../admin/topics.ts';
 import { ASSIGNORS } from '../consumer/group/assignors.ts';
 import type { ConsumerSettings } from '../consumer/settings.ts';
@@ -10,7 +12,7 @@ import type { Logger } from '../events/logger.ts';
 import type { ProducerSettings } from '../producer/settings.ts';
 import type { ClientSettings } from '../settings.ts';
 import type { ShareConsumerSettings } from '../share-consumer/settings.ts';
-import { atLeast, callable, custom, flag, isObject, listOf, type OptionTable, text, whole, word } from './option.ts';
+import { atLeast, callable, custom, flag, listOf, type OptionTable, text, whole, word } from './option.ts';
 import type { SecurityOptions } from './security-options.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -188,10 +190,5 @@ export const TOPIC_FIELDS: OptionTable<NewTopic> = {
   partitions: custom('an integer', Number.isInteger, 'numPartitions', 'num_partitions', 'partitionCount'),
   replicationFactor: custom('an integer', Number.isInteger, 'replicas'),
   assignment: listOf('a list of broker ids for each partition', Array.isArray, 'replicaAssignment', 'assignments'),
-  configs: custom(
-    "an object like { 'retention.ms': '1000' }",
-    (value) => isObject(value) && !Array.isArray(value),
-    'configEntries',
-    'config',
-  ),
+  configs: custom("an object like { 'retention.ms': '1000' }", isObject, 'configEntries', 'config'),
 };

@@ -65,7 +65,3 @@ export function listOf(expected: string, accepts: (entry: unknown) => boolean, .
 export function checkList(call: string, value: unknown): void {
   if (!Array.isArray(value)) throw new ConfigError(`${call} expects a list, not ${describeValue(value)}`);
 }
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null;
-}

@@ -2,11 +2,12 @@
  * Validates the `tls` and `sasl` options of `connect`, and builds the secure channel from them for the first
  * connection.
  */
+
+import { isObject } from '../../base/is-object.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { ClientTls, Runtime, TlsVersion } from '../../runtime/runtime.ts';
 import type { AwsIdentity } from '../../security/aws/msk-iam-login.ts';
-import { isObject } from './option.ts';
 
 type Pem = string | Uint8Array;
 

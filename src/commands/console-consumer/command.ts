@@ -5,6 +5,7 @@
 import type { Gap } from '../../admin/completeness/gap.ts';
 import type { ResolvedRange } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
@@ -20,7 +21,7 @@ import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { printGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties } from '../../console/parser/property-options.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import { confluentType } from '../../console/schemas/confluent-classes.ts';
 import { recordDecoder } from '../../console/schemas/decoding.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

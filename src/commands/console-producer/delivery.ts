@@ -3,6 +3,7 @@
  * undelivered, even if the command is stopped.
  */
 import { KtsError } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { batchSizeBound } from '../../client/producer/batch-writer.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
@@ -10,7 +11,7 @@ import type { Producer } from '../../client/producer/producer.ts';
 import type { BulkResult } from '../../client/producer/record.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { lineStart } from '../../console/output.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';

@@ -9,6 +9,7 @@ import {
   type GroupsClient,
   listConsumerGroups,
 } from '../../admin/groups/groups.ts';
+import { counted } from '../../base/plural.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
@@ -22,7 +23,7 @@ import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '.
 import { failureHint, requireGroup } from '../../console/groups/group-error.ts';
 import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
 import { groupsFailure } from '../../console/groups/strict-failure.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { type ListResult, list, listText } from './list.ts';
 import { consumerGroupsTable } from './options.ts';

@@ -1,4 +1,6 @@
 /** `kts consumer-perf-test`: kafka-consumer-perf-test.sh. */
+
+import { counted } from '../../base/plural.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { StrictFailure } from '../../console/command.ts';
@@ -17,7 +19,7 @@ import { type ReadSpan, readHeader, readLine } from '../../console/perf/read-sta
 import { readSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { patternOf } from '../../console/topics/select.ts';
 import { consumerPerfTestTable } from './options.ts';

@@ -1,6 +1,7 @@
 /** `kts e2e-latency`: kafka-e2e-latency.sh. */
 
 import { javaDoubleText } from '../../base/java/double.ts';
+import { counted } from '../../base/plural.ts';
 import { createTopics, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
@@ -19,7 +20,7 @@ import { roundTripSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { e2eLatencyTable } from './options.ts';
 import { type RecordShape, RoundTrips } from './round-trips.ts';

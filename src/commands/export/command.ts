@@ -1,10 +1,10 @@
 /** `kts export`: writes the records of topics as JSON lines, for `kts import` and other programs. */
 import { ExportEncoder } from '../../admin/records/export-format.ts';
 import { describeTopicSettings, type TopicSettings } from '../../admin/records/topic-settings.ts';
+import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { counted } from '../../console/progress.ts';
 import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
 import { noRecordsNotice } from '../../console/records/selection-options.ts';
 import { ExportFile } from './export-file.ts';

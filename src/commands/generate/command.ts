@@ -1,6 +1,7 @@
 /** `kts generate`: writes seeded sample records to a topic, for demos and tests. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
 import type { Bytes } from '../../client/producer/batch-writer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { Command, STOP_MS } from '../../console/command.ts';
@@ -13,7 +14,7 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { generateTable } from './options.ts';

@@ -12,13 +12,14 @@ import { inferPartitionCounts } from '../../admin/records/import/partitioning.ts
 import { UnsupportedVersionError } from '../../admin/records/import/record-lines.ts';
 import { textLines } from '../../admin/records/import/text-lines.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { parsePairs } from '../../console/files/properties-file.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noticeText } from './notice-text.ts';
 import { importTable } from './options.ts';

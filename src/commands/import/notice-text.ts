@@ -1,6 +1,6 @@
 /** The messages for the notices of an import. */
 import type { ImportNotice } from '../../admin/records/import/notices.ts';
-import { counted } from '../../console/progress.ts';
+import { counted } from '../../base/plural.ts';
 
 function pairs(configs: Readonly<Record<string, string>>): string[] {
   return Object.entries(configs).map(([name, value]) => `${name}=${value}`);

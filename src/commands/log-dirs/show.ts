@@ -2,10 +2,11 @@
 import type { LogDirectories } from '../../admin/cluster/log-directories.ts';
 import { compareNames, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
+import { plural } from '../../base/plural.ts';
+import { sizeText } from '../../base/size-text.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';
 import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';
-import { sizeText } from '../../console/show/size.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 
 /** Returns a single line, with the fields in the same order as Kafka's tool. */
@@ -62,7 +63,7 @@ function sheetOf(directory: LogDirectory): Sheet {
   const isMoving = replicas.some(({ isFuture }) => isFuture);
   return {
     title: `broker ${brokerId}: ${path}`,
-    detail: `${sizeText(held)} in ${replicas.length} partition${replicas.length === 1 ? '' : 's'}${disk}${cordon}`,
+    detail: `${sizeText(held)} in ${replicas.length} partition${plural(replicas.length)}${disk}${cordon}`,
     columns: isMoving ? COLUMNS : COLUMNS.slice(0, -1),
     rows: isMoving ? rows : rows.map((row) => row.slice(0, -1)),
     ...(errorCode === 0 ? {} : { note: errorText(errorCode) }),

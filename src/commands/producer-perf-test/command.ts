@@ -1,5 +1,6 @@
 /** `kts producer-perf-test`: kafka-producer-perf-test.sh. */
 import { EXIT } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -18,7 +19,7 @@ import { sendSheet } from '../../console/perf/sheets.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { counted, startProgress } from '../../console/progress.ts';
+import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type MeasuredLoad, measuredLoad } from './load-options.ts';

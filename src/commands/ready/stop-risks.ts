@@ -3,6 +3,7 @@
  * stop. A topic with one replica, or a quorum of one, is only reported, because waiting would not help.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { plural } from '../../base/plural.ts';
 import { describeQuorum, type QuorumDescription } from '../../client/admin/cluster.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -59,7 +60,7 @@ interface NamedReplicas extends Replicas {
 
 /** Returns `t-0`, or `t-0 and 2 more partitions`. */
 function partitionsText([first, ...others]: readonly NamedReplicas[]): string {
-  const more = others.length === 0 ? '' : ` and ${others.length} more partition${others.length === 1 ? '' : 's'}`;
+  const more = others.length === 0 ? '' : ` and ${others.length} more partition${plural(others.length)}`;
   return `${first?.topic}-${first?.partitionIndex}${more}`;
 }
 

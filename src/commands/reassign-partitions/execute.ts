@@ -6,6 +6,7 @@ import { type ReassignResult, type RefusedPartition, reassignPartitions } from '
 import { inOrder, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { plural } from '../../base/plural.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { planError, readPlan } from './plan.ts';
@@ -13,7 +14,6 @@ import {
   brokersHint,
   checkMoves,
   isDryRun,
-  plural,
   rejectionLines,
   type Session,
   stepOptions,

@@ -3,9 +3,10 @@ import { type PlanFile, planFile } from '../../admin/reassignment/plan-file.ts';
 import { type Proposal, proposeReassignment } from '../../admin/reassignment/propose.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { placementError } from '../../base/placement.ts';
+import { plural } from '../../base/plural.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { checkTopics, parseBrokers, readTopics } from './plan.ts';
-import { brokersHint, plural, type Session, unknownTopic } from './session.ts';
+import { brokersHint, type Session, unknownTopic } from './session.ts';
 
 export interface ProposalFiles {
   readonly current: PlanFile;

@@ -12,6 +12,7 @@ import { clearThrottles } from '../../admin/reassignment/throttles.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
+import { plural } from '../../base/plural.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { CommandContext } from '../../console/command.ts';
@@ -33,11 +34,6 @@ export interface Session {
 
 export function isDryRun({ options }: Session): boolean {
   return options.has('dry-run');
-}
-
-/** The plural ending: `1 partition`, `2 partitions`. */
-export function plural(count: number): string {
-  return count === 1 ? '' : 's';
 }
 
 /** Lists the broker ids for an error hint. */

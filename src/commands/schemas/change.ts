@@ -3,6 +3,7 @@
 import { exportSchemas, parseSchemaExport, withoutRules } from '../../admin/schemas/export.ts';
 import { importSchemas } from '../../admin/schemas/import.ts';
 import { deleteSubject, ownVersion, registerVersion, updateConfig } from '../../admin/schemas/subjects.ts';
+import { plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -10,8 +11,6 @@ import { canPrompt, readLine } from '../../console/prompt.ts';
 import { COMPATIBILITY_LEVELS, COMPATIBILITY_POLICIES } from '../../schemas/registry-api.ts';
 import { type Invocation, parseVersion, readSchema, wordsOf } from './arguments.ts';
 import { plainResult, type Result } from './result.ts';
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 function choiceOf({ options }: Invocation, name: string, choices: readonly string[]): string | undefined {
   const given = options.value(name);
@@ -54,8 +53,7 @@ export async function remove(invocation: Invocation): Promise<Result> {
   const deleted = permanent && wanted !== 'latest';
   const version = wanted === undefined ? undefined : (await ownVersion(client, subject, wanted, { deleted })).version;
   let versions = version === undefined ? await client.versions(subject, { deleted }) : [version];
-  const what = (): string =>
-    printable(`version${versions.length === 1 ? '' : 's'} ${versions.join(', ')} of ${subject}`);
+  const what = (): string => printable(`version${plural(versions.length)} ${versions.join(', ')} of ${subject}`);
   if (permanent && !isDryRun) await confirmDelete(invocation, what());
   if (!isDryRun) versions = await deleteSubject(client, subject, { version, permanent });
   const line = `${isDryRun ? 'Would delete' : 'Deleted'} ${what()}${permanent ? ' permanently' : ''}.`;
@@ -74,7 +72,9 @@ export async function exportAll({ context, options, client }: Invocation): Promi
   }
   const versions = file.subjects.reduce((sum, subject) => sum + subject.versions.length, 0);
   return plainResult(
-    [`Exported ${counted(versions, 'version')} of ${counted(file.subjects.length, 'subject')}.`],
+    [
+      `Exported ${versions} version${plural(versions)} of ${file.subjects.length} subject${plural(file.subjects.length)}.`,
+    ],
     file,
   );
 }
@@ -87,7 +87,7 @@ export async function importAll({ context, options, client }: Invocation): Promi
   const result = await importSchemas(client, options.has('drop-rules') ? withoutRules(file) : file, { isDryRun, warn });
   const skipped = result.skipped === 0 ? '' : `; ${result.skipped} already existed`;
   return plainResult(
-    [`${isDryRun ? 'Would import' : 'Imported'} ${counted(result.imported, 'version')}${skipped}.`],
+    [`${isDryRun ? 'Would import' : 'Imported'} ${result.imported} version${plural(result.imported)}${skipped}.`],
     result,
   );
 }

@@ -6,6 +6,7 @@ import { isInternalTopic, isTopicOfOther, planStreamsReset } from '../../admin/g
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { plural } from '../../base/plural.ts';
 import { commitOffsets, describeGroup, removeMembers } from '../../client/admin/groups.ts';
 import { deleteTopics, listTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -49,7 +50,7 @@ export async function checkMembers({ client, options, id, print }: ResetContext)
   const names = members.map(
     ({ memberId, clientId, host }) => `(memberId=${memberId}, clientId=${clientId}, host=${host})`,
   );
-  throw new CommandError(`'${id}' is still running, with ${members.length} member${members.length === 1 ? '' : 's'}`, {
+  throw new CommandError(`'${id}' is still running, with ${members.length} member${plural(members.length)}`, {
     stage: 'run',
     exitCode: EXIT.refused,
     strictText: `java.lang.IllegalStateException: Consumer group '${id}' is still active and has following members: [${names.join(', ')}]. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,

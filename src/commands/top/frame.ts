@@ -5,13 +5,14 @@
 import type { ClusterActivity } from '../../admin/cluster/cluster-activity.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { lowerBound } from '../../admin/completeness/measured.ts';
+import { plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
+import { sizeText } from '../../base/size-text.ts';
 import { fitTable, shortened } from '../../console/show/fit-table.ts';
 import { measuredText } from '../../console/show/measured-text.ts';
 import type { Paint } from '../../console/show/paint.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Sheet } from '../../console/show/shown.ts';
-import { sizeText } from '../../console/show/size.ts';
 import { brokerSheet, groupSheet, type Order, topicSheet } from './sheets.ts';
 
 export const SECTIONS = ['topics', 'groups', 'brokers'] as const;
@@ -49,7 +50,7 @@ export function distributeLines(wanted: readonly number[], available: number): n
 }
 
 function counts(list: readonly unknown[], what: string): string {
-  return `${list.length} ${what}${list.length === 1 ? '' : 's'}`;
+  return `${list.length} ${what}${plural(list.length)}`;
 }
 
 function headline({ topics, groups, brokers, total, lag }: ClusterActivity, { time, order }: View): string[] {

@@ -1,5 +1,6 @@
 /** Reads the profiles in the user's configuration file, and selects one. Strict mode does not use profiles. */
 
+import { isObject } from '../../base/is-object.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { decodeText } from '../../base/text-encoding.ts';
@@ -28,28 +29,24 @@ export function profilesPath(env: NodeJS.ProcessEnv): string | undefined {
   return base ? `${base}/kts/config.json` : undefined;
 }
 
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function check(path: string, parsed: unknown): ProfilesFile {
   const wrong = (what: string) =>
     new KtsError(`${path}: ${what}`, {
       hint: 'expected { "active": NAME, "profiles": { NAME: { "bootstrapServer", "topic", "clientConfig" } } }',
       exitCode: EXIT.usage,
     });
-  if (!isMap(parsed)) throw wrong('the content is not a JSON object');
+  if (!isObject(parsed)) throw wrong('the content is not a JSON object');
   const { active, profiles = {}, ...others } = parsed;
   if (active !== undefined && active !== null && typeof active !== 'string') throw wrong('"active" must be a string');
-  if (!isMap(profiles)) throw wrong('"profiles" must be an object');
+  if (!isObject(profiles)) throw wrong('"profiles" must be an object');
   for (const [name, profile] of Object.entries(profiles)) {
-    if (!isMap(profile)) throw wrong(`profile ${name} must be an object`);
+    if (!isObject(profile)) throw wrong(`profile ${name} must be an object`);
     for (const key of ['bootstrapServer', 'topic', 'schemaRegistry']) {
       if (profile[key] !== undefined && typeof profile[key] !== 'string')
         throw wrong(`"${key}" of profile ${name} must be a string`);
     }
     const config = profile['clientConfig'];
-    if (config !== undefined && typeof config !== 'string' && !isMap(config)) {
+    if (config !== undefined && typeof config !== 'string' && !isObject(config)) {
       throw wrong(`"clientConfig" of profile ${name} must be a path or an object`);
     }
   }

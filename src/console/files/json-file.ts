@@ -3,6 +3,7 @@
  * tools. Default mode reports the file name, the position and a hint.
  */
 import { excerpt } from '../../base/excerpt.ts';
+import { isObject } from '../../base/is-object.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -87,10 +88,8 @@ function wrongType(value: unknown, expected: string, javaExpected: string, hint?
 }
 
 export function asObject(value: unknown): Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw wrongType(value, 'an object', 'JSON object');
-  }
-  return value as Record<string, unknown>;
+  if (!isObject(value)) throw wrongType(value, 'an object', 'JSON object');
+  return value;
 }
 
 export function asArray(value: unknown): readonly unknown[] {

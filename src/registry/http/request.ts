@@ -1,5 +1,6 @@
 /** Reads and validates the path, query and body of a request. It accepts everything that Confluent's clients send. */
 
+import { isObject } from '../../base/is-object.ts';
 import { mergeMetadata } from '../../schemas/metadata.ts';
 import {
   COMPATIBILITY_LEVELS,
@@ -78,10 +79,6 @@ export function versionOf(http: HttpRequest): VersionSpec {
     RegistryErrorCode.INVALID_VERSION,
     `The specified version '${text}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`,
   );
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function wrongType(name: string, expected: string): RegistryError {

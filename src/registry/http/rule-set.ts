@@ -2,7 +2,7 @@
 import { quoted } from '../../schemas/errors.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import { mergeRuleSets, RULE_LISTS, type Rule } from '../../schemas/rules.ts';
-import { isObject } from '../../schemas/values.ts';
+import { hasFields } from '../../schemas/values.ts';
 
 const TEXT_FIELDS = ['name', 'doc', 'kind', 'mode', 'type', 'expr', 'onSuccess', 'onFailure'];
 const ENVIRONMENTS = ['ALL', 'CLIENT', 'GATEWAY', 'SERVER', 'NONE'];
@@ -10,14 +10,14 @@ const MIGRATION_MODES = ['UPGRADE', 'DOWNGRADE', 'UPDOWN'];
 const RECORD_MODES = ['WRITE', 'READ', 'WRITEREAD'];
 
 function hasRuleTypes(value: unknown): boolean {
-  if (!isObject(value)) return false;
+  if (!hasFields(value)) return false;
   const rule = value as Readonly<Record<string, unknown>>;
   const [tags, params] = [rule['tags'] ?? [], rule['params'] ?? {}];
   return (
     TEXT_FIELDS.every((name) => typeof (rule[name] ?? '') === 'string') &&
     typeof (rule['disabled'] ?? false) === 'boolean' &&
     Array.isArray(tags) &&
-    isObject(params) &&
+    hasFields(params) &&
     [...tags, ...Object.values(params)].every((item) => typeof item !== 'object')
   );
 }
@@ -41,7 +41,7 @@ function invalid(problem: string): RegistryError {
 export function checkedRuleSet(value: unknown, name: string): unknown {
   if (value === undefined || value === null) return undefined;
   const lists = RULE_LISTS.map((list) => Object(value)[list] ?? []);
-  if (!isObject(value) || !lists.every((rules) => Array.isArray(rules) && rules.every(hasRuleTypes))) {
+  if (!hasFields(value) || !lists.every((rules) => Array.isArray(rules) && rules.every(hasRuleTypes))) {
     throw new RegistryError(400, `The field ${name} must be an object with lists of rules`);
   }
   const ruleSet = mergeRuleSets(value) ?? {};

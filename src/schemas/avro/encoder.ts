@@ -9,9 +9,9 @@ import { twosComplement } from '../scalars.ts';
 import {
   describeValue,
   floatOf,
+  hasFields,
   integerOf,
   isNumeric,
-  isObject,
   membersOf,
   numberText,
   parseDecimal,
@@ -253,7 +253,7 @@ function rankOf(branch: AvroType, value: unknown): number | undefined {
   if (typeof value === 'boolean') return only(kind === 'boolean');
   if (Array.isArray(value)) return only(kind === 'array');
   if (value instanceof Uint8Array) return only(kind === 'bytes' || kind === 'fixed');
-  if (isObject(value)) return only(kind === 'record' || kind === 'map');
+  if (hasFields(value)) return only(kind === 'record' || kind === 'map');
   if (isNumeric(value)) {
     if (kind === 'int' || kind === 'long' || decimalType(branch) !== undefined) return 0;
     return kind === 'double' ? 1 : kind === 'float' ? 2 : undefined;

@@ -7,9 +7,9 @@ import { MAX_DECIMAL_DIGITS, parseDateTime, twosComplement } from '../scalars.ts
 import {
   describeValue,
   floatOf,
+  hasFields,
   integerOf,
   isNumeric,
-  isObject,
   membersOf,
   numberText,
   parseDecimal,
@@ -172,7 +172,7 @@ export class Encoder {
         if (isNumeric(value)) return { number_value: value };
         if (Array.isArray(value)) return { list_value: value };
         if (typeof value === 'boolean') return { bool_value: value };
-        return isObject(value) ? { struct_value: value } : { string_value: value };
+        return hasFields(value) ? { struct_value: value } : { string_value: value };
       case 'google.protobuf.Struct':
         return { fields: value };
       case 'google.protobuf.ListValue':
@@ -181,7 +181,7 @@ export class Encoder {
         return this.#any(value);
       default:
         // Generated classes represent these types as objects with their fields.
-        return isObject(value) ? value : this.#fromScalar(type, value);
+        return hasFields(value) ? value : this.#fromScalar(type, value);
     }
   }
 

@@ -3,6 +3,7 @@
  * choose how it is verified.
  */
 import type { KeyObject } from 'node:crypto';
+import { isObject } from '../../base/is-object.ts';
 import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -32,7 +33,7 @@ const ALGORITHMS = [
 function objectOf(part: string): Claims | undefined {
   try {
     const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'));
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Claims) : undefined;
+    return isObject(value) ? (value as Claims) : undefined;
   } catch {
     return undefined;
   }

@@ -1,4 +1,7 @@
 /** Formats numbers, sizes, durations and times. An unavailable value is shown as a dash, never as zero. */
+
+import { plural } from '../../base/plural.ts';
+import { scaledSize } from '../../base/size-text.ts';
 import { LOCAL_ZONE } from '../../base/time-zone.ts';
 import { defineStrings, locale } from './language.ts';
 
@@ -14,16 +17,19 @@ export function formatCount(value: Value): string {
   return value == null ? UNKNOWN : integers.format(value);
 }
 
+/** An English count with its noun, such as `1 partition` or `6 partitions`. */
+export function formatCountOf(count: number | null, noun: string): string {
+  return `${formatCount(count)} ${noun}${plural(count)}`;
+}
+
 export function formatRate(value: Value): string {
   return value == null ? UNKNOWN : (Math.abs(value) < 10 ? decimals : integers).format(value);
 }
 
 export function formatBytes(value: Value): string {
   if (value == null) return UNKNOWN;
-  const power = Math.min(5, Math.max(0, Math.floor(Math.log2(Math.max(1, value)) / 10)));
-  const scaled = value / 1024 ** power;
-  const unit = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'][power];
-  return `${(power > 0 && scaled < 100 ? decimals : integers).format(scaled)} ${unit}`;
+  const { size, unit, hasDecimal } = scaledSize(value);
+  return `${(hasDecimal ? decimals : integers).format(size)} ${unit}`;
 }
 
 /** Formats a figure, or else its lower bound. */

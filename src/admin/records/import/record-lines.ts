@@ -3,6 +3,8 @@
  * lines written by hand. A string is UTF-8 text, `{"base64": "…"}` is binary data, and any other JSON value becomes its
  * own JSON text, with numbers exactly as they were written.
  */
+
+import { isObject } from '../../../base/is-object.ts';
 import type { Header } from '../../../client/producer/record.ts';
 import { EXPORT_FIELD, EXPORT_VERSION } from '../export-format.ts';
 import { DATE_TIME_FORMS, looksLikeEpochSeconds, parseDateTime } from '../time.ts';
@@ -46,10 +48,6 @@ const MAX_INT32 = 0x7fff_ffff;
 const MAX_QUOTED_CHARACTERS = 60;
 
 type Fields = Readonly<Record<string, unknown>>;
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function quote(value: unknown): string {
   const json = JSON.stringify(value);

@@ -1,6 +1,7 @@
 /** The subcommands of `kts cluster` for a multi-host cluster. */
 
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { plural } from '../../../base/plural.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
@@ -254,7 +255,7 @@ export class FleetCommand {
     const hosts = new Set(reached.map(({ node }) => node.host)).size;
     // Scripts match the piped text.
     const verdict = this.#context.output.outIsTerminal ? 'no problems found in' : 'nothing is wrong with';
-    const none = `${verdict} ${reached.length} nodes on ${hosts} host${hosts === 1 ? '' : 's'}\n`;
+    const none = `${verdict} ${reached.length} nodes on ${hosts} host${plural(hosts)}\n`;
     const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;
     const text = findingsText(findings) || (isAllReached ? none : '');
     return { exitCode, text, shown: { data: findings, sheets: [] } };
@@ -272,7 +273,7 @@ function findingsText(findings: readonly Finding[]): string {
     .map(([text, where]) => {
       const hosts = [...new Set(where.map(({ host }) => host))].join(', ');
       const ids = where.flatMap(({ nodeId }) => nodeId ?? []);
-      const nodes = ids.length === 0 ? '' : `node${ids.length === 1 ? '' : 's'} ${ids.join(', ')}: `;
+      const nodes = ids.length === 0 ? '' : `node${plural(ids.length)} ${ids.join(', ')}: `;
       return `${hosts}: ${nodes}${text}`;
     })
     .join('');

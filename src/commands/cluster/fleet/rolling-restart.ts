@@ -26,7 +26,7 @@ export interface RollingWork {
   readonly timeoutMs: number;
 }
 
-function counted(count: number, one: string, many: string): string {
+function partitionsThat(count: number, one: string, many: string): string {
   return count === 1 ? `1 partition ${one}` : `${count} partitions ${many}`;
 }
 
@@ -35,8 +35,9 @@ export function healthProblems(status: ClusterStatus): string[] {
   const reasons = status.nodes.flatMap(({ node, state }) => (state === 'ready' ? [] : [`node ${node.id} is ${state}`]));
   const { underReplicated, leaderless } = status;
   if (underReplicated === undefined) reasons.push('no broker is reachable from this machine');
-  else if (underReplicated > 0) reasons.push(counted(underReplicated, 'is under-replicated', 'are under-replicated'));
-  if (leaderless) reasons.push(counted(leaderless, 'has no leader', 'have no leader'));
+  else if (underReplicated > 0)
+    reasons.push(partitionsThat(underReplicated, 'is under-replicated', 'are under-replicated'));
+  if (leaderless) reasons.push(partitionsThat(leaderless, 'has no leader', 'have no leader'));
   const behind = status.nodes.filter(
     ({ node, quorum }) => (quorum === 'voter' || quorum === 'leader') && !status.caughtUpVoters.has(node.id),
   );

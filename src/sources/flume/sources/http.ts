@@ -1,6 +1,7 @@
 /** The http source with Flume's JSON handler. It responds with 200 once Kafka has acknowledged all events. */
 
 import { TextDecoder } from 'node:util';
+import { isObject } from '../../../base/is-object.ts';
 import { causeText } from '../../../base/logger.ts';
 import { readBody } from '../../../http/body.ts';
 import { serveHttp } from '../../../http/server.ts';
@@ -16,10 +17,6 @@ const EXPECTED = 'the body must be a JSON array such as [{"headers":{"name":"val
 const TOO_LARGE = `the request exceeds ${MAX_SOURCE_REQUEST_BYTES} bytes`;
 
 type Response = readonly [status: number, text: string];
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function scalarText(value: unknown): string {
   if (typeof value === 'object') throw new InvalidEventError(EXPECTED);

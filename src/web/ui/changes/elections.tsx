@@ -1,9 +1,10 @@
 /** The dialog that elects preferred leaders. */
 import { Note } from '../components/layout.tsx';
+import { formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
 import { PreviewTable } from './fields.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 const strings = defineStrings({
   en: {
@@ -11,7 +12,7 @@ const strings = defineStrings({
     elected: 'Elected the preferred leaders.',
     nothing: 'Every partition is led by its preferred replica already.',
     unavailable: (count: number) =>
-      `Skips ${counted(count, 'partition')} whose preferred replica is offline or out of sync.`,
+      `Skips ${formatCountOf(count, 'partition')} whose preferred replica is offline or out of sync.`,
   },
   zh: {
     elect: '选举首选 Leader',

@@ -1,5 +1,6 @@
 /** The actions on a group's page, and the dialogs that delete a group or its offsets. */
 import { useState } from 'preact/hooks';
+import { formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
 import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
@@ -7,16 +8,16 @@ import { ChangeMenu } from './change-menu.tsx';
 import { configMenuItem } from './configs.tsx';
 import { SelectField } from './fields.tsx';
 import { type GroupProps, ResetDialog, resetLabel } from './reset-dialog.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 const strings = defineStrings({
   en: {
     deleteOffsets: 'Delete offsets',
     offsetsDeleted: 'Deleted the offsets.',
-    offsetsLoss: (count: number) => `Deletes the committed offsets of ${counted(count, 'partition')}.`,
+    offsetsLoss: (count: number) => `Deletes the committed offsets of ${formatCountOf(count, 'partition')}.`,
     deleteGroup: 'Delete group',
     groupDeleted: (group: string) => `Deleted group ${group}.`,
-    groupLoss: (count: number) => `Deletes the group with its committed offsets for ${counted(count, 'topic')}.`,
+    groupLoss: (count: number) => `Deletes the group with its committed offsets for ${formatCountOf(count, 'topic')}.`,
     restart: 'A consumer that starts later begins where auto.offset.reset says.',
   },
   zh: {

@@ -2,12 +2,12 @@
 import { useState } from 'preact/hooks';
 import { apiUrl, type Output, useData } from '../api.ts';
 import { Note } from '../components/layout.tsx';
-import { formatAtLeast, formatBytes } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
 import { type ChangeDetails, ChangeDialog, ErrorNote, usePreview } from './change-dialog.tsx';
 import { Bar, Checkbox, CheckboxGroup, optionalNumber, PreviewTable, TextField } from './fields.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 const PROPOSAL = '/clusters/:cluster/reassignment-proposal';
 const MIB = 1024 * 1024;
@@ -26,7 +26,7 @@ const strings = defineStrings({
     throttle: 'Throttle (MiB/s per broker)',
     unlimited: 'Unlimited',
     balanced: 'These topics are balanced across the selected brokers already. Nothing needs to move.',
-    summary: (count: number, bytes: string) => `Changes ${counted(count, 'partition')} and copies ${bytes}.`,
+    summary: (count: number, bytes: string) => `Changes ${formatCountOf(count, 'partition')} and copies ${bytes}.`,
     replicasBefore: 'Replicas now',
     replicasAfter: 'Replicas after',
     broker: 'Broker',

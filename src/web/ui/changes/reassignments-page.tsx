@@ -4,13 +4,13 @@ import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, Note, PageHeader, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import type { Column } from '../components/table.tsx';
-import { formatBytes } from '../format.ts';
+import { formatBytes, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
 import { ElectLeadersButton } from './elections.tsx';
 import { Bar, PagedTable } from './fields.tsx';
 import { ReassignDialog, reassignLabel } from './reassign-dialog.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 type Move = Output<'/clusters/:cluster/reassignments'>[number];
 
@@ -20,7 +20,7 @@ const strings = defineStrings({
   en: {
     none: 'No reassignment is in progress',
     purpose: 'Reassign partitions to fill a new broker, drain an old one, or change a replication factor.',
-    moving: (count: number) => `${counted(count, 'partition')} moving`,
+    moving: (count: number) => `${formatCountOf(count, 'partition')} moving`,
     inProgress: 'In progress',
     adding: 'Adding brokers',
     removing: 'Removing brokers',
@@ -28,13 +28,13 @@ const strings = defineStrings({
     cancel: 'Cancel reassignment',
     cancelled: 'Cancelled the reassignment.',
     willCancel: (count: number) =>
-      `Returns ${counted(count, 'partition')} to the previous replicas. Partitions that have finished moving stay where they are.`,
+      `Returns ${formatCountOf(count, 'partition')} to the previous replicas. Partitions that have finished moving stay where they are.`,
     throttled: (rate: string, brokers: string) => `Replication is throttled to ${rate}/s on brokers ${brokers}.`,
     leftOver: 'Kafka keeps a throttle after a reassignment ends, and it slows down replicas that need to catch up.',
     unthrottle: 'Remove throttle',
     unthrottled: 'Removed the throttle.',
     willUnthrottle: (brokers: number, topics: number) =>
-      `Removes the replication throttle from ${counted(brokers, 'broker')} and ${counted(topics, 'topic')}.`,
+      `Removes the replication throttle from ${formatCountOf(brokers, 'broker')} and ${formatCountOf(topics, 'topic')}.`,
   },
   zh: {
     none: '当前没有进行中的重分配',

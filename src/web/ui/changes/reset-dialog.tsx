@@ -2,11 +2,11 @@
 import { useState } from 'preact/hooks';
 import { Note } from '../components/layout.tsx';
 import type { Column } from '../components/table.tsx';
-import { formatCount, formatTime } from '../format.ts';
+import { formatCount, formatCountOf, formatTime } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { type ChangeBody, type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
 import { Bar, PreviewTable, SelectField, TextField } from './fields.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 type Body = ChangeBody<'reset-offsets'>;
 type Row = ChangeDetails<'reset-offsets'>[number];
@@ -52,7 +52,7 @@ const strings = defineStrings({
     skips: (count: string) => `Skips ${count}`,
     first: 'First commit',
     summary: (again: number, skipped: number) =>
-      `The group will read ${counted(again, 'message')} again and skip ${formatCount(skipped)}.`,
+      `The group will read ${formatCountOf(again, 'message')} again and skip ${formatCount(skipped)}.`,
     clamped: 'Where the position is outside the log, the nearest end of the log is used.',
   },
   zh: {

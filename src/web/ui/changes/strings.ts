@@ -1,11 +1,4 @@
-/** The strings that all change dialogs share. */
-import { formatCount } from '../format.ts';
 import { defineStrings } from '../language.ts';
-
-/** An English count with its noun, such as `1 partition` or `6 partitions`. */
-export function counted(count: number | null, noun: string): string {
-  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
-}
 
 export const text = defineStrings({
   en: {

@@ -3,7 +3,7 @@
 import { useState } from 'preact/hooks';
 import { GapNote } from '../components/gaps.tsx';
 import { Note } from '../components/layout.tsx';
-import { formatAtLeast, formatBytes, formatCount } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import type { TopicProps } from '../pages/topic-tabs.ts';
 import { href, navigate } from '../router.ts';
@@ -13,7 +13,7 @@ import { configMenuItem } from './configs.tsx';
 import { electionMenuItem } from './elections.tsx';
 import { optionalNumber, SelectField, TextField } from './fields.tsx';
 import { ReassignDialog, reassignLabel } from './reassign-dialog.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 const HOUR_MS = 3_600_000;
 const RETENTION = {
@@ -64,7 +64,7 @@ const strings = defineStrings({
     delete: 'Delete topic',
     deleted: (topic: string) => `Deleted topic ${topic}.`,
     loss: ({ messages, sizeBytes, atLeast, partitions }: ChangeDetails<'delete-topic'>) =>
-      `Permanently deletes ${messages === null ? 'all messages' : counted(messages, 'message')} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${counted(partitions, 'partition')}.`,
+      `Permanently deletes ${messages === null ? 'all messages' : formatCountOf(messages, 'message')} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${formatCountOf(partitions, 'partition')}.`,
     readers: (groups: string) => `These groups read the topic: ${groups}`,
   },
   zh: {

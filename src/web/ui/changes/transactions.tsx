@@ -5,10 +5,10 @@ import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { type Column, Table } from '../components/table.tsx';
-import { formatCount, formatTime } from '../format.ts';
+import { formatCount, formatCountOf, formatTime } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
-import { counted, text } from './strings.ts';
+import { text } from './strings.ts';
 
 type Hanging = Output<'/clusters/:cluster/hanging-transactions'>[number];
 
@@ -29,7 +29,7 @@ const strings = defineStrings({
     willAbort: (producerId: number) =>
       `read_committed consumers will skip the open transaction of producer ${producerId} and continue.`,
     willTerminate: (count: number) =>
-      `Aborts the transaction in ${counted(count, 'partition')} and fences its producer, which must be restarted.`,
+      `Aborts the transaction in ${formatCountOf(count, 'partition')} and fences its producer, which must be restarted.`,
   },
   zh: {
     hanging: '悬挂事务',

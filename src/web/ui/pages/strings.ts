@@ -1,9 +1,8 @@
 /** The strings of the pages that show the state of a cluster. A term is a name followed by its explanation. */
-import { formatCount } from '../format.ts';
+import { formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 
-const count = (number: number, noun: string) => `${formatCount(number)} ${noun}${number === 1 ? '' : 's'}`;
-const are = (number: number, noun: string) => `${count(number, noun)} ${number === 1 ? 'is' : 'are'}`;
+const are = (number: number, noun: string) => `${formatCountOf(number, noun)} ${number === 1 ? 'is' : 'are'}`;
 
 export const text = defineStrings({
   en: {
@@ -30,8 +29,8 @@ export const text = defineStrings({
       `${are(number, 'partition')} without a leader and cannot be read or written.`,
     partitionsUnderReplicated: (number: number) => `${are(number, 'partition')} under-replicated.`,
     ofOnline: (total: number) => `of ${total} online`,
-    partitionCount: (number: number) => `with ${count(number, 'partition')}`,
-    timesReplicas: (number: number) => `× ${count(number, 'replica')}`,
+    partitionCount: (number: number) => `with ${formatCountOf(number, 'partition')}`,
+    timesReplicas: (number: number) => `× ${formatCountOf(number, 'replica')}`,
     openCount: (number: number) => `${formatCount(number)} open`,
     perSecond: (rate: string) => `${rate} msg/s`,
     viewGroup: 'View group',
