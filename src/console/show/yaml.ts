@@ -1,6 +1,10 @@
 /**
  * Formats plain data as YAML: lists, maps, strings, numbers, booleans and null. Strings that could be read as another
  * type are quoted.
+ *
+ * js-yaml, which writes cluster files, cannot replace this. Scripts read this output, and js-yaml quotes other strings
+ * (`localhost:9092`), writes multi-line strings as blocks and cannot keep only lists of numbers on one line. It also
+ * takes three times as long per record, and about 12 ms to load.
  */
 
 const PLAIN = /^[A-Za-z_/][\w ./@+-]*$/;
