@@ -1,7 +1,9 @@
 /**
- * Reads the varints, floats and strings of Avro and Protobuf payloads. Every read is checked against `end`, and the
- * decoders charge their nesting and their output to the reader, which enforces the limits.
+ * Reads the Avro and Protobuf payloads of records. The decoders charge their nesting and their output to the reader,
+ * which enforces the limits.
  */
+
+import { type WireProblem, WireReader } from '../base/wire-reader.ts';
 import { SchemaDataError } from './errors.ts';
 import { expansionLimit, MAX_NESTING } from './limits.ts';
 
@@ -10,10 +12,7 @@ const SHORT_STRING_BYTES = 256;
 /** Up to this size, one conversion of the whole payload is cheaper than one for each string. */
 const SMALL_PAYLOAD_BYTES = 16 * 1024;
 
-export class PayloadReader {
-  readonly bytes: Buffer;
-  position = 0;
-  end: number;
+export class PayloadReader extends WireReader {
   /** Whether a decoder has met a field that the schema does not declare. */
   hasSkippedFields = false;
   #latin1: string | undefined;
@@ -21,8 +20,7 @@ export class PayloadReader {
   #expansionLeft: number;
 
   constructor(bytes: Buffer) {
-    this.bytes = bytes;
-    this.end = bytes.length;
+    super(bytes);
     this.#expansionLeft = expansionLimit(bytes.length);
   }
 
@@ -44,61 +42,6 @@ export class PayloadReader {
     this.#depth--;
   }
 
-  /** Advances by `size` bytes and returns the previous position. */
-  skip(size: number): number {
-    const start = this.position;
-    if (!(size >= 0 && size <= this.end - start)) throw truncated();
-    this.position = start + size;
-    return start;
-  }
-
-  /** Reads an unsigned varint. It is a bigint if it has more than 49 bits. */
-  varint(): number | bigint {
-    const { bytes, end } = this;
-    let at = this.position;
-    let value = 0;
-    for (let factor = 1; factor < 2 ** 49; factor *= 128) {
-      if (at >= end) throw truncated();
-      const byte = bytes[at++] as number;
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80) {
-        this.position = at;
-        return value;
-      }
-    }
-    let high = 0;
-    for (let shift = 0; shift < 21; shift += 7) {
-      if (at >= end) throw truncated();
-      const byte = bytes[at++] as number;
-      high |= (byte & 0x7f) << shift;
-      if (byte < 0x80) {
-        this.position = at;
-        return (BigInt(high & 0x7fff) << 49n) | BigInt(value);
-      }
-    }
-    throw new SchemaDataError(`the varint at byte ${this.position} is longer than 10 bytes`);
-  }
-
-  /** Reads a zigzag varint. It is a bigint only if a number would be inexact. */
-  zigzag(): number | bigint {
-    const value = this.varint();
-    if (typeof value === 'number') {
-      const half = Math.floor(value / 2);
-      return half * 2 === value ? half : -half - 1;
-    }
-    const signed = (value >> 1n) ^ -(value & 1n);
-    const number = Number(signed);
-    return Number.isSafeInteger(number) ? number : signed;
-  }
-
-  float(): number {
-    return this.bytes.readFloatLE(this.skip(4));
-  }
-
-  double(): number {
-    return this.bytes.readDoubleLE(this.skip(8));
-  }
-
   /** Reads `size` bytes as text in the given encoding. */
   text(size: number, encoding: BufferEncoding): string {
     const start = this.skip(size);
@@ -107,8 +50,7 @@ export class PayloadReader {
 
   /** Returns a copy of the next `size` bytes, which does not keep the fetched batch alive. */
   copy(size: number): Buffer {
-    const start = this.skip(size);
-    return Buffer.from(this.bytes.subarray(start, start + size));
+    return Buffer.from(this.view(size));
   }
 
   /** Reads `size` bytes of UTF-8 as a JSON string, with its quotes. */
@@ -129,8 +71,10 @@ export class PayloadReader {
     }
     return JSON.stringify(bytes.toString('utf8', start, end));
   }
-}
 
-function truncated(): SchemaDataError {
-  return new SchemaDataError('the payload ends in the middle of a value; it is truncated or has another schema');
+  protected override malformed(problem: WireProblem): Error {
+    if (problem === 'long-varint')
+      return new SchemaDataError(`the varint at byte ${this.position} is longer than 10 bytes`);
+    return new SchemaDataError('the payload ends in the middle of a value; it is truncated or has another schema');
+  }
 }

@@ -11,6 +11,3 @@ export const ANY_VALUE = { text: 1, isTrue: 2, integer: 3, double: 4 } as const;
 
 /** The aggregation temporality of a sum. */
 export const TEMPORALITY = { delta: 1, cumulative: 2 } as const;
-
-/** Protobuf wire types. */
-export const WIRE = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;

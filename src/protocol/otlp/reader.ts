@@ -4,6 +4,8 @@
  *
  * The parser does not retain the input, and creates each point on demand. Corrupt input throws a ProtocolError.
  */
+
+import { WIRE, type WireProblem, WireReader } from '../../base/wire-reader.ts';
 import { CODEC, decompress } from '../compression/compression.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import {
@@ -17,7 +19,6 @@ import {
   RESOURCE_METRICS,
   SCOPE_METRICS,
   TEMPORALITY,
-  WIRE,
 } from './fields.ts';
 
 /**
@@ -39,44 +40,30 @@ export interface MetricPoint {
   readonly resource: readonly Attribute[];
 }
 
-const TENTH_BYTE = 128 ** 9;
-
 type Field = readonly [number: number, value: number | Buffer];
+
+class MetricsReader extends WireReader {
+  int64(): number {
+    const value = this.varint();
+    return typeof value === 'number' ? value : Number(BigInt.asIntN(64, value));
+  }
+
+  protected override malformed(problem: WireProblem): Error {
+    return corrupt(problem === 'truncated' ? 'a field is longer than its message' : 'unterminated varint');
+  }
+}
 
 /** Yields the fields of a message in order: a number for a varint, otherwise bytes. */
 function* fields(message: Buffer): Generator<Field> {
-  const end = message.length;
-  let at = 0;
-  const varint = (): number => {
-    let value = 0;
-    // A negative number takes ten bytes. Its distance from -1 is exact even though its unsigned value is not.
-    let belowMinusOne = 0;
-    for (let scale = 1; at < end; scale *= 128) {
-      const byte = message[at++] as number;
-      if (scale === TENTH_BYTE) {
-        if (byte > 1) break;
-        return -1 - belowMinusOne;
-      }
-      value += (byte & 127) * scale;
-      belowMinusOne += (~byte & 127) * scale;
-      if (byte < 128) return value;
-    }
-    throw corrupt('unterminated varint');
-  };
-  const take = (length: number): Buffer => {
-    // A negative length would move backwards and loop forever.
-    if (length < 0 || length > end - at) throw corrupt('a field is longer than its message');
-    at += length;
-    return message.subarray(at - length, at);
-  };
-  while (at < end) {
-    const tag = varint();
+  const reader = new MetricsReader(message);
+  while (reader.position < reader.end) {
+    const tag = reader.int64();
     const number = Math.floor(tag / 8);
     const wire = tag % 8;
-    if (wire === WIRE.varint) yield [number, varint()];
-    else if (wire === WIRE.bytes) yield [number, take(varint())];
-    else if (wire === WIRE.fixed64) yield [number, take(8)];
-    else if (wire === WIRE.fixed32) yield [number, take(4)];
+    if (wire === WIRE.varint) yield [number, reader.int64()];
+    else if (wire === WIRE.delimited) yield [number, reader.view(reader.int64())];
+    else if (wire === WIRE.fixed64) yield [number, reader.view(8)];
+    else if (wire === WIRE.fixed32) yield [number, reader.view(4)];
     else throw corrupt(`unsupported wire type ${wire}`);
   }
 }

@@ -1,5 +1,6 @@
 /** Encodes metrics as clients push them (KIP-714): OpenTelemetry MetricsData in Protobuf. reader.ts parses them. */
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
+import { WIRE } from '../../base/wire-reader.ts';
 import {
   ANY_VALUE,
   DATA,
@@ -11,7 +12,6 @@ import {
   RESOURCE_METRICS,
   SCOPE_METRICS,
   TEMPORALITY,
-  WIRE,
 } from './fields.ts';
 import type { Attribute } from './reader.ts';
 
@@ -89,7 +89,7 @@ function number(field: number, value: number): Buffer {
 
 function nested(field: number, parts: readonly Buffer[]): Buffer {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
-  return Buffer.concat([tag(field, WIRE.bytes), varint(length), ...parts]);
+  return Buffer.concat([tag(field, WIRE.delimited), varint(length), ...parts]);
 }
 
 function text(field: number, value: string): Buffer {

@@ -1,5 +1,6 @@
 /** Encodes parsed JSON or a program's values as Protobuf. It accepts Protobuf's JSON mapping and the readable style. */
 import { types } from 'node:util';
+import { WIRE } from '../../base/wire-reader.ts';
 import { listed, quoted, SchemaDataError, shortened, suggestion } from '../errors.ts';
 import { Budget, MAX_RECORD_STEPS } from '../limits.ts';
 import { PayloadWriter } from '../payload-writer.ts';
@@ -18,7 +19,7 @@ import {
 import { allFields, type EnumType, type Field, isMessage, type Linker, type MessageType, mapFields } from './linker.ts';
 import type { Scalar } from './syntax.ts';
 import { anyType, DECIMAL, hasOwnJson } from './well-known.ts';
-import { WIRE, wireTypeOf } from './wire.ts';
+import { wireTypeOf } from './wire.ts';
 
 const NANOS = 1_000_000_000n;
 const VALUE = 'google.protobuf.Value';

@@ -2,6 +2,8 @@
  * Parses Protobuf's binary encoding to slots, one for each field of the message. It merges repeated occurrences, keeps
  * the last member of a oneof, and skips unknown fields, as Protobuf specifies.
  */
+
+import { WIRE } from '../../base/wire-reader.ts';
 import { SchemaDataError } from '../errors.ts';
 import { PayloadReader } from '../payload-reader.ts';
 import { shortestFloat } from '../scalars.ts';
@@ -14,8 +16,6 @@ import { floatLiteral, integerLiteral, optionText, type Scalar } from './syntax.
  * quotes, because that is what nearly every caller needs.
  */
 export type Slot = undefined | boolean | number | bigint | string | Buffer | Slot[];
-
-export const WIRE = { varint: 0, fixed64: 1, delimited: 2, startGroup: 3, endGroup: 4, fixed32: 5 } as const;
 
 export function wireTypeOf({ type, node }: Field): number {
   if (isMessage(type)) return node.group === undefined ? WIRE.delimited : WIRE.startGroup;
@@ -56,10 +56,7 @@ const READERS: Readonly<Record<Scalar, Read>> = {
   sfixed64: (reader) => narrowed(reader.bytes.readBigInt64LE(reader.skip(8))),
   bool: (reader) => Boolean(reader.varint()),
   string: (reader) => reader.jsonString(readSize(reader)),
-  bytes: (reader) => {
-    const start = reader.skip(readSize(reader));
-    return reader.bytes.subarray(start, reader.position);
-  },
+  bytes: (reader) => reader.view(readSize(reader)),
 };
 
 /** What the parser needs for one field, in one shape so that its loop stays monomorphic. */

@@ -1,8 +1,6 @@
-/**
- * The few Avro types that Flume's events and RPC calls consist of. The reader never allocates according to a length in
- * the input, because that input comes from the network.
- */
-import { readVarlong, varintEnd, varintSize, writeVarint } from '../../base/varint.ts';
+/** The few Avro types that Flume's events and RPC calls consist of. They need no schema, so `schemas` is not loaded. */
+import { varintSize, writeVarint } from '../../base/varint.ts';
+import { WireReader } from '../../base/wire-reader.ts';
 
 /** Encodes a length, the size of a block, an enum index or a union index. */
 export function avroCount(count: number): Buffer {
@@ -16,33 +14,20 @@ export function avroBytes(bytes: Buffer): Buffer[] {
 }
 
 /** Every method throws a RangeError if the data is truncated or invalid. */
-export class AvroReader {
-  readonly #data: Buffer;
-  #at = 0;
-
-  constructor(data: Buffer) {
-    this.#data = data;
-  }
-
+export class AvroReader extends WireReader {
   long(): number {
-    const value = readVarlong(this.#data, this.#at, this.#data.length);
-    if (varintEnd < 0) throw new RangeError('invalid Avro data');
-    this.#at = varintEnd;
+    const value = this.zigzag();
+    if (typeof value !== 'number') throw this.malformed();
     return value;
   }
 
-  fixed(length: number): Buffer {
-    if (length < 0 || length > this.#data.length - this.#at) throw new RangeError('invalid Avro data');
-    this.#at += length;
-    return this.#data.subarray(this.#at - length, this.#at);
-  }
-
-  bytes(): Buffer {
-    return this.fixed(this.long());
+  /** Reads Avro's `bytes`: a length and that many bytes. */
+  sized(): Buffer {
+    return this.view(this.long());
   }
 
   string(): string {
-    return this.bytes().toString();
+    return this.sized().toString();
   }
 
   /** Calls `readItem` for each item of an array or map. */
@@ -52,5 +37,9 @@ export class AvroReader {
       if (count < 0) this.long();
       for (let left = Math.abs(count); left > 0; left--) readItem();
     }
+  }
+
+  protected override malformed(): Error {
+    return new RangeError('invalid Avro data');
   }
 }

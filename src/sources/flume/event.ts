@@ -36,7 +36,7 @@ export function readEvent(reader: AvroReader): FlumeEvent {
     const name = reader.string();
     event.headers[name] = reader.string();
   });
-  event.body = reader.bytes();
+  event.body = reader.sized();
   return event;
 }
 

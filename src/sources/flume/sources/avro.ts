@@ -79,16 +79,16 @@ async function readMessage(reader: ByteReader): Promise<{ serial: number; data: 
 
 function skipMetadata(reader: AvroReader): void {
   reader.items(() => {
-    reader.bytes();
-    reader.bytes();
+    reader.sized();
+    reader.sized();
   });
 }
 
 /** Skips the client's hash, its optional protocol, the server's hash and the optional metadata. */
 function skipHandshake(reader: AvroReader): void {
-  reader.fixed(HASH_BYTES);
-  if (reader.long() === 1) reader.bytes();
-  reader.fixed(HASH_BYTES);
+  reader.view(HASH_BYTES);
+  if (reader.long() === 1) reader.sized();
+  reader.view(HASH_BYTES);
   if (reader.long() === 1) skipMetadata(reader);
 }
 
