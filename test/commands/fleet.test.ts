@@ -96,7 +96,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(existsSync(join(home, 'config'))).toBe(false);
   });
 
-  it('creates, starts, restarts and stops the nodes of a cluster file', async () => {
+  it('creates, starts, restarts and stops the nodes of an inventory', async () => {
     const file = join(home, 'two.conf');
     const ports = [await freePort(), await freePort(), await freePort()];
     const lines = [

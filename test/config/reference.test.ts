@@ -68,7 +68,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_UI_ALLOWED_HOSTS', 'Further host names under which the dashboard may be reached.'],
   ['KTS_UI_TRUSTED_PROXIES', 'The IP addresses and CIDR ranges whose `X-Forwarded-For` header the dashboard trusts.'],
   ['KTS_STRICT', "Selects strict mode, which reproduces the output of Kafka's tools. The `kafka-*.sh` scripts set it."],
-  ['KTS_CLUSTER_FILE', 'The file that describes the cluster for `kts cluster`.'],
+  ['KTS_CLUSTER_FILE', 'The inventory that lists the hosts and nodes for `kts cluster`.'],
   [
     'KTS_CONTAINER',
     "Set by the image. Enables the paths and defaults of other Kafka images, and finds the container's node.",
@@ -81,7 +81,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KAFKA_OPTS', 'Java system properties; see [JVM options](#jvm-options).'],
   ['CLUSTER_ID', 'The cluster id with which a node that is configured by variables formats a new data directory.'],
   ['LOG_DIR', 'The directory of `server.log`. A background node defaults to `$XDG_STATE_HOME/kts/logs`.'],
-  ['XDG_CONFIG_HOME', 'The parent of the `kts` directory with profiles and the cluster file. Defaults to `~/.config`.'],
+  ['XDG_CONFIG_HOME', 'The parent of the `kts` directory with profiles and the inventory. Defaults to `~/.config`.'],
   ['XDG_DATA_HOME', 'The parent of the `kts` directory with the data of local nodes. Defaults to `~/.local/share`.'],
   [
     'XDG_STATE_HOME',

@@ -1,4 +1,4 @@
-/** Routes the subcommands that manage nodes to the local cluster, or to the hosts of a cluster file. */
+/** Routes the subcommands that manage nodes to the local cluster, or to the hosts of an inventory. */
 
 import type { Gap } from '../../admin/completeness/gap.ts';
 import type { CommandContext } from '../../console/command.ts';

@@ -38,7 +38,7 @@ const DIRECTORY = value(
 const FILE = value(
   '--file',
   'FILE',
-  'the cluster file of a multi-host cluster (default: kts/cluster.conf in your config directory)',
+  'the inventory file of a multi-host cluster (default: kts/cluster.conf in your config directory)',
   {
     ktsOnly: true,
     type: 'file',
@@ -62,7 +62,7 @@ const INIT: Subcommand = {
   ktsOnly: true,
   word: {
     name: 'HOST…',
-    help: 'one ssh host per node, such as h1 or kafka@h2 (default: the hosts in the cluster file)',
+    help: 'one ssh host per node, such as h1 or kafka@h2 (default: the hosts in the inventory)',
   },
   options: [
     HELP,
@@ -92,7 +92,7 @@ const INIT: Subcommand = {
     ),
     value('--override', 'KEY=VALUE', 'set a property on every node; may be repeated', { ktsOnly: true, many: true }),
     PARALLEL,
-    flag('--dry-run', 'print the cluster file without creating anything', KTS_ONLY),
+    flag('--dry-run', 'print the inventory without creating anything', KTS_ONLY),
   ],
   exclusive: [],
 };

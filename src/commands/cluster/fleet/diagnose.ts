@@ -47,13 +47,13 @@ function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   const report = reportOf(facts);
   if (properties === undefined)
     return [
-      report(`${node.file} does not exist`, 'create it with kts cluster init, or correct config= in the cluster file'),
+      report(`${node.file} does not exist`, 'create it with kts cluster init, or correct config= in the inventory'),
     ];
   const found: Finding[] = [];
   const id = nodeIdOf(properties);
   if (id !== String(node.id)) {
     found.push(
-      report(`server.properties has node.id ${id ?? '(none)'}`, `set it to ${node.id} to match the cluster file`),
+      report(`server.properties has node.id ${id ?? '(none)'}`, `set it to ${node.id} to match the inventory`),
     );
   }
   if (isSingleHost) return found;
@@ -98,7 +98,7 @@ function checkNode(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   const report = reportOf(facts);
   const found = [...checkConfig(facts, isSingleHost), ...facts.disks.flatMap((disk) => checkDisk(facts, disk))];
   if (!facts.hasProgram) {
-    const remedy = 'in the cluster file, set run= to its path, or set path= to its directory and that of node or java';
+    const remedy = 'in the inventory, set run= to its path, or set path= to its directory and that of node or java';
     found.push(report(`${facts.node.run} was not found`, remedy));
   }
   if (facts.pid === undefined) found.push(report('not running', `kts cluster start --node-id ${facts.node.id}`));

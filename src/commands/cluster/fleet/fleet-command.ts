@@ -13,7 +13,6 @@ import type { Shown } from '../../../console/show/shown.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { parallelOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../status.ts';
-import type { Fleet, FleetNode } from './cluster-file.ts';
 import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
 import {
   type FleetWork,
@@ -28,6 +27,7 @@ import {
 } from './fleet-nodes.ts';
 import { factsOf, tryAddresses } from './host-facts.ts';
 import { mapConcurrently, runOnHost } from './host-shell.ts';
+import type { Fleet, FleetNode } from './inventory.ts';
 import { logScript } from './node-scripts.ts';
 import { rollingRestart } from './rolling-restart.ts';
 

@@ -3,8 +3,8 @@ import { EXIT } from '../../../base/kts-error.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import { stopOrder } from '../local/node-processes.ts';
-import type { FleetNode } from './cluster-file.ts';
 import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
+import type { FleetNode } from './inventory.ts';
 import { pidScript, type StopSettings, startScript, stopScript } from './node-scripts.ts';
 
 const SCRIPT_TIMEOUT_MS = 30_000;

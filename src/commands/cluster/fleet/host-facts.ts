@@ -4,8 +4,8 @@
 import { parseProperties } from '../../../config/sources/properties.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
-import type { FleetNode } from './cluster-file.ts';
 import { runOnHost } from './host-shell.ts';
+import type { FleetNode } from './inventory.ts';
 import { pidScript } from './node-scripts.ts';
 
 const SCRIPT_TIMEOUT_MS = 30_000;
@@ -33,7 +33,7 @@ export interface NodeFacts {
   /** How far the host's clock is ahead of this machine's. `clockErrorMs` is the margin of error. */
   readonly clockAheadMs: number;
   readonly clockErrorMs: number;
-  /** Whether kts or Apache Kafka exists at the location given in the cluster file. */
+  /** Whether kts or Apache Kafka exists at the location given in the inventory. */
   readonly hasProgram: boolean;
 }
 

@@ -11,7 +11,7 @@ import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
 import { runLineProgram } from '../../../runtime/process/line-program.ts';
-import { type FleetNode, LOCAL_HOST } from './cluster-file.ts';
+import { type FleetNode, LOCAL_HOST } from './inventory.ts';
 
 const CONNECT_SECONDS = 10;
 /** These follow the user's options, which therefore win: ssh uses the first value given for each option. */

@@ -9,10 +9,10 @@ import { parsePairs } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { parallelOf } from '../arguments.ts';
 import type { NodeRoles } from '../layout.ts';
-import { type Fleet, fleetText, parseFleet } from './cluster-file.ts';
 import type { FleetResult } from './fleet-command.ts';
 import { mapConcurrently } from './host-shell.ts';
 import { resolveFleet, setUpNode } from './init-fleet.ts';
+import { type Fleet, fleetText, parseFleet } from './inventory.ts';
 import { plannedText } from './plan-fleet.ts';
 import { fleetPath, readFleet } from './select-cluster.ts';
 
@@ -21,7 +21,7 @@ const DEFAULT_PORT = 9092;
 function fileOf(context: CommandContext, options: ParsedOptions): string {
   const path = fleetPath(context, options);
   if (path !== undefined) return path;
-  throw usageError('cannot locate the cluster file because there is no home directory', 'give its path with --file');
+  throw usageError('cannot locate the inventory because there is no home directory', 'give its path with --file');
 }
 
 function plannedFleet(
@@ -48,7 +48,7 @@ function plannedFleet(
 async function newFleet(context: CommandContext, options: ParsedOptions, roles: readonly NodeRoles[] | undefined) {
   const path = fileOf(context, options);
   if (readFleet(context, path) !== undefined) {
-    throw new KtsError(`the cluster file ${path} already exists`, {
+    throw new KtsError(`the inventory ${path} already exists`, {
       hint: 'run kts cluster init without hosts to finish setting it up, or choose another --file',
       exitCode: EXIT.refused,
     });
@@ -80,7 +80,7 @@ export async function initFleet(
   if (isNew) {
     runtime.files.makeDirectorySync(dirname(path));
     runtime.files.writeFileSync(path, fleetText(fleet));
-    output.out(`wrote the cluster file ${path}\n`);
+    output.out(`wrote the inventory ${path}\n`);
     output.flush();
   }
   const overrides = parsePairs(options.values('override'));

@@ -7,9 +7,9 @@ import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { hasController, propertiesText } from '../layout.ts';
-import type { Fleet, FleetNode } from './cluster-file.ts';
 import { outcomeLine, unreachedOutcome } from './fleet-nodes.ts';
 import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
+import type { Fleet, FleetNode } from './inventory.ts';
 import { fleetProperties, quorumOf } from './plan-fleet.ts';
 
 const SCRIPT_TIMEOUT_MS = 60_000;

@@ -4,7 +4,7 @@
  * script reports its result as a last line that starts with a keyword.
  */
 import { shellQuoted } from '../../../console/shell-words.ts';
-import type { FleetNode } from './cluster-file.ts';
+import type { FleetNode } from './inventory.ts';
 
 /**
  * Defines `find_pid FILE`, which sets `pid` to the process id of the node that uses the properties file, or to an empty

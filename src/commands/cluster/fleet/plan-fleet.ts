@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { usageError } from '../../../console/command-error.ts';
 import { initialControllers, type NodeRoles, propertiesOf } from '../layout.ts';
-import type { Fleet, FleetNode } from './cluster-file.ts';
+import type { Fleet, FleetNode } from './inventory.ts';
 
 /** More than three voters slow down metadata writes. Two are never used, because either one could block the quorum. */
 const MAX_VOTERS = 3;
@@ -31,7 +31,7 @@ function rolesOf({ hosts, roles }: FleetRequest): readonly NodeRoles[] {
   throw usageError(`there are ${hosts.length} hosts and ${roles.length} roles`, 'give one role for each host');
 }
 
-/** Returns the text of the cluster file for the requested cluster. */
+/** Returns the text of the inventory for the requested cluster. */
 export function plannedText(request: FleetRequest, clusterId: string): string {
   const roles = rolesOf(request);
   const onHost = new Map<string, number>();
@@ -76,7 +76,7 @@ function listenersOf(node: FleetNode, address: (text: string) => string): string
   ].join(',');
 }
 
-/** The node listens on all interfaces and advertises the address from the cluster file. */
+/** The node listens on all interfaces and advertises the address from the inventory. */
 export function fleetProperties(
   node: FleetNode,
   all: readonly FleetNode[],

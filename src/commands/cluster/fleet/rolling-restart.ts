@@ -5,9 +5,9 @@
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import type { ClusterStatus } from '../status.ts';
-import type { FleetNode } from './cluster-file.ts';
 import type { NodeOutcome } from './fleet-nodes.ts';
 import { isFailure, outcomeLine } from './fleet-nodes.ts';
+import type { FleetNode } from './inventory.ts';
 
 const POLL_MS = 500;
 /** The number of consecutive healthy checks required, because the queried broker may briefly have stale metadata. */

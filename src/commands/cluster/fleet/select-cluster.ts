@@ -7,7 +7,7 @@ import { profilesPath } from '../../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../../runtime/process/processes.ts';
 import type { LocalNode } from '../layout.ts';
-import { type Fleet, LOCAL_HOST, parseFleet } from './cluster-file.ts';
+import { type Fleet, LOCAL_HOST, parseFleet } from './inventory.ts';
 
 /** Options that apply only to the local cluster. */
 const LOCAL_OPTIONS = ['dir', 'nodes', 'controllers', 'roles', 'port', 'override'] as const;
@@ -40,7 +40,7 @@ export function selectFleet(
   const path = fleetPath(context, options);
   const fleet = path === undefined ? undefined : readFleet(context, path);
   if (fleet === undefined && isNamed) {
-    throw new KtsError(`the cluster file ${path} does not exist`, {
+    throw new KtsError(`the inventory ${path} does not exist`, {
       hint: 'create it with kts cluster init h1 h2 h3, or choose another --file',
       exitCode: EXIT.notFound,
     });

@@ -1,8 +1,8 @@
 /** The findings of `kts cluster doctor`, with one fault at a time in an otherwise healthy cluster. */
 import { describe, expect, it } from 'vitest';
-import { parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { diagnose } from '../../../../src/commands/cluster/fleet/diagnose.ts';
 import type { DiskFacts, NodeFacts } from '../../../../src/commands/cluster/fleet/host-facts.ts';
+import { parseFleet } from '../../../../src/commands/cluster/fleet/inventory.ts';
 
 const { nodes } = parseFleet('node id=1 host=h1 dir=/a\nnode id=2 host=h2 dir=/a\nnode id=3 host=h3 dir=/a', 'a.conf');
 const GIB = 1024 * 1024;

@@ -7,8 +7,8 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import { factsOf, tryAddresses } from '../../../../src/commands/cluster/fleet/host-facts.ts';
+import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/inventory.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { runTool } from '../../../support/run-tool.ts';
@@ -30,7 +30,7 @@ function useSsh(login: string): void {
   write('bin/ssh', `#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done; shift 2\n${login}\n`);
 }
 
-const clusterFile = () => `node id=1 host=h1 address=127.0.0.1 port=${port} "dir=${home}/node 1"\n`;
+const inventory = () => `node id=1 host=h1 address=127.0.0.1 port=${port} "dir=${home}/node 1"\n`;
 const cluster = (...args: string[]) =>
   runTool(['cluster', args[0] as string, '--file', path.join(home, 'cluster.conf'), ...args.slice(1)], { env });
 
@@ -53,7 +53,7 @@ async function expectToStop(file?: string): Promise<void> {
 beforeEach(() => {
   home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-host-'));
   env = { HOME: home, PATH: `${home}/bin:${process.env['PATH']}` };
-  write('cluster.conf', clusterFile());
+  write('cluster.conf', inventory());
   write('node 1/server.properties', `node.id=1\nlog.dirs=${home}/node 1\n`);
   useSsh('exec "$@"');
 });
@@ -119,7 +119,7 @@ describe.skipIf(process.platform === 'win32')('logins', () => {
 
 async function expectSaneFacts(): Promise<void> {
   const context = { env, runtime: nodeRuntime };
-  const node = parseFleet(clusterFile(), 'cluster.conf').nodes[0] as FleetNode;
+  const node = parseFleet(inventory(), 'cluster.conf').nodes[0] as FleetNode;
   const { pid } = await startNode();
   const facts = await factsOf(context, node);
   expect(facts).toMatchObject({ unreached: undefined, pid, disks: [{ directory: `${home}/node 1` }] });

@@ -1,7 +1,7 @@
 /** Rolling restarts of a fake cluster: the order, the waits and the failure cases. */
 import { describe, expect, it } from 'vitest';
-import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
 import type { NodeOutcome } from '../../../../src/commands/cluster/fleet/fleet-nodes.ts';
+import { type FleetNode, parseFleet } from '../../../../src/commands/cluster/fleet/inventory.ts';
 import {
   healthProblems,
   nextNode,

@@ -1,6 +1,6 @@
-/** Parsing, validating and writing the cluster file. */
+/** Parsing, validating and writing the inventory. */
 import { describe, expect, it } from 'vitest';
-import { fleetText, parseFleet } from '../../../../src/commands/cluster/fleet/cluster-file.ts';
+import { fleetText, parseFleet } from '../../../../src/commands/cluster/fleet/inventory.ts';
 import { fleetProperties, plannedText, quorumOf } from '../../../../src/commands/cluster/fleet/plan-fleet.ts';
 import { shellQuoted, shellWords } from '../../../../src/console/shell-words.ts';
 
@@ -18,7 +18,7 @@ function planned(...hosts: readonly string[]) {
   return parseFleet(plannedText({ ...REQUEST, hosts }, ID), 'planned');
 }
 
-describe('the cluster file', () => {
+describe('the inventory', () => {
   it('applies shared settings to every node that does not override them', () => {
     const { nodes, clusterId } = parseFleet(
       `# two nodes

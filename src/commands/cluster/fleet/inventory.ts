@@ -1,5 +1,5 @@
 /**
- * The cluster file, which describes a multi-host cluster (a fleet): shared settings, and one line per node. It holds no
+ * The inventory, which describes a multi-host cluster (a fleet): shared settings, and one line per node. It holds no
  * runtime state; the hosts are queried to find out which nodes are running.
  */
 
