@@ -7,7 +7,7 @@ import type { FetchedBatch } from './fetched-batches.ts';
 import type { InFlight } from './in-flight.ts';
 import { type AcquiredRange, type OffsetRange, outside, overlap, sizeOf } from './offset-range.ts';
 import { RecordState } from './record-state.ts';
-import type { Delivery, Lock, Span } from './span-list.ts';
+import type { FirstDelivery, Lock, Span } from './span-list.ts';
 
 export interface AcquireOptions {
   readonly lock: Lock;
@@ -40,7 +40,7 @@ export function acquire(inFlight: InFlight, batches: readonly FetchedBatch[], pa
 /** Counts and limits the previously delivered records that a member acquires. */
 class Redelivery {
   left: number;
-  #last: Delivery | null = null;
+  #last: FirstDelivery | null = null;
   readonly #params: AcquireOptions;
 
   constructor(params: AcquireOptions) {

@@ -22,7 +22,7 @@ export interface Change extends OffsetRange {
 }
 
 /** The offsets that were first delivered together. */
-export interface Delivery {
+export interface FirstDelivery {
   readonly size: number;
   /** False if a previous leader delivered them, in ranges that are unknown. */
   readonly isKnown: boolean;
@@ -34,7 +34,7 @@ export interface Span {
   /** A value of RecordState. */
   state: number;
   deliveryCount: number;
-  readonly delivery: Delivery;
+  readonly delivery: FirstDelivery;
   /** Null unless the records are acquired. */
   lock: Lock | null;
   change: Change | null;

@@ -2,9 +2,9 @@
  * Tracks incomplete batches, like Kafka's IncompleteBatches. Every batch completes once, and a flush resolves when all
  * earlier batches have completed.
  */
-import type { Delivery, Outgoing, SealedBatch } from './partition-queue.ts';
+import type { BatchDelivery, Outgoing, SealedBatch } from './partition-queue.ts';
 
-export const NO_DELIVERY: Delivery = { baseOffset: -1, logAppendTime: -1 };
+export const NO_DELIVERY: BatchDelivery = { baseOffset: -1, logAppendTime: -1 };
 
 interface Flush {
   /** The number of batches that were opened before the flush. */
@@ -64,13 +64,13 @@ export class IncompleteBatches {
     });
   }
 
-  end(out: Outgoing, error: Error | null, delivery: Delivery, recordErrors?: ReadonlyMap<number, Error>): void {
+  end(out: Outgoing, error: Error | null, delivery: BatchDelivery, recordErrors?: ReadonlyMap<number, Error>): void {
     this.settle(out, error, delivery, recordErrors);
     out.batch.release();
   }
 
   /** Reports the outcome to the batch's records. A request may still be using the batch's buffer. */
-  settle(out: Outgoing, error: Error | null, delivery: Delivery, recordErrors?: ReadonlyMap<number, Error>): void {
+  settle(out: Outgoing, error: Error | null, delivery: BatchDelivery, recordErrors?: ReadonlyMap<number, Error>): void {
     if (out.settled) return;
     out.settled = true;
     if (error !== null) this.#onFailure(error);

@@ -11,7 +11,7 @@ const SEQUENCES = 0x8000_0000;
 /** The number of batches per producer and partition that a broker remembers for deduplication. */
 const REMEMBERED_BATCHES = 5;
 
-export interface Delivery {
+export interface BatchDelivery {
   /**
    * The base offset of the batch. -1 if the broker does not return it: with acks 0, or for a duplicate of a much
    * earlier batch.
@@ -31,7 +31,7 @@ export interface Settled {
   readonly error: Error | null;
   /** Errors that the broker reported for individual records, by their index in this part. */
   readonly recordErrors?: ReadonlyMap<number, Error>;
-  readonly delivery: Delivery;
+  readonly delivery: BatchDelivery;
 }
 
 export interface SealedBatch {

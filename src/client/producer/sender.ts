@@ -21,7 +21,13 @@ import { decideRetry, expired, invalidRecords, isOutcomeUnknown, isSequenceGap }
 import { stampProducer } from './batch-writer.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
 import { LeaderConnection } from './leader-connection.ts';
-import { type Delivery, type DueBatch, type Outgoing, PartitionQueue, type SealedBatch } from './partition-queue.ts';
+import {
+  type BatchDelivery,
+  type DueBatch,
+  type Outgoing,
+  PartitionQueue,
+  type SealedBatch,
+} from './partition-queue.ts';
 import type { ProduceHead } from './produce-frame.ts';
 import {
   errorsOf,
@@ -437,7 +443,7 @@ export class Sender {
     );
   }
 
-  #delivered(queue: PartitionQueue, out: Outgoing, delivery: Delivery): void {
+  #delivered(queue: PartitionQueue, out: Outgoing, delivery: BatchDelivery): void {
     if (queue.failures > 0)
       this.#cluster.reporter.resolved(`partition ${queue.topic}-${queue.partition}`, 'accepting records again');
     queue.failures = 0;

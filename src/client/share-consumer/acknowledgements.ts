@@ -64,7 +64,7 @@ export function acknowledgementBatches({ offsets, codes }: Acknowledgements): Ac
 }
 
 /** The records of one partition that one response delivered. */
-export class Delivery {
+export class PartitionDelivery {
   readonly where: SharePartition;
   /** The broker that holds the locks. */
   readonly node: number;

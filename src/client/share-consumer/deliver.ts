@@ -5,7 +5,7 @@ import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { ShareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
 import { ChunkReader } from '../consumer/fetch/fetched-partition.ts';
-import { Delivery, type SharePartition } from './acknowledgements.ts';
+import { PartitionDelivery, type SharePartition } from './acknowledgements.ts';
 import type { ShareRecord } from './record.ts';
 import type { ShareConsumerSettings } from './settings.ts';
 
@@ -13,7 +13,7 @@ type PartitionData = ShareFetchResponse['responses'][number]['partitions'][numbe
 type Serdes = Pick<ShareConsumerSettings, 'checkCrcs' | 'keyDeserializer' | 'valueDeserializer'>;
 
 export interface Delivered {
-  readonly delivery: Delivery;
+  readonly delivery: PartitionDelivery;
   /** The error because of which some records were rejected or released instead of delivered. */
   readonly error: Error | undefined;
 }
@@ -43,7 +43,7 @@ class Acquired {
 export function deliver(where: SharePartition, node: number, data: PartitionData, serdes: Serdes): Delivered {
   const acquired = new Acquired(data.acquiredRecords);
   const records: ShareRecord<unknown, unknown>[] = [];
-  const delivery = new Delivery(where, node);
+  const delivery = new PartitionDelivery(where, node);
   const pass = (end: number, type: 'gap' | 'reject' | 'release') => {
     for (; acquired.offset < end; acquired.next()) delivery.add(acquired.offset, type);
   };

@@ -21,8 +21,8 @@ import { waitAtMost } from '../wait-at-most.ts';
 import {
   type Acknowledgements,
   type AcknowledgeType,
-  Delivery,
   notDelivered,
+  PartitionDelivery,
   type SharePartition,
 } from './acknowledgements.ts';
 import { deliver } from './deliver.ts';
@@ -58,11 +58,11 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Records that arrived after a poll had returned, or that were held back because a poll returns one broker's records
    * only.
    */
-  #arrived: { deliveries: readonly Delivery[]; error: Error | undefined }[] = [];
+  #arrived: { deliveries: readonly PartitionDelivery[]; error: Error | undefined }[] = [];
   /** The deliveries that the last poll returned. */
-  #delivered: Delivery[] = [];
+  #delivered: PartitionDelivery[] = [];
   /** Records whose locks were renewed; the next poll returns them again. */
-  #renewed: Delivery[] = [];
+  #renewed: PartitionDelivery[] = [];
   #outcomes: AcknowledgeOutcomes = new Map();
   #failure: Error | undefined;
   #isPolling = false;
@@ -195,7 +195,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     if (this.settings.acknowledgement === 'implicit') {
       throw new KtsError('records are acknowledged by the next poll', { hint: "set acknowledgement: 'explicit'" });
     }
-    const isOf = ({ where }: Delivery) => where.topic === topic && where.partition === partition;
+    const isOf = ({ where }: PartitionDelivery) => where.topic === topic && where.partition === partition;
     const isDone = this.#delivered.some((one) => isOf(one) && one.acknowledge(offset, type));
     if (!isDone) throw notDelivered({ topic, partition }, offset);
     const nowMs = this.cluster.runtime.clock.monotonicMs();
@@ -337,7 +337,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const key = partitionKey(topic, partition);
     this.#outcomes.set(key, error ?? this.#outcomes.get(key) ?? null);
     if (error === null && renewed.length > 0) {
-      this.#renewed.push(new Delivery({ topic, topicId, partition }, node, renewed));
+      this.#renewed.push(new PartitionDelivery({ topic, topicId, partition }, node, renewed));
     }
     try {
       this.settings.onAcknowledged?.({ topic, partition, offsets, error });
@@ -433,7 +433,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     if (acquisitionLockTimeoutMs > 0) this.#lockTimeoutMs = acquisitionLockTimeoutMs;
     // Resolve names from the request, because the topic may have been recreated since.
     const names = new Map(asked.map(({ topicId, topic }) => [topicId, topic]));
-    const deliveries: Delivery[] = [];
+    const deliveries: PartitionDelivery[] = [];
     const failed: TopicPartition[] = [];
     let error: Error | undefined;
     for (const { topicId, partitions } of responses) {
@@ -458,7 +458,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 }
 
-function recordsOf<K, V>(deliveries: readonly Delivery[]): ShareRecord<K, V>[] {
+function recordsOf<K, V>(deliveries: readonly PartitionDelivery[]): ShareRecord<K, V>[] {
   return deliveries.flatMap(({ records }) => records as readonly ShareRecord<K, V>[]);
 }
 

@@ -21,7 +21,7 @@ import { confluentType } from '../../console/schemas/confluent-classes.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { linesInBackground } from './background-lines.ts';
-import { Delivery } from './delivery.ts';
+import { LineDelivery } from './delivery.ts';
 import { fixedFields, keySeparatorProperties } from './fixed-fields.ts';
 import { LineParser, lineParserSettings, type RecordParser } from './line-parser.ts';
 import { consoleProducerTable } from './options.ts';
@@ -29,7 +29,7 @@ import { consoleProducerTable } from './options.ts';
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
 const SCHEMA_OPTIONS = ['value-schema', 'key-schema', 'value-message', 'key-message', 'value-framing', 'key-framing'];
 
-export default class ConsoleProducer extends Command<Delivery | undefined> {
+export default class ConsoleProducer extends Command<LineDelivery | undefined> {
   static readonly table = consoleProducerTable;
   #topic = '';
 
@@ -38,7 +38,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     return { err: `${text}\n`, exitCode: 1 };
   }
 
-  async run(): Promise<Delivery | undefined> {
+  async run(): Promise<LineDelivery | undefined> {
     const { context, options } = this;
     const argument = this.strict ? undefined : (singleArgument(options, options.has('topic')) ?? defaultTopic(context));
     const named = options.value('topic') ?? argument;
@@ -54,7 +54,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     const plan = await planProducer(context, options, names);
     const properties = await this.#readerProperties(names.reader);
     const fields = this.#fieldParser(properties);
-    let delivery: Delivery | undefined;
+    let delivery: LineDelivery | undefined;
     // When the command gives up on an unreachable address, the undelivered records are counted first.
     const giveUp = context.giveUp && ((error: Error) => void (delivery?.giveUp(error) || context.giveUp?.(error)));
     const cluster = connect(giveUp === undefined ? context : { ...context, giveUp }, {
@@ -80,7 +80,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
       }
       const producer = new Producer(cluster, plan.settings);
       this.#topic = topic;
-      delivery = new Delivery({
+      delivery = new LineDelivery({
         context,
         producer,
         topic,
@@ -149,7 +149,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     return settings === undefined ? undefined : new LineParser(settings);
   }
 
-  async #deliver(delivery: Delivery, topic: string, maxBlockMs: number): Promise<void> {
+  async #deliver(delivery: LineDelivery, topic: string, maxBlockMs: number): Promise<void> {
     const isSync = this.options.has('sync');
     const release = this.context.onStop((reason: StopReason) => {
       this.exitCode = reason === 'SIGINT' ? 130 : reason === 'SIGTERM' ? 143 : EXIT.failed;
@@ -187,7 +187,7 @@ export default class ConsoleProducer extends Command<Delivery | undefined> {
     this.context.output.err(this.strict ? `ERROR ${count}\n` : `kts: ${count}\n`);
   }
 
-  render(delivery: Delivery | undefined): void {
+  render(delivery: LineDelivery | undefined): void {
     if (delivery === undefined || delivery.undelivered === 0) return;
     const { undelivered, delivered, isCut, firstError } = delivery;
     if (this.strict) {

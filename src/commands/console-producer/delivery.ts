@@ -39,7 +39,7 @@ export interface DeliveryOptions extends Pick<FeedOptions, 'parser' | 'chunks' |
   readonly onFirstFailure: (error: Error) => void;
 }
 
-export class Delivery {
+export class LineDelivery {
   readonly #options: DeliveryOptions;
   readonly #finished = Promise.withResolvers<void>();
   #feed: Feed | undefined;

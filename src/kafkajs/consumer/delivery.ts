@@ -25,7 +25,7 @@ export interface DeliveryContext {
   readonly convert: (error: unknown) => Error;
 }
 
-export class Delivery {
+export class HandlerDelivery {
   /** The offset at which processing continues. */
   next: number;
   readonly #context: DeliveryContext;

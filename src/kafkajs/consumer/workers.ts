@@ -15,7 +15,7 @@ import type { RetryPolicy } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
 import { remainderOf } from './batch.ts';
 import { isRebalanceError } from './committer.ts';
-import { Delivery, type DeliveryContext } from './delivery.ts';
+import { type DeliveryContext, HandlerDelivery } from './delivery.ts';
 import type { OwnedPartition } from './partitions.ts';
 
 /** These errors indicate a bug in the handler, which a retry would only repeat. */
@@ -97,7 +97,7 @@ export class Workers {
 
   async #process(owned: OwnedPartition, chunk: FetchedPartition): Promise<void> {
     const { partitions } = this.#context;
-    const delivery = new Delivery(this.#context, owned, chunk);
+    const delivery = new HandlerDelivery(this.#context, owned, chunk);
     const failure = await delivery.run().then(() => undefined, asError);
     const { next } = delivery;
     if (next > chunk.offset) owned.failures = 0;

@@ -1,7 +1,7 @@
 /** Starts and stops the flows of a planned agent. */
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { AgentHost, RunningSource } from './components.ts';
-import { Delivery } from './delivery.ts';
+import { EventDelivery } from './delivery.ts';
 import type { AgentPlan, Flow } from './plan.ts';
 
 /** How long a stopping agent waits for Kafka to acknowledge the events that it has read. */
@@ -22,7 +22,7 @@ export async function startAgent(
   fail: (error: unknown) => void,
 ): Promise<RunningAgent> {
   const sources: RunningSource[] = [];
-  const deliveries: Delivery[] = [];
+  const deliveries: EventDelivery[] = [];
   const stop = async (): Promise<void> => {
     const stopped = Promise.allSettled(sources.map((source) => source.stop()));
     await waitAtMost(host.runtime.timers, DRAIN_MS, stopped);
@@ -34,7 +34,7 @@ export async function startAgent(
   try {
     for (const flow of plan.flows) {
       const { name, source, pipeline } = flow;
-      const delivery = new Delivery(name, pipeline, host);
+      const delivery = new EventDelivery(name, pipeline, host);
       deliveries.push(delivery);
       sources.push(await source.start({ delivery, fail }));
       host.log.info(`Started ${describeFlow(flow)}`);

@@ -5,7 +5,7 @@ import type { ProducerRecord } from '../../client/producer/record.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Variables } from './agent-file.ts';
-import type { Delivery } from './delivery.ts';
+import type { EventDelivery } from './delivery.ts';
 import type { FlumeEvent } from './event.ts';
 import type { KafkaClientPlan } from './kafka-clients.ts';
 import { commentHint, type Section } from './section.ts';
@@ -63,7 +63,7 @@ export interface Pipeline {
 }
 
 export interface SourceContext {
-  readonly delivery: Delivery;
+  readonly delivery: EventDelivery;
   /** Stops the agent with an error that retrying cannot resolve. */
   readonly fail: (error: unknown) => void;
 }

@@ -38,7 +38,7 @@ function needsOperator(error: unknown): boolean {
   return error instanceof KafkaError && error.errorName.endsWith('_AUTHORIZATION_FAILED');
 }
 
-export class Delivery {
+export class EventDelivery {
   readonly #name: string;
   readonly #pipeline: Pipeline;
   readonly #host: AgentHost;

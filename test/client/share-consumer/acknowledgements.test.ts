@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest';
 import {
   type Acknowledgements,
   acknowledgementBatches,
-  Delivery,
+  PartitionDelivery,
 } from '../../../src/client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../../src/client/share-consumer/record.ts';
 
 const WHERE = { topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAABA', partition: 0 };
 const recordsAt = (...offsets: number[]) => offsets.map((offset) => ({ offset }) as ShareRecord<unknown, unknown>);
-const batchesOf = (delivery: Delivery) => acknowledgementBatches(delivery.take() as Acknowledgements);
+const batchesOf = (delivery: PartitionDelivery) => acknowledgementBatches(delivery.take() as Acknowledgements);
 
-describe('Delivery', () => {
+describe('PartitionDelivery', () => {
   it('encodes one type for uniform offsets, and one per offset for mixed ones', () => {
-    const delivery = new Delivery(WHERE, 1, recordsAt(5, 6, 7, 10, 11));
+    const delivery = new PartitionDelivery(WHERE, 1, recordsAt(5, 6, 7, 10, 11));
     delivery.acknowledge(10, 'release');
     delivery.acceptOpen();
     expect(batchesOf(delivery)).toEqual([
@@ -23,7 +23,7 @@ describe('Delivery', () => {
   });
 
   it('keeps unacknowledged offsets, and uses the last acknowledgement', () => {
-    const delivery = new Delivery(WHERE, 1, recordsAt(1, 2, 3));
+    const delivery = new PartitionDelivery(WHERE, 1, recordsAt(1, 2, 3));
     delivery.acknowledge(2, 'accept');
     delivery.acknowledge(2, 'reject');
     expect(batchesOf(delivery)).toEqual([{ firstOffset: 2, lastOffset: 2, acknowledgeTypes: [3] }]);
@@ -34,7 +34,7 @@ describe('Delivery', () => {
   });
 
   it('acknowledges gaps as gaps, and returns the renewed records', () => {
-    const delivery = new Delivery(WHERE, 1);
+    const delivery = new PartitionDelivery(WHERE, 1);
     delivery.add(1);
     delivery.add(2, 'gap');
     delivery.records = recordsAt(1);

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { BulkWriter } from '../../../src/client/producer/bulk-writer.ts';
 import type { Producer } from '../../../src/client/producer/producer.ts';
 import type { BulkResult } from '../../../src/client/producer/record.ts';
-import { Delivery } from '../../../src/commands/console-producer/delivery.ts';
+import { LineDelivery } from '../../../src/commands/console-producer/delivery.ts';
 import { unreadLines } from '../../../src/commands/console-producer/unread-lines.ts';
 import type { Input } from '../../../src/console/input.ts';
 import { ManualTime } from '../../support/manual-time.ts';
@@ -31,7 +31,7 @@ function waiting(...chunks: string[]): Input {
 }
 
 /** Creates a delivery whose producer accepts `room` records. */
-function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 'strict' } = {}): Delivery {
+function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 'strict' } = {}): LineDelivery {
   let aborted: Error | undefined;
   const value = () => room-- > 0;
   const bulk: BulkWriter = {
@@ -59,7 +59,7 @@ function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 's
   } as unknown as Producer;
   const runtime = { clock: time, timers: time };
   const context = commandContext({ mode, output, runtime, input });
-  return new Delivery({
+  return new LineDelivery({
     context,
     producer,
     topic: 't',

@@ -6,7 +6,7 @@ import { type ByteStream, serveStreams } from '../../../runtime/net/stream-serve
 import type { ListenerHandle } from '../../../runtime/runtime.ts';
 import { nextTurn } from '../../../runtime/scheduling/deadline.ts';
 import type { AgentHost, RunningSource, Source } from '../components.ts';
-import type { Delivery } from '../delivery.ts';
+import type { EventDelivery } from '../delivery.ts';
 import type { FlumeEvent } from '../event.ts';
 import type { Section } from '../section.ts';
 
@@ -45,12 +45,12 @@ export function listenAddress(section: Section, hostKey: string, defaultHost?: s
 export class Intake {
   readonly #name: string;
   readonly #host: AgentHost;
-  readonly #delivery: Delivery;
+  readonly #delivery: EventDelivery;
   readonly #inFlight = new Set<Promise<void>>();
   #pendingBytes = 0;
   #isStopping = false;
 
-  constructor(name: string, host: AgentHost, delivery: Delivery) {
+  constructor(name: string, host: AgentHost, delivery: EventDelivery) {
     this.#name = name;
     this.#host = host;
     this.#delivery = delivery;

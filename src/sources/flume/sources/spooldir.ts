@@ -7,7 +7,7 @@ import { TextDecoder } from 'node:util';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { FileStat } from '../../../runtime/runtime.ts';
 import type { AgentHost, Source } from '../components.ts';
-import type { Delivery } from '../delivery.ts';
+import type { EventDelivery } from '../delivery.ts';
 import { type EventHeaders, newEvent } from '../event.ts';
 import type { Section } from '../section.ts';
 import { runLoop, type StopSignal } from './source-loop.ts';
@@ -84,12 +84,12 @@ class Spooler {
   readonly #name: string;
   readonly #settings: ReturnType<typeof readSettings>;
   readonly #host: AgentHost;
-  readonly #delivery: Delivery;
+  readonly #delivery: EventDelivery;
   readonly #progressFile: string;
   /** The states of the files that cannot be sent. Such a file is tried again when it changes. */
   readonly #rejected = new Set<string>();
 
-  constructor(name: string, settings: ReturnType<typeof readSettings>, host: AgentHost, delivery: Delivery) {
+  constructor(name: string, settings: ReturnType<typeof readSettings>, host: AgentHost, delivery: EventDelivery) {
     this.#name = name;
     this.#settings = settings;
     this.#host = host;
