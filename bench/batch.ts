@@ -2,6 +2,8 @@
  * Measures building, iterating, validating and reading record batches, per record and codec.
  * Run: npx node bench/batch.ts
  */
+
+import { BatchWriter } from '../src/client/producer/batch-writer.ts';
 import { BATCH_HEADER_BYTES } from '../src/protocol/batch/batch.ts';
 import { BatchBuilder, buildBatch } from '../src/protocol/batch/batch-builder.ts';
 import {
@@ -52,11 +54,20 @@ for (const size of [10, 100, 1000]) {
       for (const record of records) builder.append(record);
     }) / count,
   );
+  const target = Buffer.alloc(4 * BATCH_BYTES);
   row(
-    `appendValue, ${per}`,
+    `producer append, ${per}`,
     measure(() => {
-      builder.reset();
-      for (const { value, timestamp } of records) builder.appendValue(value, 0, value.length, timestamp);
+      const writer = new BatchWriter(target, 0, target.length);
+      for (const { value, timestamp } of records)
+        writer.append(timestamp, null, { source: value, start: 0, end: size }, []);
+    }) / count,
+  );
+  row(
+    `producer appendValue, ${per}`,
+    measure(() => {
+      const writer = new BatchWriter(target, 0, target.length);
+      for (const { value, timestamp } of records) writer.appendValue(timestamp, value, 0, size);
     }) / count,
   );
   row(`walk, ${per}`, measure(() => walkRecords(batch, BATCH_HEADER_BYTES, batch.length, count)) / count);

@@ -5,13 +5,14 @@
 
 import { asError } from '../../base/as-error.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt, recordCountAt } from '../../protocol/batch/batch.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { MAX_TOPIC_NAME_LENGTH } from '../../protocol/topic-name.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { TopicView } from '../cluster/metadata.ts';
 import { toKafkaError } from '../error-text.ts';
-import { adoptBatch, BatchWriter, type Bytes, batchSizeBound, type EncodedHeader } from './batch-writer.ts';
+import { adoptBatch, BatchWriter, batchSizeBound, type EncodedHeader } from './batch-writer.ts';
 import { BufferPool } from './buffer-pool.ts';
 import { MergedBatch } from './merged-batch.ts';
 import type { PartitionQueue, SealedBatch, Settled } from './partition-queue.ts';

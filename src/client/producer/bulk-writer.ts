@@ -1,8 +1,9 @@
 /** Low-level writers that append many records to one topic without a promise or an object per record. */
 
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { Accumulator, NewRecord, TopicState, Waiter } from './accumulator.ts';
-import type { Bytes, EncodedHeader } from './batch-writer.ts';
+import type { EncodedHeader } from './batch-writer.ts';
 import { NO_HEADERS } from './headers.ts';
 import type { MergedBatch } from './merged-batch.ts';
 

@@ -5,7 +5,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
-import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
+import { MAX_LENGTH_BYTES, valueRecordSize, writeValueRecord } from '../../protocol/batch/record-encoding.ts';
 import { type ChunkWriter, NOTHING_YET, STOPPED } from '../../runtime/terminal/chunk-writer.ts';
 
 export interface LineEncoding {
@@ -112,31 +112,14 @@ export class LineEncoder {
     return start;
   }
 
-  /** Encodes a record without key or headers, as BatchWriter.appendValue does. */
+  /** All records of a chunk get the same timestamp. */
   #record(start: number, end: number): void {
-    const length = end - start;
-    let size = this.#sizeOf(length);
-    if (this.#at + size + 5 > this.#target.length) {
+    let size = valueRecordSize(0, this.#count, end - start);
+    if (this.#at + MAX_LENGTH_BYTES + size > this.#target.length) {
       this.#give(this.#count);
-      size = this.#sizeOf(length);
+      size = valueRecordSize(0, 0, end - start);
     }
-    const target = this.#target;
-    let at = writeUnsignedVarint(target, this.#at, size * 2);
-    target[at++] = 0;
-    target[at++] = 0;
-    at = writeUnsignedVarint(target, at, this.#count++ * 2);
-    target[at++] = 1;
-    at = writeUnsignedVarint(target, at, length * 2);
-    if (length > 24) this.#buffer.copy(target, at, start, end);
-    else for (let i = 0; i < length; i++) target[at + i] = this.#buffer[start + i] as number;
-    at += length;
-    target[at++] = 0;
-    this.#at = at;
-  }
-
-  /** The zigzag encoding of a non-negative number is twice the number. */
-  #sizeOf(length: number): number {
-    return 4 + unsignedVarintSize(this.#count * 2) + unsignedVarintSize(length * 2) + length;
+    this.#at = writeValueRecord(this.#target, this.#at, size, 0, this.#count++, this.#buffer, start, end);
   }
 
   /** Passes input through unchanged, after the records that precede it. */

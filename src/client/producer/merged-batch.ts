@@ -2,25 +2,16 @@
  * Merges small batches into a larger one, because a request carries only one batch per partition. Only the offset and
  * timestamp deltas of the records are rewritten. The batch is built in its send buffer, so each record is copied once.
  */
-import {
-  readVarint,
-  readVarlong,
-  varintEnd,
-  varintSize,
-  varlongSize,
-  writeVarint,
-  writeVarlong,
-} from '../../base/varint.ts';
+import { readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
 import {
   BATCH_HEADER_BYTES,
   baseTimestampAt,
   batchSizeAt,
   codecAt,
-  maxTimestampAt,
   recordCountAt,
 } from '../../protocol/batch/batch.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import { writeHeader } from './batch-writer.ts';
+import { BatchWriter } from './batch-writer.ts';
 
 /** Larger batches are sent without merging. */
 const SMALL_BYTES = 1 << 16;
@@ -36,71 +27,33 @@ export function mergedSizeBound(source: Buffer, at: number): number {
   return batchSizeAt(source, at) - BATCH_HEADER_BYTES + recordCountAt(source, at) * GROWTH;
 }
 
-export class MergedBatch {
-  readonly buffer: Buffer;
-  /** The position of the batch in the buffer. */
-  readonly start: number;
-  readonly #limit: number;
-  #end: number;
-  #count = 0;
-  #baseTimestamp = 0;
-  #maxTimestamp = 0;
-
-  /** Records fill the buffer up to `limit`. */
-  constructor(buffer: Buffer, start: number, limit: number) {
-    this.buffer = buffer;
-    this.start = start;
-    this.#limit = limit;
-    this.#end = start + BATCH_HEADER_BYTES;
-  }
-
-  /** The position after the last record. */
-  get end(): number {
-    return this.#end;
-  }
-
-  get count(): number {
-    return this.#count;
-  }
-
+export class MergedBatch extends BatchWriter {
   /** Adds an uncompressed batch with CreateTime timestamps. Returns false if it does not fit. */
   add(source: Buffer, at: number): boolean {
-    if (this.#end + mergedSizeBound(source, at) > this.#limit) return false;
+    if (mergedSizeBound(source, at) > this.room) return false;
     const end = at + batchSizeAt(source, at);
     const baseTimestamp = baseTimestampAt(source, at);
-    if (this.#count === 0) {
-      this.#baseTimestamp = baseTimestamp;
-      this.#maxTimestamp = maxTimestampAt(source, at);
-    }
-    this.#maxTimestamp = Math.max(this.#maxTimestamp, maxTimestampAt(source, at));
-    const shift = baseTimestamp - this.#baseTimestamp;
-    for (let from = at + BATCH_HEADER_BYTES; from < end; ) from = this.#record(source, from, { end, shift });
+    for (let from = at + BATCH_HEADER_BYTES; from < end; ) from = this.#record(source, from, end, baseTimestamp);
     return true;
   }
 
   /** Copies one record, and returns the position after it. */
-  #record(source: Buffer, from: number, { end, shift }: { readonly end: number; readonly shift: number }): number {
+  #record(source: Buffer, from: number, end: number, baseTimestamp: number): number {
     const length = readVarint(source, from, end);
     const body = varintEnd;
-    if (body < 0 || length <= 0 || length > end - body) throw new ProtocolError('malformed record in a batch');
+    if (body < 0 || length <= 0 || length > end - body) throw malformed();
     const recordEnd = body + length;
-    const delta = readVarlong(source, body + 1, recordEnd) + shift;
+    const timestamp = baseTimestamp + readVarlong(source, body + 1, recordEnd);
     readVarint(source, varintEnd, recordEnd);
-    const rest = varintEnd;
-    if (rest < 0) throw new ProtocolError('malformed record in a batch');
-    const { buffer } = this;
-    const offset = this.#count++;
-    let to = writeVarint(buffer, this.#end, 1 + varlongSize(delta) + varintSize(offset) + recordEnd - rest);
-    buffer[to++] = source[body] as number;
-    to = writeVarlong(buffer, to, delta);
-    to = writeVarint(buffer, to, offset);
-    this.#end = to + source.copy(buffer, to, rest, recordEnd);
+    const fields = varintEnd;
+    // A record fails to fit only if the batch has more records than its header says.
+    const at = fields < 0 ? -1 : this.startRecord(timestamp, recordEnd - fields);
+    if (at < 0) throw malformed();
+    source.copy(this.buffer, at, fields, recordEnd);
     return recordEnd;
   }
+}
 
-  /** Fills in the header, except for producer, sequence and checksum. */
-  seal(): void {
-    const times = { baseTimestamp: this.#baseTimestamp, maxTimestamp: this.#maxTimestamp };
-    writeHeader(this.buffer, this.start, { size: this.#end - this.start, count: this.#count, codec: 0, ...times });
-  }
+function malformed(): ProtocolError {
+  return new ProtocolError('malformed record in a batch');
 }

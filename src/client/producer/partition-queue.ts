@@ -2,7 +2,9 @@
  * The batches that one partition has to send, and the producer's sequence state for that partition. Only the sender
  * modifies it.
  */
-import { markTransactional, stampProducer } from './batch-writer.ts';
+
+import { stampProducer } from '../../protocol/batch/batch-header.ts';
+import { markTransactional } from './batch-writer.ts';
 import type { ProduceFrame } from './produce-frame.ts';
 import type { ProducerIdentity } from './producer-ids.ts';
 import type { ProducerSettings } from './settings.ts';

@@ -5,6 +5,7 @@
  */
 
 import { KtsError } from '../../base/kts-error.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
@@ -19,7 +20,6 @@ import { checkedSerializer } from '../serde-checks.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { Accumulator, type NewRecord, type TopicState, type Waiter } from './accumulator.ts';
-import type { Bytes } from './batch-writer.ts';
 import { type BulkWriter, createBulkWriter, type PartitionWriter, type WholeBatchWriter } from './bulk-writer.ts';
 import { encodeHeaders } from './headers.ts';
 import { partitionForKey } from './partitioner.ts';

@@ -3,8 +3,8 @@
  * The results of `key` and `value` are valid until the next call, which is long enough for an append.
  */
 
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { describeValue } from '../describe-value.ts';
-import type { Bytes } from './batch-writer.ts';
 import type { Data } from './record.ts';
 
 const SCRATCH_BYTES = 64 * 1024;

@@ -11,6 +11,7 @@ import { asError } from '../../base/as-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Link } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
+import { stampProducer } from '../../protocol/batch/batch-header.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -18,7 +19,6 @@ import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { toKafkaError } from '../error-text.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import { decideRetry, expired, invalidRecords, isOutcomeUnknown, isSequenceGap } from './batch-errors.ts';
-import { stampProducer } from './batch-writer.ts';
 import { IncompleteBatches, NO_DELIVERY } from './incomplete-batches.ts';
 import { LeaderConnection } from './leader-connection.ts';
 import {

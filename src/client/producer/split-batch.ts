@@ -1,8 +1,10 @@
 /** Splits a batch that a broker has rejected, so that the records that are not at fault can still be delivered. */
 import { attributesAt, CODEC_MASK } from '../../protocol/batch/batch.ts';
+import { stampProducer, writeHeader } from '../../protocol/batch/batch-header.ts';
 import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { compress } from '../../protocol/compression/compression.ts';
-import { BatchWriter, type Bytes, batchSizeBound, stampProducer, writeHeader } from './batch-writer.ts';
+import { BatchWriter, batchSizeBound } from './batch-writer.ts';
 import type { SealedBatch } from './partition-queue.ts';
 import { TAIL_ROOM } from './produce-frame.ts';
 
@@ -52,7 +54,7 @@ export function sealInto(
   const target = Buffer.allocUnsafe(start + 61 + packed.length + TAIL_ROOM);
   packed.copy(target, start + 61);
   const { baseTimestamp, maxTimestamp, count } = writer;
-  writeHeader(target, start, { size: 61 + packed.length, count, codec, baseTimestamp, maxTimestamp });
+  writeHeader(target, start, { size: 61 + packed.length, count, attributes: codec, baseTimestamp, maxTimestamp });
   return { buffer: target, start, end: start + 61 + packed.length };
 }
 

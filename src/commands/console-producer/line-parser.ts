@@ -4,8 +4,9 @@
  */
 import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import type { Bytes, EncodedHeader } from '../../client/producer/batch-writer.ts';
+import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
 import { CommandError } from '../../console/command-error.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 
 export interface LineParserSettings {
   readonly parseKey: boolean;

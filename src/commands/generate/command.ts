@@ -2,7 +2,6 @@
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
-import type { Bytes } from '../../client/producer/batch-writer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { Command, STOP_MS } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -16,6 +15,7 @@ import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { generateTable } from './options.ts';
 import { type GeneratedPart, planSamples, type Samples } from './samples.ts';

@@ -1,6 +1,6 @@
 /** The keys and values that producer-perf-test sends. They are views into prepared buffers, valid until the next call. */
-import type { Bytes } from '../../client/producer/batch-writer.ts';
 import type { RandomNumbers } from '../../console/perf/random-numbers.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 
 export type NextBytes = (index: number) => Bytes | null;
 

@@ -1,7 +1,9 @@
 /** Validates messages, and converts them to the client's records or to a compressed batch. */
-import { BatchWriter, type Bytes, batchSizeBound, writeHeader } from '../../client/producer/batch-writer.ts';
+import { BatchWriter, batchSizeBound } from '../../client/producer/batch-writer.ts';
 import type { Data, Header, TopicRecord } from '../../client/producer/record.ts';
 import { BATCH_HEADER_BYTES } from '../../protocol/batch/batch.ts';
+import { writeHeader } from '../../protocol/batch/batch-header.ts';
+import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { codecFor } from '../codecs.ts';
 import { ensure } from '../convert-error.ts';
@@ -90,6 +92,6 @@ export async function compressedBatch(records: readonly TopicRecord[], codec: nu
   const packed = await codecFor(codec).compress({ buffer: writer.buffer.subarray(BATCH_HEADER_BYTES, writer.end) });
   const batch = Buffer.concat([Buffer.alloc(BATCH_HEADER_BYTES), packed]);
   const { count, baseTimestamp, maxTimestamp } = writer;
-  writeHeader(batch, 0, { size: batch.length, count, codec, baseTimestamp, maxTimestamp });
+  writeHeader(batch, 0, { size: batch.length, count, attributes: codec, baseTimestamp, maxTimestamp });
   return batch;
 }

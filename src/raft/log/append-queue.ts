@@ -74,7 +74,7 @@ export class AppendQueue {
       this.#appendMs = this.#clock.nowMs();
       this.#timers.soon(() => this.drain());
     }
-    for (const value of values) this.#builder.appendValue(value, 0, value.length, this.#appendMs);
+    for (const value of values) this.#builder.append({ value, timestamp: this.#appendMs });
     return this.nextOffset - 1;
   }
 

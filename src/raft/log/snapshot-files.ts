@@ -82,7 +82,7 @@ export function* snapshotBatches(head: SnapshotHead, values: Iterable<Uint8Array
     return builder.seal();
   };
   for (const value of values) {
-    builder.appendValue(value, 0, value.length, nowMs);
+    builder.append({ value, timestamp: nowMs });
     if (builder.recordCount < RECORDS_PER_BATCH && builder.sizeInBytes < BATCH_BYTES) continue;
     yield sealed();
     builder.reset({ baseOffset, partitionLeaderEpoch: epoch });

@@ -1,9 +1,11 @@
 /** Records that are encoded in place decode to the same values, for every size of length and delta. */
 
 import { describe, expect, it } from 'vitest';
-import { BatchWriter, type Bytes, batchSizeBound, stampProducer } from '../../../src/client/producer/batch-writer.ts';
+import { BatchWriter, batchSizeBound } from '../../../src/client/producer/batch-writer.ts';
 import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
+import { stampProducer } from '../../../src/protocol/batch/batch-header.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
+import type { Bytes } from '../../../src/protocol/batch/record-encoding.ts';
 import { fc } from '../../support/fast-check.ts';
 
 function bytes(buffer: Buffer | null): Bytes | null {

@@ -1,9 +1,9 @@
 /** Merging small batches preserves their records, whatever their timestamps and sizes. */
 import { expect, it } from 'vitest';
-import { stampProducer } from '../../../src/client/producer/batch-writer.ts';
 import { isWorthJoining, MergedBatch, mergedSizeBound } from '../../../src/client/producer/merged-batch.ts';
 import { BATCH_HEADER_BYTES, crcMatches } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { stampProducer } from '../../../src/protocol/batch/batch-header.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
 

@@ -54,17 +54,6 @@ describe('BatchBuilder', () => {
     );
   });
 
-  it('has a bulk path that writes the same bytes', () => {
-    const text = Buffer.from('alpha\nbeta\n'.repeat(40));
-    const plain = new BatchBuilder();
-    const bulk = new BatchBuilder();
-    for (let i = 0; i < 200; i++) {
-      plain.append({ value: text.subarray(i, i + i), timestamp: 5000 + i * 100 });
-      bulk.appendValue(text, i, i + i, 5000 + i * 100);
-    }
-    expect(bulk.seal().equals(plain.seal())).toBe(true);
-  });
-
   it('reserves a prefix with or without compression, and is reusable after reset', () => {
     for (const compression of [CODEC.none, CODEC.zstd]) {
       const builder = new BatchBuilder({ prefixBytes: 33, compression });
