@@ -2,7 +2,7 @@
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaFetchers } from '../../src/broker/replication/replica-fetchers.ts';
 import { TxnMarkerSender } from '../../src/broker/transactions/txn-marker-sender.ts';
-import { PartitionQueue } from '../../src/client/producer/partition-queue.ts';
+import { PartitionQueue } from '../../src/client/producer/sender/partition-queue.ts';
 import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
 import { isInternalTopic } from '../../src/coordinator/internal-topics.ts';
 import { baseOffsetAt, batchSizeAt } from '../../src/protocol/batch/batch.ts';

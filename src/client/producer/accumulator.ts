@@ -15,12 +15,12 @@ import { toKafkaError } from '../error-text.ts';
 import { adoptBatch, BatchWriter, batchSizeBound, type EncodedHeader } from './batch-writer.ts';
 import { BufferPool } from './buffer-pool.ts';
 import { MergedBatch } from './merged-batch.ts';
-import type { PartitionQueue, SealedBatch, Settled } from './partition-queue.ts';
 import { headRoom, TAIL_ROOM } from './produce-frame.ts';
 import type { BulkResult } from './record.ts';
-import type { Sender } from './sender.ts';
+import type { PartitionQueue, SealedBatch, Settled } from './sender/partition-queue.ts';
+import type { Sender } from './sender/sender.ts';
+import { sealInto } from './sender/split-batch.ts';
 import type { ProducerSettings } from './settings.ts';
-import { sealInto } from './split-batch.ts';
 import { StickyPartitioner } from './sticky-partitioner.ts';
 
 const LONGEST_TOPIC = 'x'.repeat(MAX_TOPIC_NAME_LENGTH);

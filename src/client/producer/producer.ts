@@ -25,7 +25,7 @@ import { encodeHeaders } from './headers.ts';
 import { partitionForKey } from './partitioner.ts';
 import type { BulkResult, Data, ProducerRecord, RecordMetadata, StoredRange, TopicRecord } from './record.ts';
 import { ScratchBuffers } from './scratch-buffers.ts';
-import { Sender } from './sender.ts';
+import { Sender } from './sender/sender.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from './settings.ts';
 import { groupOf, type OffsetSource, type Transaction, TransactionRunner } from './transaction/transaction.ts';
 import { TransactionManager } from './transaction/transaction-manager.ts';

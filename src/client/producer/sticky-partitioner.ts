@@ -4,7 +4,7 @@
  * are skipped (KIP-794).
  */
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import type { Sender } from './sender.ts';
+import type { Sender } from './sender/sender.ts';
 import type { ProducerSettings } from './settings.ts';
 
 export interface StickyPartitionerOptions {

@@ -15,7 +15,7 @@ import type { OffsetToCommit } from '../../consumer/record.ts';
 import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import { isUnreachable } from '../../unreachable-error.ts';
-import type { IdentitySource, ProducerIdentity } from '../producer-ids.ts';
+import type { IdentitySource, ProducerIdentity } from '../sender/producer-ids.ts';
 import {
   classifyBatchError,
   classifyErrorCode,

@@ -23,7 +23,7 @@ import type { OffsetToCommit } from '../../consumer/record.ts';
 import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
 import { toKafkaError } from '../../error-text.ts';
 import type { TopicPartition } from '../../offsets.ts';
-import type { ProducerIdentity } from '../producer-ids.ts';
+import type { ProducerIdentity } from '../sender/producer-ids.ts';
 import { classifyErrorCode } from './transaction-error.ts';
 
 const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);

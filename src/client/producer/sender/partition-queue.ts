@@ -3,11 +3,11 @@
  * modifies it.
  */
 
-import { stampProducer } from '../../protocol/batch/batch-header.ts';
-import { markTransactional } from './batch-writer.ts';
-import type { ProduceFrame } from './produce-frame.ts';
+import { stampProducer } from '../../../protocol/batch/batch-header.ts';
+import { markTransactional } from '../batch-writer.ts';
+import type { ProduceFrame } from '../produce-frame.ts';
+import type { ProducerSettings } from '../settings.ts';
 import type { ProducerIdentity } from './producer-ids.ts';
-import type { ProducerSettings } from './settings.ts';
 
 const SEQUENCES = 0x8000_0000;
 /** The number of batches per producer and partition that a broker remembers for deduplication. */

@@ -1,12 +1,12 @@
 /** Converts batches to a Produce request, and its response to a result per batch. */
-import { ZERO_UUID } from '../../base/uuid.ts';
-import { api } from '../../network/api.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
-import { type ProduceResponse, produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
-import { toKafkaError } from '../error-text.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { api } from '../../../network/api.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { type ProduceResponse, produceRequest, produceResponse } from '../../../protocol/messages/produce.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { joinedFrame, ProduceFrame, type ProduceHead } from '../produce-frame.ts';
 import type { Outgoing, PartitionQueue } from './partition-queue.ts';
-import { joinedFrame, ProduceFrame, type ProduceHead } from './produce-frame.ts';
 
 export const PRODUCE = api(produceRequest, produceResponse);
 /** From this version on requests contain topic ids instead of names. */

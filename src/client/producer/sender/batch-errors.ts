@@ -1,9 +1,9 @@
 /**
  * Decides what happens to a batch after a failed attempt. The decision is a pure function; the sender carries it out.
  */
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
-import { isRetriable } from '../unreachable-error.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { isRetriable } from '../../unreachable-error.ts';
 import type { RecordErrors } from './produce-request.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** Splits a batch that a broker has rejected, so that the records that are not at fault can still be delivered. */
-import { attributesAt, CODEC_MASK } from '../../protocol/batch/batch.ts';
-import { stampProducer, writeHeader } from '../../protocol/batch/batch-header.ts';
-import { type RecordData, readRecords } from '../../protocol/batch/record.ts';
-import type { Bytes } from '../../protocol/batch/record-encoding.ts';
-import { compress } from '../../protocol/compression/compression.ts';
-import { BatchWriter, batchSizeBound } from './batch-writer.ts';
+import { attributesAt, CODEC_MASK } from '../../../protocol/batch/batch.ts';
+import { stampProducer, writeHeader } from '../../../protocol/batch/batch-header.ts';
+import { type RecordData, readRecords } from '../../../protocol/batch/record.ts';
+import type { Bytes } from '../../../protocol/batch/record-encoding.ts';
+import { compress } from '../../../protocol/compression/compression.ts';
+import { BatchWriter, batchSizeBound } from '../batch-writer.ts';
+import { TAIL_ROOM } from '../produce-frame.ts';
 import type { SealedBatch } from './partition-queue.ts';
-import { TAIL_ROOM } from './produce-frame.ts';
 
 function wholeBytes(buffer: Buffer | null): Bytes | null {
   return buffer === null ? null : { source: buffer, start: 0, end: buffer.length };

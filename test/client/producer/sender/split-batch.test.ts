@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { SealedBatch } from '../../../src/client/producer/partition-queue.ts';
-import { middleOf, planIsolation } from '../../../src/client/producer/split-batch.ts';
+import type { SealedBatch } from '../../../../src/client/producer/sender/partition-queue.ts';
+import { middleOf, planIsolation } from '../../../../src/client/producer/sender/split-batch.ts';
 
 /** Each letter is a record, and names its send. */
 function batchOf(owners: string, first = 0): SealedBatch {

@@ -4,11 +4,11 @@
  * epoch.
  */
 
-import { api } from '../../network/api.ts';
-import { initProducerIdRequest, initProducerIdResponse } from '../../protocol/messages/init-producer-id.ts';
-import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
-import { isRetriable } from '../unreachable-error.ts';
+import { api } from '../../../network/api.ts';
+import { initProducerIdRequest, initProducerIdResponse } from '../../../protocol/messages/init-producer-id.ts';
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import { toKafkaError } from '../../error-text.ts';
+import { isRetriable } from '../../unreachable-error.ts';
 
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
 const MAX_EPOCH = 0x7fff;

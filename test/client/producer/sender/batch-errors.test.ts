@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { isOutcomeUnknown } from '../../../src/client/producer/batch-errors.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { isOutcomeUnknown } from '../../../../src/client/producer/sender/batch-errors.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 
 const error = (code: number) => new KafkaError(code, 'no');
 
