@@ -1,3 +1,9 @@
+/**
+ * Encodes records directly after a reserved batch header in one buffer, without an object or a promise per record. The
+ * header is filled in when the batch is sealed, and the sequence number and checksum when it is first sent.
+ *
+ * Buffer layout: [room for the request prefix][61-byte batch header][records][room for the request suffix].
+ */
 import {
   ATTRIBUTES_AT,
   BATCH_HEADER_BYTES,

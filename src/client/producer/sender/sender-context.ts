@@ -1,3 +1,4 @@
+/** The state that the parts of the sender share. */
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { ProducerSettings } from '../settings.ts';
 import type { TransactionManager } from '../transaction/transaction-manager.ts';

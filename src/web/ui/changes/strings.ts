@@ -1,3 +1,4 @@
+/** The strings that all change dialogs share. */
 import { defineStrings } from '../language.ts';
 
 export const text = defineStrings({
