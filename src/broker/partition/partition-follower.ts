@@ -34,12 +34,17 @@ const NOTHING: FetchedAppend = { bytes: 0, completion: COMPLETE };
  * Appends the batches from the leader of `leaderEpoch` in one write. A partial batch at the end is left for the next
  * fetch. On failure, throws a KafkaError and leaves the log unchanged.
  */
-export function appendFetched(log: UnifiedLog, records: Buffer, leaderEpoch: number, mayDefer = false): FetchedAppend {
+export function appendFetched(
+  log: UnifiedLog,
+  records: Buffer,
+  leaderEpoch: number,
+  mayFinishLater = false,
+): FetchedAppend {
   const end = validBytes(log, records, leaderEpoch);
   if (end === 0) return NOTHING;
   const bytes = end === records.length ? records : records.subarray(0, end);
   startWithinFirstBatch(log, bytes);
-  const appended = log.appendAsFollower(bytes, mayDefer);
+  const appended = log.appendAsFollower(bytes, mayFinishLater);
   if (appended === null) return NOTHING;
   return { bytes: end, completion: appended.completion };
 }
@@ -71,7 +76,7 @@ export interface TruncationOptions {
   /** The replica is in the ISR and may be elected leader at any time. */
   readonly isInSync?: boolean;
   /** The caller waits for `log.unfinishedWrites` before it relies on the truncation. */
-  readonly mayDefer?: boolean;
+  readonly mayFinishLater?: boolean;
 }
 
 /**
@@ -83,13 +88,13 @@ export interface TruncationOptions {
 export function truncateFollower(
   log: UnifiedLog,
   offset: number,
-  { logger, isInSync = false, mayDefer = false }: TruncationOptions,
+  { logger, isInSync = false, mayFinishLater = false }: TruncationOptions,
 ): void {
   if (offset < log.highWatermark) {
     logger.warn(`Truncating ${log.name} to offset ${offset} below high watermark ${log.highWatermark}`);
   }
   try {
-    log.truncateTo(offset, mayDefer);
+    log.truncateTo(offset, mayFinishLater);
   } catch (error) {
     if (isInSync || !(error instanceof KafkaError) || error.code !== ErrorCode.CORRUPT_MESSAGE) throw error;
     const start = log.segments.findLast(({ baseOffset }) => baseOffset < offset)?.baseOffset ?? offset;

@@ -84,13 +84,18 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest {
     }
   }
 
+  /** No handler is running at the end of a turn, so the response is sent directly, which saves a microtask. */
   turnEnded(busyMs: number): void {
+    const deferred = this.#deferred;
+    this.#deferred = null;
     this.busyMs += busyMs;
     try {
       this.#awaitAcks();
     } catch (error) {
       this.#fail(error);
     }
+    if (this.#hasEnded) deferred?.due(this.busyMs);
+    else this.#deferred = deferred;
   }
 
   #validate(): void {
@@ -161,26 +166,25 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest {
       });
       return { name: topic.name, topicId: topic.topicId, partitionResponses };
     });
-    if (this.#pending.length === 0) this.#end();
-    else this.#awaitWrites(mayDefer);
-  }
-
-  #awaitWrites(mayDefer: boolean): void {
-    let isWritten = true;
-    for (const { partition, wasWritten } of this.#pending) {
-      if (wasWritten) continue;
-      isWritten = false;
-      const { backlog } = partition.log;
-      if (backlog !== null) this.#pauseClientUntil(backlog);
-    }
-    if (mayDefer && !isWritten) this.#services.appends.atEndOfTurn(this.#pending, this);
+    if (mayDefer && this.#pending.some(needsEndOfTurn)) services.appends.atEndOfTurn(this.#pending, this);
     else this.#awaitAcks();
   }
 
   #awaitAcks(): void {
-    const waiting = this.#pending.filter((append) => settleWrite(append, this.#request.acks));
-    if (waiting.length === 0) this.#end();
-    else awaitAcks(this.#services.runtime.timers, this.#request, waiting, () => this.#end());
+    let waiting: PendingAppend[] | null = null;
+    for (const append of this.#pending) {
+      const backlog = append.completion.isWritten ? null : append.partition.log.backlog;
+      if (backlog !== null) this.#pauseClientUntil(backlog);
+      if (!settleWrite(append, this.#request.acks)) continue;
+      waiting ??= [];
+      waiting.push(append);
+    }
+    if (waiting === null) this.#end();
+    else this.#endOnceAcknowledged(waiting);
+  }
+
+  #endOnceAcknowledged(waiting: readonly PendingAppend[]): void {
+    awaitAcks(this.#services.runtime.timers, this.#request, waiting, () => this.#end());
   }
 
   #end(): void {
@@ -223,6 +227,10 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest {
   #noteUnknownTopics(): void {
     this.#unknown = new Set(this.#request.topicData.filter((topic) => this.#nameOf(topic) === null));
   }
+}
+
+function needsEndOfTurn({ wasHeld }: PendingAppend): boolean {
+  return wasHeld;
 }
 
 function hasFailedPartition({ partitionResponses }: Response['responses'][number]): boolean {

@@ -26,6 +26,8 @@ export interface PendingAppend {
   readonly completion: Completion;
   /** Whether the records were already in the log when the append returned. */
   readonly wasWritten: boolean;
+  /** Whether the append needs `Partition.writePending`, even if a later one has written its records. */
+  readonly wasHeld: boolean;
   readonly lastOffset: number;
   readonly bytes: number;
 }
@@ -102,7 +104,16 @@ export function appendPartition(
   };
   const { lastOffset, completion } = outcome;
   if (isAcknowledged(partition, completion, lastOffset, acks)) countAppended(metrics, result, lastOffset, bytes);
-  else pending.push({ result, partition, completion, wasWritten: completion.isWritten, lastOffset, bytes });
+  else
+    pending.push({
+      result,
+      partition,
+      completion,
+      wasWritten: completion.isWritten,
+      wasHeld: completion.isHeld,
+      lastOffset,
+      bytes,
+    });
   return result;
 }
 
@@ -119,6 +130,8 @@ export function settleWrite(append: PendingAppend, acks: number): boolean {
   const { error } = completion;
   if (error === null) {
     countAppended(partition.metrics, result, lastOffset, bytes);
+    // Held records are written before a leadership ends, but others may have reached the log only afterwards.
+    if (acks === 1 && !append.wasWritten && !append.wasHeld && !partition.isLeader) return true;
     return acks !== 0 && !isAcknowledged(partition, completion, lastOffset, acks);
   }
   const isKnown = error instanceof KafkaError;

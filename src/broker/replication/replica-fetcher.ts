@@ -317,7 +317,7 @@ export class ReplicaFetcher {
   }
 
   #truncationOptions({ partition }: FollowedPartition): TruncationOptions {
-    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayDefer: true };
+    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayFinishLater: true };
   }
 
   #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {

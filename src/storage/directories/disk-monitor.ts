@@ -72,7 +72,7 @@ export class DiskMonitor {
     this.#whenWritten = null;
   }
 
-  /** Resolves once no thread is writing. Unlike `PendingWrites.finish`, it does not block the event loop. */
+  /** Resolves once no thread is writing. Unlike `UnifiedLog.finishWrites`, it does not block the event loop. */
   async whenWritten(): Promise<void> {
     while (this.#running.size > 0) {
       this.#whenWritten ??= Promise.withResolvers();

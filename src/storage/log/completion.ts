@@ -8,6 +8,8 @@ import type { KafkaError } from '../../protocol/kafka-error.ts';
 export interface Completion {
   /** Whether the records are in the log. Until they are, the log end offset does not include them. */
   readonly isWritten: boolean;
+  /** Whether the log is holding the caller's bytes until `writePending`. Only a caller's `mayDefer` allows that. */
+  readonly isHeld: boolean;
   /** True if the records are written and needed no flush, so that there is no reason to wait for `done`. */
   readonly isComplete: boolean;
   /** Set if the write has failed. The records are not in the log, and later appends reuse their offsets. */
@@ -17,16 +19,23 @@ export interface Completion {
 }
 
 /** Shared by all appends that are complete when they return, so that they allocate nothing. */
-export const COMPLETE: Completion = { isWritten: true, isComplete: true, error: null, done: Promise.resolve() };
+export const COMPLETE: Completion = {
+  isWritten: true,
+  isHeld: false,
+  isComplete: true,
+  error: null,
+  done: Promise.resolve(),
+};
 
 /** The completion of records that are already written. `flush` is the flush that they need, if any. */
 export function afterFlush(flush: Promise<void> | null): Completion {
-  return flush === null ? COMPLETE : { isWritten: true, isComplete: false, error: null, done: flush };
+  return flush === null ? COMPLETE : { ...COMPLETE, isComplete: false, done: flush };
 }
 
 /** The completion of a write that has not ended yet. It creates a promise only if somebody waits. */
 export class PendingCompletion implements Completion {
   isWritten = false;
+  isHeld = false;
   isComplete = false;
   error: Completion['error'] = null;
   #done: Promise<void> | null = null;

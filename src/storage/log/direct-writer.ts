@@ -50,6 +50,7 @@ export class DirectWriter implements LogWriter {
   add(bytes: Buffer, nextOffset: number): Completion {
     this.#held ??= new WriteBatch();
     const batch = this.#held;
+    batch.completion.isHeld = true;
     batch.add(bytes, nextOffset);
     batch.applyTo(this.#parts.producers, bytes);
     if (batch.bytes >= MAX_WRITE_BATCH_BYTES) this.finish();
@@ -81,6 +82,7 @@ export class DirectWriter implements LogWriter {
   takeHeld(): WriteBatch | null {
     const batch = this.#held;
     this.#held = null;
+    if (batch !== null) batch.completion.isHeld = false;
     return batch;
   }
 

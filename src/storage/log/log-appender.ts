@@ -47,20 +47,22 @@ export class LogAppender {
     return this.#threaded?.isBacklogged ? this.unfinished : null;
   }
 
-  /**
-   * Returns the threaded writer if the next write must use it, after giving it the batches that are held. After an
-   * append to a full disk, writes are direct until one fits.
-   */
-  threadedWriter(): ThreadedWriter | null {
-    if (this.#threaded?.isEmpty === false) return this.#threaded;
+  /** Whether the next write is left to a thread. After an append to a full disk, writes are direct until one fits. */
+  get usesThread(): boolean {
     const { context, health } = this.#parts;
-    if (context.disk?.isSlow !== true || health.lacksSpace) return null;
+    return this.#threaded?.isEmpty === false || (context.disk?.isSlow === true && !health.lacksSpace);
+  }
+
+  /** Returns the threaded writer if the next write must use it, after giving it the batches that are held. */
+  switchToThread(): ThreadedWriter | null {
+    const { context } = this.#parts;
+    if (!this.usesThread || context.disk === undefined) return null;
     this.#threaded ??= new ThreadedWriter(this.#parts, context.disk, (completion) => this.listener?.(completion));
     const held = this.#direct.takeHeld();
     if (held === null) return this.#threaded;
     this.#threaded.adopt(held);
     // The write may have failed at once on a full disk.
-    return this.threadedWriter();
+    return this.switchToThread();
   }
 
   /** See `UnifiedLog.appendAsLeader`. */
@@ -68,7 +70,7 @@ export class LogAppender {
     const { log, local, health, epochs } = this.#parts;
     health.check();
     checkBatchSizes(bytes, local.config, log.name);
-    const threaded = this.threadedWriter();
+    const threaded = this.switchToThread();
     const writer: LogWriter = threaded ?? this.#direct;
     const isSingle = batchSizeAt(bytes, 0) === bytes.length;
     const isAccepted = leaderEpoch === epochs.latestEpoch && isSingle && writer.accepts(bytes, mayDefer);
@@ -92,13 +94,13 @@ export class LogAppender {
   }
 
   /** See `UnifiedLog.appendAsFollower`. */
-  appendAsFollower(bytes: Buffer, mayDefer: boolean): AppendResult | null {
+  appendAsFollower(bytes: Buffer, mayFinishLater: boolean): AppendResult | null {
     const { log, local, health } = this.#parts;
     this.finish();
     health.check();
     const { next, end } = checkAssignedOffsets(bytes, local.logEndOffset, log.name);
     if (end === 0) return null;
-    const threaded = mayDefer ? this.threadedWriter() : null;
+    const threaded = mayFinishLater ? this.switchToThread() : null;
     threaded?.admit(end);
     health.admit(end);
     const whole = end === bytes.length ? bytes : bytes.subarray(0, end);
@@ -108,13 +110,13 @@ export class LogAppender {
   }
 
   /** Writes the held batches, or starts to. Their bytes are no longer borrowed afterwards. */
-  writeHeld(): void {
-    if (!this.#direct.isEmpty && this.threadedWriter() === null) this.#direct.finish();
+  writePending(): void {
+    if (!this.#direct.isEmpty && this.switchToThread() === null) this.#direct.finish();
   }
 
   /** Blocks until nothing is pending. */
   finish(): void {
-    this.writeHeld();
+    this.writePending();
     this.#threaded?.finish();
   }
 

@@ -212,9 +212,9 @@ export class UnifiedLog {
     return this.#appender.backlog;
   }
 
-  /** Whether an append without `mayDefer` could block the event loop for long. */
+  /** Whether an append without `mayFinishLater` could block the event loop for long. */
   get isSlow(): boolean {
-    return this.#appender.threadedWriter() !== null;
+    return this.#appender.usesThread;
   }
 
   /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
@@ -270,16 +270,16 @@ export class UnifiedLog {
 
   /**
    * Appends batches whose offsets and epochs are already assigned, by the leader or by the log's owner. A partial batch
-   * at the end is ignored. Returns null if there is no complete batch. Only with `mayDefer` may the records be written
-   * after the call returns.
+   * at the end is ignored. Returns null if there is no complete batch. Only with `mayFinishLater` may the records be
+   * written after the call returns.
    */
-  appendAsFollower(bytes: Buffer, mayDefer = false): AppendResult | null {
-    return this.#appender.appendAsFollower(bytes, mayDefer);
+  appendAsFollower(bytes: Buffer, mayFinishLater = false): AppendResult | null {
+    return this.#appender.appendAsFollower(bytes, mayFinishLater);
   }
 
   /** Writes, or starts to write, the batches that a leader has appended with `mayDefer`. */
   writePending(): void {
-    this.#appender.writeHeld();
+    this.#appender.writePending();
   }
 
   /** Blocks until every append is written or has failed, so that the log end offset is final. */
@@ -287,7 +287,7 @@ export class UnifiedLog {
     this.#appender.finish();
   }
 
-  /** Sets the log's only listener. */
+  /** Sets the only listener for the end of `unfinishedWrites`. */
   onWriteEnded(listener: WriteListener): void {
     this.#appender.listener = listener;
   }
@@ -351,9 +351,9 @@ export class UnifiedLog {
   /**
    * Removes everything from `offset` onwards, and returns true if records were removed. After a truncation below the
    * recovery point, the checkpoint must be written before the next append, because recovery trusts everything below the
-   * recovery point. With `mayDefer`, the truncation is durable only once `unfinishedWrites` has settled.
+   * recovery point. With `mayFinishLater`, the truncation is durable only once `unfinishedWrites` has settled.
    */
-  truncateTo(offset: number, mayDefer = false): boolean {
+  truncateTo(offset: number, mayFinishLater = false): boolean {
     this.#finishChanges();
     this.#health.check();
     if (offset >= this.logEndOffset) {
@@ -366,7 +366,7 @@ export class UnifiedLog {
       this.truncateFullyAndStartAt(offset);
       return true;
     }
-    const threaded = mayDefer ? this.#appender.threadedWriter() : null;
+    const threaded = mayFinishLater ? this.#appender.switchToThread() : null;
     this.#health.changing(`truncating ${this.name} to offset ${offset}`, () => {
       this.#local.truncateTo(offset, threaded === null);
       this.#afterTruncation();
@@ -399,7 +399,7 @@ export class UnifiedLog {
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
       if (plan.count === this.segments.length && this.#appender.isEmpty) {
-        const threaded = this.#appender.threadedWriter();
+        const threaded = this.#appender.switchToThread();
         if (threaded !== null) threaded.startRoll();
         else this.#health.tryWithSpace(() => this.roll());
       }

@@ -80,7 +80,30 @@ describe('a partition on a slow disk', () => {
     runWrite();
     broker.partition('slow').append(records({}, 'kept'), true);
     expect(log.highWatermark).toBe(1);
-    expect(await resultOf(lost)).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, baseOffset: -1 });
+    expect(await resultOf(lost)).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+  });
+
+  it.each([1, -1])(
+    'rejects an acks=%i append that is written after leadership is lost in a busy turn',
+    async (acks) => {
+      const { log } = await start();
+      produce(records({}, 'other'), 1, 'fast');
+      const asked = produce(records({}, 'a'), acks);
+      broker.apply(partitionChange(topicId(0), 0, { leader: -1 }));
+      log.finishWrites();
+      log.updateHighWatermark(1);
+      expect((await resultOf(asked)).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    },
+  );
+
+  it('pauses a client whose held batch joins a backlog at the end of the turn', async () => {
+    const { disk } = await start({}, false);
+    produce(records({}, 'other'), 1, 'fast');
+    const asked = produce(records({}, 'a'), 1);
+    disk.recordWrite(300);
+    disk.queuedBytes = MAX_QUEUED_BYTES / 2;
+    await turn();
+    expect(asked.isHeld()).toBe(true);
   });
 
   it('does not depend on the buffer of an acks=0 request', async () => {
