@@ -128,9 +128,9 @@ export class ClusterSampler {
           seconds > 0 ? seconds : undefined,
         );
       return {
-        sizeBytes: sumOf(partitions.map(({ sizeBytes }) => measured(sizeBytes))),
         messagesPerSecond: rate('highWatermark'),
         bytesPerSecond: rate('sizeBytes'),
+        sizeBytes: sumOf(partitions.map(({ sizeBytes }) => measured(sizeBytes))),
       };
     };
   }
