@@ -63,7 +63,7 @@ function python(prefix: string, name: string, version: string, ...codecs: readon
         env: { PYTHONPATH: directory, PYTHONDONTWRITEBYTECODE: '1' },
       });
       const login = program('login');
-      return { ...program('day'), ...(fs.existsSync(login.args[0] as string) ? { login } : {}) };
+      return { ...program('tour'), ...(fs.existsSync(login.args[0] as string) ? { login } : {}) };
     },
   };
 }
@@ -72,26 +72,26 @@ function java(version: string): Wanted {
   return {
     name: `kafka-clients ${version}`,
     needs: 'a JDK, and mvn once for the jars',
-    compiles: ['JavaDay.java'],
+    compiles: ['JavaTour.java'],
     isPossible: () => runs('javac', '-version') && runs('mvn', '-v'),
     install: (directory) => {
       const goal = ['dependency:copy-dependencies', '-DincludeScope=runtime', `-DoutputDirectory=${directory}`];
       const classPath = path.join(directory, '*');
-      const compile = ['-nowarn', '-cp', classPath, '-d', directory, path.join(PROGRAMS, 'JavaDay.java')];
+      const compile = ['-nowarn', '-cp', classPath, '-d', directory, path.join(PROGRAMS, 'JavaTour.java')];
       return succeeds('mvn', ['-q', '-B', `-Dkafka.version=${version}`, ...goal]) && succeeds('javac', compile);
     },
     start: (directory) => ({
       command: 'java',
       args: [
         ...['-Xmx256M', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
-        ...['-cp', [directory, path.join(directory, '*')].join(path.delimiter), 'JavaDay'],
+        ...['-cp', [directory, path.join(directory, '*')].join(path.delimiter), 'JavaTour'],
       ],
       env: {},
     }),
   };
 }
 
-const GO_TASKS = ['day', 'login'] as const;
+const GO_TASKS = ['tour', 'login'] as const;
 const GO_STEPS = 'steps.go';
 
 /** `modules` lists the Go modules that the programs import, with their versions. */
@@ -107,7 +107,7 @@ function go(name: string, version: string, ...modules: readonly string[]): Wante
         const folder = path.join(directory, 'programs', task);
         fs.mkdirSync(folder, { recursive: true });
         fs.copyFileSync(path.join(PROGRAMS, `${name}-${task}.go`), path.join(folder, 'main.go'));
-        if (task === 'day') fs.copyFileSync(path.join(PROGRAMS, GO_STEPS), path.join(folder, GO_STEPS));
+        if (task === 'tour') fs.copyFileSync(path.join(PROGRAMS, GO_STEPS), path.join(folder, GO_STEPS));
       }
       const steps = [
         ['mod', 'init', 'clients'],
@@ -121,7 +121,7 @@ function go(name: string, version: string, ...modules: readonly string[]): Wante
       const program = (task: (typeof GO_TASKS)[number]): Program => {
         return { command: path.join(directory, task), args: [], env: {} };
       };
-      return { ...program('day'), ...(tasks.includes('login') ? { login: program('login') } : {}) };
+      return { ...program('tour'), ...(tasks.includes('login') ? { login: program('login') } : {}) };
     },
   };
 }
@@ -140,7 +140,7 @@ function kafkajs(): ForeignClient {
   const program = (task: string): Program => {
     return { command: process.execPath, args: [path.join(PROGRAMS, `kafkajs-${task}.mjs`)], env: {} };
   };
-  return { name: `kafkajs ${version}`, ...program('day'), login: program('login') };
+  return { name: `kafkajs ${version}`, ...program('tour'), login: program('login') };
 }
 
 const PYTHON_CODECS = ['python-snappy==0.7.3', 'lz4==4.4.5', 'zstandard==0.26.0', 'cramjam==2.15.0'];
@@ -166,7 +166,7 @@ function directoryOf({ name, compiles }: Wanted): string {
   const directory = path.join(cacheDirectory(), name.replace(' ', '-'));
   if (compiles === undefined) return directory;
   const hash = createHash('sha256');
-  for (const program of compiles) hash.update(fs.readFileSync(path.join(PROGRAMS, program)));
+  for (const program of compiles) hash.update(program).update(fs.readFileSync(path.join(PROGRAMS, program)));
   return `${directory}-${hash.digest('hex').slice(0, 8)}`;
 }
 

@@ -97,6 +97,6 @@ export function fetchConfluentPython(): string {
 
 /** Returns an interpreter that has Google's protobuf, protoc, jsonschema and Confluent's serializers, or null. */
 export function fetchSchemaPython(): string | null {
-  const name = `schema-judges-${CONFLUENT_PYTHON_VERSION}-${GRPC_TOOLS_VERSION}`;
+  const name = `schema-oracles-${CONFLUENT_PYTHON_VERSION}-${GRPC_TOOLS_VERSION}`;
   return fetchPython(name, CONFLUENT_PYTHON, `grpcio-tools==${GRPC_TOOLS_VERSION}`, 'jsonschema>=4,<5');
 }

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { type ParsedSchema, parseSchema } from '../../../src/schemas/schema.ts';
 import { avroPair } from '../../schemas/support/avro-pairs.ts';
 import { Seeded } from '../../support/sim/seeded.ts';
-import { AVRO_JARS, comparable, judged, judgePath, seedsOf } from './support/judge.ts';
+import { AVRO_JARS, comparable, oraclePath, oracleResults, seedsOf } from './support/oracle.ts';
 
 interface Result {
   readonly isCompatible: boolean;
@@ -31,8 +31,11 @@ describe.skipIf(AVRO_JARS === undefined)('Apache Avro', () => {
       const payload = codec.fromJson(codec.sample(new Seeded(String(seed)), 1_715_938_200_000)).toString('base64');
       cases.push({ seed, reader, writer, payload, wantsRandom: !/"items":"a\.|logicalType/.test(writer) });
     }
-    const command = ['java', '-Xmx400M', '-cp', `${AVRO_JARS}/*`, judgePath('AvroJudge.java')];
-    for (const [{ seed, reader, writer, payload }, result] of judged<Result, (typeof cases)[number]>(command, cases)) {
+    const command = ['java', '-Xmx400M', '-cp', `${AVRO_JARS}/*`, oraclePath('AvroOracle.java')];
+    for (const [{ seed, reader, writer, payload }, result] of oracleResults<Result, (typeof cases)[number]>(
+      command,
+      cases,
+    )) {
       const schemas = { reader: await parse(reader), writer: await parse(writer) };
       all.push({ ...result, ...schemas, label: `KTS_TEST_SEED=${seed}`, payload: bytesOf(payload) });
     }

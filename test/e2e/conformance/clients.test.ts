@@ -13,7 +13,7 @@ const CLIENTS = JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly 
 const TIMEOUT_MS = 240_000;
 const LEAST_STEPS = 10;
 
-function dayOf({ command, args, env }: ForeignClient, words: readonly string[]): Promise<string> {
+function runTour({ command, args, env }: ForeignClient, words: readonly string[]): Promise<string> {
   const child = spawn(command, [...args, ...words], { env: { ...process.env, ...env }, timeout: TIMEOUT_MS });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -47,7 +47,7 @@ describe.skipIf(CLIENTS.length === 0)('a typical workload', () => {
     'of %s behaves as with Kafka',
     async (name, client, i) => {
       const start = performance.now();
-      const output = await dayOf(client, [home.bootstrap, `day-${i}`]);
+      const output = await runTour(client, [home.bootstrap, `tour-${i}`]);
       const lines = output.split('\n');
       const done = lines.filter((line) => line.startsWith('ok ')).length;
       const failed = lines.filter((line) => line.startsWith('failed'));

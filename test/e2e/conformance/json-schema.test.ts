@@ -4,7 +4,7 @@ import { SchemaDataError } from '../../../src/schemas/errors.ts';
 import { type Codec, parseSchema } from '../../../src/schemas/schema.ts';
 import { jsonSchemaPair } from '../../schemas/support/json-schema-pairs.ts';
 import { Seeded } from '../../support/sim/seeded.ts';
-import { judged, judgePath, SCHEMA_PYTHON, seedsOf } from './support/judge.ts';
+import { oraclePath, oracleResults, SCHEMA_PYTHON, seedsOf } from './support/oracle.ts';
 
 const codecOf = async (schema: string) => (await parseSchema({ type: 'JSON', schema })).codec();
 
@@ -26,8 +26,8 @@ describe.skipIf(SCHEMA_PYTHON === undefined)('jsonschema', () => {
       const record = (await codecOf(pair[0])).sample(new Seeded(String(seed)), 0);
       for (const schema of pair) cases.push({ seed, schema, record, isValid: accepts(await codecOf(schema), record) });
     }
-    const command = [SCHEMA_PYTHON as string, judgePath('json-schema-judge.py')];
-    for (const [{ seed, isValid }, verdict] of judged(command, cases))
+    const command = [SCHEMA_PYTHON as string, oraclePath('json-schema-oracle.py')];
+    for (const [{ seed, isValid }, verdict] of oracleResults(command, cases))
       expect(isValid, `KTS_TEST_SEED=${seed}`).toBe(verdict);
     expect(new Set(cases.map(({ isValid }) => isValid)).size).toBe(2);
   });

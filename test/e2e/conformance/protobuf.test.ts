@@ -5,7 +5,7 @@ import { descriptorSetSource } from '../../../src/schemas/protobuf/sources.ts';
 import { type Codec, type ParsedSchema, parseSchema } from '../../../src/schemas/schema.ts';
 import { protobufPair } from '../../schemas/support/protobuf-pairs.ts';
 import { Seeded } from '../../support/sim/seeded.ts';
-import { judged, judgePath, SCHEMA_PYTHON, seedsOf } from './support/judge.ts';
+import { oraclePath, oracleResults, SCHEMA_PYTHON, seedsOf } from './support/oracle.ts';
 
 interface RecordResult {
   /** The message indexes that Confluent's Python serializer writes. */
@@ -50,8 +50,8 @@ describe.skipIf(SCHEMA_PYTHON === undefined)("Google's protobuf", () => {
 
   beforeAll(async () => {
     const cases = await Promise.all(seedsOf(600).map(caseOf));
-    const command = [SCHEMA_PYTHON as string, judgePath('protobuf-judge.py')];
-    for (const [given, result] of judged<Result, (typeof cases)[number]>(command, cases)) {
+    const command = [SCHEMA_PYTHON as string, oraclePath('protobuf-oracle.py')];
+    for (const [given, result] of oracleResults<Result, (typeof cases)[number]>(command, cases)) {
       const schema = await parse(given.schema);
       const compiled = await parseSchema(descriptorSetSource(bytesOf(result.descriptorSet)));
       const file = { label: `KTS_TEST_SEED=${given.seed}`, schema, compiled };

@@ -27,7 +27,7 @@ const CLIENTS = (JSON.parse(process.env['KTS_TEST_CLIENTS'] ?? '[]') as readonly
 );
 
 /** The connection settings that the programs in `clients/` read. */
-interface Way {
+interface Login {
   readonly listener: SecuredListener;
   /** The names of the test certificates to trust and to present. */
   readonly trusts?: string;
@@ -47,12 +47,12 @@ function tokenUntil(seconds: number): string {
 }
 
 const NOW_S = Math.floor(Date.now() / 1000);
-const withPassword = (mechanism: Way['mechanism'], user: string, password: string): Way => {
-  return { listener: 'USERS', mechanism, user, password } as Way;
+const withPassword = (mechanism: Login['mechanism'], user: string, password: string): Login => {
+  return { listener: 'USERS', mechanism, user, password } as Login;
 };
-const withToken = (token: string): Way => ({ listener: 'USERS', mechanism: 'OAUTHBEARER', token });
+const withToken = (token: string): Login => ({ listener: 'USERS', mechanism: 'OAUTHBEARER', token });
 
-const RIGHT: Readonly<Record<string, Way>> = {
+const VALID: Readonly<Record<string, Login>> = {
   TLS: { listener: 'TLS' },
   'mutual TLS': { listener: 'MUTUAL', shows: 'client' },
   PLAIN: withPassword('PLAIN', 'alice', PASSWORD),
@@ -62,7 +62,7 @@ const RIGHT: Readonly<Record<string, Way>> = {
 };
 
 /** Invalid settings with the expected errors. kafka-python sees a failed authentication only as a closed connection. */
-const WRONG: readonly (readonly [name: string, Way, RegExp])[] = [
+const INVALID: readonly (readonly [name: string, Login, RegExp])[] = [
   ['wrong password', withPassword('PLAIN', 'alice', 'secret'), /Invalid username or password|socket disconnected/],
   [
     'wrong password of SCRAM',
@@ -109,7 +109,7 @@ describe.skipIf(CLIENTS.length === 0)('the errors reported by', () => {
 
   afterAll(() => node?.stop());
 
-  function asArgument(library: string, name: string, { listener, trusts = 'authority', shows, ...way }: Way) {
+  function asArgument(library: string, name: string, { listener, trusts = 'authority', shows, ...login }: Login) {
     const own = { certificate: certificatePath(`${shows}.pem`), key: certificatePath(`${shows}.key`) };
     return {
       name,
@@ -120,23 +120,23 @@ describe.skipIf(CLIENTS.length === 0)('the errors reported by', () => {
       bootstrap: node.addressOf(listener),
       authority: certificatePath(`${trusts}.pem`),
       ...(shows === undefined ? {} : own),
-      ...way,
+      ...login,
     };
   }
 
   it.each(CLIENTS.map((client) => [client.name, client.login as NonNullable<ForeignClient['login']>] as const))(
     '%s',
     async (library, { command, args, env }) => {
-      const ways = [...Object.entries(RIGHT), ...WRONG].map(([name, way]) => asArgument(library, name, way));
-      const { stdout, stderr } = await finish(command, [...args, JSON.stringify(ways)], '', env);
-      const told = stdout
+      const logins = [...Object.entries(VALID), ...INVALID].map(([name, login]) => asArgument(library, name, login));
+      const { stdout, stderr } = await finish(command, [...args, JSON.stringify(logins)], '', env);
+      const outcomes = stdout
         .trim()
         .split('\n')
         .map((line) => JSON.parse(line) as { name: string; outcome: string });
       const expected: Record<string, unknown> = {};
-      for (const name of Object.keys(RIGHT)) expected[name] = 'read its own record';
-      for (const [name, , words] of WRONG) expected[name] = expect.stringMatching(words);
-      expect(Object.fromEntries(told.map(({ name, outcome }) => [name, outcome])), stderr.slice(-2000)).toEqual(
+      for (const name of Object.keys(VALID)) expected[name] = 'read its own record';
+      for (const [name, , words] of INVALID) expected[name] = expect.stringMatching(words);
+      expect(Object.fromEntries(outcomes.map(({ name, outcome }) => [name, outcome])), stderr.slice(-2000)).toEqual(
         expected,
       );
     },

@@ -5,49 +5,49 @@ import time
 
 from confluent_kafka import Consumer, KafkaException, Producer
 
-from ways import PATIENCE_S, try_all
+from login_cases import TIMEOUT_S, try_all
 
 
-def settings_of(way, tell):
+def settings_of(login, report):
     settings = {
-        "bootstrap.servers": way["bootstrap"],
-        "security.protocol": "SASL_SSL" if "mechanism" in way else "SSL",
-        "ssl.ca.location": way["authority"],
-        "error_cb": lambda error: tell(f"{error.name()}: {error.str()}"),
+        "bootstrap.servers": login["bootstrap"],
+        "security.protocol": "SASL_SSL" if "mechanism" in login else "SSL",
+        "ssl.ca.location": login["authority"],
+        "error_cb": lambda error: report(f"{error.name()}: {error.str()}"),
         "log_level": 0,
     }
-    if "certificate" in way:
-        settings |= {"ssl.certificate.location": way["certificate"], "ssl.key.location": way["key"]}
-    if "mechanism" in way:
-        settings["sasl.mechanism"] = way["mechanism"]
-    if "token" in way:
-        settings["oauth_cb"] = lambda _: (way["token"], time.time() + 3600)
-    elif "user" in way:
-        settings |= {"sasl.username": way["user"], "sasl.password": way["password"]}
+    if "certificate" in login:
+        settings |= {"ssl.certificate.location": login["certificate"], "ssl.key.location": login["key"]}
+    if "mechanism" in login:
+        settings["sasl.mechanism"] = login["mechanism"]
+    if "token" in login:
+        settings["oauth_cb"] = lambda _: (login["token"], time.time() + 3600)
+    elif "user" in login:
+        settings |= {"sasl.username": login["user"], "sasl.password": login["password"]}
     return settings
 
 
-def write(way, settings, tell):
+def write(login, settings, report):
     producer = Producer(settings)
-    delivered = lambda error, _: error and tell(f"{error.name()}: {error.str()}")
-    producer.produce(way["topic"], way["group"].encode(), on_delivery=delivered)
-    if producer.flush(PATIENCE_S) > 0:
+    delivered = lambda error, _: error and report(f"{error.name()}: {error.str()}")
+    producer.produce(login["topic"], login["group"].encode(), on_delivery=delivered)
+    if producer.flush(TIMEOUT_S) > 0:
         raise TimeoutError("the record was not delivered")
 
 
-def use(way, tell):
-    settings = settings_of(way, tell)
-    if "write" in way["does"]:
-        write(way, settings, tell)
-    consumer = Consumer(settings | {"group.id": way["group"], "auto.offset.reset": "earliest"})
-    consumer.subscribe([way["topic"]])
+def use(login, report):
+    settings = settings_of(login, report)
+    if "write" in login["does"]:
+        write(login, settings, report)
+    consumer = Consumer(settings | {"group.id": login["group"], "auto.offset.reset": "earliest"})
+    consumer.subscribe([login["topic"]])
     while True:
         message = consumer.poll(1)
         if message is None:
             continue
         if message.error():
             raise KafkaException(message.error())
-        if message.value() == way["group"].encode():
+        if message.value() == login["group"].encode():
             return "read its own record"
 
 

@@ -1,4 +1,4 @@
-// Authentication methods with franz-go, over Go's TLS. ways.py describes the cases and the output.
+// Authentication methods with franz-go, over Go's TLS. login_cases.py describes the cases and the output.
 package main
 
 import (
@@ -21,13 +21,13 @@ import (
 
 const patience = 90 * time.Second
 
-type way struct {
+type loginCase struct {
 	Name, Group, Bootstrap, Topic, Authority, Certificate, Key string
 	Mechanism, User, Password, Token                           string
 	Does                                                       []string
 }
 
-func (w way) mechanism() sasl.Mechanism {
+func (w loginCase) mechanism() sasl.Mechanism {
 	switch w.Mechanism {
 	case "PLAIN":
 		return plain.Auth{User: w.User, Pass: w.Password}.AsMechanism()
@@ -40,7 +40,7 @@ func (w way) mechanism() sasl.Mechanism {
 	}
 }
 
-func (w way) tls() (*tls.Config, error) {
+func (w loginCase) tls() (*tls.Config, error) {
 	authority, err := os.ReadFile(w.Authority)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (w way) tls() (*tls.Config, error) {
 	return settings, nil
 }
 
-func (w way) client() (*kgo.Client, error) {
+func (w loginCase) client() (*kgo.Client, error) {
 	security, err := w.tls()
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (w way) client() (*kgo.Client, error) {
 	return kgo.NewClient(options...)
 }
 
-func (w way) use(ctx context.Context) (string, error) {
+func (w loginCase) use(ctx context.Context) (string, error) {
 	client, err := w.client()
 	if err != nil {
 		return "", err
@@ -103,20 +103,20 @@ func (w way) use(ctx context.Context) (string, error) {
 }
 
 func main() {
-	var ways []way
-	if err := json.Unmarshal([]byte(os.Args[1]), &ways); err != nil {
+	var logins []loginCase
+	if err := json.Unmarshal([]byte(os.Args[1]), &logins); err != nil {
 		panic(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	var all sync.WaitGroup
-	for _, way := range ways {
+	for _, login := range logins {
 		all.Go(func() {
-			outcome, err := way.use(ctx)
+			outcome, err := login.use(ctx)
 			if err != nil {
 				outcome = err.Error()
 			}
-			line, _ := json.Marshal(map[string]string{"name": way.Name, "outcome": outcome})
+			line, _ := json.Marshal(map[string]string{"name": login.Name, "outcome": outcome})
 			fmt.Println(string(line))
 		})
 	}

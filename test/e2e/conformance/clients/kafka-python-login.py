@@ -6,7 +6,7 @@ import sys
 from kafka import KafkaConsumer, KafkaProducer
 from kafka.net.sasl.oauth import AbstractTokenProvider
 
-from ways import PATIENCE_S, try_all
+from login_cases import TIMEOUT_S, try_all
 
 
 class Token(AbstractTokenProvider):
@@ -21,42 +21,42 @@ class Token(AbstractTokenProvider):
 class FailedConnections(logging.Handler):
     """kafka-python retries indefinitely, and logs why each attempt failed."""
 
-    def __init__(self, name, tell):
+    def __init__(self, name, report):
         super().__init__(logging.WARNING)
-        self.name, self._tell = name, tell
+        self.name, self._tell = name, report
 
     def emit(self, record):
         if record.threadName in (self.name, f"kafka-io-{self.name}") and record.msg.startswith("Bootstrap connection"):
             self._tell(record.getMessage())
 
 
-def settings_of(way):
+def settings_of(login):
     settings = {
-        "bootstrap_servers": way["bootstrap"],
-        "client_id": way["name"],
-        "security_protocol": "SASL_SSL" if "mechanism" in way else "SSL",
-        "ssl_cafile": way["authority"],
+        "bootstrap_servers": login["bootstrap"],
+        "client_id": login["name"],
+        "security_protocol": "SASL_SSL" if "mechanism" in login else "SSL",
+        "ssl_cafile": login["authority"],
     }
-    if "certificate" in way:
-        settings |= {"ssl_certfile": way["certificate"], "ssl_keyfile": way["key"]}
-    if "mechanism" in way:
-        settings["sasl_mechanism"] = way["mechanism"]
-    if "token" in way:
-        settings["sasl_oauth_token_provider"] = Token(way["token"])
-    elif "user" in way:
-        settings |= {"sasl_plain_username": way["user"], "sasl_plain_password": way["password"]}
+    if "certificate" in login:
+        settings |= {"ssl_certfile": login["certificate"], "ssl_keyfile": login["key"]}
+    if "mechanism" in login:
+        settings["sasl_mechanism"] = login["mechanism"]
+    if "token" in login:
+        settings["sasl_oauth_token_provider"] = Token(login["token"])
+    elif "user" in login:
+        settings |= {"sasl_plain_username": login["user"], "sasl_plain_password": login["password"]}
     return settings
 
 
-def use(way, tell):
-    logging.getLogger("kafka").addHandler(FailedConnections(way["name"], tell))
-    settings = settings_of(way)
-    if "write" in way["does"]:
+def use(login, report):
+    logging.getLogger("kafka").addHandler(FailedConnections(login["name"], report))
+    settings = settings_of(login)
+    if "write" in login["does"]:
         producer = KafkaProducer(**settings)
-        producer.send(way["topic"], way["group"].encode()).get(timeout=PATIENCE_S)
-    consumer = KafkaConsumer(way["topic"], group_id=way["group"], auto_offset_reset="earliest", **settings)
+        producer.send(login["topic"], login["group"].encode()).get(timeout=TIMEOUT_S)
+    consumer = KafkaConsumer(login["topic"], group_id=login["group"], auto_offset_reset="earliest", **settings)
     for record in consumer:
-        if record.value == way["group"].encode():
+        if record.value == login["group"].encode():
             return "read its own record"
 
 

@@ -1,19 +1,19 @@
-/** Tests the authentication methods with kafkajs. ways.py describes the input and output. */
+/** Tests the authentication methods with kafkajs. login_cases.py describes the input and output. */
 import fs from 'node:fs';
 import process from 'node:process';
 import kafkajs from 'kafkajs';
 
 const { Kafka, logLevel } = kafkajs;
 
-function clientOf(way) {
-  const file = (name) => (way[name] === undefined ? undefined : fs.readFileSync(way[name], 'utf8'));
-  const password = { username: way.user, password: way.password };
-  const token = { oauthBearerProvider: async () => ({ value: way.token }) };
-  const sasl = { mechanism: way.mechanism?.toLowerCase(), ...(way.token === undefined ? password : token) };
+function clientOf(login) {
+  const file = (name) => (login[name] === undefined ? undefined : fs.readFileSync(login[name], 'utf8'));
+  const password = { username: login.user, password: login.password };
+  const token = { oauthBearerProvider: async () => ({ value: login.token }) };
+  const sasl = { mechanism: login.mechanism?.toLowerCase(), ...(login.token === undefined ? password : token) };
   return new Kafka({
-    brokers: [way.bootstrap],
+    brokers: [login.bootstrap],
     ssl: { ca: file('authority'), cert: file('certificate'), key: file('key') },
-    ...(way.mechanism === undefined ? {} : { sasl }),
+    ...(login.mechanism === undefined ? {} : { sasl }),
     connectionTimeout: 30_000,
     authenticationTimeout: 30_000,
     logLevel: logLevel.NOTHING,
@@ -42,16 +42,16 @@ async function read(kafka, { topic, group }) {
   return 'read its own record';
 }
 
-async function use(way) {
-  const kafka = clientOf(way);
-  if (way.does.includes('write')) await write(kafka, way);
-  return read(kafka, way);
+async function use(login) {
+  const kafka = clientOf(login);
+  if (login.does.includes('write')) await write(kafka, login);
+  return read(kafka, login);
 }
 
 await Promise.all(
-  JSON.parse(process.argv[2]).map(async (way) => {
-    const outcome = await use(way).catch((error) => `${error.name}: ${error.message}`);
-    console.log(JSON.stringify({ name: way.name, outcome }));
+  JSON.parse(process.argv[2]).map(async (login) => {
+    const outcome = await use(login).catch((error) => `${error.name}: ${error.message}`);
+    console.log(JSON.stringify({ name: login.name, outcome }));
   }),
 );
 process.exit(0);

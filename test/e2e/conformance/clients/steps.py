@@ -4,7 +4,7 @@ import time
 import traceback
 
 BOOTSTRAP, PREFIX = sys.argv[1], sys.argv[2]
-PATIENCE_S = 30
+TIMEOUT_S = 30
 
 
 def report(name, error=None):
@@ -25,7 +25,7 @@ def step(name, work):
 
 def until(is_done, pause=lambda: time.sleep(0.05)):
     """Polls for a condition, because Kafka's brokers learn of new topics with a delay."""
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + TIMEOUT_S
     while not is_done():
         if time.monotonic() > end:
             raise TimeoutError(f"{is_done.__name__} did not come about")

@@ -1,4 +1,4 @@
-<!-- The jars of Apache Avro that AvroJudge.java runs with. -->
+<!-- The jars of Apache Avro that AvroOracle.java runs with. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>kts</groupId>

@@ -7,7 +7,7 @@ import process from 'node:process';
 export const AVRO_JARS = process.env['KTS_TEST_AVRO_JARS'];
 export const SCHEMA_PYTHON = process.env['KTS_TEST_SCHEMA_PYTHON'];
 
-export function judgePath(name: string): string {
+export function oraclePath(name: string): string {
   return path.join(import.meta.dirname, '..', 'schemas', name);
 }
 
@@ -18,7 +18,7 @@ export function seedsOf(defaultCount: number): number[] {
 }
 
 /** Returns each case with its result. */
-export function judged<Result, Case>(
+export function oracleResults<Result, Case>(
   [command = '', ...args]: readonly string[],
   cases: readonly Case[],
 ): (readonly [Case, Result])[] {

@@ -40,7 +40,7 @@ def parsed(pool, name, payload):
     return message_factory.GetMessageClass(pool.FindMessageTypeByName(name)).FromString(base64.b64decode(payload))
 
 
-def judge(case):
+def evaluate(case):
     files = compiled(case["schema"])
     pool = pool_of(files.file)
     own_pool = pool_of([*files.file[:-1], descriptor_pb2.FileDescriptorProto.FromString(base64.b64decode(case["descriptor"]))])
@@ -64,4 +64,4 @@ def judge(case):
 
 
 for line in sys.stdin:
-    print(json.dumps(judge(json.loads(line))))
+    print(json.dumps(evaluate(json.loads(line))))

@@ -7,7 +7,7 @@ import org.apache.avro.generic.*;
 import org.apache.avro.io.*;
 import org.apache.avro.util.RandomData;
 
-class AvroJudge {
+class AvroOracle {
   public static void main(String[] args) throws Exception {
     var mapper = new ObjectMapper();
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

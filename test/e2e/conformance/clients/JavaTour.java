@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.serialization.*;
 
-public class JavaDay {
+public class JavaTour {
     static final Duration PATIENCE = Duration.ofSeconds(30);
     static String bootstrap;
     static String prefix;
@@ -215,17 +215,17 @@ public class JavaDay {
         topics = List.of(prefix + "-a", prefix + "-b", prefix + "-c");
         group = prefix + "-group";
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
-        step("make_topics", JavaDay::makeTopics);
-        step("list_everything", JavaDay::listEverything);
-        step("describe", JavaDay::describe);
-        step("all_codecs", JavaDay::allCodecs);
-        step("regular_expression", JavaDay::regularExpression);
-        step("rebalance", JavaDay::rebalance);
-        step("group_offsets", JavaDay::groupOffsets);
-        step("offsets", JavaDay::offsets);
-        step("configs", JavaDay::configs);
-        step("acls", JavaDay::acls);
-        step("delete", JavaDay::delete);
+        step("make_topics", JavaTour::makeTopics);
+        step("list_everything", JavaTour::listEverything);
+        step("describe", JavaTour::describe);
+        step("all_codecs", JavaTour::allCodecs);
+        step("regular_expression", JavaTour::regularExpression);
+        step("rebalance", JavaTour::rebalance);
+        step("group_offsets", JavaTour::groupOffsets);
+        step("offsets", JavaTour::offsets);
+        step("configs", JavaTour::configs);
+        step("acls", JavaTour::acls);
+        step("delete", JavaTour::delete);
         admin.close();
     }
 }

@@ -4,7 +4,7 @@ import asyncio
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
-from steps import BOOTSTRAP, PATIENCE_S, PREFIX, expect, report
+from steps import BOOTSTRAP, TIMEOUT_S, PREFIX, expect, report
 
 TOPICS = [f"{PREFIX}-{name}" for name in ("a", "b", "c")]
 GROUP = f"{PREFIX}-group"
@@ -12,7 +12,7 @@ GROUP = f"{PREFIX}-group"
 
 async def until(is_done):
     """Polls for a condition, because Kafka's brokers learn of new topics with a delay."""
-    async with asyncio.timeout(PATIENCE_S):
+    async with asyncio.timeout(TIMEOUT_S):
         while not await is_done():
             await asyncio.sleep(0.05)
 
@@ -48,7 +48,7 @@ def reading(group, *topics):
 
 
 async def read(consumer, count):
-    async with asyncio.timeout(PATIENCE_S):
+    async with asyncio.timeout(TIMEOUT_S):
         return [await consumer.getone() for _ in range(count)]
 
 
@@ -137,7 +137,7 @@ async def delete(admin):
     await until(are_gone)
 
 
-async def day():
+async def tour():
     admin = AIOKafkaAdminClient(bootstrap_servers=BOOTSTRAP)
     await admin.start()
     works = (make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs, delete)
@@ -150,4 +150,4 @@ async def day():
     await admin.close()
 
 
-asyncio.run(day())
+asyncio.run(tour())
