@@ -146,7 +146,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | SQL statement | ${count(MAX_SQL_LENGTH)} characters, ${count(MAX_SQL_TOPICS)} topics | The command exits with code 2. |
 | Records that a SQL query loads (\`--max-records\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRecords)}, and ${size(sql.MIN_LOADED_BYTES)} of text | The query runs on the records that were loaded, and \`sql\` warns and exits with code 6. A higher \`--max-records\` allows ${sql.BYTES_PER_RECORD} bytes per record. |
 | Result of a SQL query (\`--max-rows\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRows)} rows, and a quarter of the limit on loaded text | The result is cut off, and \`sql\` warns and exits with code 6. |
-| Time (\`--max-time\`) and memory of a SQL query | ${seconds(sql.DEFAULT_QUERY_LIMITS.timeoutMs)}, and ${sql.MEMORY_FACTOR} times the limit on loaded text | Reading stops after half of the time. A query that exceeds either limit is killed, and \`sql\` exits with code 1. |
+| Time (\`--max-time\`) and memory of a SQL query | ${seconds(sql.DEFAULT_QUERY_LIMITS.timeoutMs)}, and ${sql.MEMORY_FACTOR} times the limit on loaded text | Reading stops after half of the time. A query that exceeds either limit is killed, and \`sql\` exits with code 2. |
 | Records that \`tail -n\` holds at once | ${size(NEWEST_RECORDS_MAX_HELD_BYTES)} | The records are fetched a second time, in parts. The limit is lower for fewer than 64 partitions. \`tail\` also keeps a small index entry for each record. |
 
 \`import\`, \`export\`, \`console-producer\`, \`console-consumer\` and \`grep\` stream their data, so files and topics can have any size.

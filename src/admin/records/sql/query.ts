@@ -120,9 +120,7 @@ export async function runQuery(
   if (outcome.kind === 'cancelled') throw new KtsError('the query was cancelled');
   if (outcome.kind !== 'done') {
     const limit = outcome.kind === 'timeout' ? `time limit of ${options.timeoutMs / 1000} s` : 'memory limit';
-    throw new KtsError(`the query exceeded the ${limit}`, {
-      hint: 'select fewer records by partition, offset or timespan, or simplify the query',
-    });
+    throw sqlError(`it exceeded the ${limit}`, 'select fewer records by partition, offset or timespan, or simplify it');
   }
   const { response } = outcome;
   if (!('error' in response)) return { ...response, topics: coverage };
