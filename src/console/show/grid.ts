@@ -51,8 +51,14 @@ export function padLines(lines: readonly GridLine[], columns: readonly GridColum
   return lines.map((line) => padLine(line, columns)).join('');
 }
 
+/** Whether cli-table3 would change the line: it truncates a name that is wider than the whole table. */
+function needsPadding(line: GridLine, columns: readonly GridColumn[]): boolean {
+  const tableWidth = columns.reduce((sum, { width }) => sum + width + GAP, -GAP);
+  return line.some(({ text }) => MAY_BE_MISMEASURED.test(text) || displayWidth(text) > tableWidth);
+}
+
 function drawPage(lines: readonly GridLine[], columns: readonly GridColumn[]): string {
-  if (lines.some((line) => line.some(({ text }) => MAY_BE_MISMEASURED.test(text)))) return padLines(lines, columns);
+  if (lines.some((line) => needsPadding(line, columns))) return padLines(lines, columns);
   // Loaded here, so that commands that draw no table on a terminal do not pay for it.
   const Table: typeof CliTable = createRequire(import.meta.url)('cli-table3');
   const table = new Table({

@@ -13,6 +13,7 @@ import { longestWord, wrapCell } from './wrap-words.ts';
 const MIN_WIDTH = 8;
 /** Matches topics, ids, addresses, paths and times. */
 const NAME = /^[\w.:/@+*-]+$/;
+const MAX_NAME_LENGTH = 255;
 const EMPTY: GridCell = { text: '', painted: '' };
 
 type Style = Parameters<Paint>[0] | undefined;
@@ -70,7 +71,9 @@ function styleOf(sheet: Sheet, cell: Cell, column: number): Style {
 /** Returns the column in which an unbroken name starts: `at`, or an earlier one if it must. -1 if the text may wrap. */
 function startOfName(text: string, at: number, widths: readonly number[]): number {
   if (text.length <= (widths[at] as number) || !NAME.test(text)) return -1;
-  return widths.findLastIndex((_, start) => start <= at && total(widths.slice(start)) >= text.length);
+  const start = widths.findLastIndex((_, column) => column <= at && total(widths.slice(column)) >= text.length);
+  // The terminal wraps a name that is wider than itself. In the last column, such a text is more likely a value.
+  return start < 0 && at < widths.length - 1 && text.length <= MAX_NAME_LENGTH ? 0 : start;
 }
 
 /** Returns the lines of one row. Each line of a cell is painted on its own, so that its colour ends with the line. */

@@ -130,7 +130,8 @@ b    2  {"id":1234,
         expect(text.slice(text.indexOf('\n') + 1)).toBe(continued);
         const shown = continued.replaceAll(/\u001b\[\d+m/g, '');
         expect(sorted(shown)).toEqual(sorted(`${key}1${value}`));
-        expect(Math.max(...shown.split('\n').map(displayWidth))).toBeLessThanOrEqual(columns);
+        const tooWide = shown.split('\n').filter((line) => displayWidth(line) > columns);
+        expect(tooWide).toEqual(/^[ab-]+$/.test(key) && key.length > columns ? [key] : []);
       }),
     );
   });
