@@ -23,6 +23,7 @@ const LONG_TESTS = [
   'test/commands/tail-source/command.test.ts',
   'test/commands/transcripts/single-node.test.ts',
   'test/commands/transcripts/three-nodes.test.ts',
+  'test/console/plugins/plugins.test.ts',
   'test/coordinator/group/model.test.ts',
   'test/coordinator/transaction/transactions.property.test.ts',
   'test/e2e/cluster/client-failover.test.ts',

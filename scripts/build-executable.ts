@@ -95,9 +95,8 @@ function dependencyFiles({ platform, arch }: Target): [string, string][] {
 
 function writeAssets(target: Target, node: string, directory: string): Record<string, string> {
   const built: string[] = readJson('dist/.files.json').map((file: string) => `dist/${file.replaceAll('\\', '/')}`);
-  // The library's entry points cannot be imported from an executable.
-  const program = built.filter((file) => !/^dist\/(?:(?:index|client|broker|kafkajs)\.js|chunks\/library-)/.test(file));
-  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...program];
+  // The library is included, because plugins import it.
+  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built];
   const files = new Map([...own.map((name) => [name, path.join(ROOT, name)] as const), ...dependencyFiles(target)]);
   const nodeLicense = path.join(node, '../../LICENSE');
   if (fs.existsSync(nodeLicense)) files.set('LICENSE.node', nodeLicense);

@@ -198,6 +198,19 @@ async function separateLibraries() {
   return outputsOf(await build({ ...OPTIONS, ...SHORT, splitting: false, entryPoints }));
 }
 
+/** Makes `kts/plugin` import `kts/client` instead of containing it, so that both have the same classes. */
+function sharedClient(file) {
+  const external = () => ({ path: file, external: true });
+  return { name: 'shared-client', setup: (hooks) => hooks.onResolve({ filter: /^\.\/client\.ts$/ }, external) };
+}
+
+async function pluginLibrary() {
+  const plugins = [sharedClient('./client.js')];
+  return outputsOf(
+    await build({ ...OPTIONS, ...SHORT, splitting: false, entryPoints: [entryFile('plugin')], plugins }),
+  );
+}
+
 const importOf = (file) => `import ${JSON.stringify(path.join(root, file))};`;
 
 function onDemandOf(inputs) {
@@ -350,15 +363,16 @@ async function commonJs() {
   const importMetaUrl = 'kts_import_meta_url';
   const target = path.join('dist', 'cjs');
   const { splitting: _, outdir: __, ...options } = OPTIONS;
-  await build({
+  const common = {
     ...options,
     format: 'cjs',
-    entryPoints: ['index', 'kafkajs', 'schemas'].map(entryFile),
     outdir: target,
     outExtension: { '.js': '.cjs' },
     define: { ...OPTIONS.define, 'import.meta.url': importMetaUrl },
     banner: { js: `const ${importMetaUrl} = require('node:url').pathToFileURL(__filename).href;` },
-  });
+  };
+  await build({ ...common, entryPoints: ['index', 'kafkajs', 'schemas'].map(entryFile) });
+  await build({ ...common, entryPoints: [entryFile('plugin')], plugins: [sharedClient('./client.cjs')] });
   for (const name of ['client', 'broker']) {
     fs.writeFileSync(path.join(root, target, `${name}.cjs`), "module.exports = require('./index.cjs');\n");
   }
@@ -399,7 +413,7 @@ const RELATIVE_IMPORT = /(['"])(\.{1,2}\/[^'"]+)\.[jt]s\1/g;
 /** Returns the declarations that are reachable from the entry points. The compiler emits one for every source file. */
 function reachableTypes() {
   const found = new Map();
-  const ahead = ['index', 'client', 'broker', 'kafkajs', 'schemas'].map((name) =>
+  const ahead = ['index', 'client', 'broker', 'kafkajs', 'schemas', 'plugin'].map((name) =>
     path.join(target, 'types', 'entry', `${name}.d.ts`),
   );
   for (const file of ahead) {
@@ -423,6 +437,7 @@ async function buildAll() {
       bundle(entries, pages),
       library(),
       separateLibraries(),
+      pluginLibrary(),
       quickPrograms(pages),
       workers(),
       browserCode(),

@@ -16,6 +16,8 @@ const inherited = Object.entries(process.env).filter(
 const env = {
   ...Object.fromEntries(inherited),
   PATH: `${path.dirname(process.execPath)}${path.delimiter}${process.env.PATH}`,
+  XDG_CONFIG_HOME: path.join(work, 'config'),
+  XDG_DATA_HOME: path.join(work, 'data'),
 };
 let passed = 0;
 let failed = 0;
@@ -83,10 +85,11 @@ check('the tarball holds the build with its types, the pages, the examples, and 
     'dist/client.js',
     'dist/broker.js',
     'dist/kafkajs.js',
+    'dist/plugin.js',
   ]) {
     if (!names.includes(name)) throw new Error(`${name} is missing`);
   }
-  for (const name of ['index', 'client', 'broker', 'kafkajs']) {
+  for (const name of ['index', 'client', 'broker', 'kafkajs', 'plugin']) {
     if (!names.includes(`dist/types/entry/${name}.d.ts`)) throw new Error(`the types of ${name} are missing`);
   }
 });
@@ -119,12 +122,28 @@ check('a program with a broker inside, written to and read by the command', () =
   expectMatch(run(process.execPath, ['embedded.mjs'], app), /^read: hello$/m);
 });
 
+check('the example plugin adds its command to a global installation', () => {
+  const source = path.join(app, 'node_modules', 'kts', 'examples', 'plugin');
+  // A copy, as from a registry: neither kts nor oclif can be resolved from the plugin's folder.
+  const plugins = path.join(env.XDG_DATA_HOME, 'kts', 'plugins');
+  run('npm', ['install', '--prefix', plugins, '--install-links', ...install, source]);
+  const modules = path.join(home, process.platform === 'win32' ? '' : 'lib', 'node_modules');
+  const kts = path.join(modules, 'kts', 'bin', 'kts.js');
+  expectMatch(run(process.execPath, [kts, '--help']), /^ +kts leaders +count the partitions/m);
+  expectMatch(run(process.execPath, [kts, 'leaders', '--help']), /--bootstrap-server/);
+  expectMatch(run(process.execPath, [kts, 'completion', '--candidates', '--', 'lead']), /^leaders\t/m);
+  example('plugin-run.mjs');
+  expectMatch(run(process.execPath, ['plugin-run.mjs', kts], app), /^broker 1: 3$/m);
+  const commonJs = "console.log(Object.keys(require('kts/plugin').connectionFlags).join())";
+  expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], app), /profile/);
+});
+
 check('the types hold in modules and in CommonJS, skipLibCheck off', () => {
   for (const name of ['@types/node', 'undici-types']) lend(name);
   const strict = { strict: true, exactOptionalPropertyTypes: true, skipLibCheck: false };
   const options = { ...strict, target: 'es2024', noEmit: true, types: ['node'], lib: ['es2024', 'esnext.disposable'] };
   const compile = (module, extensions) => {
-    const files = ['embedded', 'kafkajs', 'schemas'].flatMap((name) =>
+    const files = ['embedded', 'kafkajs', 'schemas', 'plugin'].flatMap((name) =>
       extensions.map((extension) => {
         example(`${name}.ts.txt`, `${name}.${extension}`);
         return `${name}.${extension}`;

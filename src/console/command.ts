@@ -13,6 +13,9 @@ import type { Shown } from './show/shown.ts';
 /** How long a stopping consumer may take for its final commit. Records that are not committed are read again later. */
 export const STOP_MS = 3_000;
 
+/** How long default mode retries the first connection while it is refused. Interactive users expect a quick failure. */
+export const DEFAULT_MODE_CONNECT_MS = 1_500;
+
 export type StopReason = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGBREAK' | 'EPIPE';
 
 /** The terminal that stdout is attached to. */

@@ -267,8 +267,13 @@ export class Client implements AsyncDisposable {
   readonly #open = new Set<{ close(options?: Closing): Promise<void> }>();
   readonly #admin: Admin;
 
-  constructor(options: ConnectOptions = {}) {
-    this.#cluster = newCluster(connectConfigOf(options), true);
+  constructor(options?: ConnectOptions);
+  /** @internal For `kts/plugin`: Java's properties, which override the options. */
+  constructor(options: ConnectOptions, java: { properties: ClientProperties; warn: (line: string) => void });
+  constructor(options: ConnectOptions = {}, java?: { properties: ClientProperties; warn: (line: string) => void }) {
+    const { settings, logger } = connectConfigOf(options);
+    const overrides = java && readProperties('admin', java.properties, java.warn).settings;
+    this.#cluster = newCluster({ settings: { ...settings, ...overrides }, logger }, true);
     this.#admin = new Admin(this.#cluster);
   }
 
@@ -428,15 +433,20 @@ function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
   return new Map(given.map(([key, value]) => [key, String(value)]));
 }
 
-function fromProperties(kind: ClientKind, properties: ClientProperties, options: FromPropertiesOptions) {
-  const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
+function readProperties(kind: ClientKind, properties: ClientProperties, warn: (line: string) => void) {
   const world = { env: nodeProcesses.env, files: nodeRuntime.files };
   const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), world.files);
   rejectForeignBootstrapKeys(resolved);
   const values = clientValues(kind, resolved);
-  const cluster = newCluster({ settings: clientSettings(values, world.env['KAFKA_OPTS']), logger });
+  const settings = clientSettings(values, world.env['KAFKA_OPTS']);
   for (const line of clientReport(values)) warn(line);
-  return { values, cluster };
+  return { values, settings };
+}
+
+function fromProperties(kind: ClientKind, properties: ClientProperties, options: FromPropertiesOptions) {
+  const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
+  const { values, settings } = readProperties(kind, properties, warn);
+  return { values, cluster: newCluster({ settings, logger }) };
 }
 
 /** Creates a producer from Java's configuration properties. It has its own connections, which close with it. */

@@ -14,6 +14,7 @@ import { type Input, openInput } from '../console/input.ts';
 import { needsRecord, recordServer } from '../console/nodes/server-record.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
+import type { Plugins } from '../console/plugins/plugins.ts';
 import { versionText } from '../console/version-text.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
@@ -22,6 +23,7 @@ import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
 export interface StartIo {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
+  readonly stderr?: WriteStream;
   readonly env: NodeJS.ProcessEnv;
   readonly onStop: (stop: (why: StopReason) => void) => () => void;
   /** Present if this bundle holds only one command. Starts again with the bundle that holds all of them. */
@@ -42,12 +44,18 @@ async function allTables(): Promise<readonly ToolTable[]> {
   return (await import('../commands/all-options.ts')).ALL_TABLES;
 }
 
-async function unknownCommand(words: readonly string[]): Promise<KtsError> {
+async function loadPlugins(context: CommandContext): Promise<Plugins | undefined> {
+  const { installedPlugins } = await import('../console/plugins/installed.ts');
+  return installedPlugins(context, isKnown);
+}
+
+async function unknownCommand(words: readonly string[], plugins?: Plugins): Promise<KtsError> {
+  plugins?.reportProblems();
   const { javaProgram } = await import('../console/java-programs.ts');
   const program = javaProgram(words[0] as string);
   if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
   const { suggestCommand } = await import('../console/errors/suggest-command.ts');
-  const suggestion = suggestCommand(await allTables(), words);
+  const suggestion = suggestCommand([...(await allTables()), ...(plugins?.tables ?? [])], words);
   return new KtsError(`unknown command '${words[0]}'`, {
     hint: suggestion === undefined ? 'kts --help lists the commands' : `did you mean: ${suggestion}`,
     exitCode: EXIT.usage,
@@ -74,6 +82,7 @@ async function withoutCommand(
   typed: string | undefined,
   rest: readonly string[],
   context: CommandContext,
+  io: StartIo,
 ): Promise<number> {
   const word = typed?.replace(LONG_DASHES, '--');
   if (word !== undefined && VERSION_ARGUMENTS.has(word)) {
@@ -81,10 +90,20 @@ async function withoutCommand(
     context.output.flush();
     return EXIT.ok;
   }
-  if (word !== undefined && !HELP_ARGUMENTS.has(word)) throw await unknownCommand([word, ...rest]);
+  const isHelp = word === undefined || HELP_ARGUMENTS.has(word);
+  const name = isHelp ? rest[0] : word;
+  if (name !== undefined && !isKnown(name)) {
+    const plugins = await loadPlugins(context);
+    if (!plugins?.provides(name)) throw await unknownCommand(isHelp ? [name] : [name, ...rest], plugins);
+    // Plugins write to Node's streams. The executable flushes them and handles EPIPE once they have been requested.
+    void [io.stdout, io.stderr];
+    return isHelp ? plugins.showHelp(rest) : plugins.run([name, ...rest]);
+  }
   await checkHelpArguments(rest);
   const { showHelp } = await import('../console/oclif/show-help.ts');
   await showHelp(context, rest.slice(0, 2), allTables);
+  // Plugins load after the page is printed, so that they cannot prevent it.
+  if (name === undefined) (await loadPlugins(context))?.showOverview();
   return EXIT.ok;
 }
 
@@ -165,7 +184,7 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
   if (needsRecord(word, nodeProcesses.platform)) await recordServer(argv);
   const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];
   try {
-    if (load === undefined) return await withoutCommand(word, rest, context);
+    if (load === undefined) return await withoutCommand(word, rest, context, io);
     return await runCommand((await load()).default, rest, context);
   } catch (error) {
     if (isClosedPipe(error)) return EXIT.ok;

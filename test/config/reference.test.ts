@@ -59,6 +59,10 @@ value or \`kts.ignore.dynamic.access.configs=true\` is set.`;
 
 const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_BOOTSTRAP_SERVER', 'The brokers for commands that are given no `--bootstrap-server`.'],
+  [
+    'KTS_PLUGIN_DIR',
+    'The directory of [plugins](../guides/plugins.md). Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
+  ],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_SCHEMA_REGISTRY', 'The schema registry for commands that are given no `--schema-registry`.'],
   ['KTS_TOPIC', 'The topic for commands that are given none.'],

@@ -55,6 +55,7 @@ export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'kafkajs.ts': ['runtime'],
   'kafkajs-api.ts': ['kafkajs'],
   'schemas.ts': ['runtime', 'schemas'],
+  'plugin.ts': ['runtime', 'console'],
   'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };

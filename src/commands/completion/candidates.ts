@@ -195,7 +195,7 @@ async function valueCandidates(request: CompletionRequest, row: OptionRow): Prom
   if (name === 'delete-config' && request.table.name === 'configs') return configKeys(request, '');
   if (name === 'entity-name') return entityNames(request);
   if (row.type === 'file' || name === 'data-dir' || name === 'files') return [FILES];
-  return (VALUES[name] ?? []).map((word) => ({ word, what: '' }));
+  return (row.choices ?? VALUES[name] ?? []).map((word) => ({ word, what: '' }));
 }
 
 async function wordCandidates(request: CompletionRequest): Promise<Candidate[]> {
@@ -227,9 +227,10 @@ function optionAndValue(word: string): string[] {
 /** `words` are the arguments after `kts`. The last one is being typed. */
 export async function candidates(context: CommandContext, words: readonly string[]): Promise<Candidate[]> {
   const current = words.at(-1) ?? '';
-  if (words.length <= 1) return starting(commandCandidates(), current);
-  const table = tableOf(words[0] as string);
-  if (table === undefined) return words[0] === 'help' ? starting(helpCandidates(words), current) : [];
+  if (words.length <= 1) return starting(await commandCandidates(context), current);
+  if (words[0] === 'help') return starting(await helpCandidates(context, words), current);
+  const table = await findTable(context, words[0] as string);
+  if (table === undefined) return [];
   const before = words.slice(1, -1).flatMap(optionAndValue);
   const request: CompletionRequest = { context, table, before, current };
   const previous = optionOf(rowsOf(request), before.at(-1) ?? '');
@@ -249,18 +250,31 @@ export async function candidates(context: CommandContext, words: readonly string
   return found.length > 0 || current !== '' ? found : optionCandidates(request);
 }
 
+async function pluginTables(context: CommandContext): Promise<readonly ToolTable[]> {
+  const { installedPlugins } = await import('../../console/plugins/installed.ts');
+  const isBuiltIn = (name: string) => tableOf(name) !== undefined || name === 'help' || name === 'version';
+  return (await installedPlugins(context, isBuiltIn))?.tables ?? [];
+}
+
+async function findTable(context: CommandContext, name: string): Promise<ToolTable | undefined> {
+  return tableOf(name) ?? (await pluginTables(context)).find((table) => table.name === name);
+}
+
 /** `help` takes a command and its subcommand. */
-function helpCandidates([, name = '', ...more]: readonly string[]): Candidate[] {
-  if (more.length === 0) return commandCandidates();
-  return more.length > 1 ? [] : subcommandCandidates(tableOf(name));
+async function helpCandidates(
+  context: CommandContext,
+  [, name = '', ...more]: readonly string[],
+): Promise<Candidate[]> {
+  if (more.length === 0) return commandCandidates(context);
+  return more.length > 1 ? [] : subcommandCandidates(await findTable(context, name));
 }
 
 function subcommandCandidates(table: ToolTable | undefined): Candidate[] {
   return (table?.subcommands ?? []).map((command) => ({ word: command.name, what: command.summary }));
 }
 
-function commandCandidates(): Candidate[] {
-  return ALL_TABLES.map((table) => ({ word: table.name, what: table.summary }));
+async function commandCandidates(context: CommandContext): Promise<Candidate[]> {
+  return [...ALL_TABLES, ...(await pluginTables(context))].map((table) => ({ word: table.name, what: table.summary }));
 }
 
 function starting(all: readonly Candidate[], beginning: string): Candidate[] {

@@ -3,15 +3,13 @@
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientKind, ClientValues } from '../../client/config/client-config.ts';
 import type { ClientSettings } from '../../client/settings.ts';
-import type { CommandContext } from '../command.ts';
+import { type CommandContext, DEFAULT_MODE_CONNECT_MS } from '../command.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { markUntrusted } from '../terminal-output.ts';
 import { AdvertisedListenerCheck } from './advertised-listener-check.ts';
 import { ConnectionWarnings } from './connection-warnings.ts';
 import { bootstrapOf, clientProperties, withProviders } from './target.ts';
 
-/** How long default mode retries the first connection while it is refused. Interactive users expect a quick failure. */
-const DEFAULT_MODE_CONNECT_MS = 1_500;
 const STRICT_MODE_CONNECT_MS = 10_000;
 /** An address that has not responded for this long is reported, while the client keeps waiting. */
 const SLOW_MS = 500;

@@ -1,6 +1,6 @@
 /**
  * Presents the commands to oclif as one plugin that is built in memory from the option tables, so oclif scans no
- * folders or manifests. Only help loads this file.
+ * folders or manifests. Only help and the commands of plugins load this file.
  */
 
 import type { Interfaces } from '@oclif/core';
@@ -42,7 +42,11 @@ function plugin(tables: readonly ToolTable[], run: RunTool): Interfaces.Plugin {
   };
 }
 
-export async function loadCommandTree(tables: readonly ToolTable[], run: RunTool): Promise<Config> {
-  const own = plugin(tables, run);
-  return Config.load({ root: ROOT, plugins: new Map([[own.name, own]]), userPlugins: false, devPlugins: false });
+export async function loadCommandTree(
+  tables: readonly ToolTable[],
+  run: RunTool,
+  installed: readonly Interfaces.Plugin[] = [],
+): Promise<Config> {
+  const plugins = new Map([plugin(tables, run), ...installed].map((one) => [one.name, one]));
+  return Config.load({ root: ROOT, plugins, userPlugins: false, devPlugins: false });
 }

@@ -21,7 +21,7 @@ const COMMANDS_SHARE = 0.6;
 
 type Body = Parameters<CommandHelp['section']>[1];
 
-class ToolHelp extends CommandHelp {
+export class ToolHelp extends CommandHelp {
   override section(header: string, body: Body): string {
     return super.section(sentenceCase(header), body);
   }
@@ -32,7 +32,7 @@ class ToolHelp extends CommandHelp {
 
   /** Examples come before the list of options. */
   protected override sections() {
-    const order = ['USAGE', 'EXAMPLES', 'ARGUMENTS', 'FLAGS'];
+    const order = ['USAGE', 'EXAMPLES', 'ARGUMENTS', 'FLAGS', 'DESCRIPTION'];
     const all = super.sections();
     return order.flatMap((header) => all.filter((section) => section.header === header));
   }

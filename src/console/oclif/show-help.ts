@@ -3,21 +3,19 @@
 import type { CommandContext } from '../command.ts';
 import type { ToolTable } from '../options/table.ts';
 import { draw } from '../output.ts';
-import { PAGE_COLUMNS, PAGES, pageName } from './pages.ts';
-
-const MIN_COLUMNS = 60;
+import { helpColumns, PAGE_COLUMNS, PAGES, pageName } from './pages.ts';
 
 /**
  * Prints the page of the command that `words` names, or the overview if `words` is empty. `loadTables` is called only
  * when the page was not rendered at build time.
  */
 export async function showHelp(
-  { output, terminal }: CommandContext,
+  context: CommandContext,
   words: readonly string[],
   loadTables: () => Promise<readonly ToolTable[]>,
 ): Promise<void> {
-  const available = output.outIsTerminal ? (terminal?.columns ?? PAGE_COLUMNS) : PAGE_COLUMNS;
-  const columns = Math.max(MIN_COLUMNS, Math.min(PAGE_COLUMNS, available));
+  const { output } = context;
+  const columns = helpColumns(context);
   let page = columns === PAGE_COLUMNS ? PAGES[pageName(words, output.colour)] : undefined;
   if (page === undefined) {
     const { drawPage } = await import('./draw-page.ts');

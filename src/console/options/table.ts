@@ -45,6 +45,8 @@ export interface OptionRow {
   readonly isArgument?: boolean;
   /** The only formats that an `--output` option accepts. */
   readonly formats?: readonly Format[];
+  /** The values that completion offers for an option of a plugin. */
+  readonly choices?: readonly string[];
 }
 
 export interface Exclusive {
@@ -161,8 +163,10 @@ export function argumentOption(name: string, help = 'same as the argument; may b
   return { ...common(value(name, name.slice(2).toUpperCase(), help, { many: true })), isArgument: true };
 }
 
-const PROFILE = common(value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile'));
-const COMMAND_PROPERTY = common(
+export const PROFILE = common(
+  value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile'),
+);
+export const COMMAND_PROPERTY = common(
   value('--command-property', 'KEY=VALUE', 'a client property, which overrides the file; may be repeated', {
     many: true,
   }),

@@ -22,13 +22,14 @@ const lock = JSON.parse(read('package-lock.json')) as {
 };
 
 describe('the manifest', () => {
-  it('has exactly six exports', () => {
+  it('has exactly seven exports', () => {
     expect(Object.keys(manifest.exports)).toEqual([
       '.',
       './client',
       './broker',
       './kafkajs',
       './schemas',
+      './plugin',
       './package.json',
     ]);
   });

@@ -1,0 +1,27 @@
+/**
+ * Finds the plugin directory. Built-in commands never load this file, and without that directory it loads nothing else.
+ */
+import { isAbsolute, join } from 'node:path';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
+import type { CommandContext } from '../command.ts';
+import { defaultDataDirectory } from '../data-directory.ts';
+import type { Plugins } from './plugins.ts';
+
+/** Returns undefined if no plugin has been installed. `isBuiltIn` matches the names that plugins cannot use. */
+export async function installedPlugins(
+  context: CommandContext,
+  isBuiltIn: (name: string) => boolean,
+): Promise<Plugins | undefined> {
+  const { env, runtime } = context;
+  const directory =
+    env['KTS_PLUGIN_DIR'] || join(defaultDataDirectory(env, nodeProcesses.homeDirectory), '..', 'plugins');
+  try {
+    // With a relative path, a mistyped command would run code from whichever directory it was typed in.
+    if (!isAbsolute(directory) || runtime.files.statSync(join(directory, 'package.json')) === null) return undefined;
+  } catch {
+    // A service account may have no readable home directory.
+    return undefined;
+  }
+  const { loadPlugins } = await import('./load.ts');
+  return loadPlugins(context, directory, isBuiltIn);
+}
