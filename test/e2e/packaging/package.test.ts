@@ -53,7 +53,7 @@ describe('the manifest', () => {
     expect(names.filter((name) => !reasons.includes(`| ${name} |`))).toEqual([]);
     const listed = [...reasons.matchAll(/^\| (\S+) \| /gm)]
       .map((match) => match[1])
-      .filter((name) => name !== 'Package');
+      .filter((name) => name !== 'Package' && name !== 'Code');
     expect(listed.filter((name) => !names.includes(name as string))).toEqual([]);
   });
 });
