@@ -13,7 +13,7 @@ const CORRECTED: Readonly<Record<string, string>> = {
   '77. ready --output json: exit 2': 'exit 0',
 };
 
-const released = ['d51729f', '7f3471f5'].flatMap((commit) => {
+const released = ['d51729f', '7f3471f5', 'd2023904'].flatMap((commit) => {
   const file = path.join(import.meta.dirname, 'released', `${commit}-output.json`);
   return Object.entries(JSON.parse(fs.readFileSync(file, 'utf8')) as PrintedData);
 });

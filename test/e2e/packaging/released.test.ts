@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ReleasedFields } from './released/fields.ts';
+import type { KafkajsAndSchemaFields } from './released/kafkajs-and-schema-fields.ts';
 import { type Surface, surface } from './released/surface.ts';
 
 const today = await surface();
@@ -21,7 +22,7 @@ it('exports every name of kts/client and kts/broker from the root', () => {
   expect(today.exports['index']).toEqual({ ...today.exports['client'], ...today.exports['broker'] });
 });
 
-describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with commit %s', (commit) => {
+describe.each(['d51729f', '7f3471f5', 'd2023904'])('programs and scripts that worked with commit %s', (commit) => {
   const released = JSON.parse(
     fs.readFileSync(path.join(import.meta.dirname, 'released', `${commit}.json`), 'utf8'),
   ) as Surface;
@@ -48,6 +49,7 @@ describe.each(['d51729f', '7f3471f5'])('programs and scripts that worked with co
 
   it('use fields that the type checker knows', () => {
     const field: ReleasedFields['ClientSettings'] = 'bootstrapServers';
-    expect(field).toBe('bootstrapServers');
+    const kafkajsField: KafkajsAndSchemaFields['kafkajs.KafkaConfig'] = 'brokers';
+    expect([field, kafkajsField]).toEqual(['bootstrapServers', 'brokers']);
   });
 });

@@ -86,6 +86,10 @@ const LINES = [
   'top --output json',
   'client-metrics --alter --name all --interval 1000',
   'client-metrics --describe --output json',
+  // Lines are split at spaces, so the query has tabs.
+  'sql select\t*\tfrom\tpayments --output json',
+  'sql select\t*\tfrom\tpayments --output csv',
+  'apply --export',
 ];
 
 export type PrintedData = Readonly<Record<string, readonly string[]>>;

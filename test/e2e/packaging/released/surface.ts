@@ -9,6 +9,8 @@ import type { OptionRow } from '../../../../src/console/options/table.ts';
 import * as broker from '../../../../src/entry/broker.ts';
 import * as client from '../../../../src/entry/client.ts';
 import * as index from '../../../../src/entry/index.ts';
+import * as kafkajs from '../../../../src/entry/kafkajs.ts';
+import * as schemas from '../../../../src/entry/schemas.ts';
 
 export interface Surface {
   /** For each module, its exports and their members. */
@@ -22,7 +24,13 @@ export interface Surface {
 
 export async function surface(): Promise<Surface> {
   return {
-    exports: { index: exportsOf(index), client: exportsOf(client), broker: exportsOf(broker) },
+    exports: {
+      index: exportsOf(index),
+      client: exportsOf(client),
+      broker: exportsOf(broker),
+      kafkajs: exportsOf(kafkajs),
+      schemas: exportsOf(schemas),
+    },
     objects: await objects(),
     options: Object.fromEntries(ALL_TABLES.flatMap(optionsOf)),
     exitCodes: EXIT,
