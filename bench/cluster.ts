@@ -59,14 +59,14 @@ async function measure(engine: Engine, names: readonly string[], isQuick: boolea
     await cluster.startAll();
     for (const name of names) {
       const load = CLUSTER_LOADS[name] as ClusterLoad;
-      // If there are several rounds, the first is a warm-up.
-      const rounds = isQuick || load.runs === 1 ? 1 : load.runs + 1;
+      const warmUps = isQuick || load.runs === 1 ? 0 : (load.warmUps ?? 1);
+      const rounds = warmUps + (isQuick ? 1 : load.runs);
       for (let round = 1; round <= rounds; round++) {
         say(`${engine}: ${name}, run ${round} of ${rounds}`);
         settleDisk();
         const record = (key: string, value: number) => {
           say(`${engine}: ${key} ${value.toFixed(2)}`);
-          if (rounds > 1 && round === 1) return;
+          if (round <= warmUps) return;
           const runs = readings.get(key) ?? {};
           readings.set(key, { ...runs, [engine]: [...(runs[engine] ?? []), value] });
         };

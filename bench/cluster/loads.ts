@@ -6,7 +6,7 @@ import { lineOf } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';
 import { endToEnd } from './end-to-end.ts';
-import { replicatedTls } from './replicated-tls.ts';
+import { replicatedPlaintext, replicatedTls } from './replicated.ts';
 
 export interface ClusterBench {
   readonly cluster: TestCluster;
@@ -21,6 +21,8 @@ export interface ClusterBench {
 export interface ClusterLoad {
   readonly rows: readonly Row[];
   readonly runs: number;
+  /** The runs before those that count. Defaults to 1. A JVM's CPU time per GB falls for several gigabytes. */
+  readonly warmUps?: number;
   /** The time limit for one run. Defaults to 15 minutes. */
   readonly timeoutMs?: number;
   /** Changes the nodes' properties before they start. Such a load gets a cluster of its own. */
@@ -241,6 +243,7 @@ export const CLUSTER_LOADS: Readonly<Record<string, ClusterLoad>> = {
   start: startUp,
   'perf-1k': perf('perf-1k', 1024, 200_000, 'producer-perf-test, RF=3, 3 partitions, 1 KB, acks=all, MB/s'),
   'perf-100': perf('perf-100', 100, 1_000_000, 'producer-perf-test, RF=3, 3 partitions, 100 B, acks=all, MB/s'),
+  leader: replicatedPlaintext,
   latency,
   memory,
   failover,

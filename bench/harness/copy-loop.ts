@@ -8,9 +8,14 @@ import { WireConnection } from './wire.ts';
 const REQUEST = Buffer.alloc(4);
 
 /** Returns the loop's CPU seconds per GB for sending `file` `passes` times. The program is built in `directory`. */
-export async function copyLoopCpuPerGigabyte(directory: string, file: string, passes: number): Promise<number> {
+export async function copyLoopCpuPerGigabyte(
+  directory: string,
+  file: string,
+  passes: number,
+  how: 'copy' | 'sendfile',
+): Promise<number> {
   const program = await compileC('copy-loop', directory);
-  const child = spawn(program, [file, `${FETCH_BYTES}`], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(program, [file, `${FETCH_BYTES}`, how], { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     const [port] = await Promise.race([once(child.stdout, 'data'), once(child, 'exit').then(() => [])]);
     if (port === undefined) throw new Error('copy-loop exited before it listened');

@@ -1,6 +1,6 @@
 /**
- * One benchmark run: its engines, the two brokers that loads share, and the measuring procedure. A load runs once per
- * broker as a warm-up and then alternately, so that noise affects both.
+ * One benchmark run: its engines, the two brokers that loads share, and the measuring procedure. A load first warms
+ * up each broker, and then runs on them alternately, so that noise affects both.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,6 +10,7 @@ import { Broker, type Engine, type EngineName } from './broker.ts';
 import { killPrograms, settleDisk, sleep, touchMemory, within } from './programs.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Row, type Runs } from './rows.ts';
 import type { SecuritySetup } from './security-setup.ts';
+import { MAX_WARM_UPS, warmUp } from './warm-up.ts';
 
 export interface Settings {
   readonly engines: readonly Engine[];
@@ -145,21 +146,33 @@ export class Session {
   async measure(what: string, load: SharedLoad, given?: readonly Broker[]): Promise<void> {
     const brokers = given ?? (await this.shared());
     const broken = new Set<EngineName>();
-    for (let round = 0; round <= this.settings.runs; round++) {
+    const run = async (broker: Broker, label: string): Promise<{ readings: Readings; cpuSeconds: number } | null> => {
+      if (broken.has(broker.name)) return null;
+      this.say(`${what}: ${broker.name}, ${label}`);
+      settleDisk();
+      touchMemory(this.settings.directory, this.settings.scale);
+      try {
+        const cpuBefore = broker.cpuSeconds();
+        const readings = await within(this.settings.timeoutMs, 'the run', load.run(broker, this));
+        return { readings, cpuSeconds: broker.cpuSeconds() - cpuBefore };
+      } catch (error) {
+        broken.add(broker.name);
+        this.note(`${what}, ${broker.name}: ${(error as Error).message}`);
+        await this.#recover(broker);
+        return null;
+      }
+    };
+    for (const broker of brokers) {
+      const cpuOfRun = async (count: number) => (await run(broker, `warm-up ${count}`))?.cpuSeconds ?? null;
+      if (this.settings.quick) await cpuOfRun(1);
+      else if (!(await warmUp(cpuOfRun)))
+        this.note(`${what}, ${broker.name}: still not warm after ${MAX_WARM_UPS} runs`);
+    }
+    for (let round = 1; round <= this.settings.runs; round++) {
       // Reverse the order in every round.
       for (const broker of round % 2 === 0 ? brokers : [...brokers].reverse()) {
-        if (broken.has(broker.name)) continue;
-        this.say(round === 0 ? `${what}: ${broker.name}, to warm up` : `${what}: ${broker.name}, run ${round}`);
-        settleDisk();
-        touchMemory(this.settings.directory, this.settings.scale);
-        try {
-          const readings = await within(this.settings.timeoutMs, 'the run', load.run(broker, this));
-          if (round > 0) this.record(broker.name, readings);
-        } catch (error) {
-          broken.add(broker.name);
-          this.note(`${what}, ${broker.name}: ${(error as Error).message}`);
-          await this.#recover(broker);
-        }
+        const result = await run(broker, `run ${round}`);
+        if (result !== null) this.record(broker.name, result.readings);
       }
     }
     this.report(load.rows);

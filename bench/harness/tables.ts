@@ -45,6 +45,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Warm fetch | {gb-fetch-loop.kts} | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-rate.kts} / {gb-fetch-rate.rival} |
 | Warm fetch over TLS | {gb-tls-fetch-loop.kts} | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-rate.kts} / {gb-tls-fetch-rate.rival} |
 | For comparison, a C loop that only reads and writes those bytes | | {copy-loop.kts} | | |
+| A C loop that sends them with \`sendfile\` | | {sendfile-loop.kts} | | |
 `,
   partitions: `
 | Measurement | 2,000 partitions | 20,000 partitions |
@@ -59,6 +60,8 @@ export const TABLES: Readonly<Record<string, string>> = {
 `,
   replication: `
 | Measurement | kts | Kafka |
+| Produce to one leader with three replicas | {cluster-leader.kts} MB/s | {cluster-leader.rival} MB/s |
+| The leader's CPU time per GB | {cluster-leader-cpu.kts} s | {cluster-leader-cpu.rival} s |
 | Produce over TLS with three replicas | {cluster-tls.kts} MB/s | {cluster-tls.rival} MB/s |
 | CPU time of the three nodes per GB | {cluster-tls-cpu.kts} s | {cluster-tls-cpu.rival} s |
 `,

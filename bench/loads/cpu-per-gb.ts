@@ -24,12 +24,13 @@ type Connect = (broker: Broker) => Promise<WireConnection>;
 const plaintext: Connect = (broker) => WireConnection.connect(broker.port);
 const tls: Connect = (broker) => WireConnection.connectTls(broker.portOf('SSL'));
 
+const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
+
 function rowsOf(key: string, what: string): Row[] {
-  const cost = { better: 'less', ratio: 'share', digits: 2 } as const;
   const rate = { better: 'more', ratio: 'times' } as const;
   return [
-    { ...cost, key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
-    { ...cost, key: `${key}-loop`, title: '  event-loop CPU seconds per GB' },
+    { ...COST, key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
+    { ...COST, key: `${key}-loop`, title: '  event-loop CPU seconds per GB' },
     { ...rate, key: `${key}-ceiling`, title: '  MB/s that would saturate the event loop' },
     { ...rate, key: `${key}-rate`, title: '  measured MB/s' },
   ];
@@ -114,31 +115,27 @@ function warmFetch(key: string, what: string, connect: Connect): SharedLoad {
 
 const plainFetch = warmFetch('gb-fetch', 'warm fetch', plaintext);
 
-/** The C loop sends the broker's own segment, directly after the broker has. It needs a C compiler. */
+/** The C loops send the broker's own segment, directly after the broker has. They need a C compiler. */
 export const fetchBesideCopyLoop: SharedLoad = {
   rows: [
     ...plainFetch.rows,
+    { ...COST, key: 'copy-loop', title: '  a C read-and-write loop, CPU seconds per GB' },
+    { ...COST, key: 'sendfile-loop', title: '  a C sendfile loop, CPU seconds per GB' },
     {
-      key: 'copy-loop',
-      title: '  a C read-and-write loop, CPU seconds per GB',
-      better: 'less',
-      ratio: 'share',
-      digits: 2,
-    },
-    {
-      key: 'copy-loop-multiple',
+      ...COST,
+      key: 'sendfile-loop-multiple',
       title: "  broker CPU as a multiple of that loop's",
-      better: 'less',
-      ratio: 'share',
-      digits: 2,
-      must: { value: 1.25 },
+      must: { value: 1.5 },
     },
   ],
   run: async (broker, session) => {
     const readings = await plainFetch.run(broker, session);
     const segment = broker.segments(OF_1_KB.topic)[0] as string;
-    const loop = await copyLoopCpuPerGigabyte(session.settings.directory, segment, FETCH_PASSES);
-    return { ...readings, 'copy-loop': loop, 'copy-loop-multiple': (readings['gb-fetch-cpu'] as number) / loop };
+    const { directory } = session.settings;
+    const copying = await copyLoopCpuPerGigabyte(directory, segment, FETCH_PASSES, 'copy');
+    const sending = await copyLoopCpuPerGigabyte(directory, segment, FETCH_PASSES, 'sendfile');
+    const multiple = (readings['gb-fetch-cpu'] as number) / sending;
+    return { ...readings, 'copy-loop': copying, 'sendfile-loop': sending, 'sendfile-loop-multiple': multiple };
   },
 };
 

@@ -6,10 +6,10 @@
  */
 import { ApiKey, firstFlexibleVersion } from './apis.ts';
 import { type Allocate, decodeMessage, decodePrefix, encodeFrame, encodeInto } from './codec.ts';
-import type { Writer } from './compiler/writer.ts';
+import type { Omission, Writer } from './compiler/writer.ts';
 import { ProtocolError } from './kafka-error.ts';
 import { requestHeader, responseHeader } from './messages/header.ts';
-import { inVersions, type Message } from './schema.ts';
+import { inVersions, type Message, type RecordsSource } from './schema.ts';
 
 export interface DecodedRequestHeader {
   readonly apiKey: number;
@@ -70,12 +70,50 @@ export function encodeResponseFrame<Out, In>(
   value: NoInfer<In>,
   allocate: Allocate = Buffer.allocUnsafe,
 ): Buffer {
-  return encodeFrame((writer) => {
-    writer.take(4);
-    encodeInto(writer, responseHeader, responseHeaderVersion(message, version), { correlationId });
-    encodeInto(writer, message, version, value);
-    putSize(writer);
-  }, allocate);
+  return encodeFrame((writer) => writeResponse(writer, message, version, correlationId, value), allocate);
+}
+
+/** A frame without some of its records, which the connection sends from their files. */
+export interface SplitFrame {
+  readonly bytes: Buffer;
+  readonly omissions: readonly Omission[];
+}
+
+export interface FrameTarget {
+  readonly allocate: Allocate;
+  /** Decides whether records are left out of the frame. Must not encode anything. */
+  readonly omits: (source: RecordsSource) => boolean;
+}
+
+/** Like `encodeResponseFrame`, but returns a `SplitFrame` if the target omits any records. */
+export function encodeResponseFor<Out, In>(
+  target: FrameTarget,
+  message: Message<Out, In>,
+  version: number,
+  correlationId: number,
+  value: NoInfer<In>,
+): Buffer | SplitFrame {
+  let omissions: readonly Omission[] = NO_OMISSIONS;
+  const bytes = encodeFrame((writer) => {
+    writeResponse(writer, message, version, correlationId, value);
+    if (writer.hasHoles) omissions = writer.omit(target.omits);
+  }, target.allocate);
+  return omissions.length === 0 ? bytes : { bytes, omissions };
+}
+
+const NO_OMISSIONS: readonly Omission[] = [];
+
+function writeResponse<Out, In>(
+  writer: Writer,
+  message: Message<Out, In>,
+  version: number,
+  correlationId: number,
+  value: NoInfer<In>,
+): void {
+  writer.take(4);
+  encodeInto(writer, responseHeader, responseHeaderVersion(message, version), { correlationId });
+  encodeInto(writer, message, version, value);
+  putSize(writer);
 }
 
 export function decodeResponseFrame<Out, In>(

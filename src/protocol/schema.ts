@@ -6,7 +6,9 @@
  * non-default value for such a field throws a ProtocolError unless the field is ignorable. A value to encode may omit a
  * field if and only if the field declares a default.
  */
+
 import type { Uuid } from '../base/uuid.ts';
+import type { FileRange } from '../runtime/runtime.ts';
 
 /** `0+`, `3-12`, `5` or `none`, as in Kafka's message definitions. */
 export type VersionText = string;
@@ -37,6 +39,8 @@ export type Primitive =
 export interface RecordsSource {
   readonly sizeInBytes: number;
   copyTo(target: Uint8Array, position: number): void;
+  /** Present if the bytes are in a file. Returns null if they must be copied after all. */
+  lend?(): FileRange | null;
 }
 
 /** The default of `bytes` fields. */

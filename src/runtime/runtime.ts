@@ -81,8 +81,41 @@ export interface FileHandle {
   truncateSync(size: number): void;
   sizeSync(): number;
   size(): Promise<number>;
-  /** Closes the file once no thread pool operation is using it. */
+  /** The operating system's descriptor, for a system call that is made at once. Absent if the file is not a real one. */
+  readonly descriptor?: number;
+  /** Keeps the file open, also after `close`, until the returned function is called. */
+  retain?(): () => void;
+  /** Reports whether reading these bytes of the file would not wait for the disk. Null if the system cannot tell. */
+  isCached?(position: number, length: number): boolean | null;
+  /** Loads the bytes into the page cache without copying them. Returns null if the caller should read them instead. */
+  load?(position: number, length: number, disk: object): Promise<void> | null;
+  /** Closes the file once it is not retained and no thread pool operation is using it. */
   close(): void;
+}
+
+/** Bytes of a file that a connection sends without copying them. The range retains its handle until `release`. */
+export interface FileRange {
+  readonly handle: FileHandle;
+  readonly position: number;
+  readonly size: number;
+  /** Throws if the file has been truncated, because its bytes may have been replaced since. */
+  check(): void;
+  /** Returns null if these bytes of the file are in the page cache, and otherwise loads them. Never rejects. */
+  load(position: number, length: number): Promise<void> | null;
+  release(): void;
+}
+
+/** A connection's ability to let the kernel send files. */
+export interface FileSending {
+  /** Ranges below this size are cheaper to copy. */
+  readonly minBytes: number;
+  /** Returns why the system cannot send files, or null if it can. The first call runs a self-test. */
+  obstacle(): string | null;
+  /**
+   * Like `write` for each part, and releases the ranges. `written` is always called, with an error if a range could not
+   * be read, in which case the connection closes. Requires that there is no obstacle.
+   */
+  write(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void;
 }
 
 export interface FileStat {
@@ -210,6 +243,8 @@ export interface Connection {
    * `destroy` to abort a slow handshake.
    */
   readonly startTls?: (tls: ServerTls) => Promise<Connection>;
+  /** Absent if the connection is encrypted. */
+  readonly fileSending?: FileSending | undefined;
   /** The number of bytes passed to `write` that the kernel has not accepted yet. */
   readonly bufferedBytes: number;
   /** The receiver owns `bytes`. */

@@ -3,8 +3,8 @@
  * first use and is closed again if the pool is full and the file has not been used recently (the clock algorithm, in
  * which a use only sets a flag).
  *
- * Callers must use a handle immediately and never retain it. Only a running thread pool operation outlives the call,
- * and FileHandle.close waits for that.
+ * Callers must use a handle immediately, or borrow it with `lend`. Otherwise only a running thread pool operation
+ * outlives the call, and FileHandle.close waits for that.
  */
 import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 import { isOutOfDescriptors } from './log/log-context.ts';
@@ -22,6 +22,12 @@ export function spareDescriptors(files: Pick<Files, 'openFileLimit'>): number {
   return (files.openFileLimit?.() ?? Number.POSITIVE_INFINITY) - RESERVED_DESCRIPTORS;
 }
 
+export interface LentHandle {
+  readonly handle: FileHandle;
+  /** Must be called once. */
+  readonly release: () => void;
+}
+
 export class PooledFile {
   #path: string;
   readonly #pool: FilePool;
@@ -33,6 +39,8 @@ export class PooledFile {
   slot = -1;
   /** How the file is opened the next time it is needed. */
   mode: OpenMode;
+  /** Counts the truncations, after which a position no longer means the same bytes. */
+  truncations = 0;
 
   constructor(pool: FilePool, path: string, mode: OpenMode) {
     this.#pool = pool;
@@ -51,6 +59,16 @@ export class PooledFile {
       return handle;
     }
     return this.#pool.open(this);
+  }
+
+  /** Returns a handle that stays open on this file until `release`, or null if the pool cannot lend one. */
+  lend(): LentHandle | null {
+    return this.#pool.lend(this);
+  }
+
+  truncate(size: number): void {
+    this.truncations++;
+    this.get().truncateSync(size);
   }
 
   close(): void {
@@ -84,6 +102,7 @@ export class FilePool {
   readonly renaming = new Map<PooledFile, string>();
   #hand = 0;
   #connections = 0;
+  #lent = 0;
   /** The flushes of each disk are limited separately, so that a disk that hangs cannot take every turn. */
   readonly #flushes = new Map<object, { running: number; readonly queued: (() => void)[] }>();
 
@@ -128,6 +147,20 @@ export class FilePool {
       if (renamed === undefined || (error as { code?: string }).code !== 'ENOENT') throw error;
       return this.files.openSync(renamed, file.mode);
     }
+  }
+
+  /** A lent handle keeps its descriptor even after the pool has evicted the file, so their number is limited too. */
+  lend(file: PooledFile): LentHandle | null {
+    if (this.#lent >= MIN_POOL_SIZE / 2 && this.#lent >= this.#size() / 2) return null;
+    const handle = file.get();
+    const letGo = handle.retain?.();
+    if (letGo === undefined) return null;
+    this.#lent++;
+    const release = (): void => {
+      this.#lent--;
+      letGo();
+    };
+    return { handle, release };
   }
 
   release(file: PooledFile): void {

@@ -432,6 +432,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'Whether a node is treated as dead as soon as its connections close and its port refuses new ones, instead of after the session or fetch timeout.',
   'kts.log.dir.stall.timeout.ms':
     'How long a write may wait for the disk of a log directory before its replicas give up leadership and leave the ISR, and before a stop leaves the directory to recovery. At least 1000, or -1 to wait indefinitely as Kafka does.',
+  'kts.zero.copy':
+    'Whether the broker sends large fetch responses on plaintext listeners with sendfile, and asks the kernel which records are in the page cache. If false, or if the system does not support it, records are copied.',
   'kts.compression.threads':
     'The maximum number of threads that decompress, validate and recompress produced batches. -1 means one fewer than the number of cores, from 1 to 16. With 0, the event loop does this work.',
   'kts.metrics.port':

@@ -58,6 +58,9 @@ export const COMPRESSION_THREADS = 'kts.compression.threads';
  */
 export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
 
+/** Lets the kernel send fetched records from their files, and report which of them are in the page cache. */
+export const ZERO_COPY = 'kts.zero.copy';
+
 const stallTimeout: Validator = (name, value, text) => {
   if (value !== -1) atLeast(1000)(name, value, text);
 };
@@ -65,6 +68,7 @@ const stallTimeout: Validator = (name, value, text) => {
 const ROWS = [
   key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),
   key(COMPRESSION_THREADS, 'INT', '-1', 'LOW', { valid: between(-1, 256), effect: true, internal: true }),
+  key(ZERO_COPY, 'BOOLEAN', 'true', 'LOW', { effect: true, internal: true }),
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(IGNORE_DYNAMIC_ACCESS_CONFIGS, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),
   key(FAST_FAILURE_DETECTION, 'BOOLEAN', 'true', 'MEDIUM', { effect: true, internal: true }),

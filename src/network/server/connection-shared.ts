@@ -1,5 +1,4 @@
 /** What a server shares with all its connections: bounded memory, and callbacks to the server. */
-import type { Logger } from '../../base/logger.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
 import type { RequestMemory } from './request-memory.ts';
 import type { ResponseWriterShared } from './response-writer.ts';
@@ -12,7 +11,6 @@ export interface ConnectionShared extends ResponseWriterShared {
   readonly loginMemory: RequestMemory;
   /** The buffer that small requests are read into. It is emptied before the next read on any connection. */
   readonly scratch: Uint8Array;
-  readonly logger: Logger;
   readonly clock: Clock;
   readonly timers: Pick<Timers, 'soon'>;
   /** The connection that was read last. */

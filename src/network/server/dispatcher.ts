@@ -9,7 +9,7 @@ import type { Steps } from '../../base/steps.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
-import { decodeRequestHeader, encodeResponseFrame } from '../../protocol/frames.ts';
+import { decodeRequestHeader, encodeResponseFor, encodeResponseFrame } from '../../protocol/frames.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { encodeResponseInSteps } from '../../protocol/large-frames.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
@@ -281,7 +281,7 @@ export class Dispatcher {
     if (result === CLOSE_CONNECTION) return 'close';
     const { row, apiVersion, correlationId, times } = request;
     try {
-      const frame = encodeResponseFrame(row.response, apiVersion, correlationId, result, this.#allocate);
+      const frame = encodeResponseFor(request.frameTarget, row.response, apiVersion, correlationId, result);
       times?.encoded(request, result);
       return frame;
     } catch (error) {

@@ -5,6 +5,7 @@
  * except that `pipelined` requests may overlap each other. A handler that responds synchronously costs neither a promise
  * nor a closure.
  */
+import type { FrameTarget } from '../../protocol/frames.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import { RequestQueue } from './request-queue.ts';
@@ -36,6 +37,10 @@ export class RequestPipeline {
     this.#shared = shared;
     this.#owner = owner;
     this.#out = new ResponseWriter(connection, shared);
+  }
+
+  get frameTarget(): FrameTarget {
+    return this.#out.target;
   }
 
   /** Whether no request is running, waiting to start, or waiting for its turn to respond. */

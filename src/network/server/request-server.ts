@@ -21,6 +21,7 @@ import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';
 import { SliceQueue } from './slice-queue.ts';
+import type { ZeroCopy } from './zero-copy.ts';
 
 /** The memory limit for pending requests across all connections, if `queued.max.request.bytes` is not set. */
 export const DEFAULT_REQUEST_MEMORY_BYTES = 64 * 1024 * 1024;
@@ -46,6 +47,8 @@ export interface RequestServerOptions {
   readonly features: () => FeatureVersions;
   /** If absent, request times are not measured. */
   readonly requestMetrics?: RequestMetrics;
+  /** If absent, all records are copied. */
+  readonly zeroCopy?: ZeroCopy;
   /** If absent, clients have no quotas. */
   readonly throttle?: RequestThrottle;
   /** If absent, the connection creation rate is not limited. */
@@ -146,12 +149,17 @@ export class RequestServer {
       logger: options.logger,
       clock: options.runtime.clock,
       timers: options.runtime.timers,
+      zeroCopy: options.zeroCopy ?? null,
       responseBytes: 0,
       lastRead: null,
       touched: (connection) => this.#touch(connection),
       crowded: () => this.#makeRoomLater(),
       closed: (connection) => this.#forget(connection),
     };
+  }
+
+  get zeroCopy(): ZeroCopy | null {
+    return this.#shared.zeroCopy;
   }
 
   /** The open connections. */

@@ -2,9 +2,13 @@
  * Writes a connection's responses. It joins the small responses of one event loop turn, returns the buffers of large
  * ones to the pool once the kernel has taken them, and detects a peer that does not read.
  */
-import type { Connection } from '../../runtime/runtime.ts';
+import { causeText, type Logger } from '../../base/logger.ts';
+import type { FrameTarget, SplitFrame } from '../../protocol/frames.ts';
+import type { RecordsSource } from '../../protocol/schema.ts';
+import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
 import type { FramePool } from './frame-pool.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
+import type { ZeroCopy } from './zero-copy.ts';
 
 /** Above this, a peer counts as a slow reader until the kernel has taken everything. Not below 64 KiB: see onDrain. */
 const MAX_UNREAD_BYTES = 512 * 1024;
@@ -15,24 +19,40 @@ const JOIN_BYTES = 16 * 1024;
 export interface ResponseWriterShared {
   readonly pool: FramePool;
   readonly metrics: NetworkMetrics;
+  readonly logger: Logger;
+  /** Null if all records are copied. */
+  readonly zeroCopy: ZeroCopy | null;
   /** Bytes of large responses that sockets have not taken yet. */
   responseBytes: number;
 }
 
 export class ResponseWriter {
+  /** How this connection's responses are encoded. */
+  readonly target: FrameTarget;
   readonly #connection: Connection;
   readonly #shared: ResponseWriterShared;
   #ready: Buffer[] = [];
   #readyBytes = 0;
+  #hasWrittenSplit = false;
 
   constructor(connection: Connection, shared: ResponseWriterShared) {
     this.#connection = connection;
     this.#shared = shared;
+    const { fileSending } = connection;
+    this.target = {
+      allocate: (size) => shared.pool.take(size),
+      omits: (source) => shared.zeroCopy?.applies(fileSending, source) ?? false,
+    };
   }
 
   /** Returns true if enough is queued that it should be flushed now. */
-  add(response: Buffer): boolean {
+  add(response: Buffer | SplitFrame): boolean {
     this.#shared.metrics.responses++;
+    if (!(response instanceof Uint8Array)) {
+      this.#writeReady();
+      this.#writeSplit(response);
+      return true;
+    }
     this.#ready.push(response);
     this.#readyBytes += response.length;
     return this.#readyBytes > MAX_UNREAD_BYTES / 4;
@@ -40,8 +60,14 @@ export class ResponseWriter {
 
   /** Writes all queued responses. Returns true if the peer reads too slowly. */
   flush(): boolean {
+    if (this.#ready.length === 0 && !this.#hasWrittenSplit) return false;
+    this.#hasWrittenSplit = false;
+    this.#writeReady();
+    return this.#connection.bufferedBytes > MAX_UNREAD_BYTES;
+  }
+
+  #writeReady(): void {
     const ready = this.#ready;
-    if (ready.length === 0) return false;
     this.#ready = [];
     this.#readyBytes = 0;
     for (let at = 0; at < ready.length; ) {
@@ -55,7 +81,6 @@ export class ResponseWriter {
       this.#write(end === at + 1 ? first : Buffer.concat(ready.slice(at, end), bytes));
       at = end;
     }
-    return this.#connection.bufferedBytes > MAX_UNREAD_BYTES;
   }
 
   #write(frame: Buffer): void {
@@ -71,4 +96,48 @@ export class ResponseWriter {
       shared.pool.give(frame);
     });
   }
+
+  /** Borrows the files only now, so that a response that is dropped before its turn has nothing to release. */
+  #writeSplit({ bytes, omissions }: SplitFrame): void {
+    const shared = this.#shared;
+    const parts: (Uint8Array | FileRange)[] = [];
+    let [from, fileBytes, memoryBytes] = [0, 0, bytes.length];
+    try {
+      for (const { position, source } of omissions) {
+        parts.push(bytes.subarray(from, position));
+        from = position;
+        const range = source.lend?.() ?? null;
+        parts.push(range ?? copyOf(source));
+        if (range === null) memoryBytes += source.sizeInBytes;
+        else fileBytes += range.size;
+      }
+    } catch (error) {
+      for (const part of parts) if (!(part instanceof Uint8Array)) part.release();
+      this.#failed(error);
+      return;
+    }
+    if (from < bytes.length) parts.push(bytes.subarray(from));
+    shared.metrics.bytesOut += memoryBytes + fileBytes;
+    (shared.zeroCopy as ZeroCopy).bytes += fileBytes;
+    shared.responseBytes += memoryBytes;
+    this.#hasWrittenSplit = true;
+    (this.#connection.fileSending as FileSending).write(parts, (error) => {
+      shared.responseBytes -= memoryBytes;
+      shared.pool.give(bytes);
+      if (error !== undefined) this.#failed(error);
+    });
+  }
+
+  /** The response's size is already fixed, so an error response is not possible. The client fetches again. */
+  #failed(error: unknown): void {
+    const { remoteAddress, remotePort } = this.#connection;
+    this.#shared.logger.warn(`Closing the connection from ${remoteAddress}:${remotePort}: ${causeText(error)}`);
+    this.#connection.destroy();
+  }
+}
+
+function copyOf(source: RecordsSource): Buffer {
+  const bytes = Buffer.allocUnsafe(source.sizeInBytes);
+  source.copyTo(bytes, 0);
+  return bytes;
 }

@@ -7,6 +7,7 @@
  */
 import { causeText } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
+import type { FrameTarget } from '../../protocol/frames.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
@@ -109,6 +110,10 @@ export class ServerConnection implements DispatchOrigin {
       // Even a trusted certificate may contain fields that cannot be parsed.
       this.#reject(error);
     }
+  }
+
+  get frameTarget(): FrameTarget {
+    return this.#pipeline.frameTarget;
   }
 
   /** Complete requests whose handlers have not started. */

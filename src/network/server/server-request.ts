@@ -2,7 +2,7 @@
  * One request, from its frame to its response. It serves as both the handler's context and a node in the connection's
  * queue, so a synchronous request costs a single object.
  */
-import type { DecodedRequestHeader } from '../../protocol/frames.ts';
+import type { DecodedRequestHeader, FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
 import type { ApiRow, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
@@ -15,13 +15,14 @@ export interface RequestOrigin {
   readonly principal: Principal;
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
+  readonly frameTarget: FrameTarget;
   whenClosed(run: () => void): () => void;
   hold(): () => void;
   mute(isThrottled?: boolean): () => void;
 }
 
 /** `drop` sends nothing. `close` closes the connection when it is this request's turn. */
-export type Outcome = Buffer | 'drop' | 'close';
+export type Outcome = Buffer | SplitFrame | 'drop' | 'close';
 
 export class ServerRequest implements RequestContext {
   readonly apiKey: number;
@@ -73,6 +74,10 @@ export class ServerRequest implements RequestContext {
 
   get clientSoftwareVersion(): string {
     return this.#origin.clientSoftwareVersion;
+  }
+
+  get frameTarget(): FrameTarget {
+    return this.#origin.frameTarget;
   }
 
   onConnectionClosed(run: () => void): () => void {

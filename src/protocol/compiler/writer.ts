@@ -30,6 +30,12 @@ interface Hole {
   readonly source: Uint8Array | RecordsSource;
 }
 
+/** Records that are left out of a frame, and belong at `position` of the remaining bytes. */
+export interface Omission {
+  readonly position: number;
+  readonly source: RecordsSource;
+}
+
 export class Writer {
   buffer: Buffer = Buffer.allocUnsafeSlow(INITIAL_BYTES);
   position = 0;
@@ -129,6 +135,25 @@ export class Writer {
     this.varint(tag.tag);
     this.varint(tag.data.length);
     this.bytes(tag.data);
+  }
+
+  /** Whether the message has records that do not pass through the scratch buffer. */
+  get hasHoles(): boolean {
+    return this.#holes.length > 0;
+  }
+
+  /** Leaves the record sources that `select` chooses out of the frame. Lengths that are already written still count them. */
+  omit(select: (source: RecordsSource) => boolean): Omission[] {
+    const omissions: Omission[] = [];
+    let keptBytes = 0;
+    this.#holes = this.#holes.filter(({ position, size, source }) => {
+      const isOmitted = !(source instanceof Uint8Array) && select(source);
+      if (isOmitted) omissions.push({ position: position + keptBytes, source });
+      else keptBytes += size;
+      return !isOmitted;
+    });
+    this.#holeBytes = keptBytes;
+    return omissions;
   }
 
   /** Returns an exact-size frame with everything written since `start`. */

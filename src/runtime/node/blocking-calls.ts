@@ -1,14 +1,17 @@
-/** The file system calls that wait for a disk to make changes durable, in a form that can be sent to a thread. */
+/** The file system calls that wait for a disk, in a form that can be sent to a thread. */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { loadIntoCache } from './kernel/page-cache.ts';
 
 export type BlockingCall =
   | { readonly kind: 'fdatasync'; readonly fd: number }
+  | { readonly kind: 'load'; readonly fd: number; readonly position: number; readonly length: number }
   | { readonly kind: 'replace'; readonly path: string; readonly content: Uint8Array | string }
   | { readonly kind: 'remove'; readonly path: string };
 
 export function runBlockingCall(call: BlockingCall): void {
   if (call.kind === 'fdatasync') fs.fdatasyncSync(call.fd);
+  else if (call.kind === 'load') loadIntoCache(call.fd, call.position, call.length);
   else if (call.kind === 'replace') replaceFile(call.path, call.content);
   else fs.rmSync(call.path, { recursive: true, force: true });
 }

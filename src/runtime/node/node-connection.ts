@@ -2,10 +2,14 @@
 
 import type { Socket } from 'node:net';
 import { microtask } from '../../base/microtask.ts';
-import type { Connection } from '../runtime.ts';
+import type { Connection, FileSending } from '../runtime.ts';
+import { FileSender } from './file-sender.ts';
+import { sendfileObstacle } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const LINGER_MS = 250;
+/** Below this size, the extra system calls of a file range cost more than copying it. */
+const MIN_FILE_RANGE_BYTES = 32 * 1024;
 /**
  * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more
  * CPU.
@@ -84,6 +88,9 @@ export class NodeConnection implements Connection {
   readonly localPort: number;
   #failure: Error | undefined;
   #ended = false;
+  /** Created for the first file range. While it is not empty, all writes go through it. */
+  #sender: FileSender | null = null;
+  #drained: (() => void) | null = null;
 
   /**
    * An accepted connection keeps the addresses that it had when it was accepted. After a reset the system no longer
@@ -113,7 +120,20 @@ export class NodeConnection implements Connection {
   }
 
   get bufferedBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + (this.#sender?.queuedBytes ?? 0);
+  }
+
+  get fileSending(): FileSending | undefined {
+    if (this.isEncrypted) return undefined;
+    return {
+      minBytes: MIN_FILE_RANGE_BYTES,
+      obstacle: () => sendfileObstacle(this.#socket),
+      write: (parts, written) => {
+        this.#sender ??= new FileSender(this.#socket, () => (this.#ended ? this.#endSocket() : this.#drained?.()));
+        if (this.#ended) this.#sender.discard(parts, written);
+        else this.#sender.write(parts, written);
+      },
+    };
   }
 
   onData(receive: (bytes: Buffer) => void): void {
@@ -135,7 +155,8 @@ export class NodeConnection implements Connection {
   }
 
   onDrain(drained: () => void): void {
-    this.#socket.on('drain', drained);
+    this.#drained = drained;
+    this.#socket.on('drain', () => this.#sender?.isEmpty !== false && drained());
   }
 
   write(bytes: Uint8Array, written?: () => void): void {
@@ -143,7 +164,8 @@ export class NodeConnection implements Connection {
       if (written !== undefined) microtask(written);
       return;
     }
-    if (bytes.length > LAST_TLS_PART_BYTES && this.isEncrypted) this.#writeInParts(bytes, written);
+    if (this.#sender?.isEmpty === false) this.#sender.write([bytes], written && (() => written()));
+    else if (bytes.length > LAST_TLS_PART_BYTES && this.isEncrypted) this.#writeInParts(bytes, written);
     else this.#socket.write(bytes, written);
   }
 
@@ -176,6 +198,10 @@ export class NodeConnection implements Connection {
     // Closing with unread input resets the connection, and the peer may then lose responses that it has not read yet.
     // So discard its input until it closes its side too, or until the linger time expires.
     this.#socket.resume();
+    if (this.#sender?.isEmpty !== false) this.#endSocket();
+  }
+
+  #endSocket(): void {
     this.#socket.end(() => {
       nodeTimers.after(LINGER_MS, () => this.#socket.destroy(), { unref: true });
     });

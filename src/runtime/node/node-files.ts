@@ -22,6 +22,7 @@ import { type BlockingCall, runBlockingCall, syncDirectory } from './blocking-ca
 import { addDisk, callOnDisk } from './disk-calls.ts';
 import { diskSpace } from './disk-space.ts';
 import { fileSystemOf } from './file-system-sync.ts';
+import { isCached } from './kernel/page-cache.ts';
 import { WriteThreads } from './write-threads.ts';
 
 const { constants } = fs;
@@ -34,8 +35,11 @@ const FLAGS: Record<OpenMode, number> = {
 
 const threadsByDisk = new WeakMap<object, WriteThreads>();
 
-function threadsOf(disk: object): WriteThreads {
-  const threads = threadsByDisk.get(disk) ?? new WriteThreads();
+/** Two loads at a time keep a disk busy, because the kernel reads ahead of each. */
+const LOAD_THREADS = 2;
+
+function threadsOf(disk: object, maxThreads?: number): WriteThreads {
+  const threads = threadsByDisk.get(disk) ?? new WriteThreads(maxThreads);
   threadsByDisk.set(disk, threads);
   return threads;
 }
@@ -43,7 +47,7 @@ function threadsOf(disk: object): WriteThreads {
 class NodeFileHandle implements FileHandle {
   readonly path: string;
   readonly #fd: number;
-  /** The number of operations in other threads that are still using the descriptor. */
+  /** The number of operations in other threads, and of retainers, that are still using the descriptor. */
   #pending = 0;
   #closing = false;
 
@@ -147,6 +151,33 @@ class NodeFileHandle implements FileHandle {
 
   async size(): Promise<number> {
     return (await this.#pooled<fs.Stats>((end) => fs.fstat(this.#fd, end))).size;
+  }
+
+  get descriptor(): number {
+    return this.#closing && this.#pending === 0 ? -1 : this.#fd;
+  }
+
+  retain(): () => void {
+    this.#pending++;
+    let isReleased = false;
+    return () => {
+      if (isReleased) return;
+      isReleased = true;
+      this.#pending--;
+      // The file may have been deleted meanwhile, and then its last close frees all of its blocks.
+      if (this.#closing && this.#pending === 0) fs.close(this.#fd, () => {});
+    };
+  }
+
+  isCached(position: number, length: number): boolean | null {
+    return isCached(this.descriptor, position, length);
+  }
+
+  load(position: number, length: number, disk: object): Promise<void> | null {
+    const threads = threadsOf(disk, LOAD_THREADS);
+    if (!threads.areAvailable) return null;
+    const release = this.retain();
+    return threads.call({ kind: 'load', fd: this.#fd, position, length }).finally(release);
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 /**
- * The threads that write to one slow disk. Node's thread pool is not used, for two reasons: a disk that hangs would
+ * The threads that write to one slow disk, or make other blocking calls on it. Node's thread pool is not used, for two reasons: a disk that hangs would
  * occupy the threads that sync all other disks, and the event loop cannot block on a call in that pool, which it must
  * do before it truncates or closes the file. Threads start together on demand, and exit when they have been idle for a while.
  */

@@ -1,7 +1,9 @@
 /** Opens a broker's log directories according to its configuration. */
+
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import { topicConfig } from '../../config/topic-config.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { CleanerSettings } from '../../storage/cleaner/cleaner-settings.ts';
@@ -56,6 +58,7 @@ export async function openBrokerLogs({
     // Each log gets its topic's own configuration as soon as the metadata is known.
     configOf: () => defaults,
     defersLogs: true,
+    asksPageCache: config[ZERO_COPY],
     stallTimeoutMs: config.stallTimeoutMs,
     onDirectoryFailure,
     onBug,

@@ -10,6 +10,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
+import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
 import type { VersionRange } from '../../network/client/link.ts';
@@ -23,6 +24,7 @@ import type { ConnectionLimitOptions } from '../../network/server/connection-lim
 import type { ApiRow } from '../../network/server/handler.ts';
 import { RequestMetrics } from '../../network/server/request-metrics.ts';
 import { type Listener, type ListenerOptions, RequestServer } from '../../network/server/request-server.ts';
+import { ZeroCopy } from '../../network/server/zero-copy.ts';
 import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/net/host-names.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
@@ -365,6 +367,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),
+    zeroCopy: new ZeroCopy(config[ZERO_COPY], logger.named('kafka.network.SocketServer')),
     features,
     onBug,
     ...(requestMetrics === undefined ? {} : { requestMetrics }),

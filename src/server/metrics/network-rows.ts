@@ -50,7 +50,7 @@ export const REQUEST_ROWS: readonly Metric<RequestMetrics>[] = [
 
 type Servers = readonly RequestServer[];
 
-const { gauge, rate } = metricsOf<Servers>();
+const { counter, gauge, rate } = metricsOf<Servers>();
 
 function* connections(servers: Servers): Generator<ServerConnection> {
   for (const server of servers) yield* server.connections;
@@ -117,6 +117,17 @@ export const CONNECTION_ROWS: readonly Metric<Servers>[] = [
     'kafka.network:type=RequestChannel,name=ResponseQueueSize',
     'Completed responses queued behind earlier ones.',
     (servers) => queued(servers, ({ queuedResponses }) => queuedResponses),
+  ),
+  gauge(
+    'kts_network_zero_copy_active',
+    '1 if the kernel sends large fetch responses from the segment files, and 0 if they are copied. Absent until the first such response on a plaintext listener.',
+    function* (servers) {
+      const isActive = servers.map(({ zeroCopy }) => zeroCopy?.isActive ?? null).find((state) => state !== null);
+      if (isActive !== undefined) yield [Number(isActive)];
+    },
+  ),
+  counter('kts_network_zero_copy_bytes_total', 'Record bytes sent without copying.', (servers) =>
+    total(servers, ({ zeroCopy }) => zeroCopy?.bytes ?? 0),
   ),
   gauge('kafka.network:type=SocketServer,name=MemoryPoolUsed', 'Memory used by requests, in bytes.', (servers) => {
     return total(servers, ({ memory }) => memory.requestBytes + memory.arrivingBytes);

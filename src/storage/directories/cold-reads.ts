@@ -1,12 +1,13 @@
 /**
- * Keeps reads that miss the page cache off the event loop. Responses are always read synchronously. While the reads of
- * a log directory are going to its disk, a fetch first waits for the thread pool to read the same range and discard it,
- * which loads it into the page cache. A prefetch that is wrong or fails therefore costs only time. A prefetch may never
- * end, so callers wait for it with a timeout.
+ * Keeps reads that miss the page cache off the event loop. Responses are always read or sent synchronously. If a range
+ * is not cached, a fetch first waits for the thread pool to load it. Where the kernel cannot be asked, every range counts
+ * as cold for a while after a slow read. A prefetch that is wrong or fails costs only time. A prefetch may never end, so
+ * callers wait for it with a timeout.
  */
-import type { Clock, Files } from '../../runtime/runtime.ts';
+import type { Clock, FileHandle, FileRange, Files } from '../../runtime/runtime.ts';
 import type { PooledFile } from '../file-pool.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
+import type { PageCacheProbe } from './page-cache-probe.ts';
 
 /** A read that takes this long is cold if the process has read from a disk. Otherwise it only waited for a CPU. */
 const SUSPECT_READ_MS = 1;
@@ -16,11 +17,17 @@ const COLD_READ_MS = 50;
 const COLD_PERIOD_MS = 5000;
 /** How long a prefetched range is assumed to stay in the page cache. */
 const CACHED_MS = 10_000;
+/** A send that has waited for its peer for this long checks again whether its bytes are cached. */
+const SEND_CACHED_MS = 1000;
 /** Leaves half of Node's thread pool for fsync if the disk hangs. */
 const MAX_CONCURRENT_READS = 2;
 /** Limits the prefetches that accumulate while the disk hangs. */
 export const MAX_WAITING_PREFETCHES = 4096;
 const CHUNK_BYTES = 1024 * 1024;
+/** The most that a thread loads in one call. */
+const LOAD_BYTES = 8 * CHUNK_BYTES;
+/** After this much has been loaded without a pause, loading moves to threads, where it needs no copy. */
+export const THREADS_FROM_BYTES = 64 * CHUNK_BYTES;
 /** The index points to an earlier batch than the wanted one, so a prefetch reads at least this much more. */
 const MIN_SLACK_BYTES = 128 * 1024;
 /** How far a sequential reader's range is loaded in advance, in reads of its size. */
@@ -57,6 +64,7 @@ export interface TimestampPrefetch extends Pick<Prefetch, 'isOpen'> {
 export class ColdReads {
   readonly #clock: Clock;
   readonly #files: Pick<Files, 'diskReadCount'>;
+  readonly #probe: PageCacheProbe | null;
   readonly #cached = new WeakMap<LogSegment, readonly CachedRange[]>();
   /** By offset. A client whose fetch has timed out asks for the same offset again. */
   readonly #loading = new WeakMap<LogSegment, Map<number, Promise<void>>>();
@@ -64,9 +72,12 @@ export class ColdReads {
   readonly #waiting: (() => void)[] = [];
   #running = 0;
   #diskReadCount = 0;
+  #loadedBytes = 0;
+  #lastLoadMs = 0;
   #coldUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock, files: Pick<Files, 'diskReadCount'>) {
+  constructor(clock: Clock, files: Pick<Files, 'diskReadCount'>, probe: PageCacheProbe | null = null) {
+    this.#probe = probe;
     this.#clock = clock;
     this.#files = files;
   }
@@ -81,6 +92,42 @@ export class ColdReads {
     const result = read();
     this.#record(startMs);
     return result;
+  }
+
+  /** Reports whether a read would find its bytes in the page cache. Null if that is unknown. */
+  isCached(wanted: Prefetch): boolean | null {
+    if (this.isLoaded(wanted)) return true;
+    const { segment, offset, maxBytes } = wanted;
+    try {
+      const isIndexCached = this.#probe?.isIndexCached(segment) ?? null;
+      if (isIndexCached !== true) return isIndexCached;
+      const from = segment.offsetIndex.positionBefore(offset);
+      return this.#probe?.isCached(segment.log.get(), from, Math.min(segment.size - from, withSlack(maxBytes))) ?? null;
+    } catch {
+      // The read repairs the index or reports the error.
+      return null;
+    }
+  }
+
+  /** Returns the `load` function of a file range. A peer may take so long that its pages are evicted meanwhile. */
+  loaderFor(handle: FileHandle, wasCached: boolean): FileRange['load'] {
+    let cached = { to: wasCached ? Number.POSITIVE_INFINITY : 0, sinceMs: this.#clock.monotonicMs() };
+    return (position, length) => {
+      const to = position + length;
+      if (to <= cached.to && this.#clock.monotonicMs() - cached.sinceMs < SEND_CACHED_MS) return null;
+      const noteCached = (): void => {
+        cached = { to, sinceMs: this.#clock.monotonicMs() };
+      };
+      if (this.#probe?.isCached(handle, position, length) ?? !this.areLikely) {
+        noteCached();
+        return null;
+      }
+      // The range may be released while the load waits for its turn.
+      const release = handle.retain?.();
+      return this.#inTurn(() => this.#readChunk(handle, position, length))
+        .then(noteCached)
+        .finally(release);
+    };
   }
 
   /**
@@ -195,11 +242,34 @@ export class ColdReads {
   }
 
   async #read(file: PooledFile, { from, to }: { from: number; to: number }, isUsable: () => boolean): Promise<void> {
-    discarded ??= Buffer.allocUnsafeSlow(CHUNK_BYTES);
-    for (let position = from; position < to && isUsable(); position += CHUNK_BYTES) {
-      const startMs = this.#clock.monotonicMs();
-      await file.get().read(discarded, 0, Math.min(CHUNK_BYTES, to - position), position);
+    for (let position = from; position < to && isUsable(); ) {
+      const length = Math.min(this.#loadsInThreads ? LOAD_BYTES : CHUNK_BYTES, to - position);
+      await this.#readChunk(file.get(), position, length);
+      position += length;
+    }
+  }
+
+  /** Threads cost memory and take time to start, so they are used only once a backlog is being read. */
+  get #loadsInThreads(): boolean {
+    return this.#loadedBytes >= THREADS_FROM_BYTES && this.#probe?.isUseful === true;
+  }
+
+  async #readChunk(handle: FileHandle, position: number, length: number): Promise<void> {
+    // The pool may close the file between two calls.
+    const release = handle.retain?.();
+    const startMs = this.#clock.monotonicMs();
+    if (startMs - this.#lastLoadMs > COLD_PERIOD_MS) this.#loadedBytes = 0;
+    const loading = this.#loadsInThreads ? (handle.load?.(position, length, this) ?? null) : null;
+    this.#loadedBytes += length;
+    this.#lastLoadMs = startMs;
+    const read = () => readAndDiscard(handle, position, length);
+    try {
+      // If the file system rejects the call, reading works as well.
+      await (loading?.catch(read) ?? read());
       this.#record(startMs);
+      this.#probe?.verify(handle, position, 1);
+    } finally {
+      release?.();
     }
   }
 
@@ -209,6 +279,13 @@ export class ColdReads {
     const count = this.#files.diskReadCount?.() ?? 0;
     if (count > this.#diskReadCount || nowMs - startMs >= COLD_READ_MS) this.#coldUntilMs = nowMs + COLD_PERIOD_MS;
     this.#diskReadCount = count;
+  }
+}
+
+async function readAndDiscard(handle: FileHandle, position: number, length: number): Promise<void> {
+  discarded ??= Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  for (let done = 0; done < length; done += CHUNK_BYTES) {
+    await handle.read(discarded, 0, Math.min(length - done, CHUNK_BYTES), position + done);
   }
 }
 

@@ -65,6 +65,8 @@ export interface LogManagerOptions {
   readonly defersLogs?: boolean;
   /** How long a stop waits for a disk that does not respond. If absent, it waits indefinitely. */
   readonly stallTimeoutMs?: number;
+  /** If true, the kernel is asked which reads would wait for the disk, where the system allows that. */
+  readonly asksPageCache?: boolean;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
   /** If absent, logs are cleaned on the main thread. */

@@ -34,6 +34,7 @@ import { chooseDirectory } from './log-placement.ts';
 import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
 import { LogTable } from './log-table.ts';
+import { PageCacheProbe } from './page-cache-probe.ts';
 import { SpaceGuard } from './space-guard.ts';
 
 export interface LogRequest {
@@ -320,7 +321,7 @@ export class LogManager {
       flushTimes: this.flushTimes,
       space: new SpaceGuard(files, directory.path, this.#logger),
       disk: directory.disk,
-      coldReads: new ColdReads(clock, files),
+      coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),
       logger: logger.named('kafka.log.UnifiedLog'),
       get producerIdExpirationMs() {
         return producerSettings().idExpirationMs;

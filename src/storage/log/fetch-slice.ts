@@ -1,10 +1,13 @@
 /**
- * A range of a segment file for a response. Nothing is read until the frame is encoded, and then the bytes go directly
- * from the file into the frame.
+ * A range of a segment file for a response. Nothing is read until the response is encoded or sent, and then the bytes go
+ * directly from the file into the frame or the socket.
+ *
+ * Invariant: a slice fails once its file has been truncated, because other records may have taken its positions.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
+import type { FileRange } from '../../runtime/runtime.ts';
 import type { ColdReads } from '../directories/cold-reads.ts';
 import type { PooledFile } from '../file-pool.ts';
 import { walkHeaders } from '../segment/batch-scan.ts';
@@ -15,27 +18,51 @@ export class FetchSlice implements RecordsSource {
    * If set, the slice has no content and its size is an estimate. The read must be repeated once this has resolved.
    */
   prefetch: Promise<void> | null = null;
-  /** Set if the bytes may not be in the page cache, in which case it times the read. */
+  /** Null if the log does not detect cold reads. */
   coldReads: ColdReads | null = null;
+  /** Whether the bytes were known to be in the page cache when the slice was made. */
+  wasCached = false;
   readonly #file: PooledFile | null;
   readonly #position: number;
+  #truncations: number;
 
   constructor(file: PooledFile | null, position: number, sizeInBytes: number) {
     this.#file = file;
     this.#position = position;
+    this.#truncations = file?.truncations ?? 0;
     this.sizeInBytes = sizeInBytes;
   }
 
   copyTo(target: Uint8Array, position: number): void {
     if (this.sizeInBytes === 0 || this.#file === null) return;
     const file = this.#file;
+    this.#checkNotTruncated(file);
     const read = () => file.get().readSync(target, position, this.sizeInBytes, this.#position);
-    const got = this.coldReads === null ? read() : this.coldReads.timed(read);
+    const got = this.coldReads === null || this.wasCached ? read() : this.coldReads.timed(read);
     if (got === this.sizeInBytes) return;
     throw new KafkaError(
       ErrorCode.KAFKA_STORAGE_ERROR,
       `Log file ${this.#file.path} ended at ${this.#position + got}, where ${this.sizeInBytes - got} more bytes were expected`,
     );
+  }
+
+  lend(): FileRange | null {
+    const file = this.#file;
+    const lent = file?.lend() ?? null;
+    if (file === null || lent === null) return null;
+    return {
+      handle: lent.handle,
+      position: this.#position,
+      size: this.sizeInBytes,
+      check: () => this.#checkNotTruncated(file),
+      load: this.coldReads?.loaderFor(lent.handle, this.wasCached) ?? (() => null),
+      release: lent.release,
+    };
+  }
+
+  #checkNotTruncated(file: PooledFile): void {
+    if (file.truncations === this.#truncations) return;
+    throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `Log file ${file.path} was truncated while it was being sent`);
   }
 
   /**
@@ -51,7 +78,11 @@ export class FetchSlice implements RecordsSource {
   }
 
   part(position: number, sizeInBytes: number): FetchSlice {
-    return new FetchSlice(this.#file, this.#position + position, sizeInBytes);
+    const part = new FetchSlice(this.#file, this.#position + position, sizeInBytes);
+    part.#truncations = this.#truncations;
+    part.coldReads = this.coldReads;
+    part.wasCached = this.wasCached;
+    return part;
   }
 
   /** Copies the bytes into a new buffer. */

@@ -12,7 +12,7 @@ import { baseOffsetAt } from '../../protocol/batch/batch.ts';
 import type { ChangesRequest, FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import type { LogCleaning } from '../cleaner/log-cleaning.ts';
-import type { ColdReads } from '../directories/cold-reads.ts';
+import type { ColdReads, Prefetch } from '../directories/cold-reads.ts';
 import type { DiskMonitor } from '../directories/disk-monitor.ts';
 import {
   CLEANED_SUFFIX,
@@ -202,28 +202,36 @@ export class LocalLog {
   /** Reads from the batch that contains `startOffset`, which must be within the log. */
   read(startOffset: number, maxBytes: number, options: ReadOptions): FetchSlice {
     const { coldReads, disk, clock } = this.#context;
-    if (coldReads === undefined || this.#recent.includes(startOffset, clock.monotonicMs())) {
-      return sliceSegments(this, startOffset, maxBytes, options);
+    if (coldReads === undefined) return sliceSegments(this, startOffset, maxBytes, options);
+    const isRecent = this.#recent.includes(startOffset, clock.monotonicMs());
+    let cachedBytes = isRecent ? Number.POSITIVE_INFINITY : 0;
+    if (!isRecent && options.mayPrefetch) {
+      const wanted = this.#wanted(startOffset, Math.min(maxBytes, options.maxPrefetchBytes ?? maxBytes));
+      const isCached = coldReads.isCached(wanted);
+      const mayBeCold = isCached === null ? coldReads.areLikely || disk?.isSlow === true : !isCached;
+      if (mayBeCold) return this.#prefetch(coldReads, wanted);
+      if (isCached) cachedBytes = wanted.maxBytes;
     }
-    if (options.mayPrefetch && (coldReads.areLikely || disk?.isSlow)) {
-      const estimate = this.#prefetch(coldReads, startOffset, Math.min(maxBytes, options.maxPrefetchBytes ?? maxBytes));
-      if (estimate !== null) return estimate;
-    }
-    const slice = coldReads.timed(() => sliceSegments(this, startOffset, maxBytes, options));
-    if (slice.sizeInBytes > 0) slice.coldReads = coldReads;
+    const slice = isRecent
+      ? sliceSegments(this, startOffset, maxBytes, options)
+      : coldReads.timed(() => sliceSegments(this, startOffset, maxBytes, options));
+    if (slice.sizeInBytes === 0) return slice;
+    slice.coldReads = coldReads;
+    slice.wasCached = slice.sizeInBytes <= cachedBytes;
     return slice;
   }
 
-  /** Returns null if the records have already been loaded. */
-  #prefetch(coldReads: ColdReads, offset: number, maxBytes: number): FetchSlice | null {
-    const index = floorSegment(this.#segments, offset);
-    const segment = this.#segments[index] as LogSegment;
-    const endOffset = this.#segments[index + 1]?.baseOffset ?? this.#logEndOffset;
+  #wanted(offset: number, maxBytes: number): Prefetch {
+    const segment = this.#segments[floorSegment(this.#segments, offset)] as LogSegment;
+    return { segment, offset, maxBytes, isOpen: () => !this.#health.closed && this.#health.failure === null };
+  }
+
+  /** Returns a slice without content, whose size is an estimate. */
+  #prefetch(coldReads: ColdReads, wanted: Prefetch): FetchSlice {
+    const { segment, offset, maxBytes } = wanted;
+    const endOffset = this.#segments[floorSegment(this.#segments, offset) + 1]?.baseOffset ?? this.#logEndOffset;
     const bytesLeft = Math.ceil((segment.size * (endOffset - offset)) / (endOffset - segment.baseOffset));
     const slice = new FetchSlice(null, 0, Math.min(maxBytes, bytesLeft));
-    const isOpen = () => !this.#health.closed && this.#health.failure === null;
-    const wanted = { segment, offset, maxBytes, isOpen };
-    if (coldReads.isLoaded(wanted)) return null;
     slice.prefetch = coldReads.prefetch(wanted);
     return slice;
   }

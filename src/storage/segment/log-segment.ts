@@ -401,7 +401,7 @@ export class LogSegment {
     this.#withIndexRepair(() => {
       for (const index of this.#indexes) index.get(this.#isNew).truncateTo(endOffset);
     });
-    this.log.get().truncateSync(position);
+    this.log.truncate(position);
     this.size = position;
     this.#bytesSinceIndexEntry = 0;
     if (position === 0) {

@@ -4,7 +4,7 @@
  */
 
 import { crc32c } from '../../../src/protocol/batch/crc32c.ts';
-import type { Connection } from '../../../src/runtime/runtime.ts';
+import type { Connection, FileSending } from '../../../src/runtime/runtime.ts';
 import type { CrashKind } from './disk.ts';
 import type { SimProcess } from './sim-process.ts';
 import { WORLD_OWNER } from './world.ts';
@@ -113,6 +113,24 @@ export class SimConnection implements Connection {
     this.#unsent.push({ bytes: Buffer.from(bytes), written });
     this.#push();
   }
+
+  /** Reads the ranges at once, so that a response takes the same path through the simulated network either way. */
+  readonly fileSending: FileSending = {
+    minBytes: 200,
+    obstacle: () => null,
+    write: (parts, written) => {
+      const buffers = parts.map((part) => {
+        if (part instanceof Uint8Array) return part;
+        const bytes = Buffer.alloc(part.size);
+        part.check();
+        part.handle.readSync(bytes, 0, part.size, part.position);
+        part.release();
+        return bytes;
+      });
+      this.write(Buffer.concat(buffers));
+      written();
+    },
+  };
 
   pause(): void {
     this.#paused = true;

@@ -486,6 +486,11 @@ class SimFileHandle implements FileHandle {
     return this.#file.size;
   }
 
+  /** A simulated connection releases a range before anything else runs. */
+  retain(): () => void {
+    return () => {};
+  }
+
   close(): void {
     this.#closed = true;
   }

@@ -1,4 +1,4 @@
-/** Measures producing to three replicas with TLS on every hop: from the client, between brokers and in the quorum. */
+/** Measures producing to three replicas: in plaintext, and with TLS from the client, between brokers and in the quorum. */
 import type { ClusterNode, TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
 import { certificatePath, PASSWORD } from '../../test/support/certificates/certificates.ts';
 import { freePort } from '../../test/support/free-port.ts';
@@ -30,30 +30,38 @@ async function configure(cluster: TestCluster): Promise<void> {
   }
 }
 
-async function run({ cluster, isQuick, record, topicName }: ClusterBench): Promise<void> {
+interface Route {
+  /** The nodes that lead one partition each. */
+  readonly leaders: readonly ClusterNode[];
+  readonly connect: (node: ClusterNode) => Promise<WireConnection>;
+}
+
+const plaintextPort = ({ brokerAddress }: ClusterNode) => Number(brokerAddress.split(':')[1]);
+
+/** Returns the MB/s, and the leaders' CPU seconds per GB. */
+async function produce({ cluster, isQuick, topicName }: ClusterBench, { leaders, connect }: Route) {
   const { nodes, probe } = cluster;
   const topic = topicName();
   const ids = nodes.map(({ id }) => id);
-  // Each node leads the partition with its own index.
-  const assignments = ids.map((_, index) => [...ids.slice(index), ...ids.slice(0, index)]);
+  const assignments = leaders.map(({ id }) => [id, ...ids.filter((other) => other !== id)]);
   // With all three replicas required, a follower that falls behind fails the run instead of speeding it up.
   await probe.createTopics([{ name: topic, assignments, configs: { 'min.insync.replicas': '3' } }]);
   await probe.until(
     `${topic} is fully replicated`,
-    (all) => all.length === ids.length && all.every(({ isr }) => isr.length === ids.length),
+    (all) => all.length === leaders.length && all.every(({ isr }) => isr.length === ids.length),
     [topic],
   );
   const producers = await Promise.all(
-    nodes.map(async (node, partition) => ({
-      connection: await WireConnection.connectTls(tlsPorts.get(node) as number),
+    leaders.map(async (node, partition) => ({
+      connection: await connect(node),
       frame: produceFrame({ ...SHAPE, topic, partition }),
     })),
   );
   try {
     for (const { connection, frame } of producers) await produceFirst(connection, frame);
     const batchBytes = SHAPE.records * SHAPE.recordBytes;
-    const count = Math.ceil(((isQuick ? MEGABYTES / 5 : MEGABYTES) * MEGABYTE) / batchBytes / nodes.length);
-    const cpu = () => sum(nodes.map(({ pid }) => cpuSeconds(pid)));
+    const count = Math.ceil(((isQuick ? MEGABYTES / 5 : MEGABYTES) * MEGABYTE) / batchBytes / leaders.length);
+    const cpu = () => sum(leaders.map(({ pid }) => cpuSeconds(pid)));
     const cpuBefore = cpu();
     const startedMs = performance.now();
     await Promise.all(
@@ -61,21 +69,42 @@ async function run({ cluster, isQuick, record, topicName }: ClusterBench): Promi
     );
     const seconds = (performance.now() - startedMs) / 1000;
     const cpuUsed = cpu() - cpuBefore;
-    for (const [partition, { brokerAddress }] of nodes.entries()) {
-      const port = Number(brokerAddress.split(':')[1]);
-      await checkRecordCount(port, [{ topic, partitions: [partition] }], (count + 1) * SHAPE.records);
+    for (const [partition, node] of leaders.entries()) {
+      await checkRecordCount(plaintextPort(node), [{ topic, partitions: [partition] }], (count + 1) * SHAPE.records);
     }
-    const bytes = nodes.length * count * batchBytes;
-    record('tls', bytes / MEGABYTE / seconds);
-    record('tls-cpu', cpuUsed / (bytes / GIGABYTE));
+    const bytes = leaders.length * count * batchBytes;
+    return { rate: bytes / MEGABYTE / seconds, cpu: cpuUsed / (bytes / GIGABYTE) };
   } finally {
     for (const { connection } of producers) connection.close();
+    await probe.deleteTopic(topic);
   }
-  await probe.deleteTopic(topic);
 }
+
+export const replicatedPlaintext: ClusterLoad = {
+  runs: 3,
+  warmUps: 8,
+  rows: [
+    {
+      key: 'leader',
+      title: 'produce to one leader, RF=3, 1 KB, acks=all, MB/s',
+      better: 'more',
+      ratio: 'times',
+      digits: 1,
+    },
+    { key: 'leader-cpu', title: "  the leader's CPU seconds per GB", better: 'less', ratio: 'share', digits: 2 },
+  ],
+  timeoutMs: 120_000,
+  run: async (bench) => {
+    const connect = (node: ClusterNode) => WireConnection.connect(plaintextPort(node));
+    const { rate, cpu } = await produce(bench, { leaders: bench.cluster.nodes.slice(0, 1), connect });
+    bench.record('leader', rate);
+    bench.record('leader-cpu', cpu);
+  },
+};
 
 export const replicatedTls: ClusterLoad = {
   runs: 3,
+  warmUps: 8,
   rows: [
     {
       key: 'tls',
@@ -89,5 +118,10 @@ export const replicatedTls: ClusterLoad = {
   ],
   timeoutMs: 120_000,
   configure,
-  run,
+  run: async (bench) => {
+    const connect = (node: ClusterNode) => WireConnection.connectTls(tlsPorts.get(node) as number);
+    const { rate, cpu } = await produce(bench, { leaders: bench.cluster.nodes, connect });
+    bench.record('tls', rate);
+    bench.record('tls-cpu', cpu);
+  },
 };

@@ -1,0 +1,34 @@
+/**
+ * Decides, for all listeners of a server, whether the records of a response are sent from their files or copied. It logs
+ * one line when the first response could use zero-copy, and another if that ever changes.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
+import type { RecordsSource } from '../../protocol/schema.ts';
+import type { FileSending } from '../../runtime/runtime.ts';
+
+export class ZeroCopy {
+  /** Null until a response has needed the decision. */
+  isActive: boolean | null = null;
+  /** The record bytes that connections were given as file ranges. */
+  bytes = 0;
+  readonly #isEnabled: boolean;
+  readonly #logger: Logger;
+
+  constructor(isEnabled: boolean, logger: Logger) {
+    this.#isEnabled = isEnabled;
+    this.#logger = logger;
+  }
+
+  /** `sending` is undefined for an encrypted connection. */
+  applies(sending: FileSending | undefined, source: RecordsSource): boolean {
+    if (sending === undefined || source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
+    const obstacle = this.#isEnabled ? sending.obstacle() : `${ZERO_COPY} is false`;
+    const isActive = obstacle === null;
+    if (isActive !== this.isActive) {
+      this.#logger.info(`Zero-copy fetch is ${isActive ? 'active on plaintext listeners' : `not active: ${obstacle}`}`);
+      this.isActive = isActive;
+    }
+    return isActive;
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * Asks the kernel whether parts of a log directory's files are in the page cache. It stops asking if the answers are
+ * useless, as on ZFS, which has a cache of its own and reports even bytes that were just read as missing.
+ */
+import type { Clock, FileHandle } from '../../runtime/runtime.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
+
+/** How long an index that was found in the page cache is assumed to stay there. Every read of its segment uses it. */
+const INDEX_CACHED_MS = 10_000;
+/** A page can be evicted right after it was read, but not this many times in a row. */
+const MAX_CONTRADICTIONS = 8;
+
+export class PageCacheProbe {
+  readonly #clock: Clock;
+  readonly #indexCachedUntilMs = new WeakMap<LogSegment, number>();
+  #contradictions = 0;
+  #isConfirmed = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Whether the kernel has confirmed that a read leaves its bytes in the page cache. */
+  get isUseful(): boolean {
+    return this.#isConfirmed && this.#contradictions < MAX_CONTRADICTIONS;
+  }
+
+  /** Returns null if that is unknown. */
+  isCached(handle: FileHandle, position: number, length: number): boolean | null {
+    return this.#contradictions < MAX_CONTRADICTIONS ? (handle.isCached?.(position, length) ?? null) : null;
+  }
+
+  /** Reports whether looking up an offset in the segment would not wait for the disk. Null if that is unknown. */
+  isIndexCached(segment: LogSegment): boolean | null {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs < (this.#indexCachedUntilMs.get(segment) ?? Number.NEGATIVE_INFINITY)) return true;
+    if (this.#contradictions >= MAX_CONTRADICTIONS || segment.log.get().isCached === undefined) return null;
+    const handle = segment.offsetIndex.file.get();
+    const isCached = this.isCached(handle, 0, handle.sizeSync());
+    if (isCached === true) this.#indexCachedUntilMs.set(segment, nowMs + INDEX_CACHED_MS);
+    return isCached;
+  }
+
+  /** Called when the bytes have just been read. */
+  verify(handle: FileHandle, position: number, length: number): void {
+    const isCached = this.isCached(handle, position, length);
+    this.#isConfirmed ||= isCached === true;
+    if (isCached !== null) this.#contradictions = isCached ? 0 : this.#contradictions + 1;
+  }
+}

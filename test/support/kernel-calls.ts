@@ -1,0 +1,8 @@
+/** Whether this process should be able to use `sendfile` and `mincore`. Decided without the code under test. */
+import process from 'node:process';
+
+export const HAS_KERNEL_CALLS =
+  process.platform === 'linux' &&
+  process.arch === 'x64' &&
+  Number.parseInt(process.versions.node, 10) >= 26 &&
+  'glibcVersionRuntime' in (process.report.getReport() as { header: object }).header;
