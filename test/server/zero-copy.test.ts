@@ -62,6 +62,12 @@ async function startFetch(node: TestNode, topic: string, version = 12) {
   return { socket, finish };
 }
 
+/** The number of an inode can be reused. */
+function identityOf(file: string): string {
+  const stat = fs.statSync(file, { throwIfNoEntry: false });
+  return `${stat?.ino} ${stat?.birthtimeMs} ${stat?.size}`;
+}
+
 const segments = () => fs.globSync(`${home.directories[0]}/{aged,compacted,deleted}-*/00000000000000000000.log*`);
 
 describe.each([true, false])('with kts.zero.copy=%s', (isEnabled) => {
@@ -104,13 +110,13 @@ describe.each([true, false])('with kts.zero.copy=%s', (isEnabled) => {
     const inodes = new Map(
       segments()
         .filter((file) => !file.includes('-11/'))
-        .map((file) => [file, fs.statSync(file).ino]),
+        .map((file) => [file, identityOf(file)]),
     );
     expect(inodes.size).toBe(33);
 
     await node.call(deleteTopicsRequest, deleteTopicsResponse, 4, { topicNames: ['deleted'], timeoutMs: 10_000 });
     for (let round = 0; round < 3; round++) for (const topic of ['aged', 'compacted']) await produce(node, topic);
-    const isReplaced = ([file, inode]: [string, number]) => fs.statSync(file, { throwIfNoEntry: false })?.ino !== inode;
+    const isReplaced = ([file, identity]: [string, string]) => identityOf(file) !== identity;
     do {
       // Descriptors are freed by connections that close in the middle of a response, and taken by the next ones.
       (await startFetch(node, 'compacted')).socket.destroy();

@@ -129,11 +129,24 @@ export class NodeConnection implements Connection {
       minBytes: MIN_FILE_RANGE_BYTES,
       obstacle: () => sendfileObstacle(this.#socket),
       write: (parts, written) => {
-        this.#sender ??= new FileSender(this.#socket, () => (this.#ended ? this.#endSocket() : this.#drained?.()));
+        this.#sender ??= this.#newSender();
         if (this.#ended) this.#sender.discard(parts, written);
         else this.#sender.write(parts, written);
       },
     };
+  }
+
+  /** When the peer closes its side, Node would end the socket without the ranges that are still queued. */
+  #newSender(): FileSender {
+    const socket = this.#socket;
+    const sender = new FileSender(socket, () => {
+      if (this.#ended) this.#endSocket();
+      else if (socket.readableEnded) socket.end();
+      else this.#drained?.();
+    });
+    socket.allowHalfOpen = true;
+    socket.on('end', () => sender.isEmpty && socket.end());
+    return sender;
   }
 
   onData(receive: (bytes: Buffer) => void): void {

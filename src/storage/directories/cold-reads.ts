@@ -98,6 +98,8 @@ export class ColdReads {
   isCached(wanted: Prefetch): boolean | null {
     if (this.isLoaded(wanted)) return true;
     const { segment, offset, maxBytes } = wanted;
+    // Asking would cost more than reading, and a fetch may have thousands of such partitions.
+    if (segment.size <= MIN_SLACK_BYTES) return null;
     try {
       const isIndexCached = this.#probe?.isIndexCached(segment) ?? null;
       if (isIndexCached !== true) return isIndexCached;
@@ -118,7 +120,7 @@ export class ColdReads {
       const noteCached = (): void => {
         cached = { to, sinceMs: this.#clock.monotonicMs() };
       };
-      if (this.#probe?.isCached(handle, position, length) ?? !this.areLikely) {
+      if (this.#probe?.isCached(handle, position, length) !== false) {
         noteCached();
         return null;
       }

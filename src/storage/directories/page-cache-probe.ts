@@ -34,7 +34,8 @@ export class PageCacheProbe {
   isIndexCached(segment: LogSegment): boolean | null {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < (this.#indexCachedUntilMs.get(segment) ?? Number.NEGATIVE_INFINITY)) return true;
-    if (this.#contradictions >= MAX_CONTRADICTIONS || segment.log.get().isCached === undefined) return null;
+    // An empty range takes no system call, and shows whether the kernel can be asked at all.
+    if (this.isCached(segment.log.get(), 0, 0) === null) return null;
     const handle = segment.offsetIndex.file.get();
     const isCached = this.isCached(handle, 0, handle.sizeSync());
     if (isCached === true) this.#indexCachedUntilMs.set(segment, nowMs + INDEX_CACHED_MS);

@@ -20,7 +20,7 @@ export class FetchSlice implements RecordsSource {
   prefetch: Promise<void> | null = null;
   /** Null if the log does not detect cold reads. */
   coldReads: ColdReads | null = null;
-  /** Whether the bytes were known to be in the page cache when the slice was made. */
+  /** Whether the bytes had just been appended when the slice was made, and so were certainly in the page cache. */
   wasCached = false;
   readonly #file: PooledFile | null;
   readonly #position: number;

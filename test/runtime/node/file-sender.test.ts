@@ -119,7 +119,8 @@ describe.runIf(HAS_KERNEL_CALLS)('a connection that sends files', () => {
       // In even rounds the send is waiting for the disk, and in odd ones for its peer.
       const load = () => (round % 2 === 0 && loads++ === 0 ? loading.promise : null);
       const sent = first.send(Buffer.from('head'), range(0, CONTENT.length, { load }));
-      first[side].destroy();
+      if (side === 'client') first.client.resetAndDestroy();
+      else first.connection.destroy();
       await sent;
       const next = await connect();
       loading.resolve();
@@ -129,6 +130,15 @@ describe.runIf(HAS_KERNEL_CALLS)('a connection that sends files', () => {
       expect([String(await next.received()), openRanges]).toEqual(['own', 0]);
       first.client.destroy();
     }
+    handle.close();
+  });
+
+  it('sends everything to a peer that has closed its own side, and then closes', async () => {
+    const { client, send, received } = await connect();
+    const { handle, range } = file('a', CONTENT);
+    void send(range());
+    client.end();
+    expect((await received()).equals(CONTENT)).toBe(true);
     handle.close();
   });
 

@@ -24,14 +24,14 @@ afterEach(() => {
   removeDirectory(directory);
 });
 
-const read = (offset = 0) => log.read(offset, 100_000, { maxOffset: 20, minOneBatch: true, mayPrefetch: true });
+const read = (offset = 0) => log.read(offset, 300_000, { maxOffset: 20, minOneBatch: true, mayPrefetch: true });
 
 // Windows retains no handles, so its slices are always copied.
 describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
-  /** Replaces the kernel's answers for the segment. Its index is cached. */
-  function pageCache(isCached: () => boolean) {
+  /** Replaces the kernel's answers for the segment. */
+  function pageCache(isCached: () => boolean, isIndexCached = true) {
     const segment = log.segments[0] as LogSegment;
-    segment.offsetIndex.file.get().isCached = () => true;
+    segment.offsetIndex.file.get().isCached = () => isIndexCached;
     segment.log.get().isCached = isCached;
     return vi.spyOn(segment.log.get(), 'read');
   }
@@ -75,6 +75,7 @@ describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
     let isCached = true;
     const reads = pageCache(() => isCached);
     const range = read().lend() as FileRange;
+    expect(range.load(0, 2000)).toBeNull();
     isCached = false;
     expect(range.load(0, 1000)).toBeNull();
     clock.ms += 5000;
@@ -106,7 +107,7 @@ describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
   });
 
   it('is not prefetched on a file system that never reports a page as cached', async () => {
-    pageCache(() => false);
+    pageCache(() => false, false);
     let prefetches = 0;
     for (let round = 0; round < 20; round++) {
       clock.ms += 60_000;
@@ -114,6 +115,7 @@ describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
       if (prefetch !== null) prefetches++;
       await prefetch;
     }
-    expect(prefetches).toBe(8);
+    // Each prefetch reads the index and the records.
+    expect(prefetches).toBe(4);
   });
 });
