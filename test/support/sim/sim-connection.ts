@@ -4,7 +4,7 @@
  */
 
 import { crc32c } from '../../../src/protocol/batch/crc32c.ts';
-import type { Connection, FileSending } from '../../../src/runtime/runtime.ts';
+import type { Connection, FileRange, FileSending } from '../../../src/runtime/runtime.ts';
 import type { CrashKind } from './disk.ts';
 import type { SimProcess } from './sim-process.ts';
 import { WORLD_OWNER } from './world.ts';
@@ -119,15 +119,25 @@ export class SimConnection implements Connection {
     minBytes: 200,
     obstacle: () => null,
     write: (parts, written) => {
-      const buffers = parts.map((part) => {
+      const read = (part: Uint8Array | FileRange): Uint8Array => {
         if (part instanceof Uint8Array) return part;
         const bytes = Buffer.alloc(part.size);
         part.check();
         part.handle.readSync(bytes, 0, part.size, part.position);
-        part.release();
         return bytes;
-      });
-      this.write(Buffer.concat(buffers));
+      };
+      let frame: Buffer;
+      try {
+        frame = Buffer.concat(parts.map(read));
+      } catch (error) {
+        // A process that has crashed runs no callback.
+        this.process.checkAlive('socket write');
+        written(error);
+        return;
+      } finally {
+        for (const part of parts) if (!(part instanceof Uint8Array)) part.release();
+      }
+      this.write(frame);
       written();
     },
   };
