@@ -61,7 +61,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_BOOTSTRAP_SERVER', 'The brokers for commands that are given no `--bootstrap-server`.'],
   [
     'KTS_PLUGIN_DIR',
-    'The directory of [plugins](../guides/plugins.md). Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
+    'The directory of [plugins](../guides/plugins.md), as an absolute path. Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
   ],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_SCHEMA_REGISTRY', 'The schema registry for commands that are given no `--schema-registry`.'],

@@ -14,6 +14,7 @@ export default class Leaders extends Command {
     const client = await connect(flags);
     try {
       const names = args.topic ? [args.topic] : (await client.listTopics()).map(({ name }) => name);
+      if (names.length === 0) this.logToStderr('the cluster has no topics that you can access');
       const partitions = (await client.describeTopics(names)).flatMap((topic) => topic.partitions);
       const counts = [...Map.groupBy(partitions, ({ leader }) => leader)].map(([broker, led]) => ({
         broker,

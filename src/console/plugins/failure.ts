@@ -3,8 +3,10 @@
  * library and a plugin's copy of oclif have their own classes.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { CommandError } from '../command-error.ts';
+import { syntaxErrorLocation } from '../../runtime/modules/syntax-error.ts';
+import { aclHint } from '../errors/acl-hint.ts';
 import { exitCodeOf } from '../errors/exit-code.ts';
 import { redactArguments } from '../redact-secrets.ts';
 
@@ -26,7 +28,7 @@ interface Thrown {
 
 /** Returns the first line of the message, because the message of a module that failed to load may list its importers. */
 export function messageOf(error: unknown): string {
-  return String((error as Thrown | undefined)?.message ?? error).split('\n')[0] as string;
+  return subjectOf(error ?? {}) + String((error as Thrown | undefined)?.message ?? error).split('\n')[0];
 }
 
 /** Returns the code that a command passed to oclif's `exit`, which throws to end the command. */
@@ -46,9 +48,9 @@ function detailsOf(error: Thrown, { name, pluginName }: FailedCommand): { exitCo
   if (error.name === 'KafkaError' && typeof error.code === 'number') {
     const known = new KafkaError(error.code, '');
     const exitCode = error.cause?.exitCode === EXIT.unreachable ? EXIT.unreachable : exitCodeOf(known);
-    // CommandError adds the hint for an authorization error.
-    const { hint } = new CommandError('', { stage: 'run', hint: error.hint ?? error.cause?.hint, cause: known });
-    return { exitCode, hint };
+    const isTopicMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    const fallback = isTopicMissing ? 'kts topics --list shows the topics that you can access' : aclHint(known);
+    return { exitCode, hint: error.hint ?? error.cause?.hint ?? fallback };
   }
   if (typeof error.oclif?.exit === 'number') {
     const hint = error.parse === undefined ? error.suggestions?.join('; ') : `kts ${name} --help lists the options`;
@@ -61,8 +63,10 @@ function detailsOf(error: Thrown, { name, pluginName }: FailedCommand): { exitCo
   };
 }
 
-/** Kafka's messages rarely name the topic or group. */
+/** Kafka's messages rarely name the topic or group, and the message of a syntax error does not name the file. */
 function subjectOf(error: Thrown): string {
+  const location = syntaxErrorLocation(error);
+  if (location !== undefined) return `${location}: `;
   if (error.name !== 'KafkaError') return '';
   const [kind, name] = error.topic === undefined ? ['group', error.group] : ['topic', error.topic];
   return name === undefined || error.message?.includes(name) ? '' : `${kind} '${name}': `;

@@ -1,5 +1,5 @@
 /** Renders the help of plugin commands in the layout of the built-in ones. */
-import type { Command } from '@oclif/core';
+import type { Command, Interfaces } from '@oclif/core';
 import { KtsHelp, ToolHelp } from '../oclif/help.ts';
 
 class PluginCommandHelp extends ToolHelp {
@@ -40,6 +40,11 @@ class PluginCommandHelp extends ToolHelp {
 
 export class PluginHelp extends KtsHelp {
   protected override CommandHelpClass = PluginCommandHelp;
+
+  /** Removes the shell prompt from the usage line, as on the page of a command. */
+  protected override formatTopic(topic: Interfaces.Topic): string {
+    return super.formatTopic(topic).replace(`$ ${this.config.bin} `, `${this.config.bin} `);
+  }
 
   /** Returns the one-line description of a command or a topic. */
   summaryOf(id: string): string {

@@ -1,5 +1,5 @@
 /**
- * Finds the plugin directory. Built-in commands never load this file, and without that directory it loads nothing else.
+ * Finds the plugin directory. Built-in commands never load this file, and it loads nothing else unless plugins are in use.
  */
 import { isAbsolute, join } from 'node:path';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -13,8 +13,12 @@ export async function installedPlugins(
   isBuiltIn: (name: string) => boolean,
 ): Promise<Plugins | undefined> {
   const { env, runtime } = context;
-  const directory =
-    env['KTS_PLUGIN_DIR'] || join(defaultDataDirectory(env, nodeProcesses.homeDirectory), '..', 'plugins');
+  const selected = env['KTS_PLUGIN_DIR'];
+  if (selected && !isAbsolute(selected)) {
+    const { withoutPlugins } = await import('./load.ts');
+    return withoutPlugins(context, `not loading plugins: KTS_PLUGIN_DIR must be an absolute path, not '${selected}'`);
+  }
+  const directory = selected || join(defaultDataDirectory(env, nodeProcesses.homeDirectory), '..', 'plugins');
   try {
     // With a relative path, a mistyped command would run code from whichever directory it was typed in.
     if (!isAbsolute(directory) || runtime.files.statSync(join(directory, 'package.json')) === null) return undefined;

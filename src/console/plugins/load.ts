@@ -40,6 +40,11 @@ function removeUnavailable(plugin: Plugin, isBuiltIn: (name: string) => boolean)
   return [...removed];
 }
 
+/** Loads no plugin, and reports `message` as the reason. */
+export async function withoutPlugins(context: CommandContext, message: string): Promise<Plugins> {
+  return new Plugins(context, await loadCommandTree([], async () => undefined, []), [{ message, commands: [] }]);
+}
+
 export async function loadPlugins(
   context: CommandContext,
   directory: string,
@@ -59,7 +64,10 @@ export async function loadPlugins(
     // By default, oclif skips a command that fails to load, and only emits a process warning.
     const plugin = new Plugin({ root, type: 'user', errorOnManifestCreate: true });
     try {
-      if (readManifest(context, root).oclif === undefined) continue;
+      if (readManifest(context, root).oclif === undefined) {
+        problems.push({ message: `ignoring package ${name}: its package.json has no "oclif" section`, commands: [] });
+        continue;
+      }
       await plugin.load();
       for (const taken of removeUnavailable(plugin, isBuiltIn)) {
         const reason = isBuiltIn(taken) ? 'kts has a command of that name' : 'the name is not valid';

@@ -105,7 +105,7 @@ describe('a plugin command', () => {
   });
 
   it.each([
-    ['leaders absent', 3, /^kts: topic 'absent': .*\n$/],
+    ['leaders absent', 3, /^kts: topic 'absent': .*\n +kts topics --list shows the topics/],
     ['leaders absent --json', 3, /^$/],
     ['leaders --profile absent', 3, /^kts: there is no profile 'absent'\n +available profiles/],
     ['leaders --profile typo', 2, /^kts: .*request\.timeout\.ms/],
@@ -123,6 +123,15 @@ describe('a plugin command', () => {
     expect(await kts(line)).toMatchObject({ exitCode, stderr: expect.stringMatching(stderr) });
   });
 
+  it('says so if the example finds no topics', async () => {
+    await using empty = await startBroker();
+    expect(await kts(`leaders -b ${empty.bootstrapServers}`)).toEqual({
+      exitCode: 0,
+      stdout: '',
+      stderr: 'the cluster has no topics that you can access\n',
+    });
+  });
+
   it('exits with 5 if no broker responds', async () => {
     const stopped = await startBroker();
     await stopped.stop();
@@ -137,7 +146,8 @@ describe('help', () => {
     expect(stdout).toContain('kts server-start');
     expect(stdout).toMatch(/\nPlugins\n {2}kts audit +check a cluster\n {2}kts leaders +count the partitions .*\n$/);
     expect(stderr).toBe(
-      `${BROKEN}kts: ignoring the command 'topics' of plugin tools: kts has a command of that name
+      `${BROKEN}kts: ignoring package library: its package.json has no "oclif" section
+kts: ignoring the command 'topics' of plugin tools: kts has a command of that name
 kts: ignoring the command 'version' of plugin tools: kts has a command of that name\n`,
     );
   });
@@ -147,7 +157,9 @@ kts: ignoring the command 'version' of plugin tools: kts has a command of that n
     expect(stdout).toContain('kts leaders [OPTIONS] [TOPIC]');
     expect(stdout).toContain('-b, --bootstrap-server HOST:PORT');
     expect((await kts('help leaders')).stdout).toBe(stdout);
-    expect((await kts('audit -h')).stdout).toMatch(/kts audit COMMAND[\s\S]+audit target +print the client properties/);
+    expect((await kts('audit -h')).stdout).toMatch(
+      /\n {2}kts audit COMMAND[\s\S]+audit target +print the client properties/,
+    );
   });
 });
 
@@ -182,6 +194,51 @@ describe('built-in commands', () => {
       stderr: expect.stringMatching(/^kts: .*package\.json cannot be read: .*\n$/),
     });
   });
+});
+
+describe('a syntax error', () => {
+  const INVALID = 'const a = 1;\nconst b = ;\n';
+
+  function failWith(type: string, files: Readonly<Record<string, string>>) {
+    const KTS_PLUGIN_DIR = fs.mkdtempSync(path.join(home, 'syntax '));
+    const root = path.join(KTS_PLUGIN_DIR, 'node_modules', 'typo');
+    write(path.join(KTS_PLUGIN_DIR, 'package.json'), { dependencies: { typo: '1' } });
+    write(path.join(root, 'package.json'), { name: 'typo', version: '1.0.0', type, oclif: { commands: './commands' } });
+    for (const [file, text] of Object.entries(files)) write(path.join(root, file), text);
+    return kts('typo', { KTS_PLUGIN_DIR });
+  }
+
+  it.each([
+    ['an ES module', 'module', { 'commands/typo.js': INVALID }, 'typo.js'],
+    ['CommonJS', 'commonjs', { 'commands/typo.js': INVALID }, 'typo.js'],
+    ['an imported file', 'module', { 'commands/typo.js': "import '../lib.js';", 'lib.js': INVALID }, 'lib.js'],
+    [
+      'a file that a running command imports',
+      'commonjs',
+      { 'commands/typo.js': command("run() { return import('../lib.mjs'); }"), 'lib.mjs': INVALID },
+      'lib.mjs',
+    ],
+  ])('in %s is reported with its file and line', async (_, type, files, file) => {
+    const { exitCode, stderr } = await failWith(type, files);
+    expect(exitCode).toBe(1);
+    expect(stderr).toContain(`${path.sep}${file}:2: Unexpected token ';'`);
+    expect(stderr).not.toContain('%20');
+  });
+
+  it('that a plugin throws itself has no location', async () => {
+    const { stderr } = await failWith('module', { 'commands/typo.js': "throw new SyntaxError('invalid query');" });
+    expect(stderr).toBe('kts: plugin typo cannot be loaded: invalid query\n');
+  });
+});
+
+it('explains that KTS_PLUGIN_DIR must be absolute', async () => {
+  const env = { KTS_PLUGIN_DIR: 'kts/plugins' };
+  const reason = "kts: not loading plugins: KTS_PLUGIN_DIR must be an absolute path, not 'kts/plugins'\n";
+  expect(await kts('leaders', env)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(`${reason}kts: unknown command 'leaders'`),
+  });
+  expect(await kts('--help', env)).toMatchObject({ exitCode: 0, stderr: reason });
 });
 
 it('does not load plugins from a relative path', async () => {
