@@ -93,8 +93,8 @@ function* listTopicOffsets(
 }
 
 /**
- * If the lookup reads records from a disk that is slow or already busy with reads, loads them into the page cache.
- * Resolves to false if the deadline passes first. Returns null if there is nothing to load.
+ * Lets the log load the records that the lookup will read. Resolves to false if the deadline passes first. Returns null if
+ * there is nothing to load.
  */
 function prefetch(
   services: BrokerServices,
@@ -107,17 +107,12 @@ function prefetch(
     timestamp >= 0 || timestamp === MAX_TIMESTAMP ? services.replicas.get(topic, request.partitionIndex) : null;
   if (!partition) return null;
   const { log } = partition;
-  const { coldReads, disk } = services.logs.directories.find(({ path }) => path === log.directory)?.context ?? {};
-  if (coldReads === undefined || !(coldReads.areLikely || disk?.isSlow)) return null;
   const { clock, timers } = services.runtime;
   const remainingMs = () => deadlineMs - clock.monotonicMs();
+  const isWanted = () => remainingMs() > 0 && !partition.isClosed && partition.log === log;
+  const loaded = log.prefetchTimestamp(timestamp === MAX_TIMESTAMP ? null : timestamp, isWanted);
+  if (loaded === null) return null;
   if (remainingMs() <= 0) return Promise.resolve(false);
-  const loaded = coldReads.prefetchTimestamp({
-    segments: [...log.segments],
-    timestamp: timestamp === MAX_TIMESTAMP ? null : timestamp,
-    logStartOffset: log.logStartOffset,
-    isOpen: () => remainingMs() > 0 && !partition.isClosed && partition.log === log && log.health.failure === null,
-  });
   return new Promise((resolve) => {
     const timer = timers.after(remainingMs(), () => resolve(false), { unref: true });
     void loaded.then(() => {

@@ -173,7 +173,7 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest {
   #awaitAcks(): void {
     let waiting: PendingAppend[] | null = null;
     for (const append of this.#pending) {
-      const backlog = append.completion.isWritten ? null : append.partition.log.backlog;
+      const backlog = append.completion.isComplete ? null : append.partition.log.backlog;
       if (backlog !== null) this.#pauseClientUntil(backlog);
       if (!settleWrite(append, this.#request.acks)) continue;
       waiting ??= [];

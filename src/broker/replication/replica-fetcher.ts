@@ -75,22 +75,22 @@ const FULL_DISK_RETRY_MS = 500;
  * How long other partitions wait for the recovery points of truncated logs, so that one request can include them all.
  */
 const CHECKPOINT_MS = 50;
-/** How long other partitions wait for those whose records are not written yet, for the same reason. */
-const SLOW_WRITE_MS = 5;
-/** The same for a flush, which takes tens of milliseconds on a healthy disk. */
-const SLOW_FLUSH_MS = 250;
+/** How long other partitions wait for those whose appends are not complete, for the same reason. */
+const APPEND_WAIT_MS = 5;
+/** The same if `flush.messages` requires a flush, which takes tens of milliseconds on a healthy disk. */
+const FLUSH_WAIT_MS = 250;
 /**
- * The longest that the leader may delay a request which omits partitions with unfinished writes. They rejoin with the next
- * request; cancelling this one would cost a new connection for every write.
+ * The longest that the leader may delay a request which omits partitions with incomplete appends. They rejoin with the next
+ * request; cancelling this one would cost a new connection for every append.
  */
-const UNFINISHED_WRITE_WAIT_MS = 20;
+const INCOMPLETE_FETCH_WAIT_MS = 20;
 
 /** The work that remains after all partitions of a response have been appended. */
 interface PendingWork {
-  /** Flushes that must finish before the next request. */
-  readonly durable: { readonly followed: FollowedPartition; readonly flush: Promise<void> }[];
-  /** Unfinished writes. Their partitions are omitted from requests until they have ended. */
-  readonly writes: Promise<void>[];
+  /** Appends that are not complete. Their partitions are omitted from requests until they are. */
+  readonly appends: Promise<void>[];
+  /** How long the next request waits for them. */
+  appendWaitMs: number;
   readonly outOfRange: FollowedPartition[];
   readonly rejected: FollowedPartition[];
   /** Partitions whose logs were truncated below their recovery points. */
@@ -111,8 +111,8 @@ export class ReplicaFetcher {
   #isRequestInFlight = false;
   #isCancelled = false;
   #cancelTimer: TimerHandle | null = null;
-  /** The number of partitions whose fetched records are not written yet. */
-  #unfinishedWrites = 0;
+  /** The number of partitions whose append is not complete. */
+  #incompleteAppends = 0;
   #requestCount = 0;
   readonly #requestRate: RecentRate;
 
@@ -246,7 +246,7 @@ export class ReplicaFetcher {
     const topics = [...Map.groupBy(fetch.members, (member) => member.topicId)];
     const forgotten = [...Map.groupBy(fetch.forgotten, (member) => member.topicId)];
     return {
-      maxWaitMs: this.#unfinishedWrites > 0 ? Math.min(waitMaxMs, UNFINISHED_WRITE_WAIT_MS) : waitMaxMs,
+      maxWaitMs: this.#incompleteAppends > 0 ? Math.min(waitMaxMs, INCOMPLETE_FETCH_WAIT_MS) : waitMaxMs,
       minBytes,
       maxBytes: responseMaxBytes,
       isolationLevel: 0,
@@ -264,7 +264,13 @@ export class ReplicaFetcher {
   }
 
   #take(response: ReplicaFetchResponse): PendingWork {
-    const after: PendingWork = { durable: [], writes: [], outOfRange: [], rejected: [], truncated: [] };
+    const after: PendingWork = {
+      appends: [],
+      appendWaitMs: APPEND_WAIT_MS,
+      outOfRange: [],
+      rejected: [],
+      truncated: [],
+    };
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#session.find(sessionKey(topic.topicId, data.partitionIndex));
@@ -348,28 +354,32 @@ export class ReplicaFetcher {
     const records = (data.records as Buffer | null) ?? NO_RECORDS;
     const { bytes, completion } = appendFetched(log, records, followed.leaderEpoch, true);
     followOffsets(partition, data);
-    if (completion.isWritten && !completion.isComplete) after.durable.push({ followed, flush: completion.done });
     partition.metrics.replicationBytesIn += bytes;
     if (bytes > 0 && isThrottled(followed)) this.#options.quota.record(bytes);
-    if (!completion.isWritten) after.writes.push(this.#resumeWhenWritten(followed, completion.done, data));
-    // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
-    else if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) this.#session.put(followed);
+    if (!completion.isComplete) {
+      after.appends.push(this.#resumeWhenComplete(followed, completion.done, data));
+      if (log.isFlushDue) after.appendWaitMs = FLUSH_WAIT_MS;
+    } else if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) {
+      // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
+      this.#session.put(followed);
+    }
     if (bytes === 0 && records.length > 0) {
       throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `received ${records.length} bytes with no batch to append`);
     }
     followed.recordSuccess(data.highWatermark - log.logEndOffset);
   }
 
-  async #resumeWhenWritten(
+  /** A failed append takes the log directory and its partitions offline. On a full disk it is retried later. */
+  async #resumeWhenComplete(
     followed: FollowedPartition,
-    written: Promise<void>,
+    done: Promise<void>,
     { highWatermark, logStartOffset }: PartitionResponse,
   ): Promise<void> {
     const { partition, leaderEpoch } = followed;
     this.#session.drop(followed);
-    this.#unfinishedWrites++;
+    this.#incompleteAppends++;
     try {
-      await written;
+      await done;
       // The leader does not repeat its offsets, and they could not be adopted beyond the previous log end offset.
       const isCurrent = this.#followed.get(partition) === followed && followed.leaderEpoch === leaderEpoch;
       if (isCurrent) followOffsets(partition, { highWatermark, logStartOffset });
@@ -378,7 +388,7 @@ export class ReplicaFetcher {
       this.#pausePartitions([followed], FULL_DISK_RETRY_MS);
       return;
     } finally {
-      this.#unfinishedWrites--;
+      this.#incompleteAppends--;
     }
     this.#resume([followed]);
   }
@@ -390,23 +400,7 @@ export class ReplicaFetcher {
       if (after.rejected.length > 0) this.#delay(after.rejected);
       if (after.truncated.length > 0) await this.#checkpointTruncated(after.truncated);
     }
-    if (after.durable.length > 0) await this.#settleFlushes(after.durable);
-    if (after.writes.length > 0) await this.#waitAtMost(SLOW_WRITE_MS, Promise.all(after.writes));
-  }
-
-  /**
-   * A failed flush takes the log directory and its partitions offline. On a full disk the flush is retried later. A
-   * partition whose flush takes long is omitted from requests until it has ended.
-   */
-  async #settleFlushes(durable: PendingWork['durable']): Promise<void> {
-    const running = new Set(durable);
-    const rejected: FollowedPartition[] = [];
-    const ends = durable.map((one) =>
-      one.flush.catch(() => rejected.push(one.followed)).then(() => running.delete(one)),
-    );
-    await this.#waitAtMost(SLOW_FLUSH_MS, Promise.all(ends));
-    if (rejected.length > 0) this.#pausePartitions([...rejected], FULL_DISK_RETRY_MS);
-    for (const { followed, flush } of running) this.#resumeWhenDurable(followed, flush);
+    if (after.appends.length > 0) await this.#waitAtMost(after.appendWaitMs, Promise.all(after.appends));
   }
 
   async #waitAtMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {

@@ -328,6 +328,18 @@ export class UnifiedLog {
     return this.#health.reading(() => findOffsetOfMaxTimestamp(this));
   }
 
+  /**
+   * Loads what a lookup by timestamp will read, or with null what `offsetOfMaxTimestamp` will. Returns null if the lookup
+   * is unlikely to wait for the disk. The promise never rejects, but may never settle.
+   */
+  prefetchTimestamp(timestamp: number | null, isWanted: () => boolean): Promise<void> | null {
+    const { coldReads, disk } = this.#context;
+    if (coldReads === undefined || !(coldReads.areLikely || disk?.isSlow)) return null;
+    const isOpen = () => isWanted() && this.#health.failure === null;
+    const { segments, logStartOffset } = this;
+    return coldReads.prefetchTimestamp({ segments: [...segments], timestamp, logStartOffset, isOpen });
+  }
+
   endOffsetForEpoch(epoch: number): EpochEndOffset {
     return this.#epochs.endOffsetFor(epoch, this.logEndOffset);
   }
