@@ -43,6 +43,8 @@ it('sets up a channel and a rule, silences the alert, and deletes both', { timeo
   expect([await secret.getAttribute('placeholder'), await warning.count()]).toEqual(['Unchanged', 0]);
   await page.getByLabel('Webhook URL').fill(receiver.url);
   await warning.waitFor();
+  const heightOf = async (label: string) => (await page.getByLabel(label).boundingBox())?.height ?? Number.NaN;
+  expect(await heightOf('Type')).toBeCloseTo(await heightOf('Webhook URL'), 0);
   await secret.fill('second');
   await warning.waitFor({ state: 'detached' });
   await page.getByLabel('Type').selectOption('slack');
