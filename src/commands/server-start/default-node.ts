@@ -16,6 +16,8 @@ import type { ContainerNode } from './container-node.ts';
 const DEFAULT_PORT = 9092;
 const CONTROLLER_PORT = 9093;
 
+type Hooks = Pick<EmbeddedNodeOptions, 'logger' | 'onFatal' | 'whenAskedToStop'>;
+
 export interface DefaultNodeOptions {
   readonly port: number | undefined;
   readonly dataDirectory: string | undefined;
@@ -28,6 +30,8 @@ export class DefaultNode {
   readonly dataDirectory: string;
   readonly #context: CommandContext;
   readonly #options: DefaultNodeOptions;
+  /** Optional ports that were found to be free, but that another program took before the node could bind them. */
+  readonly #lostPorts = new Set<number>();
 
   private constructor(context: CommandContext, options: DefaultNodeOptions, container: ContainerNode | undefined) {
     this.#context = context;
@@ -59,12 +63,19 @@ export class DefaultNode {
     return this.container?.merge(defaults, await this.#hasFreeExtraPort()) ?? defaults;
   }
 
-  async start(
-    hooks: Pick<EmbeddedNodeOptions, 'logger' | 'onFatal' | 'whenAskedToStop'>,
-    startupFile?: StartupFile,
-  ): Promise<EmbeddedNode> {
-    const attempt = async (): Promise<EmbeddedNode> =>
-      startEmbeddedNode({
+  async start(hooks: Hooks, startupFile?: StartupFile): Promise<EmbeddedNode> {
+    const node = await this.#startNode(hooks);
+    const { systemProperties } = this;
+    const settings = { config: node.config, systemProperties, mayHavePeers: this.container !== undefined };
+    await startupFile?.apply(node, { ...settings, whenAskedToStop: hooks.whenAskedToStop });
+    await this.#announce(node, hooks.logger);
+    return node;
+  }
+
+  /** Starts again without an optional port if another node, which starts at the same time, binds that port first. */
+  async #startNode(hooks: Hooks): Promise<EmbeddedNode> {
+    try {
+      return await startEmbeddedNode({
         ...hooks,
         ...(this.container?.nodeOptions(await this.#hasFreeExtraPort()) ?? { overrides: this.#options.overrides }),
         ...(await this.#ports()),
@@ -73,16 +84,13 @@ export class DefaultNode {
         hostname: nodeProcesses.hostname,
         systemProperties: this.systemProperties,
       });
-    const node = await attempt().catch(async (error: unknown) => {
-      // A server that starts at the same time may take the extra port after it was found to be free.
-      if (this.container?.config.extraListener === undefined || (await this.#hasFreeExtraPort())) throw error;
-      return attempt();
-    });
-    const { systemProperties } = this;
-    const settings = { config: node.config, systemProperties, mayHavePeers: this.container !== undefined };
-    await startupFile?.apply(node, { ...settings, whenAskedToStop: hooks.whenAskedToStop });
-    await this.#announce(node, hooks.logger);
-    return node;
+    } catch (error) {
+      const port = portInUse(error);
+      const optionalPorts = [CONTROLLER_PORT, this.container?.config.extraListener?.port];
+      if (port === undefined || !optionalPorts.includes(port) || this.#lostPorts.has(port)) throw error;
+      this.#lostPorts.add(port);
+      return this.#startNode(hooks);
+    }
   }
 
   async #announce(node: EmbeddedNode, logger: Logger): Promise<void> {
@@ -95,10 +103,11 @@ export class DefaultNode {
 
   /** Tools expect the controller on its usual port, which is used unless a listener or another program has it. */
   async #ports(): Promise<{ readonly port: number; readonly controllerPort: number }> {
+    const port = this.#options.port ?? DEFAULT_PORT;
     const listeners = this.container?.config.properties.get('listeners') ?? '';
     const isListed = listeners.split(',').some((listener) => listener.trim().endsWith(`:${CONTROLLER_PORT}`));
-    const isAvailable = !isListed && (await this.#isFree('127.0.0.1', CONTROLLER_PORT));
-    return { port: this.#options.port ?? DEFAULT_PORT, controllerPort: isAvailable ? CONTROLLER_PORT : 0 };
+    const isAvailable = port !== CONTROLLER_PORT && !isListed && (await this.#isFree('127.0.0.1', CONTROLLER_PORT));
+    return { port, controllerPort: isAvailable ? CONTROLLER_PORT : 0 };
   }
 
   async #hasFreeExtraPort(): Promise<boolean> {
@@ -107,6 +116,7 @@ export class DefaultNode {
   }
 
   async #isFree(host: string, port: number): Promise<boolean> {
+    if (this.#lostPorts.has(port)) return false;
     try {
       const probe = await this.#context.runtime.sockets.listen({ host, port }, (connection) => connection.destroy());
       await probe.close();
@@ -115,6 +125,12 @@ export class DefaultNode {
       return false;
     }
   }
+}
+
+/** Returns the port if a start failed because that port is in use. */
+function portInUse(error: unknown): number | undefined {
+  const { cause } = error as { cause?: { code?: string; port?: number } };
+  return cause?.code === 'EADDRINUSE' ? cause.port : undefined;
 }
 
 /** The node's address and the commands to try next. */

@@ -40,6 +40,59 @@ describe('the address of a node without a file', () => {
   });
 });
 
+describe("the controller's port", () => {
+  const USUAL_PORT = 9093;
+
+  /** The usual port passes the first check. If `isLost`, another node binds it immediately afterwards. */
+  function runtimeWithUsualPort(isLost: boolean): Runtime {
+    const { sockets } = nodeRuntime;
+    let attempts = 0;
+    const listen: typeof sockets.listen = async (address, ...rest) => {
+      if (address.port !== USUAL_PORT) return sockets.listen(address, ...rest);
+      if (++attempts !== 2 || !isLost) return sockets.listen({ ...address, port: 0 }, ...rest);
+      throw Object.assign(new Error('address already in use'), { code: 'EADDRINUSE', port: USUAL_PORT });
+    };
+    return { ...nodeRuntime, sockets: { ...sockets, listen } };
+  }
+
+  function startAndStop(port: number, runtime: Runtime) {
+    const directory = mkdtempSync(join(tmpdir(), 'kts-server-start-'));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    let stop: (why: StopReason) => void = () => undefined;
+    return runTool(['server-start', '--port', String(port), '--data-dir', directory], {
+      runtime,
+      onStart: (ask) => {
+        stop = ask;
+      },
+      onOutput: (text) => {
+        if (text.includes('listening on')) stop('SIGTERM');
+      },
+    });
+  }
+
+  it.each([
+    [19192, USUAL_PORT],
+    [USUAL_PORT, 0],
+  ])('with --port %i is %i', async (port, expected) => {
+    const line = `server-start --port ${port} --data-dir /nowhere --show-config`;
+    const { stdout } = await runTool(line.split(' '), { runtime: runtimeWithUsualPort(false) });
+    expect(stdout).toMatch(new RegExp(`^controller\\.quorum\\.voters=.*:${expected}$`, 'm'));
+  });
+
+  it('is a free port if another node takes the usual one during startup', async () => {
+    const port = await freePort();
+    const run = await startAndStop(port, runtimeWithUsualPort(true));
+    expect(run).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(`listening on localhost:${port}`) });
+  });
+
+  it('does not hide that the port from --port is in use', async () => {
+    const other = await nodeRuntime.sockets.listen({ host: '127.0.0.1', port: 0 }, (peer) => peer.destroy());
+    onTestFinished(() => other.close());
+    const run = await startAndStop(other.port, runtimeWithUsualPort(false));
+    expect(run).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(`bind to 127.0.0.1:${other.port}`) });
+  });
+});
+
 describe('a schema registry beside the node', () => {
   it.each(['--schema-registry', '--override kts.schema.registry.port=0'])(
     'stops the start with %s if a security setting is not supported',
