@@ -16,6 +16,12 @@ function isSecret(key: string, value: string): boolean {
   return isSecretKey(key.trim()) || SECRET.test(key) || SECRET_VALUE.test(value);
 }
 
+/** For `--NAME=VALUE`. The option may be one that kts does not have, or a config key that was typed as an option. */
+function hasSecretValue(option: string): boolean {
+  if (option.includes('.')) return isSecretKey(option);
+  return SECRET_OPTION.test(option) || /(?:password|secret)$/i.test(option);
+}
+
 /** Redacts the password in `scheme://user:password@host`. */
 export function redactUrls(text: string): string {
   return text.replace(/(:\/\/[^\s:/@]*:)[^\s,]*@/g, `$1${HIDDEN}@`);
@@ -29,8 +35,8 @@ export function redactValue(key: string, value: string): string {
 export function redactArguments(argv: readonly string[]): string[] {
   let before = '';
   return argv.map((word) => {
-    const [, option = '', pairs = ''] = /^(--?[\w-]+=)?(.*)$/s.exec(word) ?? [];
-    const isSecret = SECRET_OPTION.test(option === '' ? before : option.slice(0, -1));
+    const [, option = '', pairs = ''] = /^(--?[\w.-]+=)?(.*)$/s.exec(word) ?? [];
+    const isSecret = option === '' ? SECRET_OPTION.test(before) : hasSecretValue(option.slice(0, -1));
     const isPairs = option !== '' || !word.startsWith('-') || /^--?add-config$/.test(before);
     before = word;
     if (isSecret) return `${option}${HIDDEN}`;

@@ -13,6 +13,10 @@ it.each([
   ['--add-config SCRAM-SHA-256=[password=sesame-7]', '--add-config SCRAM-SHA-256=[hidden]'],
   ['--hmac c2VzYW1l --renew', '--hmac [hidden] --renew'],
   ['--hmac=c2VzYW1l --renew', '--hmac=[hidden] --renew'],
+  ['--password=sesame-7 --client-secret=sesame-7', '--password=[hidden] --client-secret=[hidden]'],
+  ['--sasl.jaas.config=sesame-7 -Dssl.key.password=a,b', '--sasl.jaas.config=[hidden] -Dssl.key.password=[hidden]'],
+  ['--password-file=a.txt --consumer.config=b.txt', '--password-file=a.txt --consumer.config=b.txt'],
+  ['--reset-password admin', '--reset-password admin'],
   ['--producer-property acks=1', '--producer-property acks=1'],
 ])('of "%s" is "%s"', (typed, shown) => {
   expect(redactArguments(typed.split(' ')).join(' ')).toBe(shown);
