@@ -10,6 +10,7 @@
 
 import { readVarint, varintEnd } from '../../base/varint.ts';
 import { CODEC, DecompressedTooLargeError, decompress } from '../compression/compression.ts';
+import { ScratchBuffer } from '../compression/scratch-buffer.ts';
 import { ErrorCode } from '../error-codes.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import {
@@ -98,22 +99,7 @@ export function maxDecompressedBytes(maxMessageBytes: number): number {
   return Math.min(Math.max(32 * maxMessageBytes, 1 << 25), DEFAULT_MAX_DECOMPRESSED_BYTES);
 }
 
-/** The scratch buffer for decompression grows as needed, but is not retained beyond this size. */
-const KEPT_SCRATCH_BYTES = 1 << 22;
-let scratch: Buffer | undefined;
-
-function decompressForValidation(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array {
-  scratch ??= Buffer.allocUnsafeSlow(1 << 16);
-  const records = decompress(codec, bytes, maxBytes, scratch);
-  // Only lz4 returns a buffer of its own when it outgrows the scratch buffer. Other codecs may return a slice of Node's
-  // shared pool of small buffers, which must never become the scratch buffer.
-  if (codec !== CODEC.lz4) return records;
-  const { buffer } = records;
-  if (buffer.byteLength > scratch.length && buffer.byteLength <= KEPT_SCRATCH_BYTES && buffer instanceof ArrayBuffer) {
-    scratch = Buffer.from(buffer);
-  }
-  return records;
-}
+const scratch = new ScratchBuffer();
 
 /**
  * Validates one partition's records field, bytes[start, end). Returns an error code and stores the details in `found`.
@@ -236,7 +222,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: ProducedBatchRules, 
   if (codec !== CODEC.none) {
     const bound = rules.maxDecompressedBytes ?? maxDecompressedBytes(rules.maxMessageBytes);
     try {
-      records = decompressForValidation(codec, bytes.subarray(from, to), bound);
+      records = decompress(codec, bytes.subarray(from, to), bound, scratch);
     } catch (error) {
       return decompressionFailure(error, rules, found);
     }

@@ -9,6 +9,7 @@ import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { decompressGzip } from './gzip.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';
+import type { ScratchBuffer } from './scratch-buffer.ts';
 import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
@@ -53,21 +54,21 @@ export function compress(codec: number, level: number | undefined, bytes: Uint8A
 }
 
 /**
- * Decompresses to at most `maxBytes` (at least 1). A codec may use `into` as its output buffer; the result is then a
- * view that is valid until the caller reuses `into`.
+ * Decompresses to at most `maxBytes` (at least 1). With `scratch`, which is faster, the result is valid only until the
+ * caller uses `scratch` again.
  */
-export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, into?: Buffer): Uint8Array {
+export function decompress(codec: number, bytes: Uint8Array, maxBytes: number, scratch?: ScratchBuffer): Uint8Array {
   const tooLarge = () =>
     new DecompressedTooLargeError(`${codecName(codec)} data decompresses to more than ${maxBytes} bytes`);
   switch (codec) {
     case CODEC.gzip:
-      return guarded(codec, tooLarge, () => decompressGzip(bytes, maxBytes));
+      return guarded(codec, tooLarge, () => decompressGzip(bytes, maxBytes, scratch));
     case CODEC.snappy:
-      return decompressSnappy(bytes, { maxBytes, tooLarge });
+      return decompressSnappy(bytes, { maxBytes, tooLarge, scratch });
     case CODEC.lz4:
-      return decompressLz4(bytes, { maxBytes, tooLarge, into });
+      return decompressLz4(bytes, { maxBytes, tooLarge, scratch });
     case CODEC.zstd:
-      return guarded(codec, tooLarge, () => decompressZstd(bytes, maxBytes));
+      return guarded(codec, tooLarge, () => decompressZstd(bytes, maxBytes, scratch));
     default:
       throw new ProtocolError(`unknown compression type id ${codec}`);
   }

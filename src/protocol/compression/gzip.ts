@@ -3,18 +3,21 @@
  * header ends the stream. Kafka therefore accepts batches with trailing bytes, and its logs may contain them.
  */
 import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
-import { BoundedOutput, decompressOnce } from './zlib-call.ts';
+import type { ScratchBuffer } from './scratch-buffer.ts';
+import { BoundedOutput, decompressIntoScratch, decompressOnce } from './zlib-call.ts';
 
 const FIXED_HEADER_BYTES = 10;
 const TRAILER_BYTES = 8;
 const DEFLATE = 8;
 const FLAG = { headerCrc: 2, extra: 4, name: 8, comment: 16 } as const;
 
-export function decompressGzip(bytes: Uint8Array, maxBytes: number): Buffer {
+export function decompressGzip(bytes: Uint8Array, maxBytes: number, scratch?: ScratchBuffer): Buffer {
   const input = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const output = new BoundedOutput(maxBytes);
   // A member ends with its decompressed size.
   const expectedBytes = input.length < 4 ? 0 : input.readUIntLE(input.length - 4, 3) + 1;
+  const inScratch = scratch && decompressIntoScratch('gzip', input, expectedBytes, maxBytes, scratch);
+  if (inScratch) return inScratch;
+  const output = new BoundedOutput(maxBytes);
   try {
     decompressOnce('gunzipSync', input, expectedBytes, output);
   } catch (error) {

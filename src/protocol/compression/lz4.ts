@@ -6,6 +6,7 @@
 
 import { ProtocolError } from '../kafka-error.ts';
 import { nativeLz4 } from './native.ts';
+import { ScratchBuffer } from './scratch-buffer.ts';
 
 const MAGIC = 0x184d2204;
 const VERSION_BITS = 0x40;
@@ -93,17 +94,17 @@ export function xxhash32(bytes: Uint8Array, start = 0, end = bytes.length): numb
 const NATIVE_FROM_BYTES = 1024;
 const SIZE_BYTES = 4;
 /** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
-let scratch: Buffer | null = null;
+let nativeInput: Buffer | null = null;
 
 const decompressBlock: Lz4BlockDecoder = (bytes, from, end, out, start, limit) => {
   const size = end - from;
   const native = size < NATIVE_FROM_BYTES || size > BLOCK_BYTES ? null : nativeLz4();
   if (native === null) return decompressLz4Block(bytes, from, end, out, start, limit);
-  scratch ??= Buffer.allocUnsafeSlow(SIZE_BYTES + BLOCK_BYTES);
-  write32(scratch, 0, limit - start);
-  scratch.set(bytes.subarray(from, end), SIZE_BYTES);
+  nativeInput ??= Buffer.allocUnsafeSlow(SIZE_BYTES + BLOCK_BYTES);
+  write32(nativeInput, 0, limit - start);
+  nativeInput.set(bytes.subarray(from, end), SIZE_BYTES);
   try {
-    const block = native.uncompressSync(scratch.subarray(0, SIZE_BYTES + size));
+    const block = native.uncompressSync(nativeInput.subarray(0, SIZE_BYTES + size));
     out.set(block, start);
     return start + block.length;
   } catch {
@@ -278,20 +279,22 @@ export interface DecompressLz4Options {
   readonly maxBytes: number;
   /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
-  /** The initial output buffer. */
-  readonly into?: Buffer | undefined;
+  readonly scratch?: ScratchBuffer | undefined;
   readonly decodeBlock?: Lz4BlockDecoder;
   readonly ignoresHeaderChecksum?: boolean;
 }
 
 /** Decompresses one frame. As in Kafka, the content checksum is skipped and trailing bytes are ignored. */
 export function decompressLz4(bytes: Uint8Array, options: DecompressLz4Options): Uint8Array {
-  const { maxBytes, tooLarge, into, decodeBlock = decompressBlock, ignoresHeaderChecksum = false } = options;
+  const {
+    maxBytes,
+    tooLarge,
+    scratch = new ScratchBuffer(),
+    decodeBlock = decompressBlock,
+    ignoresHeaderChecksum = false,
+  } = options;
   const frame = readDescriptor(bytes, 0, ignoresHeaderChecksum);
-  // A block expands to at most 255 times its size, and to no more than the frame's block size.
-  let out =
-    into?.subarray(0, maxBytes) ??
-    Buffer.allocUnsafeSlow(Math.min(maxBytes, Math.max(frame.blockBytes, bytes.length * 4)));
+  let out = scratch.reserve(Math.max(frame.blockBytes, bytes.length * 4), maxBytes);
   let to = 0;
   let at = frame.at;
   for (;;) {
@@ -301,8 +304,9 @@ export function decompressLz4(bytes: Uint8Array, options: DecompressLz4Options):
     if (word === 0) break;
     const size = word & 0x7fff_ffff;
     if (size > frame.blockBytes || size > bytes.length - at) throw corrupt('block extends past the end of the frame');
+    // A block expands to at most 255 times its size, and to no more than the frame's block size.
     const most = word < 0 ? size : Math.min(frame.blockBytes, size * 255);
-    if (to + most > out.length) out = grow(out, to, Math.min(maxBytes, Math.max(2 * out.length, to + most)));
+    if (Math.min(to + most, maxBytes) > out.length) out = scratch.reserve(to + most, maxBytes, out.subarray(0, to));
     if (word < 0) {
       if (size > out.length - to) throw tooLarge();
       out.set(bytes.subarray(at, at + size), to);
@@ -324,11 +328,4 @@ function checked(bytes: Uint8Array, at: number, hash: number): number {
   if (bytes.length - at < 4) throw corrupt('truncated checksum');
   if (read32(bytes, at) !== (hash | 0)) throw corrupt('wrong checksum');
   return at + 4;
-}
-
-function grow(old: Buffer, used: number, bytes: number): Buffer {
-  if (bytes <= old.length) return old;
-  const grown = Buffer.allocUnsafeSlow(bytes);
-  old.copy(grown, 0, 0, used);
-  return grown;
 }

@@ -5,6 +5,7 @@
 import { readUnsignedVarint, varintEnd, writeUnsignedVarint } from '../../base/varint.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { nativeSnappy } from './native.ts';
+import type { ScratchBuffer } from './scratch-buffer.ts';
 
 /**
  * Compresses or decompresses one raw Snappy block. Before decompressing, the caller must check the block's declared
@@ -204,11 +205,12 @@ export interface DecompressSnappyOptions {
   readonly maxBytes: number;
   /** Creates the error to throw if the output exceeds `maxBytes`. */
   readonly tooLarge: () => Error;
+  readonly scratch?: ScratchBuffer | undefined;
   readonly blocks?: SnappyBlocks;
 }
 
 export function decompressSnappy(bytes: Uint8Array, options: DecompressSnappyOptions): Uint8Array {
-  const { maxBytes, tooLarge, blocks = SNAPPY_BLOCKS } = options;
+  const { maxBytes, tooLarge, scratch, blocks = SNAPPY_BLOCKS } = options;
   if (!isXerial(bytes)) {
     if (blockLength(bytes).length > maxBytes) throw tooLarge();
     return blocks.decompressBlock(bytes);
@@ -233,7 +235,8 @@ export function decompressSnappy(bytes: Uint8Array, options: DecompressSnappyOpt
     parts.push(blocks.decompressBlock(block));
     at += size;
   }
-  return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
+  if (parts.length === 1) return parts[0] as Uint8Array;
+  return scratch === undefined ? Buffer.concat(parts) : scratch.concat(parts);
 }
 
 function isXerial(bytes: Uint8Array): boolean {

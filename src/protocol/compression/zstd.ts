@@ -4,12 +4,14 @@
  * that every supported version of Node reads and writes the same data.
  */
 import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
-import { BoundedOutput, decompressOnce } from './zlib-call.ts';
+import type { ScratchBuffer } from './scratch-buffer.ts';
+import { BoundedOutput, decompressIntoScratch, decompressOnce } from './zlib-call.ts';
 
 const FRAME_MAGIC = 0xfd2fb528;
 /** The low four bits of a skippable frame's magic number are arbitrary. */
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const RLE_BLOCK = 1;
+const EXPECTED_GROWTH = 4;
 const TRUNCATED = 'unexpected end of data';
 
 const isSkippableMagic = (magic: number): boolean => magic >>> 4 === SKIPPABLE_MAGIC >>> 4;
@@ -41,7 +43,7 @@ class FrameScanner {
       this.#skip -= skipped;
       if (this.#skip === 0 && this.#field === 'end') return at;
       if (at === bytes.length) return -1;
-      this.#value += (bytes[at++] as number) * 256 ** this.#bytesRead++;
+      this.#value += ((bytes[at++] as number) << (8 * this.#bytesRead++)) >>> 0;
       if (this.#bytesRead < FIELD_BYTES[this.#field]) continue;
       this.#finishField(this.#value);
       this.#value = 0;
@@ -87,15 +89,19 @@ export function compressZstd(bytes: Uint8Array, level: number): Buffer {
 }
 
 /** Decompresses one or more frames. Trailing bytes that are not a frame are an error, as they are for a Java consumer. */
-export function decompressZstd(bytes: Uint8Array, maxBytes: number): Buffer {
-  const output = new BoundedOutput(maxBytes);
+export function decompressZstd(bytes: Uint8Array, maxBytes: number, scratch?: ScratchBuffer): Buffer {
   // Validating every boundary first rejects truncated input before any decoding.
   let end = frameEnd(bytes, 0);
+  if (scratch !== undefined && end === bytes.length) {
+    const inScratch = decompressIntoScratch('zstd', bytes, end * EXPECTED_GROWTH, maxBytes, scratch);
+    if (inScratch !== null) return inScratch;
+  }
   while (end < bytes.length) end = frameEnd(bytes, end);
+  const output = new BoundedOutput(maxBytes);
   for (let start = 0; start < end; ) {
     const frameBytes = frameEnd(bytes, start) - start;
     // Newer versions of Node decode all remaining frames in one call; older ones stop after the first.
-    const consumed = decompressOnce('zstdDecompressSync', bytes.subarray(start), frameBytes * 4, output);
+    const consumed = decompressOnce('zstdDecompressSync', bytes.subarray(start), frameBytes * EXPECTED_GROWTH, output);
     start += Math.max(consumed, frameBytes);
   }
   return output.bytes();

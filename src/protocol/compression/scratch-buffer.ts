@@ -1,0 +1,37 @@
+/**
+ * The output buffer of a caller that decompresses one batch after another and keeps none of the results. Allocating a
+ * buffer for each batch costs about as much as decompressing it, mostly in garbage collection.
+ */
+
+/** A larger buffer serves one batch and is not retained. */
+export const KEPT_SCRATCH_BYTES = 1 << 22;
+
+const EMPTY = Buffer.alloc(0);
+
+export class ScratchBuffer {
+  #kept: Buffer = EMPTY;
+
+  /**
+   * Returns a buffer that starts with `filled`, which is empty or the start of the previous result. Its length is at
+   * least `minBytes`, unless that exceeds `maxBytes`, and at most `maxBytes`. Its other bytes are arbitrary.
+   */
+  reserve(minBytes: number, maxBytes: number, filled: Uint8Array = EMPTY): Buffer {
+    const bytes = Math.min(minBytes, maxBytes);
+    if (bytes <= this.#kept.length) return this.#kept.subarray(0, maxBytes);
+    const grown = Buffer.allocUnsafeSlow(Math.min(Math.max(bytes, 2 * filled.length), maxBytes));
+    grown.set(filled);
+    if (grown.length <= KEPT_SCRATCH_BYTES) this.#kept = grown;
+    return grown;
+  }
+
+  concat(parts: readonly Uint8Array[]): Buffer {
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+    const joined = this.reserve(bytes, bytes);
+    let at = 0;
+    for (const part of parts) {
+      joined.set(part, at);
+      at += part.length;
+    }
+    return joined;
+  }
+}
