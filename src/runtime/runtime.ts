@@ -313,7 +313,7 @@ export interface PoolTask<Input, Output> {
   readonly owner: object;
   readonly input: Input;
   /** Borrowed until `done` is called or the task is cancelled. */
-  readonly parts: readonly Uint8Array[];
+  readonly parts: readonly Buffer[];
   /** Called once, and never before `start` has returned. If `output` is null, the caller must do the work itself. */
   readonly done: (output: Output | null, tookMs: number) => void;
 }

@@ -21,6 +21,11 @@ const MIN_TASK_MS = 0.08;
 /** Waiting tasks share one message up to this size, which spreads the cost of the hand-off. */
 const MESSAGE_BYTES = 128 * 1024;
 const MIN_BUFFER_BYTES = 1024 * 1024;
+/**
+ * The buffers that native codecs return are freed when the young generation is collected. With V8's default size, so many
+ * are freed at once that the allocator returns their pages to the system, and the next buffers fault them in again.
+ */
+const YOUNG_GENERATION_MB = 12;
 
 /** The parts of all tasks lie one after the other in the shared memory. A null message ends the thread. */
 export interface PoolRequest<Input> {
@@ -34,7 +39,7 @@ export type PoolResponse<Output> = readonly { readonly output: Output | null; re
 
 interface PoolThread<Task> {
   readonly worker: Worker;
-  memory: Uint8Array<SharedArrayBuffer> | null;
+  memory: Buffer<SharedArrayBuffer> | null;
   /** Null until the thread is ready. */
   tasks: readonly Task[] | null;
   wasUsed: boolean;
@@ -116,12 +121,10 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       if (bytes >= MESSAGE_BYTES) break;
     }
     const kept = thread.memory !== null && thread.memory.length >= bytes ? thread.memory : null;
-    const memory = kept ?? new Uint8Array(new SharedArrayBuffer(Math.max(2 * bytes, MIN_BUFFER_BYTES)));
+    const memory = kept ?? Buffer.from(new SharedArrayBuffer(Math.max(2 * bytes, MIN_BUFFER_BYTES)));
     let at = 0;
-    for (const part of tasks.flatMap(({ parts }) => parts)) {
-      memory.set(part, at);
-      at += part.length;
-    }
+    // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
+    for (const { parts } of tasks) for (const part of parts) at += part.copy(memory, at);
     Object.assign(thread, { memory, tasks, wasUsed: true });
     thread.worker.postMessage({
       memory: kept === null ? memory.buffer : null,
@@ -135,7 +138,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     if ([...this.#threads].some(({ tasks }) => tasks === null)) return;
     let worker: Worker;
     try {
-      worker = startThread(this.#options.worker, null);
+      worker = startThread(this.#options.worker, null, { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB });
     } catch (error) {
       this.#delayRestart(error);
       return;

@@ -4,7 +4,7 @@ import type { Thread } from '../runtime.ts';
 import { startThread } from './thread.ts';
 
 export function startMessagingThread(name: string, maxHeapMb?: number): Thread {
-  const worker = startThread(name, null, maxHeapMb);
+  const worker = startThread(name, null, maxHeapMb === undefined ? {} : { maxOldGenerationSizeMb: maxHeapMb });
   // An idle thread must not keep the process alive.
   worker.unref();
   return {

@@ -2,7 +2,7 @@
  * Starts worker threads, each from its own `-worker.ts` file. The build bundles each such file separately, next to the
  * main bundle. Node's modules are loaded on first use, because most processes never start a thread.
  */
-import type { Worker as Thread } from 'node:worker_threads';
+import type { ResourceLimits, Worker as Thread } from 'node:worker_threads';
 
 /** Set by the build. */
 declare const __KTS_BUILT__: boolean | undefined;
@@ -10,7 +10,7 @@ declare const __KTS_BUILT__: boolean | undefined;
 const BUILT_FOLDER = '/dist/';
 
 /** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
-export function startThread(name: string, workerData: unknown, maxHeapMb?: number): Thread {
+export function startThread(name: string, workerData: unknown, resourceLimits: ResourceLimits = {}): Thread {
   const file = workerFile(name);
   // Otherwise the thread would fail later, with an error that looks like a disk failure.
   if (!process.getBuiltinModule('node:fs').existsSync(file)) {
@@ -18,7 +18,6 @@ export function startThread(name: string, workerData: unknown, maxHeapMb?: numbe
   }
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   // The thread's stdout and stderr are not forwarded, because that would make the descriptors non-blocking.
-  const resourceLimits = maxHeapMb === undefined ? {} : { maxOldGenerationSizeMb: maxHeapMb };
   return new Worker(file, { stdout: true, stderr: true, workerData, resourceLimits });
 }
 
