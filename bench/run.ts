@@ -12,7 +12,7 @@ import { acls } from './loads/acls.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
-import { fetchBesideCopyLoop, plainProduceCost, tlsCost, zstdProduceCost } from './loads/cpu-per-gb.ts';
+import { compressedProduceCost, fetchBesideCopyLoop, plainProduceCost, tlsCost } from './loads/cpu-per-gb.ts';
 import { decodeLoad } from './loads/decode.ts';
 import { describe } from './loads/describe.ts';
 import { drain } from './loads/drain.ts';
@@ -89,7 +89,10 @@ const LOADS: Readonly<Record<string, Load>> = {
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
   'cpu-produce': shared('CPU per GB, produce', plainProduceCost),
-  'cpu-zstd': shared('CPU per GB, zstd', zstdProduceCost),
+  'cpu-zstd': shared('CPU per GB, zstd', compressedProduceCost('zstd')),
+  'cpu-gzip': shared('CPU per GB, gzip', compressedProduceCost('gzip')),
+  'cpu-snappy': shared('CPU per GB, snappy', compressedProduceCost('snappy')),
+  'cpu-lz4': shared('CPU per GB, lz4', compressedProduceCost('lz4')),
   'cpu-fetch': shared('CPU per GB, fetch', fetchBesideCopyLoop),
   'schema-registry': shared('schema-registry', schemaRegistry),
   connections: { run: connections },

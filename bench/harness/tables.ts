@@ -41,6 +41,9 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Load | kts, event loop | kts, process | Kafka | MB/s, kts / Kafka |
 | Produce | {gb-produce-loop.kts} | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-rate.kts} / {gb-produce-rate.rival} |
 | Produce zstd batches of JSON | {gb-zstd-loop.kts} | {gb-zstd-cpu.kts} | {gb-zstd-cpu.rival} | {gb-zstd-rate.kts} / {gb-zstd-rate.rival} |
+| Produce gzip batches of JSON | {gb-gzip-loop.kts} | {gb-gzip-cpu.kts} | {gb-gzip-cpu.rival} | {gb-gzip-rate.kts} / {gb-gzip-rate.rival} |
+| Produce snappy batches of JSON | {gb-snappy-loop.kts} | {gb-snappy-cpu.kts} | {gb-snappy-cpu.rival} | {gb-snappy-rate.kts} / {gb-snappy-rate.rival} |
+| Produce lz4 batches of JSON | {gb-lz4-loop.kts} | {gb-lz4-cpu.kts} | {gb-lz4-cpu.rival} | {gb-lz4-rate.kts} / {gb-lz4-rate.rival} |
 | Produce over TLS | {gb-tls-produce-loop.kts} | {gb-tls-produce-cpu.kts} | {gb-tls-produce-cpu.rival} | {gb-tls-produce-rate.kts} / {gb-tls-produce-rate.rival} |
 | Warm fetch | {gb-fetch-loop.kts} | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-rate.kts} / {gb-fetch-rate.rival} |
 | Warm fetch over TLS | {gb-tls-fetch-loop.kts} | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-rate.kts} / {gb-tls-fetch-rate.rival} |

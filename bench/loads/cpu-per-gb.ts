@@ -2,7 +2,7 @@
  * Measures the CPU time per GB of records, for the whole broker and for its event loop. More cores do not relieve the
  * event loop, so its share sets the ceiling of a node. Compressed records count with their uncompressed size.
  */
-import { CODEC } from '../../src/protocol/compression/compression.ts';
+import { CODEC, type CodecName } from '../../src/protocol/compression/compression.ts';
 import type { Broker } from '../harness/broker.ts';
 import { copyLoopCpuPerGigabyte } from '../harness/copy-loop.ts';
 import { fetchRepeatedly } from '../harness/fetching.ts';
@@ -18,7 +18,7 @@ import { filled, OF_1_KB } from './fetch.ts';
 const PRODUCERS = 4;
 const FETCH_PASSES = 4;
 const JSON_BYTES = 256;
-const ZSTD_JSON = { records: 240, recordBytes: JSON_BYTES, lineAt: jsonLine, compression: CODEC.zstd };
+const JSON_BATCH = { records: 240, recordBytes: JSON_BYTES, lineAt: jsonLine };
 
 type Connect = (broker: Broker) => Promise<WireConnection>;
 const plaintext: Connect = (broker) => WireConnection.connect(broker.port);
@@ -149,13 +149,15 @@ export const plainProduceCost = produce({
   megabytes: 1024,
 });
 
-export const zstdProduceCost = produce({
-  key: 'gb-zstd',
-  what: 'produce zstd batches of JSON',
-  connect: plaintext,
-  shape: ZSTD_JSON,
-  megabytes: 512,
-});
+export function compressedProduceCost(codec: CodecName): SharedLoad {
+  return produce({
+    key: `gb-${codec}`,
+    what: `produce ${codec} batches of JSON`,
+    connect: plaintext,
+    shape: { ...JSON_BATCH, compression: CODEC[codec] },
+    megabytes: 512,
+  });
+}
 
 export function tlsCost(session: Session): Promise<void> {
   const produceTls = produce({ key: 'gb-tls-produce', what: 'produce over TLS', connect: tls, shape, megabytes: 512 });
