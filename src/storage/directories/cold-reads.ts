@@ -7,7 +7,7 @@
 import type { Clock, FileHandle, FileRange, Files } from '../../runtime/runtime.ts';
 import type { PooledFile } from '../file-pool.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import type { PageCacheProbe } from './page-cache-probe.ts';
+import type { CachedRange, PageCacheProbe } from './page-cache-probe.ts';
 
 /** A read that takes this long is cold if the process has read from a disk. Otherwise it only waited for a CPU. */
 const SUSPECT_READ_MS = 1;
@@ -39,12 +39,6 @@ const INDEX_TAIL_BYTES = 16 * 1024;
 
 /** Shared by all prefetches, because its content is never used. */
 let discarded: Buffer | null = null;
-
-interface CachedRange {
-  readonly from: number;
-  readonly to: number;
-  readonly expiresMs: number;
-}
 
 export interface Prefetch {
   readonly segment: LogSegment;
@@ -104,7 +98,7 @@ export class ColdReads {
       const isIndexCached = this.#probe?.isIndexCached(segment) ?? null;
       if (isIndexCached !== true) return isIndexCached;
       const from = segment.offsetIndex.positionBefore(offset);
-      return this.#probe?.isCached(segment.log.get(), from, Math.min(segment.size - from, withSlack(maxBytes))) ?? null;
+      return this.#probe?.areRecordsCached(segment, from, Math.min(segment.size, from + withSlack(maxBytes))) ?? null;
     } catch {
       // The read repairs the index or reports the error.
       return null;

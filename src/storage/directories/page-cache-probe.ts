@@ -10,9 +10,21 @@ const INDEX_CACHED_MS = 10_000;
 /** A page can be evicted right after it was read, but not this many times in a row. */
 const MAX_CONTRADICTIONS = 8;
 
+/** How long records that were found in the page cache are assumed to stay there. */
+const RECORDS_CACHED_MS = 1000;
+/** A call costs as much as checking a megabyte, so a sequential reader's next records are checked in the same call. */
+const AHEAD_BYTES = 8 * 1024 * 1024;
+
+export interface CachedRange {
+  readonly from: number;
+  readonly to: number;
+  readonly expiresMs: number;
+}
+
 export class PageCacheProbe {
   readonly #clock: Clock;
   readonly #indexCachedUntilMs = new WeakMap<LogSegment, number>();
+  readonly #cachedRecords = new WeakMap<LogSegment, CachedRange>();
   #contradictions = 0;
   #isConfirmed = false;
 
@@ -28,6 +40,20 @@ export class PageCacheProbe {
   /** Returns null if that is unknown. */
   isCached(handle: FileHandle, position: number, length: number): boolean | null {
     return this.#contradictions < MAX_CONTRADICTIONS ? (handle.isCached?.(position, length) ?? null) : null;
+  }
+
+  /** Reports whether these bytes of the segment's log file are cached. Null if that is unknown. */
+  areRecordsCached(segment: LogSegment, from: number, to: number): boolean | null {
+    const nowMs = this.#clock.monotonicMs();
+    const known = this.#cachedRecords.get(segment);
+    const isSequential = known !== undefined && nowMs < known.expiresMs && known.from <= from && from <= known.to;
+    if (isSequential && to <= known.to) return true;
+    const check = (end: number): boolean | null => {
+      const isCached = this.isCached(segment.log.get(), from, end - from);
+      if (isCached === true) this.#cachedRecords.set(segment, { from, to: end, expiresMs: nowMs + RECORDS_CACHED_MS });
+      return isCached;
+    };
+    return (isSequential && check(Math.min(segment.size, to + AHEAD_BYTES))) || check(to);
   }
 
   /** Reports whether looking up an offset in the segment would not wait for the disk. Null if that is unknown. */

@@ -204,18 +204,20 @@ export class LocalLog {
     const { coldReads, disk, clock } = this.#context;
     if (coldReads === undefined) return sliceSegments(this, startOffset, maxBytes, options);
     const isRecent = this.#recent.includes(startOffset, clock.monotonicMs());
+    let cachedBytes = isRecent ? Number.POSITIVE_INFINITY : 0;
     if (!isRecent && options.mayPrefetch) {
       const wanted = this.#wanted(startOffset, Math.min(maxBytes, options.maxPrefetchBytes ?? maxBytes));
       const isCached = coldReads.isCached(wanted);
       const mayBeCold = isCached === null ? coldReads.areLikely || disk?.isSlow === true : !isCached;
       if (mayBeCold) return this.#prefetch(coldReads, wanted);
+      if (isCached === true && !coldReads.areLikely) cachedBytes = wanted.maxBytes;
     }
     const slice = isRecent
       ? sliceSegments(this, startOffset, maxBytes, options)
       : coldReads.timed(() => sliceSegments(this, startOffset, maxBytes, options));
     if (slice.sizeInBytes === 0) return slice;
     slice.coldReads = coldReads;
-    slice.wasCached = isRecent;
+    slice.wasCached = slice.sizeInBytes <= cachedBytes;
     return slice;
   }
 

@@ -63,12 +63,31 @@ describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
     const reads = pageCache(() => isCached);
     expect(read().prefetch).toBeNull();
     isCached = false;
+    clock.ms += 1000;
     const { prefetch } = read();
     expect(prefetch).not.toBeNull();
     await prefetch;
     expect(reads).toHaveBeenCalledOnce();
     isCached = true;
     expect(read().prefetch).toBeNull();
+  });
+
+  it('asks the kernel only twice while a reader goes through a cached segment', () => {
+    const isCached = vi.fn(() => true);
+    pageCache(isCached);
+    read(0);
+    isCached.mockClear();
+    for (let offset = 1; offset < 20; offset++) {
+      const range = read(offset).lend() as FileRange;
+      expect(range.load(range.position, range.size)).toBeNull();
+      range.release();
+    }
+    expect(isCached).toHaveBeenCalledOnce();
+  });
+
+  it('is not prefetched if only later records are missing from the page cache', () => {
+    pageCache((position = 0, length = 0) => position + length < 2_000_000);
+    expect([0, 1, 2, 9].map((offset) => read(offset).prefetch !== null)).toEqual([false, false, false, true]);
   });
 
   it('is loaded again if its pages were evicted while the peer was slow', async () => {
