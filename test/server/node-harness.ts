@@ -161,7 +161,8 @@ export class TestNode {
   ): Promise<{ readonly errorCode: number; readonly values: string[] }> {
     const partitions = [{ partition: index, fetchOffset, partitionMaxBytes: 1 << 20 }];
     const reply = await this.call(fetchRequest, fetchResponse, 12, {
-      maxWaitMs: 0,
+      // With no minimum size, a fetch waits only for records that are loaded from the disk first.
+      maxWaitMs: 60_000,
       minBytes: 0,
       maxBytes: 1 << 20,
       sessionEpoch: -1,
