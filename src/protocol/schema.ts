@@ -43,6 +43,14 @@ export interface RecordsSource {
   lend?(): FileRange | null;
 }
 
+/** Copies records into a new buffer, unless they are already in memory. */
+export function bytesOfRecords(records: Uint8Array | RecordsSource): Uint8Array {
+  if (records instanceof Uint8Array) return records;
+  const bytes = Buffer.allocUnsafe(records.sizeInBytes);
+  records.copyTo(bytes, 0);
+  return bytes;
+}
+
 /** The default of `bytes` fields. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 /** The default of struct fields: a struct with every field at its own default. */

@@ -3,7 +3,9 @@
  * Every response includes the leader and epoch known to its sender, so that a node with stale state catches up
  * immediately.
  */
+
 import type { Uuid } from '../base/uuid.ts';
+import type { RecordsSource } from '../protocol/schema.ts';
 import type { OffsetAndEpoch } from './log/raft-log.ts';
 import type { SnapshotId } from './raft-client.ts';
 import type { Voter, VoterEndpoint } from './voters/voters.ts';
@@ -139,5 +141,6 @@ export interface SnapshotSlice {
   readonly id: SnapshotId;
   readonly size: number;
   readonly position: number;
-  readonly bytes: Uint8Array;
+  /** The leader leaves the bytes in their file until it sends them. */
+  readonly bytes: Uint8Array | RecordsSource;
 }

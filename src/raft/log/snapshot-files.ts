@@ -19,6 +19,7 @@ import {
 } from '../../protocol/batch/batch.ts';
 import { BatchBuilder } from '../../protocol/batch/batch-builder.ts';
 import { forEachRecord } from '../../protocol/batch/record.ts';
+import { bytesOfRecords } from '../../protocol/schema.ts';
 import type { FileHandle, Files, Timers } from '../../runtime/runtime.ts';
 import type { SnapshotId, SnapshotReader } from '../raft-client.ts';
 import type { RaftNodeOptions } from '../raft-options.ts';
@@ -32,6 +33,7 @@ import {
   snapshotFooter,
   snapshotHeader,
 } from './control-records.ts';
+import { SnapshotChunk } from './snapshot-chunk.ts';
 
 const NAME = /^(\d{20})-(\d{10})\.checkpoint$/;
 /** Several writers may work on the same snapshot, so a part file's name includes a number, as in Kafka. */
@@ -277,8 +279,8 @@ export class SnapshotFiles {
 
   /** Returns -1, which is older than any retention limit, if the header itself is corrupt. */
   #headerTimestampMs(id: SnapshotId): number {
-    const start = this.slice(id, 0, LOG_OVERHEAD_BYTES);
-    const header = start.length < LOG_OVERHEAD_BYTES ? start : this.slice(id, 0, batchSizeAt(start, 0));
+    const start = bytesOfRecords(this.chunk(id, 0, LOG_OVERHEAD_BYTES));
+    const header = start.length < LOG_OVERHEAD_BYTES ? start : bytesOfRecords(this.chunk(id, 0, batchSizeAt(start, 0)));
     const isComplete = batchIntegrity(header, 0, header.length) > 0 && isControlAt(header, 0);
     return (isComplete ? readControlBatch(header, 0).headerTimestampMs : undefined) ?? -1;
   }
@@ -307,14 +309,9 @@ export class SnapshotFiles {
   }
 
   /** Returns a range of the file's raw bytes, regardless of batch boundaries. Empty past the end of the file. */
-  slice(id: SnapshotId, position: number, maxBytes: number): Buffer {
-    const file = this.#files.openSync(this.#path(id), 'r');
-    try {
-      const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, file.sizeSync() - position)));
-      return bytes.subarray(0, file.readSync(bytes, 0, bytes.length, position));
-    } finally {
-      file.close();
-    }
+  chunk(id: SnapshotId, position: number, maxBytes: number): SnapshotChunk {
+    const size = Math.max(0, Math.min(maxBytes, this.sizeInBytes(id) - position));
+    return new SnapshotChunk(this.#files, this.#path(id), position, size);
   }
 
   delete(id: SnapshotId): void {

@@ -197,6 +197,6 @@ function serveSnapshot(
   const size = snapshots.sizeInBytes(request.id);
   if (request.position < 0 || request.position >= size)
     return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE, slice: null };
-  const bytes = snapshots.slice(request.id, request.position, Math.max(1, Math.min(request.maxBytes, MAX_SLICE_BYTES)));
+  const bytes = snapshots.chunk(request.id, request.position, Math.max(1, Math.min(request.maxBytes, MAX_SLICE_BYTES)));
   return { errorCode: ErrorCode.NONE, slice: { id: request.id, size, position: request.position, bytes } };
 }

@@ -3,6 +3,7 @@
  * verified and synced. A failed download leaves nothing on disk, and the next one starts over.
  */
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { bytesOfRecords } from '../../protocol/schema.ts';
 import type { NodeAddress } from '../messages.ts';
 import type { SnapshotId } from '../raft-client.ts';
 import type { RaftActions, RaftState } from '../raft-state.ts';
@@ -45,8 +46,9 @@ export async function downloadSnapshot(options: DownloadOptions): Promise<boolea
         return false;
       }
       quorum.leaderResponded(state.nowMs());
-      if (slice.position !== part.size || slice.bytes.length === 0) return false;
-      await part.write(slice.bytes);
+      const bytes = bytesOfRecords(slice.bytes);
+      if (slice.position !== part.size || bytes.length === 0) return false;
+      await part.write(bytes);
       if (part.size >= slice.size) break;
     }
     await part.sync();

@@ -6,7 +6,7 @@
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { RecordsSource } from '../../protocol/schema.ts';
+import { bytesOfRecords, type RecordsSource } from '../../protocol/schema.ts';
 import type { FileRange } from '../../runtime/runtime.ts';
 import type { ColdReads } from '../directories/cold-reads.ts';
 import type { PooledFile } from '../file-pool.ts';
@@ -20,7 +20,7 @@ export class FetchSlice implements RecordsSource {
   prefetch: Promise<void> | null = null;
   /** Null if the log does not detect cold reads. */
   coldReads: ColdReads | null = null;
-  /** Whether the bytes had just been appended when the slice was made, and so were certainly in the page cache. */
+  /** Whether the bytes had just been appended, or found in the page cache, when the slice was made. */
   wasCached = false;
   readonly #file: PooledFile | null;
   readonly #position: number;
@@ -87,9 +87,7 @@ export class FetchSlice implements RecordsSource {
 
   /** Copies the bytes into a new buffer. */
   toBuffer(): Buffer {
-    const bytes = Buffer.allocUnsafe(this.sizeInBytes);
-    this.copyTo(bytes, 0);
-    return bytes;
+    return bytesOfRecords(this) as Buffer;
   }
 }
 

@@ -191,7 +191,7 @@ describe('raft on the wire', () => {
         records: text(response.fetched.records),
       });
     if (response.slice !== undefined)
-      expect({ ...part, bytes: text(part?.bytes) }).toEqual({ ...response.slice, bytes: 'parts' });
+      expect({ ...part, bytes: text(part?.bytes as Uint8Array) }).toEqual({ ...response.slice, bytes: 'parts' });
   });
 
   it('reports a cluster id mismatch as a top-level error', async () => {
