@@ -77,8 +77,12 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
       port: options.port ?? 0,
       controllerPort: 0,
       overrides,
-      runtime:
-        options.dataDirectory === undefined ? { ...nodeRuntime, files: unsyncedFiles(nodeRuntime.files) } : nodeRuntime,
+      runtime: {
+        ...nodeRuntime,
+        ...(options.dataDirectory === undefined && { files: unsyncedFiles(nodeRuntime.files) }),
+        // The other cores belong to the program, so network threads start only if the properties ask for them.
+        coreCount: () => 1,
+      },
       logger: loggerOf(options),
       hostname: nodeProcesses.hostname,
       onFatal: options.onFatal ?? throwUncaught,

@@ -81,7 +81,7 @@ export interface FileHandle {
   truncateSync(size: number): void;
   sizeSync(): number;
   size(): Promise<number>;
-  /** The operating system's descriptor, for a system call that is made at once. Absent if the file is not a real one. */
+  /** The operating system's descriptor, valid while the file is open or retained. Absent if the file is not a real one. */
   readonly descriptor?: number;
   /** Keeps the file open, also after `close`, until the returned function is called. */
   retain?(): () => void;
@@ -95,7 +95,7 @@ export interface FileHandle {
 
 /** Bytes of a file that a connection sends without copying them. The range retains its handle until `release`. */
 export interface FileRange {
-  readonly handle: FileHandle;
+  readonly handle: Pick<FileHandle, 'path' | 'descriptor' | 'readSync'>;
   readonly position: number;
   readonly size: number;
   /** Throws if the file has been truncated, because its bytes may have been replaced since. */
@@ -105,8 +105,10 @@ export interface FileRange {
   release(): void;
 }
 
-/** A connection's ability to let the kernel send files. */
+/** A connection's ability to send files without reading them on the event loop. */
 export interface FileSending {
+  /** True if the kernel sends the bytes, and false if a network thread reads and encrypts them. */
+  readonly isZeroCopy: boolean;
   /** Ranges below this size are cheaper to copy. */
   readonly minBytes: number;
   /** Returns why the system cannot send files, or null if it can. The first call runs a self-test. */
@@ -235,7 +237,7 @@ export interface Connection {
   readonly localPort: number;
   /** The peer's verified certificate in DER. Absent without TLS, or if the client presented none. */
   readonly peerCertificate?: Uint8Array;
-  /** With TLS, each read delivers at most one TLS record of up to 16 KB. */
+  /** With TLS on the event loop, each read delivers at most one TLS record of up to 16 KB. */
   readonly isEncrypted?: boolean;
   /**
    * Performs the server side of the TLS handshake. Present on listeners with `tls`, where it must be called first.
@@ -243,7 +245,7 @@ export interface Connection {
    * `destroy` to abort a slow handshake.
    */
   readonly startTls?: (tls: ServerTls) => Promise<Connection>;
-  /** Absent if the connection is encrypted. */
+  /** Absent if the event loop encrypts the connection. */
   readonly fileSending?: FileSending | undefined;
   /** The number of bytes passed to `write` that the kernel has not accepted yet. */
   readonly bufferedBytes: number;
@@ -283,12 +285,34 @@ export interface ConnectOptions {
   readonly tls?: ClientTls;
 }
 
+export interface NetworkThreadOptions {
+  /** Called for each new connection, because the limit may change while the node runs. */
+  readonly maxThreads: () => number;
+  /** Called when a thread has failed or cannot start. Later connections start another one. */
+  readonly onFailure: (error: unknown, droppedConnections: number) => void;
+}
+
+/** Threads that own the sockets of accepted connections. They start on demand, and connections behave as without them. */
+export interface NetworkThreads {
+  /** The number of threads that are running. */
+  readonly count: number;
+  /** Ends each thread as soon as its connections have closed. */
+  close(): void;
+}
+
+export interface ListenOptions {
+  /** An empty host means all interfaces. */
+  readonly host: string;
+  /** Port 0 means any free port. */
+  readonly port: number;
+  readonly backlog?: number;
+  readonly tls?: boolean;
+  /** From `Runtime.openNetworkThreads`. If absent, the event loop serves the connections. */
+  readonly threads?: NetworkThreads | undefined;
+}
+
 export interface Sockets {
-  /** An empty host means all interfaces, and port 0 means any free port. */
-  listen(
-    options: { readonly host: string; readonly port: number; readonly backlog?: number; readonly tls?: boolean },
-    accept: (connection: Connection) => void,
-  ): Promise<ListenerHandle>;
+  listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<ListenerHandle>;
   /**
    * Rejects with Node's system error (ECONNREFUSED, ETIMEDOUT, ENOTFOUND…) or TLS handshake error (CERT_HAS_EXPIRED,
    * ERR_TLS_CERT_ALTNAME_INVALID, ERR_SSL_…).
@@ -350,4 +374,8 @@ export interface Runtime {
   readonly startThread?: (worker: string) => Promise<Thread>;
   /** Absent if the runtime is single-threaded. */
   readonly openPool?: <Input, Output>(options: PoolOptions) => Promise<ThreadPool<Input, Output>>;
+  /** Resolves to the reason if this system cannot have network threads. Absent if the runtime is single-threaded. */
+  readonly openNetworkThreads?: (options: NetworkThreadOptions) => Promise<NetworkThreads | string>;
+  /** The number of cores, which decides whether network threads pay. Absent means one. */
+  readonly coreCount?: () => number;
 }

@@ -1,4 +1,5 @@
-/** Fetches from a whole node over real sockets, with zero-copy on and off. */
+/** Fetches from a whole node over real sockets, with zero-copy on and off, and in network threads. */
+
 import fs from 'node:fs';
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,6 +12,7 @@ import { deleteTopicsRequest, deleteTopicsResponse } from '../../src/protocol/me
 import { fetchRequest, fetchResponse } from '../../src/protocol/messages/fetch.ts';
 import { produceRequest, produceResponse } from '../../src/protocol/messages/produce.ts';
 import { HAS_KERNEL_CALLS } from '../support/kernel-calls.ts';
+import { HAS_NETWORK_THREADS } from '../support/network-threads.ts';
 import { scrape } from './metrics/scrape.ts';
 import { Home, type TestNode } from './node-harness.ts';
 
@@ -34,7 +36,8 @@ async function produce(node: TestNode, topic: string, timestamp = Date.now()): P
 /** Sends a fetch and reads only its first bytes. `finish` reads the rest and returns the number of records. */
 async function startFetch(node: TestNode, topic: string, version = 12) {
   const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 }));
-  const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic, partitions }] };
+  // On a busy machine, a response without a wait can omit records that are still being loaded.
+  const request = { maxWaitMs: 60_000, minBytes: 0, topics: [{ topic, partitions }] };
   const socket = net.connect(node.port, '127.0.0.1');
   socket.write(encodeRequestFrame(fetchRequest, version, { correlationId: 1, clientId: 'test' }, request));
   await new Promise((resolve) => socket.once('readable', resolve));
@@ -70,10 +73,14 @@ function identityOf(file: string): string {
 
 const segments = () => fs.globSync(`${home.directories[0]}/{aged,compacted,deleted}-*/00000000000000000000.log*`);
 
-describe.each([true, false])('with kts.zero.copy=%s', (isEnabled) => {
+describe.each([
+  [true, 'never'],
+  [false, 'never'],
+  [true, 'always'],
+])('with kts.zero.copy=%s and kts.network.threads.mode=%s', (isEnabled, mode) => {
   const isActive = isEnabled && HAS_KERNEL_CALLS;
   const start = (more: Record<string, string> = {}) => {
-    home = new Home({ properties: { 'kts.zero.copy': `${isEnabled}`, ...more } });
+    home = new Home({ properties: { 'kts.zero.copy': `${isEnabled}`, 'kts.network.threads.mode': mode, ...more } });
     return home.start();
   };
 
@@ -89,6 +96,8 @@ describe.each([true, false])('with kts.zero.copy=%s', (isEnabled) => {
     for (const version of [4, 12]) expect(await (await startFetch(node, 'a', version)).finish()).toBe(12);
     const [active, bytes] = await metrics();
     expect([active, Math.round((bytes as number) / 450_000)]).toEqual(isActive ? [1, 22] : [0, 0]);
+    const threads = (await scrape(node.lines)).get('kts_network_threads') as number;
+    expect(threads > 0).toBe(mode === 'always' && HAS_NETWORK_THREADS);
     const text = isActive ? 'is active' : isEnabled ? 'is not active' : 'is not active: kts.zero.copy is false';
     expect(node.lines.filter((line) => line.includes('Zero-copy'))).toEqual([expect.stringContaining(text)]);
   });

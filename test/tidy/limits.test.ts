@@ -58,6 +58,8 @@ import { WRITE_TIMEOUT_MS as REGISTRY_WRITE_TIMEOUT_MS } from '../../src/registr
 import { MAX_WORK_MS } from '../../src/registry/work-limit.ts';
 import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
 import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/net/http-client.ts';
+import { MIN_READ_AHEAD_BYTES } from '../../src/runtime/node/network-threads/messages.ts';
+import { MAX_READ_AHEAD_BYTES, THREAD_ALLOWANCE_BYTES } from '../../src/runtime/node/network-threads/served-socket.ts';
 import * as schemaLimits from '../../src/schemas/limits.ts';
 import { MAX_PROTO_NESTING } from '../../src/schemas/protobuf/syntax.ts';
 import { MAX_RESPONSE_BYTES as REGISTRY_MAX_RESPONSE_BYTES } from '../../src/schemas/registry-client.ts';
@@ -216,6 +218,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)} | The node pauses reading from that connection. |
 | Connections waiting because of \`max.connections\` | ${count(CONNECTION_LIMITS_MAX_WAITING)} | Further connections are closed. |
 | Connections waiting on one listener because of the creation rate | ${count(CONNECTION_RATES_MAX_WAITING)} | Further connections are closed. |
+| Bytes that a network thread reads ahead | ${size(MIN_READ_AHEAD_BYTES)} per connection; up to ${size(MAX_READ_AHEAD_BYTES)} while the thread's connections together have less than ${size(THREAD_ALLOWANCE_BYTES)} more | The connection is not read until the node has caught up. |
 | Concurrent TLS handshakes | ${count(MAX_IN_PROGRESS)} | Further handshakes wait. |
 | Waiting TLS handshakes | ${count(HANDSHAKES_MAX_WAITING)} | Further connections are closed. |
 | Duration of a TLS handshake | ${seconds(HANDSHAKES_TIME_LIMIT_MS)} | The connection is closed, and sooner if other handshakes are waiting. |

@@ -167,7 +167,7 @@ const ROWS = [
   key('connection.failed.authentication.delay.ms', 'INT', '100', 'LOW', { valid: atLeast(0), effect: true }),
   key('queued.max.requests', 'INT', '500', 'HIGH', { valid: atLeast(1) }),
   key('queued.max.request.bytes', 'LONG', '-1', 'MEDIUM', { effect: true }),
-  key('num.network.threads', 'INT', '3', 'HIGH', { valid: atLeast(1), update: 'cluster-wide' }),
+  key('num.network.threads', 'INT', '3', 'HIGH', { valid: atLeast(1), update: 'cluster-wide', effect: true }),
   key('controller.socket.timeout.ms', 'INT', '30000', 'MEDIUM', { effect: true }),
   key('default.replication.factor', 'INT', '1', 'MEDIUM', { effect: true }),
   key('replica.lag.time.max.ms', 'LONG', '30000', 'HIGH', { effect: true }),

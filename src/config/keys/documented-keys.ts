@@ -79,7 +79,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'max.request.partition.size.limit': 'The maximum number of partitions in one DescribeTopicPartitions response.',
 
   // Threads
-  'num.network.threads': 'The number of network threads per listener.',
+  'num.network.threads':
+    'The maximum number of network threads, for all listeners together. See kts.network.threads.mode.',
   'num.io.threads': 'The number of request handler threads.',
   'background.threads': 'The number of threads for background tasks.',
   'num.recovery.threads.per.data.dir': 'The number of threads per log directory that load and close logs.',
@@ -434,6 +435,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'How long a write may wait for the disk of a log directory before its replicas give up leadership and leave the ISR, and before a stop leaves the directory to recovery. At least 1000, or -1 to wait indefinitely as Kafka does.',
   'kts.zero.copy':
     'Whether the broker sends large fetch responses on plaintext listeners with sendfile, and asks the kernel which records are in the page cache. If false, or if the system does not support it, records are copied.',
+  'kts.network.threads.mode':
+    "Which connections are served by network threads. With auto, those of a broker's TLS listeners on a machine with at least four cores. With always, those of all listeners. With never, the event loop serves all connections.",
   'kts.compression.threads':
     'The maximum number of threads that decompress, validate and recompress produced batches. -1 means one fewer than the number of cores, from 1 to 16. With 0, the event loop does this work.',
   'kts.metrics.port':

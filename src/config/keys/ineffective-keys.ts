@@ -7,6 +7,7 @@ import { type ConfigKey, canonicalText } from '../config-key.ts';
 import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
+import { NETWORK_THREADS } from './kts-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
 const LISTENER_KEYS = ['max.connections', 'max.connection.creation.rate'];
@@ -24,6 +25,13 @@ export const TOKEN_KEYS =
 
 const usesTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
 
+/** Whether the listener uses network threads if the machine has the cores for them. A quorum's traffic is too light. */
+export function mayUseNetworkThreads(endpoint: Endpoint, config: BrokerConfig): boolean {
+  const mode = config[NETWORK_THREADS];
+  if (mode !== 'auto') return mode === 'always';
+  return usesTls(endpoint) && !config.controllerListenerNames.includes(endpoint.listener);
+}
+
 /** Kafka also accepts these keys as dynamic configs. kts applies them only from the static configuration. */
 export const STATIC_ONLY_KEYS: ReadonlySet<string> = new Set([
   'listeners',
@@ -38,6 +46,7 @@ export function isIneffective(name: string, text: string, config: BrokerConfig):
   const base = withoutListenerPrefix(name);
   if (TOKEN_KEYS.test(base) && nodeConnections(config).some((connection) => fetchesTokens(name, connection)))
     return false;
+  if (name === 'num.network.threads') return !config.listeners.some((one) => mayUseNetworkThreads(one, config));
   const isTlsKey = base.startsWith('ssl.');
   if (base === name) return !row.effect || (isTlsKey && !config.listeners.some(usesTls));
   const own = config.listeners.find(({ listener }) => name.startsWith(`listener.name.${listener.toLowerCase()}.`));

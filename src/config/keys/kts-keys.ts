@@ -2,7 +2,7 @@
  * Keys that only kts defines. DescribeConfigs omits their defaults, because tools compare its response with Kafka's.
  */
 import { type ConfigKeys, configKeys, key, type Validator, type ValuesOf } from '../config-key.ts';
-import { atLeast, between } from '../validators.ts';
+import { atLeast, between, oneOf } from '../validators.ts';
 
 /**
  * Treats a node as dead as soon as its connections close and its listener refuses a new one. The node is then fenced,
@@ -61,6 +61,9 @@ export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
 /** Lets the kernel send fetched records from their files, and report which of them are in the page cache. */
 export const ZERO_COPY = 'kts.zero.copy';
 
+/** Which listeners use network threads: `auto` (where they pay), `always` or `never`. */
+export const NETWORK_THREADS = 'kts.network.threads.mode';
+
 const stallTimeout: Validator = (name, value, text) => {
   if (value !== -1) atLeast(1000)(name, value, text);
 };
@@ -68,6 +71,11 @@ const stallTimeout: Validator = (name, value, text) => {
 const ROWS = [
   key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),
   key(COMPRESSION_THREADS, 'INT', '-1', 'LOW', { valid: between(-1, 256), effect: true, internal: true }),
+  key(NETWORK_THREADS, 'STRING', 'auto', 'LOW', {
+    valid: oneOf('auto', 'always', 'never'),
+    effect: true,
+    internal: true,
+  }),
   key(ZERO_COPY, 'BOOLEAN', 'true', 'LOW', { effect: true, internal: true }),
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(IGNORE_DYNAMIC_ACCESS_CONFIGS, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),

@@ -5,7 +5,14 @@
  */
 import type { AssertionFailure } from '../../base/assert.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
-import type { Connection, ListenerHandle, Runtime, ServerTls, TimerHandle } from '../../runtime/runtime.ts';
+import type {
+  Connection,
+  ListenerHandle,
+  NetworkThreads,
+  Runtime,
+  ServerTls,
+  TimerHandle,
+} from '../../runtime/runtime.ts';
 import type { ConnectionRates } from '../quotas/connection-rates.ts';
 import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
@@ -83,6 +90,8 @@ export interface ListenerOptions {
   readonly authenticator?: Authenticator;
   /** Enables TLS. It is called for each connection, because certificates may change while the node runs. */
   readonly tls?: () => ServerTls;
+  /** If absent, the event loop serves the listener's sockets. */
+  readonly threads?: NetworkThreads | undefined;
 }
 
 export interface Listener {
@@ -158,10 +167,6 @@ export class RequestServer {
     };
   }
 
-  get zeroCopy(): ZeroCopy | null {
-    return this.#shared.zeroCopy;
-  }
-
   /** The open connections. */
   get connections(): ReadonlySet<ServerConnection> {
     return this.#connections;
@@ -196,12 +201,12 @@ export class RequestServer {
       throttle: this.#options.throttle ?? null,
       onBug: this.#options.onBug,
     });
-    const { host, port } = options;
+    const { host, port, threads } = options;
     const { backlog } = this.#options;
     const tls = options.tls === undefined ? {} : { tls: true };
     if (options.tls !== undefined && this.#handshakes === null) await this.prepareTls();
     const handle = await this.#options.runtime.sockets.listen(
-      { host, port, ...(backlog === undefined ? {} : { backlog }), ...tls },
+      { host, port, threads, ...(backlog === undefined ? {} : { backlog }), ...tls },
       (connection) => this.#arrive(connection, options, dispatcher),
     );
     if (options.isProtected) this.#protectedListeners.add(options.name);

@@ -4,7 +4,8 @@
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { FrameTarget, SplitFrame } from '../../protocol/frames.ts';
-import type { RecordsSource } from '../../protocol/schema.ts';
+import { bytesOfRecords } from '../../protocol/schema.ts';
+import { releaseRanges } from '../../runtime/file-ranges.ts';
 import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
 import type { FramePool } from './frame-pool.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
@@ -31,6 +32,7 @@ export class ResponseWriter {
   readonly target: FrameTarget;
   readonly #connection: Connection;
   readonly #shared: ResponseWriterShared;
+  readonly #fileSending: FileSending | undefined;
   #ready: Buffer[] = [];
   #readyBytes = 0;
   #hasWrittenSplit = false;
@@ -38,10 +40,10 @@ export class ResponseWriter {
   constructor(connection: Connection, shared: ResponseWriterShared) {
     this.#connection = connection;
     this.#shared = shared;
-    const { fileSending } = connection;
+    this.#fileSending = connection.fileSending;
     this.target = {
       allocate: (size) => shared.pool.take(size),
-      omits: (source) => shared.zeroCopy?.applies(fileSending, source) ?? false,
+      omits: (source) => shared.zeroCopy?.applies(this.#fileSending, source) ?? false,
     };
   }
 
@@ -107,21 +109,21 @@ export class ResponseWriter {
         parts.push(bytes.subarray(from, position));
         from = position;
         const range = source.lend?.() ?? null;
-        parts.push(range ?? copyOf(source));
+        parts.push(range ?? bytesOfRecords(source));
         if (range === null) memoryBytes += source.sizeInBytes;
         else fileBytes += range.size;
       }
     } catch (error) {
-      for (const part of parts) if (!(part instanceof Uint8Array)) part.release();
+      releaseRanges(parts);
       this.#failed(error);
       return;
     }
     if (from < bytes.length) parts.push(bytes.subarray(from));
     shared.metrics.bytesOut += memoryBytes + fileBytes;
-    (shared.zeroCopy as ZeroCopy).bytes += fileBytes;
+    if (shared.zeroCopy !== null && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
     shared.responseBytes += memoryBytes;
     this.#hasWrittenSplit = true;
-    (this.#connection.fileSending as FileSending).write(parts, (error) => {
+    this.#fileSending?.write(parts, (error) => {
       shared.responseBytes -= memoryBytes;
       shared.pool.give(bytes);
       if (error !== undefined) this.#failed(error);
@@ -134,10 +136,4 @@ export class ResponseWriter {
     this.#shared.logger.warn(`Closing the connection from ${remoteAddress}:${remotePort}: ${causeText(error)}`);
     this.#connection.destroy();
   }
-}
-
-function copyOf(source: RecordsSource): Buffer {
-  const bytes = Buffer.allocUnsafe(source.sizeInBytes);
-  source.copyTo(bytes, 0);
-  return bytes;
 }

@@ -1,5 +1,5 @@
 /**
- * Decides, for all listeners of a server, whether the records of a response are sent from their files or copied. It logs
+ * Decides, for all listeners of a node, whether the records of a response are sent from their files or copied. It logs
  * one line when the first response could use zero-copy, and another if that ever changes.
  */
 import type { Logger } from '../../base/logger.ts';
@@ -10,7 +10,7 @@ import type { FileSending } from '../../runtime/runtime.ts';
 export class ZeroCopy {
   /** Null until a response has needed the decision. */
   isActive: boolean | null = null;
-  /** The record bytes that connections were given as file ranges. */
+  /** The record bytes that plaintext connections were given as file ranges. */
   bytes = 0;
   readonly #isEnabled: boolean;
   readonly #logger: Logger;
@@ -20,9 +20,10 @@ export class ZeroCopy {
     this.#logger = logger;
   }
 
-  /** `sending` is undefined for an encrypted connection. */
+  /** `sending` is undefined if the event loop encrypts the connection. */
   applies(sending: FileSending | undefined, source: RecordsSource): boolean {
     if (sending === undefined || source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
+    if (!sending.isZeroCopy) return true;
     const obstacle = this.#isEnabled ? sending.obstacle() : `${ZERO_COPY} is false`;
     const isActive = obstacle === null;
     if (isActive !== this.isActive) {

@@ -1,12 +1,13 @@
 /**
- * Sends buffers and file ranges to one plaintext socket, in order. The kernel takes a range's pages from the page cache,
- * so a peer that reads slowly holds no record memory.
+ * Sends buffers and file ranges to one socket, in order. For a plaintext socket, the kernel takes a range's pages from the
+ * page cache, so a peer that reads slowly holds no record memory. For a TLS socket, ranges are read one piece at a time.
  *
  * Invariants: a descriptor cannot be reused under a send. A range retains its file, and the socket's descriptor is looked
  * up in the same synchronous step that uses it. The system calls are made only while Node's own queue is empty.
  */
 import type { Socket } from 'node:net';
 import { microtask } from '../../base/microtask.ts';
+import { releaseRanges } from '../file-ranges.ts';
 import type { FileRange } from '../runtime.ts';
 import { descriptorOf, isSendfileUsable, sendBeforeFile, sendfile } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
@@ -17,9 +18,13 @@ const CALL_BYTES = 1024 * 1024;
 const TURN_BYTES = 2 * 1024 * 1024;
 /** Node has no event for a socket that has become writable, so an ordinary write of this size does the waiting. */
 const WAITING_BYTES = 4096;
-/** The size of the writes that complete a range if `sendfile` has become unusable. */
-const COPY_BYTES = 128 * 1024;
+/** The size of the pieces that are read if `sendfile` cannot be used. */
+const COPY_BYTES = 256 * 1024;
+const MAX_SPARE_BUFFERS = 8;
 const NOTHING = new Uint8Array(0);
+
+/** Buffers of `COPY_BYTES` whose writes have ended. */
+const spareBuffers: Buffer[] = [];
 
 interface Entry {
   readonly part: Uint8Array | FileRange;
@@ -51,6 +56,10 @@ export class FileSender {
     return this.#head === null;
   }
 
+  get #usesSendfile(): boolean {
+    return !('encrypted' in this.#socket) && isSendfileUsable();
+  }
+
   write(parts: readonly (Uint8Array | FileRange)[], written: Entry['written']): void {
     for (const [index, part] of parts.entries()) {
       const entry = { part, written: index === parts.length - 1 ? written : undefined, next: null };
@@ -65,7 +74,7 @@ export class FileSender {
 
   /** Ends a write that is not sent, because the connection is closing. */
   discard(parts: readonly (Uint8Array | FileRange)[], written: () => void): void {
-    for (const part of parts) if (!(part instanceof Uint8Array)) part.release();
+    releaseRanges(parts);
     microtask(written);
   }
 
@@ -92,7 +101,7 @@ export class FileSender {
   #sendBytes(bytes: Uint8Array, { written, next }: Entry): void {
     const socket = this.#socket;
     const precedesFile = written === undefined && next !== null && !(next.part instanceof Uint8Array);
-    const isDirect = precedesFile && socket.writableLength === 0 && isSendfileUsable();
+    const isDirect = precedesFile && socket.writableLength === 0 && this.#usesSendfile;
     const sent = isDirect ? sendBeforeFile(descriptorOf(socket), bytes) : 0;
     this.queuedBytes -= bytes.length;
     this.#shift();
@@ -102,7 +111,8 @@ export class FileSender {
   /** Sends the next piece of the range, or starts to wait until that is possible. */
   #sendRange(range: FileRange): void {
     if (this.#socket.writableLength > 0) {
-      this.#writeAndWait(NOTHING);
+      this.#isWaiting = true;
+      this.#socket.write(NOTHING, this.#resume);
       return;
     }
     if (this.#turnBytes >= TURN_BYTES) {
@@ -111,33 +121,43 @@ export class FileSender {
       nodeTimers.soon(this.#resume);
       return;
     }
-    range.check();
     const position = range.position + this.#sentBytes;
     const length = Math.min(range.size - this.#sentBytes, CALL_BYTES - (this.#sentBytes % CALL_BYTES));
-    const loading = range.load(position, length);
-    if (loading !== null) {
-      this.#isWaiting = true;
-      void loading.then(this.#resume);
-      return;
-    }
+    if (this.#waitsFor(range, position, length)) return;
     const { descriptor = -1 } = range.handle;
-    const sent = isSendfileUsable() ? sendfile(descriptorOf(this.#socket), descriptor, position, length) : 0;
+    const sent = this.#usesSendfile ? sendfile(descriptorOf(this.#socket), descriptor, position, length) : 0;
     const copied = sent < length ? this.#copy(range, position + sent, length - sent) : 0;
     this.#advance(range, sent + copied);
   }
 
-  /** Also reports what `sendfile` did not: a file that is too short or unreadable, and a broken connection. */
-  #copy({ handle }: FileRange, position: number, maxBytes: number): number {
-    const bytes = Buffer.allocUnsafe(Math.min(maxBytes, isSendfileUsable() ? WAITING_BYTES : COPY_BYTES));
-    const got = handle.readSync(bytes, 0, bytes.length, position);
-    if (got < bytes.length) throw new Error(`${handle.path} ended at ${position + got} while it was being sent`);
-    this.#writeAndWait(bytes);
-    return got;
+  /** Returns true if the bytes cannot be used yet. Throws if the file has been truncated. */
+  #waitsFor(range: FileRange, position: number, length: number): boolean {
+    range.check();
+    const loading = range.load(position, length);
+    if (loading === null) return false;
+    this.#isWaiting = true;
+    void loading.then(this.#resume);
+    return true;
   }
 
-  #writeAndWait(bytes: Uint8Array): void {
+  /** Also reports what `sendfile` did not: a file that is too short or unreadable, and a broken connection. */
+  #copy(range: FileRange, position: number, maxBytes: number): number {
+    const { handle } = range;
+    const isPiece = !this.#usesSendfile;
+    const buffer = isPiece
+      ? (spareBuffers.pop() ?? Buffer.allocUnsafeSlow(COPY_BYTES))
+      : Buffer.allocUnsafe(WAITING_BYTES);
+    const length = Math.min(maxBytes, buffer.length);
+    const got = handle.readSync(buffer, 0, length, position);
+    // In a network thread, the event loop may have truncated the file during the read.
+    if (this.#waitsFor(range, position, length)) return 0;
+    if (got < length) throw new Error(`${handle.path} ended at ${position + got} while it was being sent`);
     this.#isWaiting = true;
-    this.#socket.write(bytes, this.#resume);
+    this.#socket.write(buffer.subarray(0, length), () => {
+      if (isPiece && spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
+      this.#resume();
+    });
+    return length;
   }
 
   #advance(range: FileRange, bytes: number): void {

@@ -2,14 +2,14 @@
 
 import type { Socket } from 'node:net';
 import { microtask } from '../../base/microtask.ts';
-import type { Connection, FileSending } from '../runtime.ts';
+import type { Connection, FileRange, FileSending } from '../runtime.ts';
 import { FileSender } from './file-sender.ts';
 import { sendfileObstacle } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const LINGER_MS = 250;
 /** Below this size, the extra system calls of a file range cost more than copying it. */
-const MIN_FILE_RANGE_BYTES = 32 * 1024;
+export const MIN_FILE_RANGE_BYTES = 32 * 1024;
 /**
  * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more
  * CPU.
@@ -67,7 +67,7 @@ export class ReadPath {
 /** The buffer shared by small reads on all sockets. Its content is consumed before the next read. */
 const SCRATCH = new Uint8Array(64 * 1024);
 
-type Ends = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
+export type Ends = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
 
 export function endsOf(socket: Socket): Ends {
   return {
@@ -91,6 +91,8 @@ export class NodeConnection implements Connection {
   /** Created for the first file range. While it is not empty, all writes go through it. */
   #sender: FileSender | null = null;
   #drained: (() => void) | null = null;
+  /** Whether the owner ends the connection after the peer has. */
+  #staysHalfOpen = false;
 
   /**
    * An accepted connection keeps the addresses that it had when it was accepted. After a reset the system no longer
@@ -126,14 +128,18 @@ export class NodeConnection implements Connection {
   get fileSending(): FileSending | undefined {
     if (this.isEncrypted) return undefined;
     return {
+      isZeroCopy: true,
       minBytes: MIN_FILE_RANGE_BYTES,
       obstacle: () => sendfileObstacle(this.#socket),
-      write: (parts, written) => {
-        this.#sender ??= this.#newSender();
-        if (this.#ended) this.#sender.discard(parts, written);
-        else this.#sender.write(parts, written);
-      },
+      write: (parts, written) => this.writeParts(parts, written),
     };
+  }
+
+  /** See `FileSending.write`. On an encrypted connection it reads the ranges, which only a network thread should do. */
+  writeParts(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void {
+    this.#sender ??= this.#newSender();
+    if (this.#ended) this.#sender.discard(parts, written);
+    else this.#sender.write(parts, written);
   }
 
   /** When the peer closes its side, Node would end the socket without the ranges that are still queued. */
@@ -141,12 +147,20 @@ export class NodeConnection implements Connection {
     const socket = this.#socket;
     const sender = new FileSender(socket, () => {
       if (this.#ended) this.#endSocket();
-      else if (socket.readableEnded) socket.end();
+      else if (socket.readableEnded && !this.#staysHalfOpen) socket.end();
       else this.#drained?.();
     });
     socket.allowHalfOpen = true;
-    socket.on('end', () => sender.isEmpty && socket.end());
+    if (!this.#staysHalfOpen) socket.on('end', () => sender.isEmpty && socket.end());
     return sender;
+  }
+
+  /** Keeps the connection open for writes after the peer has closed its side, until `end`. Call it before any write. */
+  onPeerEnd(ended: () => void): void {
+    this.#staysHalfOpen = true;
+    this.#socket.allowHalfOpen = true;
+    if (this.#socket.readableEnded) microtask(ended);
+    else this.#socket.on('end', ended);
   }
 
   onData(receive: (bytes: Buffer) => void): void {

@@ -23,6 +23,7 @@ import { addDisk, callOnDisk } from './disk-calls.ts';
 import { diskSpace } from './disk-space.ts';
 import { fileSystemOf } from './file-system-sync.ts';
 import { isCached } from './kernel/page-cache.ts';
+import { countTruncation } from './truncation-count.ts';
 import { WriteThreads } from './write-threads.ts';
 
 const { constants } = fs;
@@ -142,6 +143,7 @@ class NodeFileHandle implements FileHandle {
   }
 
   truncateSync(size: number): void {
+    countTruncation();
     fs.ftruncateSync(this.#fd, size);
   }
 

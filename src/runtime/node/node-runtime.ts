@@ -17,4 +17,7 @@ export const nodeRuntime: Runtime = {
   sockets: nodeSockets,
   startThread: async (worker) => (await import('../threads/messaging-thread.ts')).startMessagingThread(worker),
   openPool: async (options) => new (await import('./thread-pool.ts')).NodeThreadPool(options),
+  openNetworkThreads: async (options) =>
+    (await import('./network-threads/network-threads.ts')).openNetworkThreads(options),
+  coreCount: () => process.getBuiltinModule('node:os').availableParallelism(),
 };

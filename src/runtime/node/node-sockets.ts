@@ -8,7 +8,15 @@
 import type * as NodeNet from 'node:net';
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
 import { netModule } from '../modules/builtin-modules.ts';
-import type { Connection, ConnectOptions, ListenerHandle, ServerTls, Sockets } from '../runtime.ts';
+import type {
+  Connection,
+  ConnectOptions,
+  ListenerHandle,
+  ListenOptions,
+  NetworkThreads,
+  ServerTls,
+  Sockets,
+} from '../runtime.ts';
 import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
 
@@ -17,7 +25,7 @@ import { nodeTimers } from './node-timers.ts';
  * recreated from its handle. This saves one buffer per read and half of the garbage collections under load. If a future
  * Node hides the handle, the ordinary read path is used, as it is on Bun, whose handles cannot be moved.
  */
-function withReadPath(accepted: Socket): NodeConnection {
+export function withReadPath(accepted: Socket): NodeConnection {
   const inner = accepted as Socket & { _handle?: unknown };
   const handle = inner._handle;
   if (handle === null || handle === undefined || 'bun' in process.versions) {
@@ -32,22 +40,41 @@ function withReadPath(accepted: Socket): NodeConnection {
   return new NodeConnection(socket, path, undefined, ends);
 }
 
+type StartTls = (accepted: Socket, plain: Connection, tls: ServerTls) => Promise<Connection>;
+
 /** Returns a connection that is unusable until the TLS handshake completes. */
-function beforeTls(accepted: Socket, startTls: typeof import('./node-tls.ts').startTls): Connection {
+function beforeTls(accepted: Socket, startTls: StartTls): Connection {
   const plain = new NodeConnection(accepted);
   return Object.assign(plain, { startTls: (tls: ServerTls) => startTls(accepted, plain, tls) });
 }
 
-async function listen(
-  options: { readonly host: string; readonly port: number; readonly backlog?: number; readonly tls?: boolean },
+/** The network threads of this runtime, as its listeners use them. */
+export interface SocketThreads extends NetworkThreads {
+  acceptPlaintext(accepted: Socket, accept: (connection: Connection) => void): void;
+  /** Returns a listener's replacement for `beforeTls`. `onEventLoop` is used if no thread can take a socket. */
+  tlsAcceptor(onEventLoop: StartTls): (accepted: Socket) => Connection;
+}
+
+async function acceptorFor(
+  options: ListenOptions,
   accept: (connection: Connection) => void,
-): Promise<ListenerHandle> {
-  const tls = options.tls ? await import('./node-tls.ts') : null;
+): Promise<(accepted: Socket) => void> {
+  const threads = options.threads as SocketThreads | undefined;
+  if (!options.tls) {
+    return (socket) => (threads === undefined ? accept(withReadPath(socket)) : threads.acceptPlaintext(socket, accept));
+  }
+  const { startTls } = await import('./node-tls.ts');
+  const wrap = threads?.tlsAcceptor(startTls) ?? ((socket: Socket) => beforeTls(socket, startTls));
+  return (socket) => accept(wrap(socket));
+}
+
+async function listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<ListenerHandle> {
+  const acceptSocket = await acceptorFor(options, accept);
   return new Promise((resolve, reject) => {
     const server = netModule().createServer({ noDelay: true, keepAlive: true, pauseOnConnect: true }, (socket) => {
       // The peer has already disconnected, so the socket has no address.
       if (socket.remoteAddress === undefined) socket.destroy();
-      else accept(tls === null ? withReadPath(socket) : beforeTls(socket, tls.startTls));
+      else acceptSocket(socket);
     });
     server.once('error', reject);
     startListening(server, options, () => {
@@ -130,18 +157,11 @@ export function withTimeout(socket: Socket, connected: Promise<Connection>, time
 
 export const nodeSockets: Sockets = { listen, connect };
 
-interface ListenAddress {
-  /** An empty host means all interfaces. */
-  readonly host: string;
-  readonly port: number;
-  readonly backlog?: number;
-}
-
 /** Node's default accept backlog. */
 const DEFAULT_BACKLOG = 511;
 
 /** Binds a server to an address. Throws or emits `error` if the address cannot be bound. */
-function startListening(server: NodeNet.Server, address: ListenAddress, listening: () => void): void {
+function startListening(server: NodeNet.Server, address: ListenOptions, listening: () => void): void {
   const { host, port, backlog = DEFAULT_BACKLOG } = address;
   const { isIPv4 } = netModule();
   // BoundSocket exists in Node 26.4 and later.

@@ -117,7 +117,7 @@ function endWithAlert(plain: Connection, alert: number): void {
 }
 
 /** Performs the server handshake. */
-export async function startTls(accepted: Socket, plain: Connection, tls: ServerTls): Promise<Connection> {
+export async function startTls(accepted: Socket, plain: Connection, tls: ServerTls): Promise<NodeConnection> {
   try {
     checkServerTls(tls);
   } catch (error) {

@@ -10,6 +10,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
+import { mayUseNetworkThreads } from '../../config/keys/ineffective-keys.ts';
 import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
@@ -33,6 +34,7 @@ import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { DescriptorBudget } from './descriptor-budget.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
+import type { ListenerThreads } from './listener-threads.ts';
 
 /**
  * The backlog if `socket.listen.backlog.size` is not set: as many pending connections as the system allows. After a
@@ -97,8 +99,10 @@ export class NodeListeners {
   readonly #special: SpecialListener[] = [];
   readonly #bound: Listener[] = [];
   #security: ListenerSecurity | null = null;
+  #threads: ListenerThreads | null = null;
   /** Null when the node serves no metrics, so that nothing is measured. */
   readonly requestMetrics: RequestMetrics | null;
+  readonly zeroCopy: ZeroCopy;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
   /** The configuration whose limits apply, or will apply once its host names are resolved. */
@@ -124,7 +128,14 @@ export class NodeListeners {
       connections: () => this.#broker.server.socketCount + this.#controller.server.socketCount,
       pool: () => options.filePool?.(),
     });
-    const parts = { ...options, ...measured, connectionRates: this.#connectionRates, descriptors };
+    this.zeroCopy = new ZeroCopy(options.config[ZERO_COPY], options.logger.named('kafka.network.SocketServer'));
+    const parts = {
+      ...options,
+      ...measured,
+      connectionRates: this.#connectionRates,
+      descriptors,
+      zeroCopy: this.zeroCopy,
+    };
     this.#broker = {
       table: new ApiTable([], options.isServing),
       server: requestServer({ ...parts, features }),
@@ -148,6 +159,7 @@ export class NodeListeners {
     const advertised = [...config.advertisedListeners, ...config.advertisedControllerListeners];
     if (advertised.some(({ host }) => host === '')) this.#hostname = await canonicalHostName(this.#options.hostname);
     const authenticators = await this.#authenticators();
+    await this.#openThreads();
     const prepared: [Endpoint, ListenerOptions][] = [];
     for (const endpoint of config.listeners) {
       prepared.push([endpoint, await this.#optionsOf(endpoint, authenticators.get(endpoint.listener))]);
@@ -169,6 +181,19 @@ export class NodeListeners {
     if (warning !== undefined) acceptor.warn(warning);
   }
 
+  /** The number of network threads that are running. */
+  get threadCount(): number {
+    return this.#threads?.threads.count ?? 0;
+  }
+
+  async #openThreads(): Promise<void> {
+    const { config, runtime } = this.#options;
+    if (!config.listeners.some((endpoint) => mayUseNetworkThreads(endpoint, config))) return;
+    const { openListenerThreads } = await import('./listener-threads.ts');
+    const logger = this.#options.logger.named('kafka.network.SocketServer');
+    this.#threads = await openListenerThreads({ runtime, logger, config: () => this.#limitedBy ?? config });
+  }
+
   #sideOf(name: string): Side {
     return this.#options.config.controllerListenerNames.includes(name) ? this.#controller : this.#broker;
   }
@@ -180,7 +205,8 @@ export class NodeListeners {
     // With a single listener, clients and other brokers share the same limit.
     const isProtected = isController || (name === config.interBrokerListenerName && config.brokerListeners.length > 1);
     const security = { ...(await this.#securityOf(endpoint)), ...(authenticator && { authenticator }) };
-    const options = { name, host, port, table: this.#sideOf(name).table, isProtected, ...security };
+    const threads = this.#threads?.listeners.includes(name) ? this.#threads.threads : undefined;
+    const options = { name, host, port, table: this.#sideOf(name).table, isProtected, threads, ...security };
     if (name !== ENSEMBLE_LISTENER) return options;
     const { ensembleListener } = await import('../ensemble/ensemble-listener.ts');
     return this.#ofKind(ensembleListener, options, isController);
@@ -320,11 +346,16 @@ export class NodeListeners {
   }
 
   closeBroker(graceMs: number): Promise<void> {
-    return this.#broker.server.close(graceMs);
+    return this.#close(this.#broker, graceMs);
   }
 
   closeController(graceMs: number): Promise<void> {
-    return this.#controller.server.close(graceMs);
+    return this.#close(this.#controller, graceMs);
+  }
+
+  #close({ server }: Side, graceMs: number): Promise<void> {
+    this.#threads?.threads.close();
+    return server.close(graceMs);
   }
 
   /** The endpoints of this controller for other nodes, in the order of controller.listener.names. */
@@ -353,6 +384,7 @@ interface ServerParts {
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
   readonly descriptors: DescriptorBudget;
+  readonly zeroCopy: ZeroCopy;
 }
 
 function requestServer(options: NodeListenersOptions & ServerParts): RequestServer {
@@ -367,7 +399,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),
-    zeroCopy: new ZeroCopy(config[ZERO_COPY], logger.named('kafka.network.SocketServer')),
+    zeroCopy: options.zeroCopy,
     features,
     onBug,
     ...(requestMetrics === undefined ? {} : { requestMetrics }),

@@ -4,6 +4,7 @@ import type { ApiMetrics, RequestMetrics } from '../../network/server/request-me
 import type { RequestServer } from '../../network/server/request-server.ts';
 import type { ServerConnection } from '../../network/server/server-connection.ts';
 import { errorName } from '../../protocol/error-codes.ts';
+import type { NodeListeners } from '../listeners/node-listeners.ts';
 import { type Metric, metricsOf, type Sample } from './metric.ts';
 
 const requests = metricsOf<RequestMetrics>();
@@ -50,7 +51,7 @@ export const REQUEST_ROWS: readonly Metric<RequestMetrics>[] = [
 
 type Servers = readonly RequestServer[];
 
-const { counter, gauge, rate } = metricsOf<Servers>();
+const { gauge, rate } = metricsOf<Servers>();
 
 function* connections(servers: Servers): Generator<ServerConnection> {
   for (const server of servers) yield* server.connections;
@@ -118,18 +119,25 @@ export const CONNECTION_ROWS: readonly Metric<Servers>[] = [
     'Completed responses queued behind earlier ones.',
     (servers) => queued(servers, ({ queuedResponses }) => queuedResponses),
   ),
-  gauge(
-    'kts_network_zero_copy_active',
-    '1 if the kernel sends large fetch responses from the segment files, and 0 if they are copied. Absent until the first such response on a plaintext listener.',
-    function* (servers) {
-      const isActive = servers.map(({ zeroCopy }) => zeroCopy?.isActive ?? null).find((state) => state !== null);
-      if (isActive !== undefined) yield [Number(isActive)];
-    },
-  ),
-  counter('kts_network_zero_copy_bytes_total', 'Record bytes sent without copying.', (servers) =>
-    total(servers, ({ zeroCopy }) => zeroCopy?.bytes ?? 0),
-  ),
   gauge('kafka.network:type=SocketServer,name=MemoryPoolUsed', 'Memory used by requests, in bytes.', (servers) => {
     return total(servers, ({ memory }) => memory.requestBytes + memory.arrivingBytes);
   }),
+];
+
+const paths = metricsOf<Pick<NodeListeners, 'zeroCopy' | 'threadCount'>>();
+
+export const DATA_PATH_ROWS = [
+  paths.gauge(
+    'kts_network_zero_copy_active',
+    '1 if the kernel sends large fetch responses from the segment files, and 0 if they are copied. Absent until the first such response on a plaintext listener.',
+    function* ({ zeroCopy }) {
+      if (zeroCopy.isActive !== null) yield [Number(zeroCopy.isActive)];
+    },
+  ),
+  paths.counter(
+    'kts_network_zero_copy_bytes_total',
+    'Record bytes sent without copying.',
+    ({ zeroCopy }) => zeroCopy.bytes,
+  ),
+  paths.gauge('kts_network_threads', 'Network threads that are running.', ({ threadCount }) => threadCount),
 ];

@@ -10,7 +10,7 @@ import { LOG_ROWS } from './log-rows.ts';
 import { MeasuredGroups } from './measured-groups.ts';
 import type { MeasuredNode } from './measured-node.ts';
 import { type MetricGroup, metricGroup } from './metric.ts';
-import { CONNECTION_ROWS, REQUEST_ROWS } from './network-rows.ts';
+import { CONNECTION_ROWS, DATA_PATH_ROWS, REQUEST_ROWS } from './network-rows.ts';
 import { measurePartitions, PARTITION_ROWS } from './partition-rows.ts';
 import { PROCESS_ROWS } from './process-rows.ts';
 import { QUORUM_ROWS } from './quorum-rows.ts';
@@ -26,6 +26,11 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
   metricGroup({ title: 'Topics', source: ({ broker }) => broker, metrics: TOPIC_ROWS }),
   metricGroup({ title: 'Requests', source: ({ listeners }) => listeners.requestMetrics, metrics: REQUEST_ROWS }),
   metricGroup({ title: 'Connections', source: ({ listeners }) => listeners.servers, metrics: CONNECTION_ROWS }),
+  metricGroup({
+    title: 'Zero-copy and network threads',
+    source: ({ listeners }) => listeners,
+    metrics: DATA_PATH_ROWS,
+  }),
   metricGroup({ title: 'Quotas', source: ({ listeners }) => listeners.quotas ?? null, metrics: QUOTA_ROWS }),
   metricGroup({
     title: 'Client telemetry',

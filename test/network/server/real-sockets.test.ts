@@ -10,6 +10,7 @@ import { produceRequest, produceResponse } from '../../../src/protocol/messages/
 import { nodeSockets } from '../../../src/runtime/node/node-sockets.ts';
 import { nodeClock } from '../../../src/runtime/node/node-time.ts';
 import { nodeTimers } from '../../../src/runtime/node/node-timers.ts';
+import { socketPlaces } from '../../support/network-threads.ts';
 
 /** A digest of the records as the handler saw them when it responded. It is returned as the error message. */
 const digest = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
@@ -78,7 +79,7 @@ async function exchange(port: number, payloads: readonly Buffer[]): Promise<(str
   return answers;
 }
 
-describe('RequestServer over TCP', () => {
+describe.each(socketPlaces())('RequestServer over TCP %s', (_place, threads) => {
   it.each([
     ['plenty of memory', 100_000_000],
     ['memory for a few requests', 1_500_000],
@@ -89,6 +90,7 @@ describe('RequestServer over TCP', () => {
       host: '127.0.0.1',
       port: 0,
       table: handlerTable([row]),
+      threads,
     });
     const sizes = [10, 65_536, 1, 70_001, 300_000, 999_999, 20, 16_384, 1_500_001, 4_097, 30, 131_072];
     const clients = Array.from({ length: 6 }, (_, client) =>

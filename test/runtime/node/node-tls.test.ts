@@ -3,19 +3,20 @@ import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeSockets } from '../../../src/runtime/node/node-sockets.ts';
-import type { ClientTls, Connection, ServerTls } from '../../../src/runtime/runtime.ts';
+import type { ClientTls, Connection, NetworkThreads, ServerTls } from '../../../src/runtime/runtime.ts';
 import { certificate } from '../../support/certificates/certificates.ts';
+import { socketPlaces } from '../../support/network-threads.ts';
 
 const LOOPBACK = '127.0.0.1';
 const authority = certificate('authority').cert;
 const trusting = { ca: authority };
 
 /** Starts a listener. `accepted` collects the server-side result of each handshake. */
-async function listen(tls: Partial<ServerTls> = {}) {
+async function listenWith(threads: NetworkThreads | undefined, tls: Partial<ServerTls> = {}) {
   const accepted: Promise<Connection>[] = [];
   const plain: Connection[] = [];
   const settings: ServerTls = { ...certificate('node'), ca: authority, clientAuth: 'none', ...tls };
-  const listener = await nodeSockets.listen({ host: LOOPBACK, port: 0, tls: true }, (connection) => {
+  const listener = await nodeSockets.listen({ host: LOOPBACK, port: 0, tls: true, threads }, (connection) => {
     const secured = (connection.startTls as NonNullable<Connection['startTls']>)(settings);
     secured.catch(() => {});
     plain.push(connection);
@@ -49,7 +50,9 @@ function received(connection: Connection, size: number): Promise<Buffer> {
   });
 }
 
-describe('nodeSockets with TLS', () => {
+describe.each(socketPlaces())('nodeSockets with TLS %s', (_place, threads) => {
+  const listen = (tls?: Partial<ServerTls>) => listenWith(threads, tls);
+
   it('carries bytes both ways in order, including writes larger than one TLS record', async () => {
     const { connect, accepted } = await listen();
     const client = await connect(trusting);

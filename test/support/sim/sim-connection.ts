@@ -116,6 +116,7 @@ export class SimConnection implements Connection {
 
   /** Reads the ranges at once, so that a response takes the same path through the simulated network either way. */
   readonly fileSending: FileSending = {
+    isZeroCopy: true,
     minBytes: 200,
     obstacle: () => null,
     write: (parts, written) => {

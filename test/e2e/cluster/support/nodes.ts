@@ -2,6 +2,7 @@
  * A cluster of real kts and Apache Kafka processes that can be formatted, started, killed, paused, isolated and
  * inspected. A node keeps its directory and ports, and can switch engines while it is down.
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -10,6 +11,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchKafka } from '../../../../scripts/foreign-programs.ts';
+import { EXTRA_PROPERTIES } from '../../../support/extra-properties.ts';
 import { DESCRIBE_CLUSTER } from './apis.ts';
 import { loopback, type Network } from './network.ts';
 import { Probe } from './probe.ts';
@@ -360,6 +362,7 @@ export class TestCluster {
       'transaction.state.log.replication.factor': replicas,
       'transaction.state.log.min.isr': '1',
       'group.initial.rebalance.delay.ms': '0',
+      ...EXTRA_PROPERTIES,
       ...this.#plan.properties,
       ...more,
     };

@@ -9,6 +9,7 @@ import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
+import { EXTRA_PROPERTIES } from '../../../support/extra-properties.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { type Finished, finish, javaArguments, kafka } from './tools.ts';
 
@@ -58,6 +59,7 @@ export async function makeHome(
     'share.coordinator.state.topic.replication.factor': '1',
     'share.coordinator.state.topic.min.isr': '1',
     'group.initial.rebalance.delay.ms': '0',
+    ...EXTRA_PROPERTIES,
     ...extra,
   };
   const text = Object.entries(keys).map(([key, value]) => `${key}=${value}\n`);

@@ -1,0 +1,109 @@
+/**
+ * Delivers the bytes that a network thread has received to the owner of their connection. Bytes that arrive while the
+ * owner is paused are kept; the thread stops reading once it is too far ahead.
+ *
+ * Invariant: the end of the input is reported only after all of its bytes, so a client that closes its connection directly
+ * after a request loses nothing.
+ */
+import { nodeTimers } from '../node-timers.ts';
+import { ownCopy } from './byte-ring.ts';
+import { MIN_READ_AHEAD_BYTES } from './messages.ts';
+
+interface Reader {
+  readonly target: () => Uint8Array;
+  readonly took: (bytes: Uint8Array) => void;
+}
+
+export class ThreadInput {
+  readonly #consumed: (bytes: number) => void;
+  #reader: Reader | null = null;
+  #backlog: Buffer[] = [];
+  #whenEmpty: (() => void)[] = [];
+  #unreportedBytes = 0;
+  #isPaused = false;
+  #isDiscarding = false;
+  #isScheduled = false;
+
+  /** `consumed` tells the thread how many more bytes the owner has taken. */
+  constructor(consumed: (bytes: number) => void) {
+    this.#consumed = consumed;
+  }
+
+  /** See `Connection.onRead`. */
+  readInto(reader: Reader): void {
+    this.#reader = reader;
+    this.#continueLater();
+  }
+
+  /** The bytes are borrowed until this returns. */
+  receive(bytes: Buffer): void {
+    const delivered = this.#backlog.length === 0 ? this.#deliver(bytes) : 0;
+    if (delivered < bytes.length && !this.#isDiscarding) this.#backlog.push(ownCopy(bytes.subarray(delivered)));
+  }
+
+  /** Calls `run` in a later turn, once the owner has taken all bytes that have arrived. */
+  whenEmpty(run: () => void): void {
+    this.#whenEmpty.push(run);
+    this.#continueLater();
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#continueLater();
+  }
+
+  /** Drops all further input. */
+  discard(): void {
+    this.#isDiscarding = true;
+    this.#backlog = [];
+    this.#continueLater();
+  }
+
+  /** Returns the number of bytes that the owner has taken. */
+  #deliver(bytes: Buffer): number {
+    let at = 0;
+    while (at < bytes.length && this.#reader !== null && !this.#isPaused && !this.#isDiscarding) {
+      const target = this.#reader.target();
+      const size = bytes.copy(target, 0, at);
+      at += size;
+      this.#reader.took(target.subarray(0, size));
+    }
+    this.#unreportedBytes += at;
+    if (this.#unreportedBytes >= MIN_READ_AHEAD_BYTES / 2) {
+      this.#consumed(this.#unreportedBytes);
+      this.#unreportedBytes = 0;
+    }
+    return at;
+  }
+
+  /** As with a socket, the owner is never called from within one of its own calls. */
+  #continueLater(): void {
+    if (this.#isScheduled || (this.#backlog.length === 0 && this.#whenEmpty.length === 0)) return;
+    this.#isScheduled = true;
+    nodeTimers.soon(() => {
+      this.#isScheduled = false;
+      this.#continue();
+    });
+  }
+
+  #continue(): void {
+    // If the owner takes the last bytes now, it gets the rest of the turn to respond before the input ends.
+    if (this.#backlog.length === 0) for (const run of this.#whenEmpty.splice(0)) run();
+    const backlog = this.#backlog;
+    let taken = 0;
+    for (const bytes of backlog) {
+      const delivered = this.#deliver(bytes);
+      if (delivered < bytes.length) {
+        backlog[taken] = bytes.subarray(delivered);
+        break;
+      }
+      taken++;
+    }
+    backlog.splice(0, taken);
+    if (this.#backlog.length === 0) this.#continueLater();
+  }
+}
