@@ -12,7 +12,9 @@ import { acls } from './loads/acls.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
-import { compressedProduceCost, fetchBesideCopyLoop, plainProduceCost, tlsCost } from './loads/cpu-per-gb.ts';
+import { threadsCost, tlsCost } from './loads/cpu-by-route.ts';
+import { compressedProduceCost, fetchBesideCopyLoop, PLAINTEXT, produceCost } from './loads/cpu-per-gb.ts';
+import { requestCost } from './loads/cpu-per-request.ts';
 import { decodeLoad } from './loads/decode.ts';
 import { describe } from './loads/describe.ts';
 import { drain } from './loads/drain.ts';
@@ -88,12 +90,13 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-backlog': shared('beside a cold backlog', backlogNeighbour, 'kcat'),
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
-  'cpu-produce': shared('CPU per GB, produce', plainProduceCost),
+  'cpu-produce': shared('CPU per GB, produce', produceCost(PLAINTEXT)),
   'cpu-zstd': shared('CPU per GB, zstd', compressedProduceCost('zstd')),
   'cpu-gzip': shared('CPU per GB, gzip', compressedProduceCost('gzip')),
   'cpu-snappy': shared('CPU per GB, snappy', compressedProduceCost('snappy')),
   'cpu-lz4': shared('CPU per GB, lz4', compressedProduceCost('lz4')),
   'cpu-fetch': shared('CPU per GB, fetch', fetchBesideCopyLoop),
+  'cpu-request': shared('CPU per request', requestCost(PLAINTEXT)),
   'schema-registry': shared('schema-registry', schemaRegistry),
   connections: { run: connections },
   memory: { run: memory },
@@ -107,6 +110,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   tls: { needs: 'java', run: tls },
   'tls-kcat': { needs: 'kcat', run: kcatOverTls },
   'cpu-tls': { run: tlsCost },
+  'cpu-threads': { run: threadsCost },
   'log-ins': { run: authenticationRate },
   acls: { run: acls },
   growth: { run: growth },

@@ -10,7 +10,7 @@ import { checkRecordCount, range } from '../harness/offsets.ts';
 import { type BatchShape, jsonLine, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
 import { GIGABYTE, loadIntoPageCache, MEGABYTE, mainThreadCpuSeconds } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';
-import type { Readings, Session, SharedLoad } from '../harness/session.ts';
+import type { Readings, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 import { filled, OF_1_KB } from './fetch.ts';
 
@@ -24,7 +24,17 @@ type Connect = (broker: Broker) => Promise<WireConnection>;
 const plaintext: Connect = (broker) => WireConnection.connect(broker.port);
 const tls: Connect = (broker) => WireConnection.connectTls(broker.portOf('SSL'));
 
-const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
+/** How clients reach the broker. `key` goes into the keys of the rows, and `what` into their titles. */
+export interface Route {
+  readonly key: string;
+  readonly what: string;
+  readonly connect: Connect;
+}
+
+export const PLAINTEXT: Route = { key: '', what: '', connect: plaintext };
+export const TLS: Route = { key: 'tls-', what: ' over TLS', connect: tls };
+
+export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
 
 function rowsOf(key: string, what: string): Row[] {
   const rate = { better: 'more', ratio: 'times' } as const;
@@ -96,9 +106,10 @@ function produce({ key, what, connect, shape, megabytes }: Produce): SharedLoad 
   };
 }
 
-function warmFetch(key: string, what: string, connect: Connect): SharedLoad {
+export function fetchCost({ connect, ...route }: Route): SharedLoad {
+  const key = `gb-${route.key}fetch`;
   return {
-    rows: rowsOf(key, what),
+    rows: rowsOf(key, `warm fetch${route.what}`),
     run: async (broker, session) => {
       const { topic } = OF_1_KB;
       const records = await filled(broker, session, OF_1_KB);
@@ -113,7 +124,7 @@ function warmFetch(key: string, what: string, connect: Connect): SharedLoad {
   };
 }
 
-const plainFetch = warmFetch('gb-fetch', 'warm fetch', plaintext);
+const plainFetch = fetchCost(PLAINTEXT);
 
 /** The C loops send the broker's own segment, directly after the broker has. They need a C compiler. */
 export const fetchBesideCopyLoop: SharedLoad = {
@@ -139,15 +150,10 @@ export const fetchBesideCopyLoop: SharedLoad = {
   },
 };
 
-const { shape } = OF_1_KB;
-
-export const plainProduceCost = produce({
-  key: 'gb-produce',
-  what: 'produce',
-  connect: plaintext,
-  shape,
-  megabytes: 1024,
-});
+export function produceCost({ key, what, connect }: Route): SharedLoad {
+  const megabytes = connect === tls ? 512 : 1024;
+  return produce({ key: `gb-${key}produce`, what: `produce${what}`, connect, shape: OF_1_KB.shape, megabytes });
+}
 
 export function compressedProduceCost(codec: CodecName): SharedLoad {
   return produce({
@@ -157,14 +163,4 @@ export function compressedProduceCost(codec: CodecName): SharedLoad {
     shape: { ...JSON_BATCH, compression: CODEC[codec] },
     megabytes: 512,
   });
-}
-
-export function tlsCost(session: Session): Promise<void> {
-  const produceTls = produce({ key: 'gb-tls-produce', what: 'produce over TLS', connect: tls, shape, megabytes: 512 });
-  const both = async (brokers: readonly Broker[]) => {
-    // Fetch first: Kafka removes the files of deleted topics only from 30 seconds after its start.
-    await session.measure('CPU per GB, TLS fetch', warmFetch('gb-tls-fetch', 'warm fetch over TLS', tls), brokers);
-    await session.measure('CPU per GB, TLS produce', produceTls, brokers);
-  };
-  return session.withBrokers(both, { listeners: ['SSL'] });
 }
