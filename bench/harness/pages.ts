@@ -2,11 +2,12 @@
  * Fills the blocks between `<!-- figures: NAME -->` and `<!-- /figures -->` in a page with the table NAME. A table
  * states its machine, and never mixes two.
  */
+import { ceilingsOf } from './ceilings.ts';
 import type { Measurement } from './results.ts';
 import { TABLES } from './tables.ts';
 
 export const RESULT_FILE = 'bench/results.json';
-export const PAGES = ['README.md', 'docs/benchmarks.md'];
+export const PAGES = ['README.md', 'docs/benchmarks.md', 'docs/guides/operations.md'];
 
 const BLOCK = /(<!-- figures: ([\w-]+) -->\n)[\s\S]*?(<!-- \/figures -->)/g;
 const PLACEHOLDER = /\{([\w-]+)\.([\w-]+)\}/g;
@@ -15,7 +16,7 @@ export function renderPage(text: string, results: readonly Measurement[], tables
   return text.replace(BLOCK, (_, open: string, name: string, close: string) => {
     const table = tables[name];
     if (table === undefined) throw new Error(`unknown table '${name}'; the tables are in bench/harness/tables.ts`);
-    return `${open}${renderTable(name, table.trim().split('\n'), results)}\n${close}`;
+    return `${open}${renderTable(name, table.trim().split('\n'), [...results, ...ceilingsOf(results)])}\n${close}`;
   });
 }
 
@@ -40,6 +41,9 @@ function renderTable(name: string, [head = '', ...rows]: readonly string[], resu
   }
   const sources = [...used].flatMap(({ command, note }) => [command && `\`${command}\`.`, note].filter(Boolean));
   // The README links to the page that has the commands.
-  const caption = [`Measured on ${[...machines].join()}.`, ...(name === 'headline' ? [] : sources)];
+  const caption = [
+    `${name === 'ceilings' ? 'Calculated from CPU times measured' : 'Measured'} on ${[...machines].join()}.`,
+    ...(name === 'headline' ? [] : sources),
+  ];
   return [...caption, '', head, head.replace(/[^|]+/g, '---'), ...body].join('\n');
 }

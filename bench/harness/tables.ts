@@ -1,4 +1,4 @@
-/** The tables of the README and of docs/benchmarks.md. `{ROW.COLUMN}` is a figure of the result file. */
+/** The tables of the README and the docs. `{ROW.COLUMN}` is a figure of the result file, or of ceilings.ts. */
 export const TABLES: Readonly<Record<string, string>> = {
   headline: `
 | | kts | Apache Kafka 4.4 |
@@ -49,6 +49,31 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Warm fetch over TLS | {gb-tls-fetch-loop.kts} | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-rate.kts} / {gb-tls-fetch-rate.rival} |
 | For comparison, a C loop that only reads and writes those bytes | | {copy-loop.kts} | | |
 | A C loop that sends them with \`sendfile\` | | {sendfile-loop.kts} | | |
+`,
+  'cpu-threads': `
+| Load, with network threads | kts, event loop | kts, process | MB/s |
+| Produce | {gb-threads-produce-loop.kts} | {gb-threads-produce-cpu.kts} | {gb-threads-produce-rate.kts} |
+| Produce over TLS | {gb-tls-threads-produce-loop.kts} | {gb-tls-threads-produce-cpu.kts} | {gb-tls-threads-produce-rate.kts} |
+| Warm fetch | {gb-threads-fetch-loop.kts} | {gb-threads-fetch-cpu.kts} | {gb-threads-fetch-rate.kts} |
+| Warm fetch over TLS | {gb-tls-threads-fetch-loop.kts} | {gb-tls-threads-fetch-cpu.kts} | {gb-tls-threads-fetch-rate.kts} |
+`,
+  'cpu-per-request': `
+| Microseconds per request | kts, event loop | kts, process | Kafka |
+| Plaintext | {request-produce-loop.kts} | {request-produce-cpu.kts} | {request-produce-cpu.rival} |
+| Plaintext, with network threads | {request-threads-produce-loop.kts} | {request-threads-produce-cpu.kts} | {request-produce-cpu.rival} |
+| TLS | {request-tls-produce-loop.kts} | {request-tls-produce-cpu.kts} | {request-tls-produce-cpu.rival} |
+| TLS, with network threads | {request-tls-threads-produce-loop.kts} | {request-tls-threads-produce-cpu.kts} | {request-tls-produce-cpu.rival} |
+`,
+  ceilings: `
+| One load at a time, kts / Kafka | 4 cores | 8 cores | 16 cores |
+| Produce, GB/s | {ceiling-produce-4.kts} / {ceiling-produce-4.rival} | {ceiling-produce-8.kts} / {ceiling-produce-8.rival} | {ceiling-produce-16.kts} / {ceiling-produce-16.rival} |
+| Produce zstd, GB/s before compression | {ceiling-zstd-4.kts} / {ceiling-zstd-4.rival} | {ceiling-zstd-8.kts} / {ceiling-zstd-8.rival} | {ceiling-zstd-16.kts} / {ceiling-zstd-16.rival} |
+| Produce over TLS, GB/s | {ceiling-tls-produce-4.kts} / {ceiling-tls-produce-4.rival} | {ceiling-tls-produce-8.kts} / {ceiling-tls-produce-8.rival} | {ceiling-tls-produce-16.kts} / {ceiling-tls-produce-16.rival} |
+| Fetch, GB/s | {ceiling-fetch-4.kts} / {ceiling-fetch-4.rival} | {ceiling-fetch-8.kts} / {ceiling-fetch-8.rival} | {ceiling-fetch-16.kts} / {ceiling-fetch-16.rival} |
+| Fetch with \`kts.network.threads.mode=always\`, GB/s | {ceiling-threads-fetch-4.kts} / {ceiling-threads-fetch-4.rival} | {ceiling-threads-fetch-8.kts} / {ceiling-threads-fetch-8.rival} | {ceiling-threads-fetch-16.kts} / {ceiling-threads-fetch-16.rival} |
+| Fetch over TLS, GB/s | {ceiling-tls-fetch-4.kts} / {ceiling-tls-fetch-4.rival} | {ceiling-tls-fetch-8.kts} / {ceiling-tls-fetch-8.rival} | {ceiling-tls-fetch-16.kts} / {ceiling-tls-fetch-16.rival} |
+| Single-record requests per second | {ceiling-request-4.kts} / {ceiling-request-4.rival} | {ceiling-request-8.kts} / {ceiling-request-8.rival} | {ceiling-request-16.kts} / {ceiling-request-16.rival} |
+| The same over TLS | {ceiling-tls-request-4.kts} / {ceiling-tls-request-4.rival} | {ceiling-tls-request-8.kts} / {ceiling-tls-request-8.rival} | {ceiling-tls-request-16.kts} / {ceiling-tls-request-16.rival} |
 `,
   partitions: `
 | Measurement | 2,000 partitions | 20,000 partitions |

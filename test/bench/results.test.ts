@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { ceilingsOf } from '../../bench/harness/ceilings.ts';
 import { PAGES, RESULT_FILE, renderPage } from '../../bench/harness/pages.ts';
 import {
   checkRecordable,
@@ -74,4 +75,15 @@ it('does not record a run of another size', () => {
   expect(() => checkRecordable({ record: 'f', quick: true }, ['quick'])).toThrow('cannot be combined with --quick');
   expect(() => checkRecordable({ record: 'f', quick: false }, ['quick'])).not.toThrow();
   expect(() => checkRecordable({ quick: true }, ['quick'])).not.toThrow();
+});
+
+it('limits the ceiling of kts by its event loop or by all cores, and leaves out loads with missing figures', () => {
+  const figures = { 'gb-zstd-loop': { kts: 0.5 }, 'gb-zstd-cpu': { kts: 4, rival: 5 }, 'gb-fetch-loop': { kts: 1 } };
+  expect(ceilingsOf([{ machine: 'm', figures }]).map((one) => one.figures)).toEqual([
+    {
+      'ceiling-zstd-4': { kts: 1, rival: 0.8 },
+      'ceiling-zstd-8': { kts: 2, rival: 1.6 },
+      'ceiling-zstd-16': { kts: 2, rival: 3.2 },
+    },
+  ]);
 });
