@@ -2,12 +2,14 @@
  * Delivers the bytes that a network thread has received to the owner of their connection. Bytes that arrive while the
  * owner is paused are kept; the thread stops reading once it is too far ahead.
  *
- * Invariant: the end of the input is reported only after all of its bytes, so a client that closes its connection directly
- * after a request loses nothing.
+ * Invariant: the end of the input is reported only after all of its bytes, and not to a paused owner, which may still hold
+ * requests that it has not started. So a client that closes its connection directly after a request loses nothing.
  */
 import { nodeTimers } from '../node-timers.ts';
-import { ownCopy } from './byte-ring.ts';
 import { MIN_READ_AHEAD_BYTES } from './messages.ts';
+
+/** Small reads share a block. A buffer for each would cost a hundred times the bytes that the thread counts. */
+const BLOCK_BYTES = 16 * 1024;
 
 interface Reader {
   readonly target: () => Uint8Array;
@@ -38,10 +40,10 @@ export class ThreadInput {
   /** The bytes are borrowed until this returns. */
   receive(bytes: Buffer): void {
     const delivered = this.#backlog.length === 0 ? this.#deliver(bytes) : 0;
-    if (delivered < bytes.length && !this.#isDiscarding) this.#backlog.push(ownCopy(bytes.subarray(delivered)));
+    if (delivered < bytes.length && !this.#isDiscarding) this.#keep(bytes.subarray(delivered));
   }
 
-  /** Calls `run` in a later turn, once the owner has taken all bytes that have arrived. */
+  /** Calls `run` in a later turn, once the owner has taken all bytes that have arrived and is not paused. */
   whenEmpty(run: () => void): void {
     this.#whenEmpty.push(run);
     this.#continueLater();
@@ -61,6 +63,18 @@ export class ThreadInput {
     this.#isDiscarding = true;
     this.#backlog = [];
     this.#continueLater();
+  }
+
+  #keep(bytes: Buffer): void {
+    const last = this.#backlog.at(-1);
+    if (last !== undefined && last.byteOffset + last.length + bytes.length <= last.buffer.byteLength) {
+      const longer = Buffer.from(last.buffer, last.byteOffset, last.length + bytes.length);
+      bytes.copy(longer, last.length);
+      this.#backlog[this.#backlog.length - 1] = longer;
+      return;
+    }
+    const block = Buffer.allocUnsafeSlow(Math.max(bytes.length, BLOCK_BYTES));
+    this.#backlog.push(block.subarray(0, bytes.copy(block)));
   }
 
   /** Returns the number of bytes that the owner has taken. */
@@ -91,6 +105,7 @@ export class ThreadInput {
   }
 
   #continue(): void {
+    if (this.#isPaused && !this.#isDiscarding) return;
     // If the owner takes the last bytes now, it gets the rest of the turn to respond before the input ends.
     if (this.#backlog.length === 0) for (const run of this.#whenEmpty.splice(0)) run();
     const backlog = this.#backlog;

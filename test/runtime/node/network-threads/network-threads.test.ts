@@ -112,6 +112,25 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     expect(Buffer.concat(chunks).equals(CONTENT)).toBe(true);
   });
 
+  it('stays open after the peer has closed its side, until a paused owner resumes', async () => {
+    const listener = await start();
+    const [{ client, connection, received }, other] = [await listener.connect(), await listener.connect()];
+    const taken = Promise.withResolvers<void>();
+    connection.onData(() => taken.resolve(connection.pause()));
+    const all = received();
+    await new Promise<void>((resolve) => client.end('request', resolve));
+    await taken.promise;
+    // Round trips through the same thread give it the time to report the end of the input.
+    other.connection.onData((chunk) => other.connection.write(chunk));
+    for (let i = 0; i < 5; i++) {
+      other.client.write('ping');
+      await once(other.client, 'data');
+    }
+    connection.write(Buffer.from('response'));
+    connection.resume();
+    expect(String(await all)).toBe('response');
+  });
+
   it('reports a reset only after the bytes that arrived before it', async () => {
     const { socket, client, connection } = await connect();
     const events: string[] = [];
