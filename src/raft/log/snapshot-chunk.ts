@@ -45,11 +45,15 @@ export class SnapshotChunk implements RecordsSource {
 /** Loads each part at most once, because some file systems report even bytes that were just read as not cached. */
 function loaderFor(handle: FileHandle): FileRange['load'] {
   let loadedTo = 0;
-  const ignore = (): void => {};
+  let loading: Promise<void> | null = null;
+  const ended = (): void => {
+    loading = null;
+  };
   return (position, length) => {
-    if (position + length <= loadedTo) return null;
+    if (position + length <= loadedTo) return loading;
     loadedTo = position + length;
     if (handle.isCached?.(position, length) !== false) return null;
-    return handle.read(Buffer.allocUnsafe(length), 0, length, position).then(ignore, ignore);
+    loading = handle.read(Buffer.allocUnsafe(length), 0, length, position).then(ended, ended);
+    return loading;
   };
 }

@@ -42,4 +42,13 @@ describe('SnapshotChunk', () => {
     expect(range.load(0, 1000)).toBeNull();
     range.release();
   });
+
+  it('does not report bytes as cached while they are being loaded', async () => {
+    const range = chunkOf(0, 5000).chunk.lend();
+    vi.spyOn(range.handle as Required<FileHandle>, 'isCached').mockReturnValue(false);
+    void range.load(0, 1000);
+    await expect(range.load(0, 1000)).resolves.toBeUndefined();
+    expect(range.load(0, 1000)).toBeNull();
+    range.release();
+  });
 });
