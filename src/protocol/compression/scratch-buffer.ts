@@ -18,7 +18,9 @@ export class ScratchBuffer {
   reserve(minBytes: number, maxBytes: number, filled: Uint8Array = EMPTY): Buffer {
     const bytes = Math.min(minBytes, maxBytes);
     if (bytes <= this.#kept.length) return this.#kept.subarray(0, maxBytes);
-    const grown = Buffer.allocUnsafeSlow(Math.min(Math.max(bytes, 2 * filled.length), maxBytes));
+    // A buffer that is not retained grows in few steps, because each leaves garbage. Its unused pages take no memory.
+    const factor = 2 * filled.length > KEPT_SCRATCH_BYTES ? 32 : 2;
+    const grown = Buffer.allocUnsafeSlow(Math.min(Math.max(bytes, factor * filled.length), maxBytes));
     grown.set(filled);
     if (grown.length <= KEPT_SCRATCH_BYTES) this.#kept = grown;
     return grown;
