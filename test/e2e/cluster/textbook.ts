@@ -140,7 +140,7 @@ async function anyOneThenTwo({ terminal, brokers }: Desk): Promise<void> {
     `${produce} --command-property delivery.timeout.ms=4000 --command-property request.timeout.ms=2000 --command-property linger.ms=0`,
     'never acknowledged\n',
   );
-  await terminal.run('kts cluster status');
+  await terminal.fails('kts cluster status');
   await terminal.run('kts cluster start --node-id 1');
   await terminal.until(describe, (text) => isrIn(text).length === 2);
   const read = await terminal.run(

@@ -92,6 +92,9 @@ describe.runIf(KAFKA_JARS !== undefined)('a share group of Java consumers', () =
     }
     await send();
     await Promise.all(doomed.map((one) => one.kill()));
+    // A killed member's last fetch can still acquire records until the broker notices the disconnect.
+    await send();
+    await expect.poll(() => lag(topic), { timeout: 60_000 }).toBe(0);
     // Send the poison record only now, because a killed member would use up its deliveries.
     const poisoned = sent;
     await send('poison');
