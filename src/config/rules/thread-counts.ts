@@ -1,6 +1,6 @@
 /**
- * Kafka lets a thread pool be resized to between half and twice its current size. kts has no such pools but applies the
- * same limits, because an Apache Kafka node may read these configs later.
+ * Kafka lets a thread pool be resized to between half and twice its current size. kts needs no such limits but applies
+ * them, because an Apache Kafka node may read these configs later.
  */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { BrokerConfig } from '../broker-config.ts';

@@ -40,6 +40,6 @@ export async function openListenerThreads(options: ListenerThreadOptions): Promi
     logger[isForced ? 'warn' : 'info'](`Network threads are not used: ${threads}`);
     return null;
   }
-  logger.info(`Using up to ${counted(maxThreads(), 'network thread')} for ${listeners.join(', ')}`);
+  logger.info(`Using network threads for ${listeners.join(', ')}`);
   return { threads, listeners };
 }

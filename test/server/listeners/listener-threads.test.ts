@@ -34,7 +34,7 @@ describe('openListenerThreads', () => {
   it("uses threads for the broker's TLS listeners on four cores, and leaves one core to the event loop", async () => {
     const { listeners, options, lines } = await open(4, { 'num.network.threads': '8' });
     expect([listeners, options?.maxThreads()]).toEqual([['SSL'], 3]);
-    expect(lines).toEqual([expect.stringContaining('INFO Using up to 3 network threads for SSL')]);
+    expect(lines).toEqual([expect.stringContaining('INFO Using network threads for SSL')]);
   });
 
   it('uses none on three cores, and says why', async () => {
