@@ -7,12 +7,9 @@ import { parseArgs } from 'node:util';
 import { copying } from './copying.ts';
 import { dashboard } from './dashboard.ts';
 import { kafkaTools } from './kafka-tools.ts';
-import { mixed } from './mixed.ts';
-import { moving } from './moving.ts';
 import { rotation } from './rotation.ts';
 import type { Engine, Roles } from './support/nodes.ts';
 import { textbook } from './textbook.ts';
-import { upgrade } from './upgrade.ts';
 
 const USAGE = `npm run drills -- NAME [OPTIONS]
 
@@ -80,9 +77,10 @@ async function main(): Promise<void> {
   if (given.drill === 'copying') return copying({ ...given, say });
   if (given.drill === 'dashboard') return dashboard({ ...given, say });
   if (given.drill === 'tools') return kafkaTools(given.engines, say);
-  if (given.drill === 'mixed') return mixed(given.only, given.rounds, say);
-  if (given.drill === 'upgrade') return upgrade(say);
-  if (given.drill === 'moving') return moving(say);
+  // These drills load the conformance tools, which `tools` must load only after it has found Kafka's jars.
+  if (given.drill === 'mixed') return (await import('./mixed.ts')).mixed(given.only, given.rounds, say);
+  if (given.drill === 'upgrade') return (await import('./upgrade.ts')).upgrade(say);
+  if (given.drill === 'moving') return (await import('./moving.ts')).moving(say);
   if (given.drill === 'textbook') return textbook(say);
   throw new Error(`there is no drill '${given.drill}'\n\n${USAGE}`);
 }
