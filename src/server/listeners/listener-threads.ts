@@ -28,12 +28,12 @@ export async function openListenerThreads(options: ListenerThreadOptions): Promi
   const listeners = config.listeners.filter((one) => mayUseNetworkThreads(one, config)).map((one) => one.listener);
   if (listeners.length === 0 || runtime.openNetworkThreads === undefined) return null;
   const isForced = config[NETWORK_THREADS] === 'always';
-  const cores = isForced ? Number.POSITIVE_INFINITY : (runtime.coreCount?.() ?? 1);
-  const maxThreads = (): number => Math.min(options.config()['num.network.threads'], cores - 1);
+  const cores = runtime.coreCount?.() ?? 1;
+  const maxThreads = (): number => Math.min(options.config()['num.network.threads'], Math.max(1, cores - 1));
   const onFailure = (error: unknown, dropped: number): void =>
     logger.error(`A network thread has failed, which closed ${counted(dropped, 'connection')}: ${causeText(error)}`);
   const threads =
-    cores < MIN_CORES
+    cores < MIN_CORES && !isForced
       ? `they need at least ${MIN_CORES} cores for the node, or ${NETWORK_THREADS}=always`
       : await runtime.openNetworkThreads({ maxThreads, onFailure });
   if (typeof threads === 'string') {

@@ -44,7 +44,7 @@ describe('openListenerThreads', () => {
 
   it('follows the mode, whatever the number of cores', async () => {
     const always = await open(1, { 'kts.network.threads.mode': 'always' });
-    expect([always.listeners, always.options?.maxThreads()]).toEqual([['PLAINTEXT', 'SSL', 'CONTROLLER'], 3]);
+    expect([always.listeners, always.options?.maxThreads()]).toEqual([['PLAINTEXT', 'SSL', 'CONTROLLER'], 1]);
     expect((await open(16, { 'kts.network.threads.mode': 'never' })).listeners).toBeUndefined();
   });
 

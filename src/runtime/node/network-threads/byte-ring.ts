@@ -21,6 +21,8 @@ export class ByteRing {
   readonly #bytes: Buffer;
   /** The value of `end` up to which the reader has released the bytes. */
   readonly #released: Int32Array;
+  /** The bytes that were skipped when the ring last started over. They count as free until the reader passes them. */
+  #restart: { readonly from: number; readonly to: number } | null = null;
 
   constructor(memory: SharedArrayBuffer) {
     this.#bytes = Buffer.from(memory, 0, RING_BYTES);
@@ -29,7 +31,13 @@ export class ByteRing {
 
   /** Returns null if there is no room. */
   put(bytes: Uint8Array): number | null {
-    if (!this.#hasRoom(bytes.length, Atomics.load(this.#released, 0))) return null;
+    const released = Atomics.load(this.#released, 0);
+    if (released === this.end) {
+      // An empty ring starts over, so that a reader that keeps up uses only memory that is in the processor's cache.
+      this.end = (this.end + RING_BYTES - 1) & -RING_BYTES;
+      this.#restart = { from: released, to: this.end };
+    }
+    if (!this.#hasRoom(bytes.length, released)) return null;
     const start = (this.end + this.#skippedFor(bytes.length)) | 0;
     const position = start & (RING_BYTES - 1);
     Buffer.prototype.copy.call(bytes, this.#bytes, position);
@@ -58,7 +66,9 @@ export class ByteRing {
   }
 
   #hasRoom(length: number, released: number): boolean {
-    return ((this.end - released) | 0) + this.#skippedFor(length) + length <= RING_BYTES;
+    if (released !== this.#restart?.from) this.#restart = null;
+    const start = this.#restart?.to ?? released;
+    return ((this.end - start) | 0) + this.#skippedFor(length) + length <= RING_BYTES;
   }
 
   /** Bytes are never split at the end of the ring. */

@@ -38,7 +38,21 @@ describe('ByteRing', () => {
     const { writer, reader } = ring();
     const put = (size: number, text: string) => writer.put(Buffer.alloc(size, text)) as number;
     expect(String(reader.view(joined(put(2, 'a'), put(3, 'b')) as number))).toBe('aabbb');
+    const { end } = writer;
+    const last = put(RING_BYTES - 5, 'c');
+    reader.release(end);
+    expect(joined(last, put(1, 'd'))).toBeNull();
+  });
+
+  it('starts over once it is empty, with all of its room', () => {
+    const { writer, reader } = ring();
+    writer.put(Buffer.alloc(1000));
     reader.release(writer.end);
-    expect(joined(put(RING_BYTES - 5, 'c'), put(1, 'd'))).toBeNull();
+    const payloads = [10, RING_BYTES - 10, 1].map((size) => writer.put(Buffer.alloc(size)));
+    expect(payloads.map((payload) => (payload === null ? null : reader.view(payload).byteOffset))).toEqual([
+      0,
+      10,
+      null,
+    ]);
   });
 });
