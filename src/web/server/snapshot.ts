@@ -26,7 +26,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
 /** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
-export const SCHEMAS_TOPIC = '_schemas';
+const SCHEMAS_TOPIC = '_schemas';
 
 export interface PartitionSnapshot extends PartitionSample {
   readonly startOffset: number | Gap;

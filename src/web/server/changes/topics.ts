@@ -21,7 +21,7 @@ import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
-import { optional, SCHEMAS_TOPIC } from '../snapshot.ts';
+import { optional } from '../snapshot.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
 
@@ -55,14 +55,6 @@ async function userTopic(cluster: Cluster, name: string): Promise<TopicDescripti
   const topic = await existingTopic(cluster, name);
   if (topic.isInternal) throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
   return topic;
-}
-
-/** A registry needs all records of its topic, in one partition. Without them, it gives old schema ids to new schemas. */
-async function changeableTopic(cluster: Cluster, name: string): Promise<TopicDescription> {
-  const topic = await userTopic(cluster, name);
-  if (name !== SCHEMAS_TOPIC) return topic;
-  const hint = 'if no registry uses the topic any more, delete it with kts topics --delete';
-  throw new HttpError(400, `topic '${name}' is internal, and the schema registry depends on its records`, hint);
 }
 
 async function describeLoss(cluster: Cluster, access: Access, { name, partitions }: TopicDescription) {
@@ -153,7 +145,7 @@ export const topicChanges = [
     body: z.strictObject({ topic: topicName, partitions: partitionCount }),
     details: z.object({ before: z.number(), after: z.number() }),
     plan: async ({ topic, partitions: count }, cluster) => {
-      const before = (await changeableTopic(cluster, topic)).partitions.length;
+      const before = (await userTopic(cluster, topic)).partitions.length;
       const add = async (validateOnly: boolean) =>
         throwFirstError((await addPartitions({ cluster: cluster.client }, [topic], { count, validateOnly })).values());
       await add(true);
@@ -175,7 +167,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access) => {
-      const description = await changeableTopic(cluster, topic);
+      const description = await userTopic(cluster, topic);
       const admin = { cluster: cluster.client };
       const configs = await optional(describeEntityConfigs(admin, 'topics', [topic], { all: true }));
       if (configs?.[0]?.entries.find(({ name }) => name === 'cleanup.policy')?.value === 'compact') {
@@ -207,7 +199,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access) => ({
-      details: await describeLoss(cluster, access, await changeableTopic(cluster, topic)),
+      details: await describeLoss(cluster, access, await userTopic(cluster, topic)),
       commands: [{ args: ['topics', '--delete', ...exactTopic(topic)] }],
       topics: [topic],
       confirmation: topic,
@@ -235,7 +227,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access) => {
-      const description = await changeableTopic(cluster, topic);
+      const description = await userTopic(cluster, topic);
       const [settings, details] = await Promise.all([
         settingsOf(cluster, description),
         describeLoss(cluster, access, description),

@@ -178,23 +178,6 @@ describe('the guards', () => {
     expect((await api.post(`changes/delete-topic${query}`, { topic: 'orders' })).error).toContain('confirmation');
   });
 
-  it("protects a schema registry's topic like an internal topic", async () => {
-    const topic = '_schemas';
-    await api.apply.api('create-topic', { topic, partitions: 1 });
-    const changes = {
-      'delete-topic': { topic },
-      'empty-topic': { topic },
-      'recreate-topic': { topic },
-      'add-partitions': { topic, partitions: 2 },
-    };
-    const rejected = { status: 400, error: expect.stringContaining('schema registry') };
-    for (const [name, body] of Object.entries(changes)) {
-      expect(await api.preview(name, body), name).toMatchObject(rejected);
-      expect(await api.post(`changes/${name}?confirm=${topic}`, body), name).toMatchObject(rejected);
-    }
-    expect(await api.preview('clone-topic', { topic, name: 'schemas-copy' })).toMatchObject({ status: 200 });
-  });
-
   it('returns no secret', async () => {
     const responses = [
       await api.preview('set-credential', { user: 'a', mechanism: 'SCRAM-SHA-256', password: 'hunter2' }),
