@@ -90,8 +90,12 @@ export class Session {
   }
 
   /** Runs `use` with dedicated brokers, which are removed afterwards. */
-  async withBrokers(use: (brokers: readonly Broker[]) => Promise<void>, protection?: SecuritySetup): Promise<void> {
-    const brokers = await this.#startAll(protection);
+  async withBrokers(
+    use: (brokers: readonly Broker[]) => Promise<void>,
+    protection?: SecuritySetup,
+    engines = this.settings.engines,
+  ): Promise<void> {
+    const brokers = await this.#startAll(protection, engines);
     try {
       await use(brokers);
     } finally {
@@ -229,9 +233,9 @@ export class Session {
     await broker.restart().catch((error) => this.#failed(broker.engine, error));
   }
 
-  async #startAll(protection?: SecuritySetup): Promise<Broker[]> {
+  async #startAll(protection?: SecuritySetup, engines = this.settings.engines): Promise<Broker[]> {
     const started: Broker[] = [];
-    for (const engine of this.settings.engines) {
+    for (const engine of engines) {
       const broker = await this.makeBroker(engine, protection).catch((error) => this.#failed(engine, error));
       if (broker === null) continue;
       const ready = await broker.start({}, this.settings.timeoutMs).catch((error) => this.#failed(engine, error));

@@ -19,16 +19,14 @@ export function tlsCost(session: Session): Promise<void> {
   return session.withBrokers((brokers) => measureRoute(session, TLS, brokers), setup);
 }
 
-/** Only for kts. Kafka always has network threads, so its figures are those of the other loads. */
-export async function threadsCost(session: Session): Promise<void> {
-  const engine = session.settings.engines.find(({ name }) => name === 'kts');
-  if (engine === undefined) return;
+/** Leaves out Kafka, which always has network threads, so that its figures are those of the other loads. */
+export function threadsCost(session: Session): Promise<void> {
   const setup = { listeners: ['SSL'], properties: { 'kts.network.threads.mode': 'always' } } as const;
-  const measure = async (broker: Broker): Promise<void> => {
-    await broker.start();
+  const measure = async (brokers: readonly Broker[]): Promise<void> => {
     for (const { key, what, connect } of [TLS, PLAINTEXT]) {
-      await measureRoute(session, { key: `${key}threads-`, what: `${what} with threads`, connect }, [broker]);
+      await measureRoute(session, { key: `${key}threads-`, what: `${what} with threads`, connect }, brokers);
     }
   };
-  await session.withBroker(engine, measure, setup);
+  const engines = session.settings.engines.filter(({ name }) => name !== 'kafka');
+  return session.withBrokers(measure, setup, engines);
 }
