@@ -2,9 +2,11 @@
  * Several RaftNodes in memory, driven by one seed: a network with loss, delays and partitions, logs that become durable
  * only after a delay, and crashes that lose unsynced data. It checks the safety invariants throughout.
  */
+
 import { expect } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
+import { bytesOfRecords } from '../../src/protocol/schema.ts';
 import type { RaftTransport, RaftTransportEvents } from '../../src/raft/log/raft-log.ts';
 import { snapshotBytes } from '../../src/raft/log/snapshot-files.ts';
 import type { NodeAddress, RaftRequest, RaftResponse } from '../../src/raft/messages.ts';
@@ -296,9 +298,13 @@ export class QuorumWorld {
     const response = await Promise.race([target.node.handle(structuredClone(request)), target.whenGone.promise]);
     // The process has exited, which closes the connection; the reconnect is refused.
     if (response === null) throw new Error('refused');
+    // As on a real connection, a snapshot's bytes are read from its file when the response is sent.
+    const { slice } = response;
+    const sent =
+      slice === undefined ? response : { ...response, slice: { ...slice, bytes: bytesOfRecords(slice.bytes) } };
     await this.pause(1 + this.random.int(MAX_DELAY_MS));
     if (target.life !== life || this.#isLost(target.id, from)) return this.#silence(timeoutMs);
-    return structuredClone(response);
+    return structuredClone(sent);
   }
 
   /** Redelivers a request and discards the response. */
