@@ -26,6 +26,9 @@ it.skipIf(KAFKA_JARS === undefined)('declines new replicas and hands over existi
   ]);
   await probe.until('new is offline', ([one]) => one?.leader === -1, ['new']);
   expect(fs.existsSync(path.join(cluster.node(1).data, 'new-0'))).toBe(false);
+  // A broker that learns of the topic and of the change together would decline the replica instead.
+  await until('old', 1, '1,2');
+  await expect.poll(() => fs.existsSync(path.join(cluster.node(1).data, 'old-0')), { timeout: 60_000 }).toBe(true);
   await alter('remote.storage.enable=true');
   await until('old', 2, '2');
   await cluster.node(1).stop();
