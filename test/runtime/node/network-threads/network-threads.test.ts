@@ -131,16 +131,19 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     expect(String(await all)).toBe('response');
   });
 
-  it('reports a reset only after the bytes that arrived before it', async () => {
+  it('reports a reset only after the bytes that it has read', async () => {
     const { socket, client, connection } = await connect();
     const events: string[] = [];
-    connection.onData((chunk) => {
-      events.push(String(chunk));
-      if (events.length === 1) connection.pause();
-    });
-    client.write('first');
+    // The thread reads both words at once, and the owner pauses after the first.
+    connection.onRead?.(
+      () => Buffer.alloc(5),
+      (chunk) => {
+        events.push(String(chunk));
+        if (events.length === 1) connection.pause();
+      },
+    );
+    client.write('firstlater');
     await vi.waitUntil(() => events.length === 1, WAIT);
-    await new Promise((resolve) => client.write('second', resolve));
     // A write that the peer does not read shows when the thread has noticed the reset.
     const written = new Promise<void>((resolve) => connection.write(CONTENT, resolve));
     await once(client, 'readable');
@@ -149,7 +152,7 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     const gone = closed(connection).then(() => events.push('closed'));
     connection.resume();
     await gone;
-    expect(events).toEqual(['first', 'second', 'closed']);
+    expect(events).toEqual(['first', 'later', 'closed']);
   });
 
   it('counts the bytes that a peer has not read, and signals when they have drained', async () => {
