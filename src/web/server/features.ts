@@ -10,6 +10,7 @@ import { historyRoutes } from './routes/history.ts';
 import { messageRoutes } from './routes/messages.ts';
 import { nodeRoutes } from './routes/nodes.ts';
 import { overviewRoutes } from './routes/overview.ts';
+import { produceRoutes } from './routes/produce.ts';
 import { schemaRoutes } from './routes/schemas.ts';
 import { sessionRoutes } from './routes/session.ts';
 import { signInRoutes } from './routes/sign-in.ts';
@@ -27,6 +28,7 @@ export const ROUTES = [
   ...sessionRoutes,
   // Messages
   ...messageRoutes,
+  ...produceRoutes,
   ...sqlRoutes,
   ...schemaRoutes,
   // History and alerts

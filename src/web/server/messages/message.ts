@@ -92,3 +92,6 @@ export function fullMessage(record: RecordView, partition: number, topic: string
     headers: record.headers.map((header) => ({ key: header.key, value: headerPayload(header.value) })),
   };
 }
+
+export const topicSchema = z.string().regex(/^[\w.-]{1,249}$/, 'not a topic name');
+export const positionSchema = z.object({ partition: z.int().min(0), offset: z.int().min(0) });

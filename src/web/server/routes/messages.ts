@@ -1,27 +1,30 @@
 /**
- * Searching, following, exporting and producing messages. The server keeps no state between requests: a search returns
+ * Searching, following and exporting messages. The server keeps no state between requests: a search returns
  * after about a second with the offsets that remain, and the client continues or cancels it.
  */
 
 import { z } from 'zod';
 import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { findMessagePage, type OffsetSpan, offsetCount, rangeOf } from '../../../admin/records/message-page.ts';
-import { Producer } from '../../../client/producer/producer.ts';
 import { codecAt } from '../../../protocol/batch/batch.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import type { Cluster } from '../cluster.ts';
 import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { exportMessages } from '../messages/export.ts';
-import { fullMessage, messageSchema, previewer, previewSchema } from '../messages/message.ts';
-import { encodeWithSchema } from '../messages/schemas.ts';
-import { openTopic, readTopic } from '../messages/topic-reader.ts';
+import {
+  fullMessage,
+  messageSchema,
+  positionSchema,
+  previewer,
+  previewSchema,
+  topicSchema as topic,
+} from '../messages/message.ts';
+import { readTopic } from '../messages/topic-reader.ts';
 import { defineRoute } from '../route.ts';
 
 const SEARCH_BUDGET_MS = 1_000;
-const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000 };
 
-const topic = z.string().regex(/^[\w.-]{1,249}$/, 'not a topic name');
 const index = z.int().min(0);
 const parameter = z.coerce.number().int().min(0);
 const where = z.string().optional().describe('A filter, as in kts grep --where');
@@ -33,18 +36,6 @@ const timeZone = z
   .describe("The zone of times that name none, such as Asia/Shanghai; by default the server's");
 const limit = z.int().min(1).max(500).default(50);
 const spanSchema = z.object({ partition: index, start: index, end: index });
-const positionSchema = z.object({ partition: index, offset: index });
-const bytesSchema = z.union([z.string(), z.object({ base64: z.base64() })]).nullable();
-const jsonSchema = z.object({
-  json: z.string().describe('JSON text, which is encoded with a schema'),
-  schemaId: z
-    .int()
-    .min(1)
-    .optional()
-    .describe("By default the topic's schema file, or the latest version of its subject"),
-  message: z.string().max(1_000).optional().describe('The Protobuf message; by default the first'),
-});
-const dataSchema = z.union([bytesSchema, jsonSchema]);
 const found = {
   messages: z.array(previewSchema),
   terms: z.array(z.string()).describe('The text to highlight'),
@@ -60,10 +51,6 @@ function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]):
     const common = other && { partition, start: Math.max(start, other.start), end: Math.min(end, other.end) };
     return common !== undefined && common.start < common.end ? [common] : [];
   });
-}
-
-function bytesOf(data: z.output<typeof bytesSchema>): string | Buffer | null {
-  return data === null || typeof data === 'string' ? data : Buffer.from(data.base64, 'base64');
 }
 
 /** Returns the groups that have committed an offset in the partition, and whether that offset is past the message. */
@@ -215,45 +202,5 @@ export const messageRoutes = [
           groups: readers.filter(({ group }) => request.access.can('view', { group })),
         };
       }),
-  }),
-  defineRoute({
-    method: 'post',
-    path: '/clusters/:cluster/topics/:topic/messages',
-    summary: 'Produce a message to an existing topic',
-    action: 'produce',
-    auditAs: 'produce',
-    input: z.object({ topic }),
-    body: z.object({
-      partition: index.optional(),
-      key: dataSchema.default(null),
-      value: dataSchema,
-      headers: z
-        .array(z.object({ key: z.string(), value: bytesSchema }))
-        .max(1_000)
-        .default([]),
-    }),
-    output: positionSchema,
-    handle: async ({ cluster, input, body, audit }) => {
-      // Fails at once if the topic or the partition does not exist, instead of creating the topic or waiting for it.
-      (await openTopic(cluster, { ...input, partition: body.partition }, false)).browser.close();
-      const encoded = async (part: 'key' | 'value') => {
-        const data = body[part];
-        const isJson = typeof data === 'object' && data !== null && 'json' in data;
-        return isJson ? encodeWithSchema(cluster, input.topic, part, data) : bytesOf(data);
-      };
-      const data = { key: await encoded('key'), value: await encoded('value') };
-      const producer = new Producer(cluster.client, PRODUCER_SETTINGS);
-      try {
-        const headers = body.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }));
-        const record = { ...input, ...data, partition: body.partition, headers };
-        audit.startApplying();
-        const { partition, offset } = await producer.send(record);
-        audit.set({ details: `partition=${partition} offset=${offset}` });
-        cluster.invalidate();
-        return { partition, offset };
-      } finally {
-        await producer.close({ timeoutMs: 0 });
-      }
-    },
   }),
 ] as const;
