@@ -62,23 +62,33 @@ export const PAGES: readonly Page[] = [
   ...ACCESS_PAGES,
 ];
 
-interface Action {
+export interface Action {
   readonly name: keyof typeof common.actions;
+  /** English words that find the action in every language. */
+  readonly keywords: string;
   /** The page that opens the action's dialog with `useRequestedAction`. */
   readonly path: string;
+  /** The dialog is on the page of one topic, group or broker below `path`, which the user chooses first. */
+  readonly needsTarget?: boolean;
   readonly permission: Permission;
   readonly resource?: Resource;
 }
 
+const ON_TARGET = { needsTarget: true, permission: 'change' } as const;
+
 /** The dialogs that Ctrl-K finds. */
 export const ACTIONS: readonly Action[] = [
-  { name: 'create-topic', path: 'topics', permission: 'change', resource: {} },
-  { name: 'create-alert', path: 'alerts', permission: 'change', resource: {} },
-  { name: 'reassign', path: 'reassignments', permission: 'change', resource: {} },
-  { name: 'elect', path: 'reassignments', permission: 'change' },
-  { name: 'add-acl', path: 'acls', permission: 'admin' },
-  { name: 'add-user', path: 'users', permission: 'admin' },
-  { name: 'add-quota', path: 'quotas', permission: 'admin' },
+  { name: 'create-topic', keywords: 'create new topic', path: 'topics', permission: 'change', resource: {} },
+  { name: 'create-alert', keywords: 'create new alert rule', path: 'alerts', permission: 'change', resource: {} },
+  { name: 'reset', keywords: 'reset offsets rewind seek skip', path: 'groups', ...ON_TARGET, resource: {} },
+  { name: 'retention', keywords: 'change retention.ms ttl', path: 'topics', ...ON_TARGET, resource: {} },
+  { name: 'drain', keywords: 'drain broker decommission', path: 'brokers', ...ON_TARGET },
+  { name: 'balance', keywords: 'rebalance cluster', path: 'reassignments', permission: 'change' },
+  { name: 'reassign', keywords: 'reassign move partitions', path: 'reassignments', permission: 'change', resource: {} },
+  { name: 'elect', keywords: 'election preferred leaders', path: 'reassignments', permission: 'change' },
+  { name: 'add-acl', keywords: 'add acl', path: 'acls', permission: 'admin' },
+  { name: 'add-user', keywords: 'add scram user', path: 'users', permission: 'admin' },
+  { name: 'add-quota', keywords: 'add quota', path: 'quotas', permission: 'admin' },
 ];
 
 export function visiblePages(session: Session): Page[] {

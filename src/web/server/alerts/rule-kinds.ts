@@ -1,4 +1,5 @@
 /** The kinds of alert rules and their wording. Notifications and the browser code share this file. */
+import { durationText } from '../duration-text.ts';
 
 export type Language = 'en' | 'zh';
 
@@ -14,14 +15,17 @@ interface Kind extends Record<Language, Wording> {
   /** What a rule's pattern selects. */
   readonly selects?: 'topic' | 'group';
   readonly defaultThreshold?: number;
+  /** The values are seconds, which people read and type as durations. */
+  readonly isDuration?: boolean;
 }
 
 const KINDS = {
   'lag-seconds': {
     selects: 'group',
     defaultThreshold: 300,
-    en: { label: 'Lag in time', unit: 'seconds', describe: (group, n) => `Group ${group} is ${n} s behind` },
-    zh: { label: '消费延迟', unit: '秒', describe: (group, n) => `消费者组 ${group} 落后 ${n} 秒` },
+    isDuration: true,
+    en: { label: 'Lag in time', unit: 'seconds', describe: (group, age) => `Group ${group} is ${age} behind` },
+    zh: { label: '消费延迟', unit: '秒', describe: (group, age) => `消费者组 ${group} 落后 ${age}` },
   },
   'lag-records': {
     selects: 'group',
@@ -120,12 +124,15 @@ export interface Measurement {
 export function describeMeasurement(kind: RuleKind, measurement: Measurement, language: Language): string {
   const { subject, value, isLowerBound } = measurement;
   if (value === null) return language === 'zh' ? `${subject} 已不存在` : `${subject} no longer exists`;
-  const number = value.toLocaleString('en-US', { maximumFractionDigits: Math.abs(value) < 10 ? 2 : 0 });
+  const number = RULE_KINDS[kind].isDuration
+    ? durationText(value * 1000, language)
+    : value.toLocaleString('en-US', { maximumFractionDigits: Math.abs(value) < 10 ? 2 : 0 });
   return RULE_KINDS[kind][language].describe(subject, isLowerBound ? `≥${number}` : number);
 }
 
-/** Returns the comparison with the threshold, such as `> 300 seconds`, or an empty string if there is none. */
+/** Returns the comparison with the threshold, such as `> 5 min`, or an empty string if there is none. */
 export function describeThreshold(kind: RuleKind, threshold: number, language: Language): string {
+  if (RULE_KINDS[kind].isDuration) return `> ${durationText(threshold * 1000, language, { isExact: true })}`;
   const { unit } = RULE_KINDS[kind][language];
   return unit === undefined ? '' : `${kind === 'rate-below' ? '<' : '>'} ${threshold.toLocaleString('en-US')} ${unit}`;
 }

@@ -178,6 +178,7 @@ export const overviewRoutes = [
     output: z.object({
       topics: z.array(z.string()),
       groups: z.array(z.string()),
+      brokers: z.array(z.int()).describe('The IDs of all brokers'),
       counts: z.object({ topics: z.int(), groups: z.int(), brokers: z.int() }),
       gaps: gapsSchema,
     }),
@@ -193,6 +194,7 @@ export const overviewRoutes = [
       return {
         topics: find(topics.keys()),
         groups: find(groups.keys()),
+        brokers: brokers.map(({ id }) => id),
         counts: { topics: topicCount, groups: groups.size, brokers: brokers.length },
         gaps: summarizeGaps(groupGaps),
       };

@@ -75,7 +75,7 @@ export function GroupChanges({ group, type, topics }: Omit<GroupProps, 'kind'> &
   ];
   return (
     <>
-      <ChangeButton label={resetLabel} resource={{ group }}>
+      <ChangeButton label={resetLabel} action="reset" resource={{ group }}>
         <ResetDialog {...props} />
       </ChangeButton>
       <ChangeMenu items={items} resource={{ group }} />

@@ -1,5 +1,6 @@
 /** The dialog that resets a group's offsets, and shows for each partition what is read again or skipped. */
 import { useState } from 'preact/hooks';
+import { DurationField } from '../components/duration-field.tsx';
 import { Note } from '../components/layout.tsx';
 import type { Column } from '../components/table.tsx';
 import { formatCount, formatCountOf, formatTime } from '../format.ts';
@@ -35,7 +36,7 @@ const strings = defineStrings({
     },
     inputs: {
       time: 'Local time',
-      duration: 'Minutes ago',
+      duration: 'How long ago',
       offset: 'Offset',
       shift: 'Messages (negative goes back)',
       list: 'Offsets',
@@ -69,7 +70,7 @@ const strings = defineStrings({
       current: '当前位移',
       list: '位移列表',
     },
-    inputs: { time: '本地时间', duration: '分钟数', offset: '位移', shift: '消息数（负数表示回退）', list: '位移' },
+    inputs: { time: '本地时间', duration: '多久之前', offset: '位移', shift: '消息数（负数表示回退）', list: '位移' },
     listHint: '每行一个 topic,partition,offset。',
     allTopics: '该组的所有主题',
     allPartitions: '全部，或如 0,2',
@@ -96,7 +97,7 @@ function takesValue(mode: Mode): mode is keyof typeof strings.inputs {
 
 function targetOf(mode: Exclude<Mode, 'list'>, value: string): Body['to'] {
   if (mode === 'time') return { timestamp: new Date(value).getTime() };
-  if (mode === 'duration') return { durationMs: Math.round(Number(value) * 60_000) };
+  if (mode === 'duration') return { durationMs: Number(value) };
   if (mode === 'offset') return { offset: Number(value) };
   return mode === 'shift' ? { shiftBy: Number(value) } : mode;
 }
@@ -176,7 +177,14 @@ export function ResetDialog({ group, kind, topics }: GroupProps) {
     >
       <div class="change-fields">
         <SelectField label={strings.target} value={mode} options={strings.modes} onChange={changeMode} />
-        {takesValue(mode) && mode !== 'list' && (
+        {mode === 'duration' && (
+          <DurationField
+            label={strings.inputs.duration}
+            unitMs={60_000}
+            onChange={(ms) => setValue(String(ms ?? ''))}
+          />
+        )}
+        {takesValue(mode) && mode !== 'list' && mode !== 'duration' && (
           <TextField
             label={strings.inputs[mode]}
             type={mode === 'time' ? 'datetime-local' : 'number'}

@@ -24,7 +24,7 @@ it('escapes names for Slack and keeps them on one line', async () => {
   const { url, json } = await startReceiver([200, 'ok']);
   expect(await send({ type: 'slack', url }, ['<!channel>\n&'])).toBeUndefined();
   expect(json()).toEqual({
-    text: '[kts] FIRING: Slow (prod)\nGroup &lt;!channel&gt;\uFFFD&amp; is 252 s behind\nCondition: &gt; 60 seconds\nTime: 2023-11-14 22:13:20 UTC',
+    text: '[kts] FIRING: Slow (prod)\nGroup &lt;!channel&gt;\uFFFD&amp; is 4 min 12 s behind\nCondition: &gt; 1 min\nTime: 2023-11-14 22:13:20 UTC',
     mrkdwn: false,
     unfurl_links: false,
   });
@@ -40,7 +40,7 @@ it('signs a DingTalk message in the URL, with a timestamp in milliseconds', asyn
   });
   expect(json()).toEqual({
     msgtype: 'text',
-    text: { content: expect.stringContaining('消费者组 billing 落后 252 秒') },
+    text: { content: expect.stringContaining('消费者组 billing 落后 4 分 12 秒') },
   });
 });
 
@@ -134,7 +134,7 @@ it('sends e-mail, and never falls back from STARTTLS to plain text', async () =>
     expect.arrayContaining([
       `AUTH PLAIN ${btoa('\0u\0pw')}`,
       'Subject: [kts] FIRING: Slow (prod)',
-      'Group billing is 252 s behind',
+      'Group billing is 4 min 12 s behind',
     ]),
   );
   const partial = await send({ ...settings, security: 'none', to: ['ops@example.com', 'nobody@example.com'] });

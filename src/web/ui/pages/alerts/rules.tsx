@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { describeThreshold, RULE_KINDS, type RuleKind } from '../../../server/alerts/rule-kinds.ts';
 import { type Output, send } from '../../api.ts';
 import { Field } from '../../components/dialog.tsx';
+import { DurationField } from '../../components/duration-field.tsx';
 import { Card, EmptyState, Tag } from '../../components/layout.tsx';
 import { Table } from '../../components/table.tsx';
 import { formatDuration } from '../../format.ts';
@@ -35,14 +36,15 @@ export function RuleDialog({
   onClose,
 }: Pick<TabProps, 'channels'> & { rule?: Rule; pattern?: string; onClose: () => void }) {
   const [kind, setKind] = useState<RuleKind>(rule?.kind ?? 'lag-seconds');
-  const { selects, defaultThreshold, [language]: wording } = RULE_KINDS[kind];
+  const { selects, defaultThreshold = 0, isDuration, [language]: wording } = RULE_KINDS[kind];
+  const threshold = kind === rule?.kind ? rule.threshold : defaultThreshold;
   const submit = (field: (name: string) => string, form: FormData) => {
     const body = {
       kind,
       name: field('name').trim() || wording.label,
       pattern: field('pattern'),
-      threshold: Number(field('threshold')),
-      forSeconds: Number(field('forSeconds')),
+      threshold: isDuration ? Number(field('thresholdMs')) / 1000 : Number(field('threshold')),
+      forSeconds: Math.round(Number(field('forMs')) / 1000),
       channelIds: form.getAll('channel').map(Number),
       isEnabled: form.has('isEnabled'),
     };
@@ -72,7 +74,10 @@ export function RuleDialog({
         </Field>
       )}
       <div class="alert-fields">
-        {wording.unit && (
+        {isDuration && (
+          <DurationField label={text.behindAbove} name="thresholdMs" unitMs={1000} initialMs={threshold * 1000} />
+        )}
+        {wording.unit && !isDuration && (
           <Field key={kind} label={(kind === 'rate-below' ? text.below : text.above)(wording.unit)}>
             <input
               class="field"
@@ -81,21 +86,17 @@ export function RuleDialog({
               min={0}
               step="any"
               required
-              defaultValue={String(kind === rule?.kind ? rule.threshold : defaultThreshold)}
+              defaultValue={String(threshold)}
             />
           </Field>
         )}
-        <Field label={text.forSeconds}>
-          <input
-            class="field"
-            name="forSeconds"
-            type="number"
-            min={0}
-            max={86_400}
-            required
-            defaultValue={String(rule?.forSeconds ?? 60)}
-          />
-        </Field>
+        <DurationField
+          label={text.forSeconds}
+          name="forMs"
+          unitMs={1000}
+          initialMs={(rule?.forSeconds ?? 60) * 1000}
+          maxMs={86_400_000}
+        />
       </div>
       <fieldset>
         <legend>{text.notify}</legend>
