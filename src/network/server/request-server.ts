@@ -1,18 +1,10 @@
 /**
- * The server side of a node: named listeners, each with its own handler table, that share limits on connections, memory
- * and time. One coarse timer finds idle connections in a list ordered by last activity, so there is no timer per
- * connection.
+ * The server side of a node: named listeners, each with its own handler table, that share limits on connections and
+ * memory. It admits new connections; `OpenConnections` closes those that must make room.
  */
 import type { AssertionFailure } from '../../base/assert.ts';
-import { causeText, type Logger } from '../../base/logger.ts';
-import type {
-  Connection,
-  ListenerHandle,
-  NetworkThreads,
-  Runtime,
-  ServerTls,
-  TimerHandle,
-} from '../../runtime/runtime.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Connection, ListenerHandle, NetworkThreads, Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { ConnectionRates } from '../quotas/connection-rates.ts';
 import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
@@ -24,6 +16,7 @@ import { Dispatcher } from './dispatcher.ts';
 import { FramePool } from './frame-pool.ts';
 import type { Handshakes } from './handshakes.ts';
 import { NetworkMetrics } from './network-metrics.ts';
+import { OpenConnections } from './open-connections.ts';
 import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';
@@ -106,14 +99,6 @@ const NO_LIMITS: ConnectionLimitOptions = {
   maxConnectionsPerIp: Number.POSITIVE_INFINITY,
   perIpOverrides: new Map(),
 };
-/**
- * The time that every client is guaranteed for authentication. It gets no more if other connections are waiting for its
- * slot.
- */
-const MIN_LOGIN_TIMEOUT_MS = 2000;
-const MAKE_ROOM_EVERY_MS = 500;
-/** How long a client may stall within a large frame while other frames are waiting for memory. */
-const STALLED_FRAME_TIMEOUT_MS = 10_000;
 /** The minimum interval between warnings that clients are waiting for a connection slot. */
 const WAITING_WARNING_INTERVAL_MS = 60_000;
 
@@ -125,20 +110,13 @@ export class RequestServer {
   readonly #limits: ConnectionLimits;
   /** Null until a listener uses TLS, so that a plaintext node does not load the code. */
   #handshakes: Handshakes | null = null;
-  readonly #protectedListeners = new Set<string>();
   #waitingWarnedMs = Number.NEGATIVE_INFINITY;
   readonly memory: RequestMemory;
   readonly #options: RequestServerOptions;
   readonly #pool = new FramePool();
   readonly #shared: ConnectionShared;
   readonly #handles: ListenerHandle[] = [];
-  readonly #connections = new Set<ServerConnection>();
-  /** Connections that had to authenticate, with their arrival times, oldest first. */
-  readonly #unauthenticated = new Map<ServerConnection, number>();
-  #roomTimer: TimerHandle | null = null;
-  #oldest: ServerConnection | null = null;
-  #newest: ServerConnection | null = null;
-  #idleTimer: TimerHandle | null = null;
+  readonly #connections: OpenConnections;
   #nextIndex = 0;
   #closing = false;
   #whenEmpty: (() => void) | null = null;
@@ -148,10 +126,20 @@ export class RequestServer {
     const queued = options.queuedMaxRequestBytes ?? 0;
     this.memory = new RequestMemory(queued > 0 ? queued : DEFAULT_REQUEST_MEMORY_BYTES);
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
+    const loginMemory = new RequestMemory(LOGIN_MEMORY_BYTES);
+    this.#connections = new OpenConnections({
+      runtime: options.runtime,
+      logger: options.logger,
+      metrics: this.metrics,
+      limits: this.#limits,
+      memories: [this.memory, loginMemory],
+      maxIdleMs: options.connectionsMaxIdleMs ?? -1,
+      forget: (connection) => this.#forget(connection),
+    });
     this.#shared = {
       maxRequestBytes: options.socketRequestMaxBytes,
       memory: this.memory,
-      loginMemory: new RequestMemory(LOGIN_MEMORY_BYTES),
+      loginMemory,
       pool: this.#pool,
       scratch: Buffer.allocUnsafeSlow(SCRATCH_BYTES),
       metrics: this.metrics,
@@ -161,15 +149,15 @@ export class RequestServer {
       zeroCopy: options.zeroCopy ?? null,
       responseBytes: 0,
       lastRead: null,
-      touched: (connection) => this.#touch(connection),
-      crowded: () => this.#makeRoomLater(),
+      touched: (connection) => this.#connections.touch(connection),
+      crowded: () => this.#connections.makeRoomLater(),
       closed: (connection) => this.#forget(connection),
     };
   }
 
   /** The open connections. */
   get connections(): ReadonlySet<ServerConnection> {
-    return this.#connections;
+    return this.#connections.all;
   }
 
   /** The number of connections that are open, in a handshake or waiting for a slot. */
@@ -185,7 +173,7 @@ export class RequestServer {
   /** The limits may change while the node runs: waiting connections are admitted, and excess connections are closed. */
   set limits(limits: ConnectionLimitOptions) {
     this.#limits.options = limits;
-    this.#closeExcess();
+    this.#connections.closeExcess();
   }
 
   /** Opens a listener; rejects with the socket's error (EADDRINUSE, EACCES, ENOTFOUND…). */
@@ -209,10 +197,10 @@ export class RequestServer {
       { host, port, threads, ...(backlog === undefined ? {} : { backlog }), ...tls },
       (connection) => this.#arrive(connection, options, dispatcher),
     );
-    if (options.isProtected) this.#protectedListeners.add(options.name);
+    if (options.isProtected) this.#connections.protectedListeners.add(options.name);
     this.metrics.listeners.set(options.name, { connectionsAccepted: 0, connectionsClosed: 0 });
     this.#handles.push(handle);
-    this.#startIdleTimer();
+    this.#connections.startIdleTimer();
     return { name: options.name, host: handle.host, port: handle.port };
   }
 
@@ -234,17 +222,15 @@ export class RequestServer {
    */
   async close(graceMs: number): Promise<void> {
     this.#closing = true;
-    this.#idleTimer?.cancel();
-    this.#roomTimer?.cancel();
+    this.#connections.stopTimers();
     this.#limits.rejectWaiting('the node is stopping');
     this.#handshakes?.close();
     await this.stopAccepting();
-    for (const connection of [...this.#connections]) connection.finish();
-    if (this.#connections.size === 0) return;
+    for (const connection of [...this.connections]) connection.finish();
+    if (this.connections.size === 0) return;
     await new Promise<void>((resolve) => {
-      this.#whenEmpty = resolve;
       const timer = this.#options.runtime.timers.after(graceMs, () => {
-        for (const connection of [...this.#connections]) connection.destroy();
+        for (const connection of [...this.connections]) connection.destroy();
       });
       this.#whenEmpty = () => {
         timer.cancel();
@@ -312,58 +298,7 @@ export class RequestServer {
       if (listener.tls === undefined) connection.resume();
     };
     this.#warnOfWaiting(listener.name);
-    this.#makeRoomLater();
-  }
-
-  /** Checks periodically while clients are waiting and other connections could be closed to make room for them. */
-  #makeRoomLater(): void {
-    if (this.#roomTimer !== null || this.#closing) return;
-    const isFull = this.#unauthenticated.size > 0 && this.#limits.waitingCount > 0;
-    if (!isFull && !this.#isCrowded) return;
-    const check = (): void => {
-      this.#roomTimer = null;
-      this.#closeUnauthenticated();
-      this.#closeStalledFrames();
-      this.#makeRoomLater();
-    };
-    this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });
-  }
-
-  get #isCrowded(): boolean {
-    return this.memory.isCrowded || this.#shared.loginMemory.isCrowded;
-  }
-
-  /**
-   * A client that disappears within a large frame is noticed late, and until then holds memory for what it has sent.
-   */
-  #closeStalledFrames(): void {
-    const before = this.#options.runtime.clock.monotonicMs() - STALLED_FRAME_TIMEOUT_MS;
-    let next = this.#oldest;
-    while (this.#isCrowded && next !== null && next.lastActiveMs <= before) {
-      const connection = next;
-      next = connection.newer;
-      if (!connection.isMidLargeFrame) continue;
-      this.#options.logger.info(
-        `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
-      );
-      connection.destroy();
-    }
-  }
-
-  /** Clients that connect and never authenticate must not lock out those that would. */
-  #closeUnauthenticated(): void {
-    const before = this.#options.runtime.clock.monotonicMs() - MIN_LOGIN_TIMEOUT_MS;
-    let wanted = this.#limits.waitingCount;
-    for (const [connection, arrivedMs] of this.#unauthenticated) {
-      if (arrivedMs > before || wanted === 0) return;
-      if (connection.loginTurn === null) this.#unauthenticated.delete(connection);
-      if (connection.loginTurn !== 'client') continue;
-      wanted--;
-      this.#options.logger.info(
-        `About to close ${connection.connectionId}: it has not authenticated and other connections are waiting`,
-      );
-      connection.destroy();
-    }
+    this.#connections.makeRoomLater();
   }
 
   #warnOfWaiting(listener: string): void {
@@ -415,28 +350,6 @@ export class RequestServer {
       authenticator: listener.authenticator,
     });
     this.#connections.add(serverConnection);
-    this.#append(serverConnection);
-    if (serverConnection.loginTurn !== null) {
-      this.#unauthenticated.set(serverConnection, serverConnection.lastActiveMs);
-      this.#makeRoomLater();
-    }
-    this.#closeExcess();
-  }
-
-  /**
-   * A protected connection may exceed the limit. The client connection that has been idle the longest is then closed to
-   * make room.
-   */
-  #closeExcess(): void {
-    while (this.#limits.excess > 0) {
-      let quietest = this.#oldest;
-      while (quietest !== null && this.#protectedListeners.has(quietest.listenerName)) quietest = quietest.newer;
-      if (quietest === null) return;
-      this.#options.logger.info(`About to close ${quietest.connectionId}: max.connections is exceeded`);
-      quietest.destroy();
-      // Free the slot now instead of waiting for the socket's close event.
-      this.#forget(quietest);
-    }
   }
 
   #forget(connection: ServerConnection): void {
@@ -444,74 +357,8 @@ export class RequestServer {
     this.metrics.connectionsOpen--;
     const ofListener = this.metrics.listeners.get(connection.listenerName);
     if (ofListener !== undefined) ofListener.connectionsClosed++;
-    this.#unlink(connection);
     if (this.#shared.lastRead === connection) this.#shared.lastRead = null;
-    this.#unauthenticated.delete(connection);
     this.#limits.release(connection.listenerName, connection.clientAddress);
-    if (this.#connections.size === 0) this.#whenEmpty?.();
-  }
-
-  #touch(connection: ServerConnection): void {
-    if (this.#newest === connection) {
-      connection.lastActiveMs = this.#options.runtime.clock.monotonicMs();
-      return;
-    }
-    this.#unlink(connection);
-    this.#append(connection);
-  }
-
-  #append(connection: ServerConnection): void {
-    connection.lastActiveMs = this.#options.runtime.clock.monotonicMs();
-    connection.older = this.#newest;
-    connection.newer = null;
-    if (this.#newest === null) this.#oldest = connection;
-    else this.#newest.newer = connection;
-    this.#newest = connection;
-  }
-
-  #unlink(connection: ServerConnection): void {
-    const { older, newer } = connection;
-    if (older === null) this.#oldest = newer;
-    else older.newer = newer;
-    if (newer === null) this.#newest = older;
-    else newer.older = older;
-    connection.older = null;
-    connection.newer = null;
-  }
-
-  /**
-   * Checks ten times per idle timeout, but at most once per second, so a connection outlives the timeout by at most a
-   * tenth.
-   */
-  #startIdleTimer(): void {
-    const idleMs = this.#options.connectionsMaxIdleMs ?? -1;
-    if (idleMs < 0 || this.#idleTimer !== null || this.#closing) return;
-    const everyMs = Math.max(1000, Math.min(idleMs / 10, 30_000));
-    const check = (): void => {
-      try {
-        this.#closeIdle(idleMs);
-      } catch (error) {
-        this.#options.logger.error('Closing idle connections failed', causeText(error));
-      }
-      this.#idleTimer = this.#options.runtime.timers.after(everyMs, check, { unref: true });
-    };
-    this.#idleTimer = this.#options.runtime.timers.after(everyMs, check, { unref: true });
-  }
-
-  #closeIdle(idleMs: number): void {
-    const before = this.#options.runtime.clock.monotonicMs() - idleMs;
-    for (let left = this.#connections.size; left > 0; left--) {
-      const connection = this.#oldest;
-      if (connection === null || connection.lastActiveMs > before) return;
-      if (connection.isBusy) {
-        // The client is waiting for this node, so the connection is not idle.
-        this.#touch(connection);
-        continue;
-      }
-      this.metrics.connectionsIdleClosed++;
-      this.#options.logger.debug(`About to close the idle connection ${connection.connectionId}`);
-      this.#touch(connection);
-      connection.destroy();
-    }
+    if (this.connections.size === 0) this.#whenEmpty?.();
   }
 }
