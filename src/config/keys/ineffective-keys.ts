@@ -6,8 +6,8 @@ import type { BrokerConfig } from '../broker-config.ts';
 import { type ConfigKey, canonicalText } from '../config-key.ts';
 import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
+import { threadedListeners, usesTls } from '../threaded-listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
-import { NETWORK_THREADS } from './kts-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
 const LISTENER_KEYS = ['max.connections', 'max.connection.creation.rate'];
@@ -23,15 +23,6 @@ const MECHANISM_KEYS = new Set(['sasl.jaas.config', 'sasl.server.callback.handle
 export const TOKEN_KEYS =
   /^sasl\.(?:login\.(?:callback\.handler\.class|read\.timeout\.ms|refresh\.window\.factor|retry\.backoff\.(?:max\.)?ms)|oauthbearer\.(?:(?:assertion|client\.credentials)\..+|header\.urlencode|jwt\.retriever\.class|scope|token\.endpoint\.url))$/;
 
-const usesTls = ({ securityProtocol }: Endpoint): boolean => securityProtocol.endsWith('SSL');
-
-/** Whether the listener uses network threads if the machine has the cores for them. A quorum's traffic is too light. */
-export function mayUseNetworkThreads(endpoint: Endpoint, config: BrokerConfig): boolean {
-  const mode = config[NETWORK_THREADS];
-  if (mode !== 'auto') return mode === 'always';
-  return usesTls(endpoint) && !config.controllerListenerNames.includes(endpoint.listener);
-}
-
 /** Kafka also accepts these keys as dynamic configs. kts applies them only from the static configuration. */
 export const STATIC_ONLY_KEYS: ReadonlySet<string> = new Set([
   'listeners',
@@ -46,7 +37,7 @@ export function isIneffective(name: string, text: string, config: BrokerConfig):
   const base = withoutListenerPrefix(name);
   if (TOKEN_KEYS.test(base) && nodeConnections(config).some((connection) => fetchesTokens(name, connection)))
     return false;
-  if (name === 'num.network.threads') return !config.listeners.some((one) => mayUseNetworkThreads(one, config));
+  if (name === 'num.network.threads') return threadedListeners(config).length === 0;
   const isTlsKey = base.startsWith('ssl.');
   if (base === name) return !row.effect || (isTlsKey && !config.listeners.some(usesTls));
   const own = config.listeners.find(({ listener }) => name.startsWith(`listener.name.${listener.toLowerCase()}.`));

@@ -2,8 +2,8 @@
 import { causeText, type Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { mayUseNetworkThreads } from '../../config/keys/ineffective-keys.ts';
 import { NETWORK_THREADS } from '../../config/keys/kts-keys.ts';
+import { threadedListeners } from '../../config/threaded-listeners.ts';
 import type { NetworkThreads, Runtime } from '../../runtime/runtime.ts';
 
 /** With fewer cores, the threads would only compete with the event loop and the kernel. */
@@ -25,7 +25,7 @@ export interface ListenerThreadOptions {
 export async function openListenerThreads(options: ListenerThreadOptions): Promise<ListenerThreads | null> {
   const { runtime, logger } = options;
   const config = options.config();
-  const listeners = config.listeners.filter((one) => mayUseNetworkThreads(one, config)).map((one) => one.listener);
+  const listeners = threadedListeners(config);
   if (listeners.length === 0 || runtime.openNetworkThreads === undefined) return null;
   const isForced = config[NETWORK_THREADS] === 'always';
   const cores = runtime.coreCount?.() ?? 1;

@@ -10,10 +10,10 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { type BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
-import { mayUseNetworkThreads } from '../../config/keys/ineffective-keys.ts';
 import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
+import { threadedListeners } from '../../config/threaded-listeners.ts';
 import type { VersionRange } from '../../network/client/link.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import { ConnectionRates } from '../../network/quotas/connection-rates.ts';
@@ -106,7 +106,7 @@ export class NodeListeners {
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
   /** The configuration whose limits apply, or will apply once its host names are resolved. */
-  #limitedBy: BrokerConfig | null = null;
+  #latestConfig: BrokerConfig | null = null;
   /** The last resolved addresses of the hosts that have their own limits. */
   readonly #addresses = new Map<string, readonly string[]>();
 
@@ -188,10 +188,10 @@ export class NodeListeners {
 
   async #openThreads(): Promise<void> {
     const { config, runtime } = this.#options;
-    if (!config.listeners.some((endpoint) => mayUseNetworkThreads(endpoint, config))) return;
+    if (threadedListeners(config).length === 0) return;
     const { openListenerThreads } = await import('./listener-threads.ts');
     const logger = this.#options.logger.named('kafka.network.SocketServer');
-    this.#threads = await openListenerThreads({ runtime, logger, config: () => this.#limitedBy ?? config });
+    this.#threads = await openListenerThreads({ runtime, logger, config: () => this.#latestConfig ?? config });
   }
 
   #sideOf(name: string): Side {
@@ -263,7 +263,7 @@ export class NodeListeners {
    * cannot be resolved. The other limits still apply.
    */
   async limitConnections(config: BrokerConfig): Promise<void> {
-    this.#limitedBy = config;
+    this.#latestConfig = config;
     const perIpOverrides = new Map<string, number>();
     const unknown: string[] = [];
     for (const [host, count] of config.maxConnectionsPerIpOverrides) {
@@ -275,7 +275,7 @@ export class NodeListeners {
       for (const address of addresses) perIpOverrides.set(address, count);
     }
     // Resolving names can take seconds, and newer limits may have been applied meanwhile.
-    if (this.#limitedBy !== config) return;
+    if (this.#latestConfig !== config) return;
     const limits: ConnectionLimitOptions = {
       maxConnections: config['max.connections'],
       maxConnectionsPerIp: config['max.connections.per.ip'],
