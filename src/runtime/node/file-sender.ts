@@ -149,12 +149,18 @@ export class FileSender {
       : Buffer.allocUnsafe(WAITING_BYTES);
     const length = Math.min(maxBytes, buffer.length);
     const got = handle.readSync(buffer, 0, length, position);
+    const recycle = (): void => {
+      if (isPiece && spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
+    };
     // In a network thread, the event loop may have truncated the file during the read.
-    if (this.#waitsFor(range, position, length)) return 0;
+    if (this.#waitsFor(range, position, length)) {
+      recycle();
+      return 0;
+    }
     if (got < length) throw new Error(`${handle.path} ended at ${position + got} while it was being sent`);
     this.#isWaiting = true;
     this.#socket.write(buffer.subarray(0, length), () => {
-      if (isPiece && spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
+      recycle();
       this.#resume();
     });
     return length;

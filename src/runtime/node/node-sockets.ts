@@ -40,7 +40,7 @@ export function withReadPath(accepted: Socket): NodeConnection {
   return new NodeConnection(socket, path, undefined, ends);
 }
 
-type StartTls = (accepted: Socket, plain: Connection, tls: ServerTls) => Promise<Connection>;
+export type StartTls = (accepted: Socket, plain: Connection, tls: ServerTls) => Promise<Connection>;
 
 /** Returns a connection that is unusable until the TLS handshake completes. */
 function beforeTls(accepted: Socket, startTls: StartTls): Connection {

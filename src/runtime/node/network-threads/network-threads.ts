@@ -8,7 +8,7 @@ import { Socket } from 'node:net';
 import { backoffMs } from '../../../base/backoff.ts';
 import type { Connection, NetworkThreadOptions, NetworkThreads, ServerTls, TimerHandle } from '../../runtime.ts';
 import { endsOf, NodeConnection } from '../node-connection.ts';
-import { type SocketThreads, withReadPath } from '../node-sockets.ts';
+import { type SocketThreads, type StartTls, withReadPath } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';
 import { type ListenerTls, NetworkThread } from './network-thread.ts';
 import { closedInHandshake, type ThreadConnection } from './thread-connection.ts';
@@ -54,7 +54,7 @@ class NodeThreads implements SocketThreads {
     this.#move(socket, null, (moved) => accept(moved ?? withReadPath(socket)));
   }
 
-  tlsAcceptor(onEventLoop: (socket: Socket, plain: Connection, tls: ServerTls) => Promise<Connection>) {
+  tlsAcceptor(onEventLoop: StartTls) {
     const listener = this.#nextListener++;
     return (socket: Socket): Connection => {
       const plain = new NodeConnection(socket);

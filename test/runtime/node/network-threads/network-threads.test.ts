@@ -11,6 +11,7 @@ import type { Worker } from 'node:worker_threads';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/runtime/node/node-files.ts';
 import { nodeSockets } from '../../../../src/runtime/node/node-sockets.ts';
+import { nodeTimers } from '../../../../src/runtime/node/node-timers.ts';
 import type { Connection, FileRange, NetworkThreads, ServerTls } from '../../../../src/runtime/runtime.ts';
 import { certificate } from '../../../support/certificates/certificates.ts';
 import { HAS_NETWORK_THREADS, openThreads } from '../../../support/network-threads.ts';
@@ -327,5 +328,59 @@ describe.runIf(HAS_NETWORK_THREADS)('network threads', () => {
     onTestFinished(() => threads.close());
     expect(await echoes(await (await listen(threads, isTls)).connect())).toBe(true);
     expect([threads.count, onFailure.mock.calls]).toEqual([0, [[expect.any(Error), 0]]]);
+  });
+
+  it('leave a connection to the event loop if its socket cannot be transferred', async () => {
+    const error = new Error('not transferable');
+    process.once('worker', (worker) =>
+      vi.spyOn(worker, 'postMessage').mockImplementationOnce(() => {
+        throw error;
+      }),
+    );
+    const onFailure = vi.fn();
+    const threads = openThreads({ onFailure });
+    onTestFinished(() => threads.close());
+    expect(await echoes(await (await listen(threads, false)).connect())).toBe(true);
+    expect(onFailure.mock.calls).toEqual([[error, 0]]);
+  });
+
+  it('end after 30 seconds without a connection, but not if one has arrived meanwhile', async () => {
+    const after = vi.spyOn(nodeTimers, 'after');
+    onTestFinished(() => after.mockRestore());
+    const idleTimers = () => after.mock.calls.filter(([delayMs]) => delayMs === 30_000).map(([, run]) => run);
+    const threads = openThreads();
+    onTestFinished(() => threads.close());
+    const listener = await listen(threads, false);
+    (await listener.connect()).connection.destroy();
+    await vi.waitUntil(() => idleTimers().length === 1, WAIT);
+    const second = await listener.connect();
+    idleTimers()[0]?.();
+    expect([await echoes(second), threads.count]).toEqual([true, 1]);
+    second.connection.destroy();
+    await vi.waitUntil(() => idleTimers().length === 2, WAIT);
+    idleTimers()[1]?.();
+    expect(threads.count).toBe(0);
+    expect([await echoes(await listener.connect()), threads.count]).toEqual([true, 1]);
+  });
+
+  it('wait longer before each new start while threads keep failing', async () => {
+    let nowMs = 0;
+    const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    const kill = (worker: Worker) => void worker.terminate();
+    process.on('worker', kill);
+    const onFailure = vi.fn();
+    const threads = openThreads({ onFailure });
+    onTestFinished(() => {
+      process.off('worker', kill);
+      now.mockRestore();
+      threads.close();
+    });
+    const listener = await listen(threads, false);
+    const failures = [];
+    for (nowMs of [0, 500, 1500, 3000, 4000]) {
+      expect(await echoes(await listener.connect())).toBe(true);
+      failures.push(onFailure.mock.calls.length);
+    }
+    expect(failures).toEqual([1, 1, 2, 2, 3]);
   });
 });
