@@ -1,0 +1,181 @@
+/**
+ * Builds a snapshot of a cluster for the dashboard and the diagnosis. It adds to a cluster sample the record counts, the
+ * offline brokers, and the reason why a watched topic or group is missing.
+ */
+
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
+import { isUnreachable } from '../../client/unreachable-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { explainUnlistedGroup } from '../completeness/coordinator-listing.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { exact, type Measured, measured, sumOf } from '../completeness/measured.ts';
+import type { GroupDelay } from '../groups/group-delays.ts';
+import {
+  type ClusterSample,
+  ClusterSampler,
+  currentTopics,
+  type PartitionSample,
+  type Rates,
+  sampleOffsets,
+} from './cluster-sampler.ts';
+import { directoryGaps } from './log-directories.ts';
+import { type QuorumSample, quorumGaps } from './quorum-watch.ts';
+
+/** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
+const SCHEMAS_TOPIC = '_schemas';
+
+export interface PartitionSnapshot extends PartitionSample {
+  readonly startOffset: number | Gap;
+}
+
+export interface TopicSnapshot extends Rates {
+  readonly name: string;
+  readonly id: string;
+  readonly isInternal: boolean;
+  readonly partitions: readonly PartitionSnapshot[];
+  /** The metadata may be outdated, because there is no active controller or a leader does not respond. */
+  readonly isHealthUnknown: boolean;
+  readonly messages: Measured;
+}
+
+export interface BrokerSnapshot {
+  readonly id: number;
+  /** Null for an offline broker that is known only from replica assignments. */
+  readonly address: string | null;
+  readonly rack: string | null;
+  readonly isOnline: boolean;
+  readonly directories: readonly LogDirectory[];
+  /** Why directories or their replicas are missing. */
+  readonly gaps: readonly Gap[];
+}
+
+export interface Names {
+  readonly topics: readonly string[];
+  readonly groups: readonly string[];
+}
+
+export interface Snapshot {
+  readonly atMs: number;
+  readonly clusterId: string | null;
+  readonly quorum: QuorumSample;
+  readonly brokers: readonly BrokerSnapshot[];
+  readonly topics: ReadonlyMap<string, TopicSnapshot>;
+  readonly groups: ReadonlyMap<string, GroupDelay>;
+  /** Why groups may be missing from `groups`. */
+  readonly groupGaps: readonly Gap[];
+  /** The watched topics and groups that are not listed but may still exist. */
+  readonly inaccessible: Names;
+  /** Whether the viewer may learn of a topic that is not in `topics`. */
+  readonly mayView: (topic: string) => boolean;
+}
+
+/** Resolves to undefined if the cluster denies the request, does not support it or does not respond. */
+export async function optional<T>(pending: Promise<T>): Promise<T | undefined> {
+  try {
+    return await pending;
+  } catch (error) {
+    if (error instanceof KafkaError || isUnreachable(error)) return undefined;
+    throw error;
+  }
+}
+
+function recordCount({ startOffset, highWatermark }: PartitionSnapshot): Measured {
+  if (typeof highWatermark !== 'number') return measured(highWatermark);
+  return typeof startOffset === 'number' ? exact(Math.max(0, highWatermark - startOffset)) : measured(startOffset);
+}
+
+export class SnapshotBuilder {
+  readonly #client: ClusterClient;
+  readonly #sampler: ClusterSampler;
+  readonly #isShown: (topic: string) => boolean;
+
+  constructor(client: ClusterClient, hiddenTopics: readonly string[] = []) {
+    const hidden = new Set(hiddenTopics);
+    this.#isShown = (topic) => !hidden.has(topic);
+    this.#client = client;
+    this.#sampler = new ClusterSampler(client);
+  }
+
+  /** For each `watched` name that is not listed, the snapshot says whether it was deleted or is inaccessible. */
+  async build(watched: Names): Promise<Snapshot> {
+    const client = this.#client;
+    const views = (await currentTopics(client)).filter(({ name }) => this.#isShown(name));
+    const atMs = client.runtime.clock.nowMs();
+    const [starts, sample, described] = await Promise.all([
+      sampleOffsets(client, views, OffsetSpec.earliest),
+      this.#sampler.sample(views),
+      optional(describeCluster(client, { includeFenced: true })),
+    ]);
+    const { quorum } = sample;
+    const hasNoController = quorumGaps(quorum).some(({ reason }) => reason === 'no-controller');
+    const topics = new Map<string, TopicSnapshot>();
+    for (const { name, id, isInternal, partitions: sampled } of sample.topics) {
+      const partitions = sampled.map((one) => ({
+        ...one,
+        startOffset: starts.get(partitionKey(name, one.partition)) as number | Gap,
+      }));
+      const hasSilentLeader = partitions.some(
+        ({ highWatermark: end }) => typeof end === 'object' && end.reason === 'unreachable',
+      );
+      topics.set(name, {
+        name,
+        id,
+        isInternal: isInternal || name === SCHEMAS_TOPIC,
+        partitions,
+        isHealthUnknown: hasNoController || hasSilentLeader,
+        messages: sumOf(partitions.map(recordCount)),
+        ...sample.ratesOf(sampled),
+      });
+    }
+    const brokers = this.#brokers(described?.nodes ?? [], sample);
+    const groups = new Map(sample.groups.found.map((group) => [group.id, group]));
+    const groupGaps = sample.groups.gaps;
+    const inaccessible = await this.#inaccessible(
+      {
+        topics: watched.topics.filter((name) => !topics.has(name)),
+        groups: watched.groups.filter((name) => !groups.has(name)),
+      },
+      groupGaps,
+    );
+    const { clusterId } = client.metadata;
+    return { atMs, clusterId, quorum, brokers, topics, groups, groupGaps, inaccessible, mayView: this.#isShown };
+  }
+
+  #brokers(registered: readonly ClusterNode[], { topics, directories, isSilent }: ClusterSample): BrokerSnapshot[] {
+    const { metadata } = this.#client;
+    const nodes = new Map([...registered, ...metadata.brokers].map((node) => [node.id, node]));
+    const assigned = topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
+    return [...new Set([...nodes.keys(), ...assigned])]
+      .sort((a, b) => a - b)
+      .map((id) => {
+        const node = nodes.get(id);
+        const isFenced = metadata.broker(id) === undefined;
+        const own = directories.found.filter(({ brokerId }) => brokerId === id);
+        const gaps = [...directories.gaps.filter(({ broker = id }) => broker === id), ...directoryGaps(own)];
+        return {
+          id,
+          address: node === undefined ? null : `${node.host}:${node.port}`,
+          rack: node?.rack ?? null,
+          isOnline: !isFenced && !isSilent(id),
+          directories: own,
+          gaps: isFenced ? [{ what: 'size', reason: 'offline', broker: id }] : gaps,
+        };
+      });
+  }
+
+  /** Listings silently omit what the user may no longer describe, so each name is asked for. */
+  async #inaccessible({ topics, groups }: Names, groupGaps: readonly Gap[]): Promise<Names> {
+    const client = this.#client;
+    const described = topics.length === 0 ? [] : (await client.refresh(topics)).topics;
+    const denied = described.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    const gaps = await mapConcurrently(
+      groups,
+      async (group) => groupGaps[0] ?? explainUnlistedGroup(client, group, groupGaps),
+    );
+    return { topics: denied.flatMap(({ name }) => name ?? []), groups: groups.filter((_, index) => gaps[index]) };
+  }
+}
