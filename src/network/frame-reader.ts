@@ -13,6 +13,14 @@ export const LARGE_FRAME_BYTES = 1024 * 1024;
 /** A smaller remainder is not worth a read of its own, because the same read could also deliver the next frame. */
 const DIRECT_BYTES = 16 * 1024;
 
+/** From this size on, `Buffer.copy` is as fast as `set`, and several times as fast if the source is shared memory. */
+const NATIVE_COPY_BYTES = 512;
+
+function copyInto(target: Uint8Array, position: number, bytes: Uint8Array): void {
+  if (bytes.length < NATIVE_COPY_BYTES) target.set(bytes, position);
+  else Buffer.prototype.copy.call(bytes, target, position);
+}
+
 export interface FrameReaderOptions {
   readonly maxBytes: number;
   /**
@@ -100,8 +108,10 @@ export class FrameReader {
     this.#isBorrowed = false;
     const last = this.#chunks.length - 1;
     if (last < 0) return;
-    const chunk = this.#chunks[last] as Uint8Array;
-    this.#chunks[last] = Uint8Array.prototype.slice.call(chunk, last === 0 ? this.#chunkAt : 0);
+    const rest = (this.#chunks[last] as Uint8Array).subarray(last === 0 ? this.#chunkAt : 0);
+    const kept = Buffer.allocUnsafeSlow(rest.length);
+    copyInto(kept, 0, rest);
+    this.#chunks[last] = kept;
     if (last === 0) this.#chunkAt = 0;
   }
 
@@ -148,7 +158,7 @@ export class FrameReader {
       if (chunk === undefined) return null;
       const from = this.#chunkAt;
       const part = chunk.subarray(from, from + Math.min(chunk.length - from, frame.length - this.#filled));
-      frame.set(part, this.#filled);
+      copyInto(frame, this.#filled, part);
       this.#filled += part.length;
       this.#advance(chunk, part.length);
     }

@@ -254,7 +254,7 @@ export interface Connection {
   /**
    * An alternative to `onData` on connections that support it. Bytes are read directly into the buffer that `target`
    * returns, and `took` receives the filled part, which it must consume before it returns. The target buffer must stay
-   * valid until then.
+   * valid until then. A connection that already has the bytes in memory lends them to `took` instead.
    */
   readonly onRead?: (target: () => Uint8Array, took: (bytes: Uint8Array) => void) => void;
   /** Called once. `error` is set if the connection did not close cleanly. */

@@ -2,13 +2,11 @@
 import { microtask } from '../../../base/microtask.ts';
 import type { Connection, FileSending } from '../../runtime.ts';
 import { type Ends, MIN_FILE_RANGE_BYTES } from '../node-connection.ts';
+import { ownCopy } from './byte-ring.ts';
 import type { Mailbox } from './mailbox.ts';
 import { type Command, type ConnectionReport, errorOf, type Report } from './messages.ts';
 import { ThreadInput } from './thread-input.ts';
 import { ThreadOutput } from './thread-output.ts';
-
-/** The buffer that `onData` copies from. */
-const SCRATCH = new Uint8Array(64 * 1024);
 
 export interface ConnectionThread {
   readonly mailbox: Mailbox<Command, Report>;
@@ -61,12 +59,13 @@ export class ThreadConnection implements Connection {
     return this.#output.bufferedBytes;
   }
 
-  readonly onRead = (target: () => Uint8Array, took: (bytes: Uint8Array) => void): void => {
-    this.#input.readInto({ target, took });
+  /** The bytes are already in memory, so copying them to the target would only add a copy. */
+  readonly onRead = (_target: () => Uint8Array, took: (bytes: Uint8Array) => void): void => {
+    this.#input.readWith(took);
   };
 
   onData(receive: (bytes: Buffer) => void): void {
-    this.#input.readInto({ target: () => SCRATCH, took: (bytes) => receive(Buffer.from(bytes)) });
+    this.#input.readWith((bytes) => receive(ownCopy(bytes)));
   }
 
   onClose(closed: (error?: Error) => void): void {

@@ -10,11 +10,10 @@ import { MIN_READ_AHEAD_BYTES } from './messages.ts';
 
 /** Small reads share a block. A buffer for each would cost a hundred times the bytes that the thread counts. */
 const BLOCK_BYTES = 16 * 1024;
+/** The most that the owner gets at once, so that it can pause as often as on a socket. */
+const READ_BYTES = 64 * 1024;
 
-interface Reader {
-  readonly target: () => Uint8Array;
-  readonly took: (bytes: Uint8Array) => void;
-}
+type Reader = (bytes: Buffer) => void;
 
 export class ThreadInput {
   readonly #consumed: (bytes: number) => void;
@@ -31,8 +30,8 @@ export class ThreadInput {
     this.#consumed = consumed;
   }
 
-  /** See `Connection.onRead`. */
-  readInto(reader: Reader): void {
+  /** The reader borrows the bytes, which may be in shared memory, until it returns. */
+  readWith(reader: Reader): void {
     this.#reader = reader;
     this.#continueLater();
   }
@@ -81,10 +80,9 @@ export class ThreadInput {
   #deliver(bytes: Buffer): number {
     let at = 0;
     while (at < bytes.length && this.#reader !== null && !this.#isPaused && !this.#isDiscarding) {
-      const target = this.#reader.target();
-      const size = bytes.copy(target, 0, at);
-      at += size;
-      this.#reader.took(target.subarray(0, size));
+      const read = bytes.subarray(at, at + READ_BYTES);
+      at += read.length;
+      this.#reader(read);
     }
     this.#unreportedBytes += at;
     if (this.#unreportedBytes >= MIN_READ_AHEAD_BYTES / 2) {

@@ -6,8 +6,7 @@ import { ThreadInput } from '../../../../src/runtime/node/network-threads/thread
 function pausedInput() {
   const input = new ThreadInput(() => {});
   const reads: Buffer[] = [];
-  const scratch = new Uint8Array(64 * 1024);
-  input.readInto({ target: () => scratch, took: (bytes) => reads.push(Buffer.from(bytes)) });
+  input.readWith((bytes) => reads.push(Buffer.from(bytes)));
   input.pause();
   return { input, reads };
 }
