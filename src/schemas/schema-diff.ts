@@ -16,7 +16,7 @@ export interface DiffLine {
 }
 
 /** Indents JSON without parsing it, so that numbers and the order of keys stay exactly as they are. */
-function indentJson(text: string): string {
+export function indentJson(text: string): string {
   let depth = 0;
   const newLine = (): string => `\n${'  '.repeat(Math.min(Math.max(depth, 0), MAX_INDENT_LEVELS))}`;
   const parts = (text.match(JSON_TOKEN) ?? []).map((token) => {

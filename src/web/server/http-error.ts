@@ -1,4 +1,5 @@
 /** Maps errors to HTTP responses. The body is always `{ error, hint?, code? }`, without a stack trace. */
+import { z } from 'zod';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { isUnreachable, noControllerCause } from '../../client/unreachable-error.ts';
@@ -17,12 +18,14 @@ export class HttpError extends Error {
   }
 }
 
-export interface ErrorBody {
-  readonly error: string;
-  readonly hint?: string | undefined;
-  /** Kafka's name for the error, if a broker reported it, or the name of an error that the pages explain in their own language. */
-  readonly code?: string | undefined;
-}
+export const errorBodySchema = z.object({
+  error: z.string(),
+  hint: z.string().optional(),
+  /** Kafka's name for the error, if a broker reported it, or the name of an error that the pages treat specially. */
+  code: z.string().optional(),
+});
+
+export type ErrorBody = Readonly<z.output<typeof errorBodySchema>>;
 
 const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
   [EXIT.notFound]: 404,

@@ -1,9 +1,8 @@
 /** Builds the OpenAPI document from the route definitions. Loaded when the document is first requested. */
 import { OpenAPIHono } from '@hono/zod-openapi';
 import { z } from 'zod';
+import { errorBodySchema } from './http-error.ts';
 import type { Action, Route } from './route.ts';
-
-const errorSchema = z.object({ error: z.string(), hint: z.string().optional(), code: z.string().optional() });
 
 const REQUIREMENTS: Partial<Record<Action, string>> = {
   public: 'Requires no credentials.',
@@ -30,7 +29,7 @@ export function openApiDocument(routes: readonly Route[], prefix: string): objec
       },
       responses: {
         200: { description: 'Success', content: { [mediaType]: { schema: output } } },
-        default: { description: 'Error', content: { 'application/json': { schema: errorSchema } } },
+        default: { description: 'Error', content: { 'application/json': { schema: errorBodySchema } } },
       },
     });
   }

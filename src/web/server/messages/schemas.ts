@@ -24,6 +24,11 @@ export interface JsonWithSchema {
   readonly message?: string | undefined;
 }
 
+export function missingSchemaIdError(part: SchemaPart): HttpError {
+  const hint = 'start the dashboard with --schema-registry URL, and register the schema';
+  return new HttpError(400, `the ${part}s of this topic need a schema id, which a schema file does not have`, hint);
+}
+
 async function encoderOf(
   { schemaRegistry, localSchemaOf }: Cluster,
   topic: string,
@@ -32,11 +37,13 @@ async function encoderOf(
 ): Promise<{ readonly encoder: RecordEncoder; readonly name: string }> {
   const subject = `${topic}-${part}`;
   const local = localSchemaOf?.(topic, part);
-  if (local !== undefined && (schemaId === undefined || schemaRegistry === undefined)) {
+  const usesFile = schemaId === undefined ? local?.framing !== 'confluent' : schemaRegistry === undefined;
+  if (local !== undefined && usesFile) {
     if (schemaRegistry !== undefined) await checkSubjectRules(schemaRegistry, subject);
     const codec = local.schema.codec(message ?? local.message);
     return { encoder: new RecordEncoder(codec, part, schemaId), name: 'the schema file' };
   }
+  if (schemaRegistry === undefined && local !== undefined) throw missingSchemaIdError(part);
   if (schemaRegistry === undefined) {
     const hint = `start the dashboard with --schema-registry URL or --${part}-schema TOPIC=FILE`;
     throw new HttpError(400, `there is no schema for the ${part}s of this topic`, hint);

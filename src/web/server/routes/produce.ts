@@ -1,10 +1,12 @@
-/** Producing a message to a topic. */
+/** Producing a message to a topic, and the schemas that the message must fit. */
 
 import { z } from 'zod';
 import { Producer } from '../../../client/producer/producer.ts';
+import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import { positionSchema, topicSchema as topic } from '../messages/message.ts';
 import { encodeWithSchema } from '../messages/schemas.ts';
 import { openTopic } from '../messages/topic-reader.ts';
+import { describeTopicSchema, topicSchemaSchema } from '../messages/topic-schema.ts';
 import { defineRoute } from '../route.ts';
 
 const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000 };
@@ -46,7 +48,7 @@ export const produceRoutes = [
     handle: async ({ cluster, input, body, audit }) => {
       // Fails at once if the topic or the partition does not exist, instead of creating the topic or waiting for it.
       (await openTopic(cluster, { ...input, partition: body.partition }, false)).browser.close();
-      const encoded = async (part: 'key' | 'value') => {
+      const encoded = async (part: SchemaPart) => {
         const data = body[part];
         const isJson = typeof data === 'object' && data !== null && 'json' in data;
         return isJson ? encodeWithSchema(cluster, input.topic, part, data) : bytesOf(data);
@@ -64,6 +66,32 @@ export const produceRoutes = [
       } finally {
         await producer.close({ timeoutMs: 0 });
       }
+    },
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/topics/:topic/schemas',
+    summary: "Describe the schemas of a topic's keys and values, with samples",
+    action: 'produce',
+    input: z.object({ topic }),
+    output: z.object({ key: topicSchemaSchema, value: topicSchemaSchema }),
+    handle: async ({ cluster, input }) => {
+      const describe = (part: SchemaPart) => describeTopicSchema(cluster, input.topic, part);
+      const [key, value] = await Promise.all([describe('key'), describe('value')]);
+      return { key, value };
+    },
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/clusters/:cluster/topics/:topic/schemas/validate',
+    summary: 'Encode a key or value with its schema, without producing it',
+    action: 'produce',
+    input: z.object({ topic }),
+    body: jsonSchema.extend({ part: z.enum(['key', 'value']) }),
+    output: z.object({ sizeBytes: z.int() }),
+    handle: async ({ cluster, input, body, audit }) => {
+      audit.discard();
+      return { sizeBytes: (await encodeWithSchema(cluster, input.topic, body.part, body)).length };
     },
   }),
 ] as const;

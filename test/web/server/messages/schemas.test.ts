@@ -8,6 +8,7 @@ import { connect } from '../../../../src/entry/client.ts';
 import { nodeRuntime as runtime } from '../../../../src/runtime/node/node-runtime.ts';
 import { parseSchema } from '../../../../src/schemas/schema.ts';
 import { type Dashboard, startDashboard } from '../../../../src/web/server/dashboard.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { runTool } from '../../../support/run-tool.ts';
 import { avroRecord, startTestRegistry, type TestRegistry } from '../../../support/schema-registry.ts';
 
@@ -66,6 +67,44 @@ it('produces, shows, filters and queries messages with their schema', async () =
   expect(await call('sql', { query })).toMatchObject({ rows: [['private']] });
 });
 
+it.each([
+  ['AVRO', avroRecord('Refund', 'id:long', 'email:string'), ['Refund']],
+  ['PROTOBUF', 'syntax = "proto3"; package p; message A { int32 id = 1; } message B { bool is = 1; }', ['p.A', 'p.B']],
+  ['JSON', '{"type":"object","properties":{"id":{"type":"integer"}},"additionalProperties":false}', [null]],
+])('offers valid samples for a topic with a schema of type %s', async (schemaType, schema, names) => {
+  await registry.call('POST', `/subjects/${schemaType}-key/versions`, { schemaType, schema });
+  const path = `topics/${schemaType}/schemas`;
+  const { key, value } = (await call(path)) as { key: { types: { name: string; sample: string }[] }; value: object };
+  expect(value).toEqual({ status: 'none' });
+  expect(key).toMatchObject({ schemaType, registered: { version: 1 }, types: names.map((name) => ({ name })) });
+  for (const { name, sample } of key.types) {
+    const body = { part: 'key', json: sample, ...(schemaType === 'PROTOBUF' && { message: name }) };
+    expect(await call(`${path}/validate`, body)).toEqual({ sizeBytes: expect.any(Number) });
+    expect((await request(`${path}/validate`, { ...body, json: '{"other":1}' })).status).toBe(400);
+  }
+});
+
+it('reports a registry that is down instead of a topic without a schema', async () => {
+  const schemaRegistry = { url: `http://127.0.0.1:${await freePort()}`, maxRetries: 0 };
+  const clusters = [{ name: 'c', settings: { bootstrapServers: broker.bootstrapServers }, schemaRegistry }];
+  const other = await startDashboard({ runtime, port: 0, clusters });
+  onTestFinished(() => other.close());
+  expect(await call('topics/orders/schemas', undefined, other.url)).toMatchObject({
+    value: { status: 'unavailable', reason: { error: expect.stringContaining('cannot reach the schema registry') } },
+  });
+});
+
+it('never writes a bare payload to a topic whose schema file is for records with an id', async () => {
+  const schema = await parseSchema({ type: 'AVRO', schema: '"int"' });
+  const localSchemaOf = () => ({ schema, message: undefined, framing: 'confluent' as const });
+  const clusters = [{ name: 'c', settings: { bootstrapServers: broker.bootstrapServers }, localSchemaOf }];
+  const other = await startDashboard({ runtime, port: 0, clusters });
+  onTestFinished(() => other.close());
+  const reason = { error: expect.stringContaining('need a schema id') };
+  expect(await call('topics/orders/schemas', undefined, other.url)).toMatchObject({ value: { reason } });
+  expect(await call('topics/orders/messages', { value: { json: '1' } }, other.url)).toMatchObject(reason);
+});
+
 it('masks decoded fields, and withholds the stored bytes', async () => {
   const messages = 'topics/masked/messages';
   await call(messages, { value: { json: JSON_TEXT, schemaId: 1 } });
@@ -92,6 +131,7 @@ it("rejects a write with a schema file if the topic's subject has a rule that kt
     403,
     expect.stringContaining('subject payments-value has'),
   ]);
+  expect(await call('topics/payments/schemas')).toMatchObject({ value: { status: 'unavailable' } });
   expect((await produce('without-subject')).status).toBe(200);
 });
 
@@ -111,6 +151,9 @@ it('reads and writes matching topics with the schema file of kts ui', async () =
   });
   const url = await started.promise;
   try {
+    expect(await call('topics/local-clicks/schemas', undefined, url)).toMatchObject({
+      value: { schemaType: 'PROTOBUF', registered: null, types: [{ name: 'Click' }] },
+    });
     const text = '{"page":"/"}';
     await call('topics/local-clicks/messages', { value: { json: text } }, url);
     const value = { format: 'protobuf', text, schemaName: 'Click', base64: btoa('\n\x01/') };

@@ -1,95 +1,37 @@
-/** The dialog that produces a new message, or an edited copy of an existing one. */
-
-import { useState } from 'preact/hooks';
-import { type ApiError, send } from '../../api.ts';
+/** The dialog that produces a new message, or an edited copy of an existing one. It defaults to the topic's schemas. */
+import '../produce/produce.css';
+import { useEffect, useState } from 'preact/hooks';
+import { ApiError, send } from '../../api.ts';
 import { CommandLine } from '../../components/command-line.tsx';
 import { Dialog, Field } from '../../components/dialog.tsx';
+import { Note } from '../../components/layout.tsx';
 import { errorText } from '../../components/loaded.tsx';
 import { href, navigate } from '../../router.ts';
 import { useAllowed } from '../../session.ts';
+import { common } from '../../strings.ts';
+import {
+  BLANK,
+  bytesOf,
+  type Draft,
+  draftOf,
+  jsonOf,
+  NULL,
+  sampleDraft,
+  type TopicSchemas,
+  withEdits,
+} from '../produce/draft.ts';
+import { DraftField, PayloadField, useValidation } from '../produce/fields.tsx';
+import { text } from '../produce/strings.ts';
 import type { TopicProps } from '../topic-tabs.ts';
 import type { Message } from './detail.tsx';
-import { strings } from './strings.ts';
 import { PRODUCED_EVENT } from './use-messages.ts';
 
-const ENCODINGS = ['text', 'schema', 'base64', 'null'] as const;
 /** A longer record is not shown as a command line. */
 const MAX_COMMAND_LENGTH = 1_000;
 
-interface Draft {
-  readonly encoding: (typeof ENCODINGS)[number];
-  readonly text: string;
-  /** The schema of the original message. A new message uses the latest version of the topic's subject. */
-  readonly schema?: { readonly schemaId: number; readonly message?: string };
-}
-
-const BLANK: Draft = { encoding: 'text', text: '' };
-
-/** A text field would change carriage returns, so text with them is edited as Base64 too. */
-function draftOf(payload: Message['value']): Draft {
-  if (payload === null) return { encoding: 'null', text: '' };
-  const { format, text, schemaId, schemaName } = payload;
-  if (typeof schemaId === 'number') {
-    const message = format === 'protobuf' && schemaName !== undefined ? { message: schemaName } : {};
-    return { encoding: 'schema', text, schema: { schemaId, ...message } };
-  }
-  // A message that has a schema but no id was decoded with the topic's schema file.
-  if (schemaId === undefined && ['avro', 'protobuf', 'jsonSchema'].includes(format))
-    return { encoding: 'schema', text };
-  const isText = ['text', 'json'].includes(format) && !text.includes('\r');
-  return isText ? { encoding: 'text', text } : { encoding: 'base64', text: payload.base64 };
-}
-
-function dataOf({ encoding, text }: Draft) {
-  if (encoding === 'null') return null;
-  return encoding === 'text' ? text : { base64: text.replace(/\s/g, '') };
-}
-
-function payloadDataOf(draft: Draft) {
-  return draft.encoding === 'schema' ? { json: draft.text, ...draft.schema } : dataOf(draft);
-}
-
-interface DraftProps {
-  readonly label: string;
-  readonly rows: number;
-  readonly draft: Draft;
-  readonly isHeader?: boolean;
-  readonly onChange: (draft: Draft) => void;
-}
-
-function DraftField({ label, rows, draft, isHeader, onChange }: DraftProps) {
-  return (
-    <div class="row draft">
-      <Field label={label}>
-        <textarea
-          class="field mono"
-          rows={rows}
-          spellcheck={false}
-          placeholder={draft.encoding === 'null' ? 'null' : ''}
-          value={draft.encoding === 'null' ? '' : draft.text}
-          onInput={({ currentTarget }) =>
-            onChange({
-              ...draft,
-              encoding: draft.encoding === 'null' ? 'text' : draft.encoding,
-              text: currentTarget.value,
-            })
-          }
-        />
-      </Field>
-      <select
-        class="field"
-        aria-label={strings.encoding(label)}
-        value={draft.encoding}
-        onChange={({ currentTarget }) => onChange({ ...draft, encoding: currentTarget.value as Draft['encoding'] })}
-      >
-        {ENCODINGS.filter((encoding) => !isHeader || encoding !== 'schema').map((encoding) => (
-          <option key={encoding} value={encoding}>
-            {strings.encodings[encoding]}
-          </option>
-        ))}
-      </select>
-    </div>
-  );
+interface Header {
+  readonly key: string;
+  readonly value: Draft;
 }
 
 export function PartitionOptions({ count }: { count: number }) {
@@ -97,8 +39,70 @@ export function PartitionOptions({ count }: { count: number }) {
     <>
       {Array.from({ length: count }, (_, partition) => (
         <option key={partition} value={partition}>
-          {strings.partitionNumber(partition)}
+          {text.partitionNumber(partition)}
         </option>
+      ))}
+    </>
+  );
+}
+
+/** Bypasses the cache of `useData`, in which the topic may still be without a schema. */
+function useTopicSchemas(topic: string) {
+  const [schemas, setSchemas] = useState<TopicSchemas>();
+  const load = () => {
+    setSchemas(undefined);
+    send('get', '/clusters/:cluster/topics/:topic/schemas', { topic }).then(setSchemas, (error: ApiError) => {
+      const reason = { error: error.message, hint: error.hint, code: error.code };
+      setSchemas({ key: { status: 'unavailable', reason }, value: { status: 'unavailable', reason } });
+    });
+  };
+  useEffect(load, [topic]);
+  return [schemas, load] as const;
+}
+
+/** Typing into a null field gives it back its initial encoding, or else that of text. */
+function useDraft(initial: Draft) {
+  const [edits, setEdits] = useState<Partial<Draft>>({});
+  const edit = (change: Partial<Draft>) =>
+    setEdits(({ encoding, ...others }) => ({
+      ...others,
+      ...(encoding && encoding !== 'null' && { encoding }),
+      ...change,
+    }));
+  return [withEdits(initial, edits), edit] as const;
+}
+
+function HeaderFields({ headers, onChange }: { headers: readonly Header[]; onChange: (headers: Header[]) => void }) {
+  const edit = (at: number, change: Partial<Header>) =>
+    onChange(headers.map((header, i) => (i === at ? { ...header, ...change } : header)));
+  return (
+    <>
+      {headers.map((header, i) => (
+        <div key={i} class="row produce-header">
+          <Field label={text.headerName(i + 1)}>
+            <input
+              class="field mono"
+              required
+              value={header.key}
+              onInput={(event) => edit(i, { key: event.currentTarget.value })}
+            />
+          </Field>
+          <DraftField
+            label={text.header(i + 1)}
+            rows={1}
+            isHeader
+            draft={header.value}
+            onChange={(edits) => edit(i, { value: withEdits(header.value, edits) })}
+          />
+          <button
+            type="button"
+            class="button"
+            aria-label={text.remove}
+            onClick={() => onChange(headers.filter((one) => one !== header))}
+          >
+            ✕
+          </button>
+        </div>
       ))}
     </>
   );
@@ -106,21 +110,29 @@ export function PartitionOptions({ count }: { count: number }) {
 
 export function ProduceDialog(props: TopicProps & { original?: Message; onClose: () => void }) {
   const { topic, original, onClose } = props;
-  const [key, setKey] = useState(draftOf(original?.key ?? null));
-  const [value, setValue] = useState(original === undefined ? BLANK : draftOf(original.value));
-  const [headers, setHeaders] = useState(original?.headers.map((one) => ({ ...one, value: draftOf(one.value) })) ?? []);
+  const [schemas, reloadSchemas] = useTopicSchemas(topic);
+  const [key, editKey] = useDraft(original ? draftOf(original.key) : (sampleDraft(schemas?.key) ?? NULL));
+  const [value, editValue] = useDraft(original ? draftOf(original.value) : (sampleDraft(schemas?.value) ?? BLANK));
+  const validations = { key: useValidation(topic, 'key', key), value: useValidation(topic, 'value', value) };
+  const [headers, setHeaders] = useState<Header[]>(
+    original?.headers.map((one) => ({ key: one.key, value: draftOf(one.value) })) ?? [],
+  );
   const [partition, setPartition] = useState(String(original?.partition ?? ''));
   const [state, setState] = useState<{ isSending?: true; error?: ApiError }>({});
   const record = {
     ...(partition === '' ? {} : { partition: Number(partition) }),
-    key: payloadDataOf(key),
-    value: payloadDataOf(value),
-    headers: headers.map((header) => ({ key: header.key, value: dataOf(header.value) })),
+    key: jsonOf(key) ?? bytesOf(key),
+    value: jsonOf(value) ?? bytesOf(value),
+    headers: headers.map((header) => ({ key: header.key, value: bytesOf(header.value) })),
   };
   const line = JSON.stringify(record);
   const hasCommand = line.length <= MAX_COMMAND_LENGTH && key.encoding !== 'schema' && value.encoding !== 'schema';
-  const edit = (at: number, change: Partial<(typeof headers)[number]>) =>
-    setHeaders(headers.map((header, i) => (i === at ? { ...header, ...change } : header)));
+  const unavailable = [schemas?.value, schemas?.key].find((schema) => schema?.status === 'unavailable');
+  const skipsSchema =
+    schemas !== undefined &&
+    ((key.encoding === 'text' && schemas.key.status !== 'none') ||
+      (value.encoding === 'text' && schemas.value.status !== 'none'));
+  const isInvalid = Object.values(validations).some(({ isCurrent, error }) => isCurrent && error?.status === 400);
   const submit = async (event: Event) => {
     event.preventDefault();
     setState({ isSending: true });
@@ -134,60 +146,53 @@ export function ProduceDialog(props: TopicProps & { original?: Message; onClose:
     }
   };
   return (
-    <Dialog title={`${strings.produce} · ${topic}`} onClose={onClose}>
-      <form class="card-body" onSubmit={submit}>
-        <DraftField label={strings.key} rows={1} draft={key} onChange={setKey} />
-        <DraftField label={strings.value} rows={6} draft={value} onChange={setValue} />
-        {value.encoding === 'null' && <p class="text-warn">{strings.tombstone}</p>}
-        {headers.map((header, i) => (
-          <div key={i} class="row header-draft">
-            <Field label={strings.headerName(i + 1)}>
-              <input
-                class="field mono"
-                size={12}
-                required
-                value={header.key}
-                onInput={(event) => edit(i, { key: event.currentTarget.value })}
-              />
-            </Field>
-            <DraftField
-              label={strings.header(i + 1)}
-              rows={1}
-              isHeader
-              draft={header.value}
-              onChange={(draft) => edit(i, { value: draft })}
-            />
-            <button
-              type="button"
-              class="button"
-              aria-label={strings.remove}
-              onClick={() => setHeaders(headers.filter((one) => one !== header))}
-            >
-              ✕
-            </button>
+    <Dialog title={`${text.produce} · ${topic}`} onClose={onClose}>
+      <form class="card-body produce" onSubmit={submit}>
+        {unavailable && (
+          <div role="alert">
+            <Note tone="warn">
+              <b>{text.unavailable}</b> {errorText(new ApiError(0, unavailable.reason))}{' '}
+              <button type="button" class="link" onClick={reloadSchemas}>
+                {common.retry}
+              </button>
+            </Note>
           </div>
-        ))}
+        )}
+        <PayloadField part="key" schema={schemas?.key} draft={key} validation={validations.key} onChange={editKey} />
+        <PayloadField
+          part="value"
+          schema={schemas?.value}
+          draft={value}
+          validation={validations.value}
+          onChange={editValue}
+        />
+        {value.encoding === 'null' && <p class="text-warn">{text.tombstone}</p>}
+        <HeaderFields headers={headers} onChange={setHeaders} />
         {state.error && (
           <p class="text-bad" role="alert">
             {errorText(state.error)}
           </p>
         )}
-        <div class="row">
+        <div class="row produce-buttons">
           <select
             class="field"
-            aria-label={strings.partition}
+            aria-label={text.partition}
             value={partition}
             onChange={(event) => setPartition(event.currentTarget.value)}
           >
-            <option value="">{strings.automatic}</option>
+            <option value="">{text.automatic}</option>
             <PartitionOptions count={props.partitionCount} />
           </select>
           <button type="button" class="button" onClick={() => setHeaders([...headers, { key: '', value: BLANK }])}>
-            {strings.addHeader}
+            {text.addHeader}
           </button>
-          <span class="grow" />
-          <button type="submit" class="button primary" disabled={state.isSending === true}>
-            {strings.send}
+          <span class="grow dim">{schemas === undefined && text.lookingUp}</span>
+          <button
+            type="submit"
+            class={`button ${skipsSchema ? 'danger' : 'primary'}`}
+            disabled={state.isSending === true || schemas === undefined || isInvalid}
+          >
+            {skipsSchema ? text.sendWithoutSchema : text.send}
           </button>
         </div>
       </form>
@@ -202,7 +207,7 @@ export function ProduceButton(props: TopicProps) {
   return (
     <>
       <button type="button" class="button primary" onClick={() => setOpen(true)}>
-        {strings.produce}
+        {text.produce}
       </button>
       {isOpen && <ProduceDialog {...props} onClose={() => setOpen(false)} />}
     </>

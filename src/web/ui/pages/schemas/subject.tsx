@@ -6,8 +6,9 @@ import { Card, EmptyState, PageHeader, Stat, Stats, Tabs, Tag } from '../../comp
 import { Loaded } from '../../components/loaded.tsx';
 import { Table } from '../../components/table.tsx';
 import { currentQuery, href, hrefWith, navigate } from '../../router.ts';
+import { FormatTag } from './format.tsx';
 import { text } from './strings.ts';
-import { FormatTag, REFRESH, SchemasCommand } from './subjects.tsx';
+import { REFRESH, SchemasCommand } from './subjects.tsx';
 
 type Subject = Output<'/clusters/:cluster/schemas/:subject'>;
 

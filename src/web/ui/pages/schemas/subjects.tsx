@@ -1,21 +1,16 @@
 /** The list of the subjects in the cluster's schema registry. */
 import { type Output, useData } from '../../api.ts';
 import { CommandLine } from '../../components/command-line.tsx';
-import { Card, EmptyState, PageHeader, Tag } from '../../components/layout.tsx';
+import { Card, EmptyState, PageHeader } from '../../components/layout.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type Column, Pager, SearchBox, Table } from '../../components/table.tsx';
 import { currentQuery, href } from '../../router.ts';
 import { common } from '../../strings.ts';
+import { FormatTag } from './format.tsx';
 import { text } from './strings.ts';
 
 /** Each row costs the registry two requests, and schemas rarely change. */
 export const REFRESH = { refreshMs: 30_000 };
-
-const FORMAT_NAMES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
-
-export function FormatTag({ schemaType }: { schemaType: string }) {
-  return <Tag>{FORMAT_NAMES[schemaType] ?? schemaType}</Tag>;
-}
 
 export function SchemasCommand({ args, registryUrl }: { args: readonly (string | number)[]; registryUrl: string }) {
   return <CommandLine isLocal args={['schemas', ...args, '--schema-registry', registryUrl]} />;
