@@ -16,6 +16,22 @@ const commandSchema = z.object({
 
 export type EquivalentCommand = z.output<typeof commandSchema>;
 
+const warningSchema = z.looseObject({
+  kind: z.string().describe('Identifies the case. The other fields depend on it'),
+  message: z.string().describe('One line in English'),
+  confirmation: z
+    .string()
+    .optional()
+    .describe('Set if data will be lost: the name that the dashboard asks for. A request need not repeat it'),
+});
+
+/** Something that the user may not expect of a change. It never prevents a request from applying the change. */
+export interface PreviewWarning {
+  readonly kind: string;
+  readonly message: string;
+  readonly confirmation?: string | undefined;
+}
+
 interface PlannedChange<Details> {
   /** What the change will do. */
   readonly details: Details;
@@ -24,6 +40,7 @@ interface PlannedChange<Details> {
   readonly topics?: readonly string[];
   /** For a destructive change, the name that the request must repeat in `confirm`. */
   readonly confirmation?: string | undefined;
+  readonly warnings?: readonly PreviewWarning[];
   /** Throws if the request may see the preview but may not apply it. */
   authorize?(): void;
   apply(): Promise<unknown>;
@@ -67,6 +84,7 @@ export function defineChange<Name extends string, Body extends z.ZodType, Detail
     isApplied: z.boolean(),
     commands: z.array(commandSchema),
     confirmation: z.string().optional(),
+    warnings: z.array(warningSchema).optional().describe('Absent if there are none'),
     details: change.details,
   });
   return defineRoute({
@@ -88,6 +106,7 @@ export function defineChange<Name extends string, Body extends z.ZodType, Detail
         commands,
         topics = [],
         confirmation,
+        warnings = [],
         authorize,
         apply,
       } = await change.plan(body, cluster, access);
@@ -102,7 +121,7 @@ export function defineChange<Name extends string, Body extends z.ZodType, Detail
         request.audit.startApplying(commands.map(commandText).join('\n'));
         await apply().finally(() => cluster.invalidate());
       }
-      return Response.json({ isApplied, commands, confirmation, details });
+      return Response.json({ isApplied, commands, confirmation, ...(warnings.length > 0 && { warnings }), details });
     },
   });
 }

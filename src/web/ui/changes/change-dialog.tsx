@@ -7,6 +7,7 @@ import './changes.css';
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import type { z } from 'zod';
+import type { PreviewWarning } from '../../server/changes/change.ts';
 import type { changeRoutes } from '../../server/changes/routes.ts';
 import { type ApiError, apiUrl, fetchApi, reloadAllData } from '../api.ts';
 import { CommandLine } from '../components/command-line.tsx';
@@ -115,6 +116,8 @@ interface ChangeDialogProps<Name extends ChangeName> {
   readonly secrets?: Partial<ChangeBody<Name>>;
   readonly preview: (details: ChangeDetails<Name>) => ComponentChildren;
   readonly hasEffect?: (details: ChangeDetails<Name>) => boolean;
+  /** Words a warning in the page's language. Without a result, its English message is shown. */
+  readonly warningText?: (warning: PreviewWarning) => string | undefined;
   readonly submit: string;
   readonly done: string;
   readonly onDone?: () => void;
@@ -130,7 +133,8 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
   const [typed, setTyped] = useState('');
   const [attempt, setAttempt] = useState<{ isRunning?: boolean; error?: ApiError }>({});
   const details = data?.details as ChangeDetails<Name>;
-  const confirmation = data?.confirmation;
+  const warnings = data?.warnings ?? [];
+  const confirmation = data?.confirmation ?? warnings.find((warning) => warning.confirmation)?.confirmation;
   const isConfirmed = confirmation === undefined || typed === confirmation || typed.trim() === confirmation;
   const isReady = isCurrent && data !== undefined && hasEffect(details) && isConfirmed && !attempt.isRunning;
   const submit = async (event: Event) => {
@@ -157,6 +161,11 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
             <div class="change-preview" aria-live="polite" aria-busy={!isCurrent}>
               <small class="dim">{text.preview}</small>
               {data ? props.preview(details) : <p class="dim">{text.checking}</p>}
+              {warnings.map((warning) => (
+                <Note key={warning.message} tone={warning.confirmation === undefined ? 'warn' : 'bad'}>
+                  {props.warningText?.(warning) ?? warning.message}
+                </Note>
+              ))}
             </div>
           )}
           {confirmation !== undefined && (
