@@ -35,7 +35,8 @@ export const NO_ACL: unique symbol = Symbol('no acl');
 export const NO_MATCH: unique symbol = Symbol('no match');
 export type Finding = Acl | typeof NO_ACL | typeof NO_MATCH;
 
-function rangeOf(host: string): AddressRange | null {
+/** Returns null unless the host of an ACL is a valid range. */
+export function rangeOf(host: string): AddressRange | null {
   if (!isRange(host)) return null;
   try {
     return addressRange(host);
@@ -49,7 +50,10 @@ function matchesHost({ acl, range }: Entry, host: string): boolean {
   return acl.host === WILDCARD || acl.host === host || range?.contains(host) === true;
 }
 
-function matchesOperation({ operation, permissionType }: Acl, requested: number): boolean {
+export function matchesOperation(
+  { operation, permissionType }: Pick<Acl, 'operation' | 'permissionType'>,
+  requested: number,
+): boolean {
   if (operation === ALL || operation === requested) return true;
   if (permissionType !== Permission.ALLOW) return false;
   if (requested === DESCRIBE) return IMPLIES_DESCRIBE.has(operation);

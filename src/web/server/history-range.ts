@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { Cluster } from './cluster.ts';
 import type { Point } from './history.ts';
+import type { Metric } from './history-series.ts';
 import type { Services } from './route.ts';
-import type { Metric } from './stored-history.ts';
 
 const HOUR_MS = 3_600_000;
 const RANGE_HOURS = { '1h': 1, '6h': 6, '24h': 24, '7d': 168, all: Number.POSITIVE_INFINITY };
@@ -15,7 +15,7 @@ export const rangeSchema = z
   .default('1h')
   .describe('The period that the history covers; all is the whole retention period');
 
-interface HistoryRequest extends Pick<Services, 'runtime' | 'storage'> {
+export interface HistoryRequest extends Pick<Services, 'runtime' | 'storage'> {
   readonly cluster: Cluster;
   readonly input: { readonly range: Range };
 }

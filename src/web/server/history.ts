@@ -1,8 +1,17 @@
 /**
  * The last hour of rates and lag, in memory. Memory is bounded: there is one point per interval, and a point holds only
- * the busiest topics and the groups that are furthest behind.
+ * the brokers, the busiest topics and groups, and the groups that are furthest behind.
  */
+import { Traffic, TrafficMeter } from '../../admin/cluster/traffic.ts';
 import { exactValue, gapsOf, type Measured, rankOf, sumOf } from '../../admin/completeness/measured.ts';
+import {
+  ALL_TOPICS,
+  type Figures,
+  type KINDS,
+  placeOf,
+  type TrafficFigures,
+  trafficFigures,
+} from './history-series.ts';
 import type { Snapshot } from './snapshot.ts';
 
 const RETENTION_MS = 3_600_000;
@@ -25,8 +34,12 @@ function sumOfReadings(readings: readonly Reading[]): Reading {
   return sum > 0 ? { atLeast: sum } : null;
 }
 
-interface Readings<Field extends string> {
-  readonly byName: ReadonlyMap<string, Readonly<Record<Field, Reading>>>;
+type TrafficKind = keyof TrafficFigures;
+export type TrafficMetric = { [K in TrafficKind]: keyof (typeof KINDS)[K] }[TrafficKind];
+
+interface Readings {
+  /** The readings are in the order of the kind's metrics. */
+  readonly byName: ReadonlyMap<string, readonly Reading[]>;
   /** The value for other names: 0 if only zeros were cut off, and otherwise null. */
   readonly others: 0 | null;
 }
@@ -35,74 +48,97 @@ interface HistoryPoint {
   readonly atMs: number;
   /** The produce rate of all topics that are not internal. */
   readonly messagesPerSecond: Reading;
-  readonly topics: Readings<'messages' | 'bytes'>;
-  readonly groups: Readings<'lag' | 'behindMs'>;
+  readonly topics: Readings;
+  readonly groups: Readings;
+  readonly traffic: Readonly<Record<TrafficKind, Readings>>;
 }
 
-/** Keeps the entries with the highest `rankedBy`. `isComplete` is false if entries may be missing. */
-function topReadings<Field extends string>(
-  entries: readonly (readonly [name: string, quantities: Record<Field, Measured>])[],
-  rankedBy: NoInfer<Field>,
-  isComplete: boolean,
-): Readings<Field> {
-  const sorted = entries.toSorted(([, a], [, b]) => rankOf(b[rankedBy]) - rankOf(a[rankedBy]));
-  const readings = (quantities: Record<Field, Measured>) =>
-    Object.fromEntries(Object.entries<Measured>(quantities).map(([field, one]) => [field, readingOf(one)])) as Record<
-      Field,
-      Reading
-    >;
+/** Keeps the entries with the highest of the figures at `rankedBy`. `isComplete` is false if entries may be missing. */
+function topReadings(entries: readonly Figures[], rankedBy: readonly number[], isComplete: boolean): Readings {
+  const rank = ([name, quantities]: Figures) =>
+    name === ALL_TOPICS ? Number.MAX_VALUE : Math.max(...rankedBy.map((at) => rankOf(quantities[at] as Measured)));
+  const sorted = entries.map((entry) => ({ entry, rank: rank(entry) })).sort((a, b) => b.rank - a.rank);
   const cut = sorted.slice(MAX_SERIES);
-  const areZero = cut.every(([, quantities]) =>
-    Object.values<Measured>(quantities).every((one) => exactValue(one) === 0),
-  );
+  const areZero = cut.every(({ entry: [, quantities] }) => quantities.every((one) => exactValue(one) === 0));
   return {
-    byName: new Map(sorted.slice(0, MAX_SERIES).map(([name, quantities]) => [name, readings(quantities)])),
+    byName: new Map(
+      sorted.slice(0, MAX_SERIES).map(({ entry: [name, quantities] }) => [name, quantities.map(readingOf)]),
+    ),
     others: isComplete && cut.length > 0 && areZero ? 0 : null,
   };
 }
 
-function readingIn<Field extends string>({ byName, others }: Readings<Field>, name: string, field: Field): Reading {
+function readingIn({ byName, others }: Readings, name: string, index: number): Reading {
   const entry = byName.get(name);
-  return entry === undefined ? others : entry[field];
+  return entry === undefined ? others : (entry[index] ?? null);
+}
+
+/** Adds up the first metric of the selected names. */
+function sumIn({ byName, others }: Readings, isSelected: (name: string) => boolean): Reading {
+  const rates = [...byName].flatMap(([name, [rate = null]]) => (isSelected(name) ? [rate] : []));
+  return sumOfReadings(byName.size < MAX_SERIES ? rates : [...rates, others]);
 }
 
 export class History {
+  /** The rates at the latest snapshot. */
+  traffic = new Traffic();
+  trafficFigures: TrafficFigures | undefined;
+  readonly #meter = new TrafficMeter();
   #points: HistoryPoint[] = [];
 
-  add({ atMs, topics, groups, groupGaps }: Snapshot): void {
+  add(snapshot: Snapshot): void {
+    const { atMs, topics, groups, groupGaps } = snapshot;
+    this.traffic = this.#meter.add(snapshot);
+    const figures = trafficFigures(snapshot, this.traffic);
+    this.trafficFigures = figures;
     if (atMs - (this.#points.at(-1)?.atMs ?? 0) < INTERVAL_MS) return;
     const visible = [...topics.values()].filter(({ isInternal }) => !isInternal);
     const total = sumOf(visible.map(({ messagesPerSecond }) => messagesPerSecond));
     // The first snapshot has no rates.
     if (this.#points.length === 0 && total.state === 'unknown' && gapsOf(total).length === 0) return;
-    const rates = visible.map(
-      (topic) => [topic.name, { messages: topic.messagesPerSecond, bytes: topic.bytesPerSecond }] as const,
-    );
-    const lags = [...groups.values()].map(({ id, lag, behindMs }) => [id, { lag, behindMs }] as const);
+    const rates = visible.map((topic): Figures => [topic.name, [topic.messagesPerSecond, topic.bytesPerSecond]]);
+    const lags = [...groups.values()].map(({ id, lag, behindMs }): Figures => [id, [lag, behindMs]]);
     this.#points = this.#points.filter((point) => point.atMs > atMs - RETENTION_MS);
     this.#points.push({
       atMs,
       messagesPerSecond: readingOf(total),
-      topics: topReadings(rates, 'messages', true),
-      groups: topReadings(lags, 'behindMs', groupGaps.length === 0),
+      topics: topReadings(rates, [0], true),
+      groups: topReadings(lags, [1], groupGaps.length === 0),
+      traffic: {
+        'topic-out': topReadings(figures['topic-out'], [0], true),
+        'group-rates': topReadings(figures['group-rates'], [0, 1], groupGaps.length === 0),
+        broker: topReadings(figures.broker, [0], false),
+        'broker-partitions': topReadings(figures['broker-partitions'], [1], false),
+      },
     });
   }
 
-  ofTopic(name: string, field: 'messages' | 'bytes'): Point[] {
-    return this.#series(({ topics }) => readingIn(topics, name, field));
+  ofTopic(name: string, metric: 'messages' | 'bytes'): Point[] {
+    const { index } = placeOf(metric);
+    return this.#series(({ topics }) => readingIn(topics, name, index));
   }
 
-  ofGroup(name: string, field: 'lag' | 'behindMs'): Point[] {
-    return this.#series(({ groups }) => readingIn(groups, name, field));
+  ofGroup(name: string, metric: 'lag' | 'behindMs'): Point[] {
+    const { index } = placeOf(metric);
+    return this.#series(({ groups }) => readingIn(groups, name, index));
+  }
+
+  /** `name` is that of a topic, a group or a broker, depending on the metric. */
+  ofTraffic(name: string, metric: TrafficMetric): Point[] {
+    const { kind, index } = placeOf(metric);
+    return this.#series(({ traffic }) => readingIn(traffic[kind as TrafficKind], name, index));
   }
 
   /** The produce rate of the selected topics, by default of all that are not internal. */
   throughput(isSelected?: (topic: string) => boolean): Point[] {
-    return this.#series(({ messagesPerSecond, topics: { byName, others } }) => {
-      if (isSelected === undefined) return messagesPerSecond;
-      const rates = [...byName].flatMap(([name, { messages }]) => (isSelected(name) ? [messages] : []));
-      return sumOfReadings(byName.size < MAX_SERIES ? rates : [...rates, others]);
-    });
+    return this.#series(({ messagesPerSecond, topics }) =>
+      isSelected ? sumIn(topics, isSelected) : messagesPerSecond,
+    );
+  }
+
+  /** The rate at which groups consume the selected topics. */
+  outgoing(isSelected: (topic: string) => boolean): Point[] {
+    return this.#series(({ traffic }) => sumIn(traffic['topic-out'], isSelected));
   }
 
   /** Returns the points in time order, with a null reading where samples are missing. */

@@ -50,7 +50,9 @@ export class Storage {
         return names;
       };
       cluster.onSample = (snapshot) => {
-        if (snapshot !== undefined) this.#attempt('store the history', () => this.history.add(name, snapshot));
+        if (snapshot !== undefined) {
+          this.#attempt('store the history', () => this.history.add(name, snapshot, cluster.history.trafficFigures));
+        }
         this.#attempt('evaluate the alerts', () => this.monitor.evaluate(name, snapshot, client.runtime.clock.nowMs()));
       };
     }

@@ -4,22 +4,37 @@
  * snapshots has no bucket and is returned as a gap.
  */
 
-import { exactValue, type Measured, sumOf } from '../../admin/completeness/measured.ts';
+import { exactValue, type Measured } from '../../admin/completeness/measured.ts';
 import type { Database } from './database.ts';
 import type { Point } from './history.ts';
+import {
+  type Aggregation,
+  ALL_TOPICS,
+  type Figures,
+  KINDS,
+  type Kind,
+  type Metric,
+  placeOf,
+  snapshotFigures,
+  type TrafficFigures,
+} from './history-series.ts';
 import type { Snapshot } from './snapshot.ts';
+
+export { ALL_TOPICS };
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const FINE_STEP_MS = MINUTE_MS;
 const COARSE_STEP_MS = 10 * MINUTE_MS;
 export const MAX_SERIES_PER_KIND = 200;
+/** The limit for outgoing rates of topics and for rates of groups. */
+export const MAX_RATE_SERIES = 100;
 const MAX_NAME_LENGTH = 255;
 export const MAX_BYTES = 256 * 1024 * 1024;
 /** A large cluster's samples can be more than a minute apart, so one missing bucket is not yet a gap. */
 const TOLERANCE_MS = MINUTE_MS;
 
-/** `a`, `b` and `c` are the metrics of the series' kind, in the order of METRICS. */
+/** `a`, `b` and `c` are the metrics of the series' kind, in the order of KINDS. */
 const MIGRATIONS = [
   `CREATE TABLE history_buckets (
      id INTEGER PRIMARY KEY, cluster TEXT NOT NULL, step_ms INTEGER NOT NULL, at_ms INTEGER NOT NULL,
@@ -32,86 +47,78 @@ const MIGRATIONS = [
      a REAL, b REAL, c REAL, PRIMARY KEY (bucket, series)) WITHOUT ROWID;`,
 ];
 
-const METRICS = {
-  messages: { kind: 'topic', column: 'a' },
-  bytes: { kind: 'topic', column: 'b' },
-  size: { kind: 'topic', column: 'c' },
-  lag: { kind: 'group', column: 'a' },
-  behindMs: { kind: 'group', column: 'b' },
-} as const;
-
-export type Metric = keyof typeof METRICS;
-/** The name of the series that sums all topics. No topic has an empty name. */
-export const ALL_TOPICS = '';
-
 /** Lower bounds are stored apart from exact values, under a kind with this suffix. */
 const BOUND = '-at-least';
 
-type Values = readonly [a: number | null, b: number | null, c: number | null];
+type Values = readonly (number | null)[];
+type Sample = Partial<Record<Kind, readonly Figures[]>>;
 
-class Mean {
-  #sum = 0;
+class Aggregate {
+  readonly #aggregation: Aggregation;
   #weight = 0;
+  #value = 0;
 
-  add(value: number | null, weight: number): void {
-    if (value === null) return;
-    this.#sum += value * weight;
+  constructor(aggregation: Aggregation) {
+    this.#aggregation = aggregation;
+  }
+
+  add(value: number, weight: number): void {
     this.#weight += weight;
+    if (this.#aggregation === 'mean') this.#value += value * weight;
+    else this.#value = this.#aggregation === 'peak' ? Math.max(this.#value, value) : value;
   }
 
   get value(): number | null {
-    return this.#weight === 0 ? null : this.#sum / this.#weight;
+    if (this.#weight === 0) return null;
+    return this.#aggregation === 'mean' ? this.#value / this.#weight : this.#value;
   }
 }
 
-/** Keeps the mean of rates, the last size, and the maximum of lag, so that a spike stays visible. */
+/** The busiest and largest topics, the groups with the most lag, and the groups with the highest rates. */
+function topSeries(kind: Kind, series: readonly (readonly [name: string, values: Values])[]) {
+  // A group that has stopped consuming a busy topic ranks by the topic's rate.
+  const rank = ([a, b]: Values) => Math.max(a ?? 0, kind === 'group-rates' ? (b ?? 0) : 0);
+  const limit = kind === 'topic-out' || kind === 'group-rates' ? MAX_RATE_SERIES : MAX_SERIES_PER_KIND;
+  const { totals = [], others = [] } = Object.groupBy(series, ([name]) => (name === ALL_TOPICS ? 'totals' : 'others'));
+  others.sort(([, x], [, y]) => rank(y) - rank(x) || (y[2] ?? 0) - (x[2] ?? 0));
+  return [...totals, ...others.slice(0, limit)];
+}
+
 class Aggregates {
   readonly #numberOf: (quantity: Measured) => number | null;
-  readonly #topics = new Map<string, { messages: Mean; bytes: Mean; size: number | null }>();
-  readonly #groups = new Map<string, Values>();
+  readonly #kinds = new Map<Kind, Map<string, readonly Aggregate[]>>();
 
   /** `numberOf` returns null for a quantity that does not count. */
   constructor(numberOf: (quantity: Measured) => number | null) {
     this.#numberOf = numberOf;
   }
 
-  /** `weight` is the time that the snapshot's rates cover. */
-  add({ topics, groups }: Snapshot, weight: number): void {
-    const visible = [...topics.values()].filter(({ isInternal }) => !isInternal);
-    const total = {
-      name: ALL_TOPICS,
-      messagesPerSecond: sumOf(visible.map((topic) => topic.messagesPerSecond)),
-      bytesPerSecond: sumOf(visible.map((topic) => topic.bytesPerSecond)),
-      sizeBytes: sumOf(visible.map((topic) => topic.sizeBytes)),
-    };
-    for (const { name, messagesPerSecond, bytesPerSecond, sizeBytes } of [total, ...topics.values()]) {
-      const entry = this.#topics.get(name) ?? { messages: new Mean(), bytes: new Mean(), size: null };
-      entry.messages.add(this.#numberOf(messagesPerSecond), weight);
-      entry.bytes.add(this.#numberOf(bytesPerSecond), weight);
-      entry.size = this.#numberOf(sizeBytes) ?? entry.size;
-      this.#topics.set(name, entry);
-    }
-    const peak = (before: number | null, now: number | null) => (now === null ? before : Math.max(before ?? 0, now));
-    for (const { id, lag, behindMs } of groups.values()) {
-      if (id.length > MAX_NAME_LENGTH) continue;
-      const [peakLag = null, peakMs = null] = this.#groups.get(id) ?? [];
-      this.#groups.set(id, [peak(peakLag, this.#numberOf(lag)), peak(peakMs, this.#numberOf(behindMs)), null]);
+  /** `weight` is the time that the sample's rates cover. */
+  add(sample: Sample, weight: number): void {
+    for (const [kind, figures] of Object.entries(sample) as [Kind, readonly Figures[]][]) {
+      const series = this.#kinds.get(kind) ?? new Map<string, readonly Aggregate[]>();
+      this.#kinds.set(kind, series);
+      for (const [name, quantities] of figures) {
+        if (name.length > MAX_NAME_LENGTH) continue;
+        quantities.forEach((quantity, index) => {
+          const value = this.#numberOf(quantity);
+          if (value === null) return;
+          if (!series.has(name))
+            series.set(
+              name,
+              Object.values(KINDS[kind]).map((one) => new Aggregate(one)),
+            );
+          series.get(name)?.[index]?.add(value, weight);
+        });
+      }
     }
   }
 
-  /** The total, the busiest and largest topics, and the groups with the most lag. */
   series(): { kind: string; name: string; values: Values }[] {
-    const topics = [...this.#topics].map(([name, { messages, bytes, size }]): [string, Values] => [
-      name,
-      [messages.value, bytes.value, size],
-    ]);
-    const top = (kind: string, entries: [string, Values][]) =>
-      entries
-        .filter(([, values]) => values.some((value) => value !== null))
-        .sort(([, x], [, y]) => (y[0] ?? 0) - (x[0] ?? 0) || (y[2] ?? 0) - (x[2] ?? 0))
-        .slice(0, MAX_SERIES_PER_KIND)
-        .map(([name, values]) => ({ kind, name, values }));
-    return [...top('topic', topics.slice(0, 1)), ...top('topic', topics.slice(1)), ...top('group', [...this.#groups])];
+    return [...this.#kinds].flatMap(([kind, series]) => {
+      const all = [...series].map(([name, own]) => [name, [0, 1, 2].map((at) => own[at]?.value ?? null)] as const);
+      return topSeries(kind, all).map(([name, values]) => ({ kind, name, values }));
+    });
   }
 }
 
@@ -126,9 +133,9 @@ class Bucket {
     this.atMs = nowMs - (nowMs % stepMs);
   }
 
-  add(snapshot: Snapshot, weight: number): void {
-    this.#exact.add(snapshot, weight);
-    this.#bounds.add(snapshot, weight);
+  add(sample: Sample, weight: number): void {
+    this.#exact.add(sample, weight);
+    this.#bounds.add(sample, weight);
   }
 
   series(): ReturnType<Aggregates['series']> {
@@ -153,7 +160,7 @@ export class StoredHistory {
     this.#maxBytes = maxBytes;
   }
 
-  add(cluster: string, snapshot: Snapshot): void {
+  add(cluster: string, snapshot: Snapshot, traffic?: TrafficFigures): void {
     const { atMs } = snapshot;
     const previous = this.#open.get(cluster);
     const buckets = [FINE_STEP_MS, COARSE_STEP_MS].map((stepMs, index) => {
@@ -161,7 +168,8 @@ export class StoredHistory {
       return open?.atMs === fresh.atMs ? open : fresh;
     });
     const weight = Math.min(MINUTE_MS, Math.max(1, atMs - (previous?.lastMs ?? atMs)));
-    for (const bucket of buckets) bucket.add(snapshot, weight);
+    const sample = { ...snapshotFigures(snapshot), ...traffic };
+    for (const bucket of buckets) bucket.add(sample, weight);
     this.#open.set(cluster, { lastMs: atMs, buckets });
     if (previous === undefined || previous.buckets[0] === buckets[0]) return;
     this.#database.transaction(() => {
@@ -208,7 +216,8 @@ export class StoredHistory {
    * in `recent` replace the stored ones from their first point on.
    */
   series(cluster: string, metric: Metric, name: string, nowMs: number, rangeMs: number, recent: Point[] = []): Point[] {
-    const { kind, column } = METRICS[metric];
+    const { kind, index: place } = placeOf(metric);
+    const column = 'abc'[place];
     const stepMs = rangeMs <= DAY_MS ? FINE_STEP_MS : COARSE_STEP_MS;
     const [first] = recent;
     const valueOfKind = `(SELECT ${column} FROM history_points

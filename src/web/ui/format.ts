@@ -32,6 +32,15 @@ export function formatBytes(value: Value): string {
   return `${(hasDecimal ? decimals : integers).format(size)} ${unit}`;
 }
 
+/** The units in which a chart's axis can show the values of a format, from the smallest. */
+export function unitsOf(format: (value: Value) => string): { size: number; name: string }[] {
+  if (format === formatDuration) {
+    return UNIT_SECONDS.map((seconds, index) => ({ size: seconds * 1000, name: UNITS[index] as string })).reverse();
+  }
+  if (format !== formatBytes) return [{ size: 1, name: '' }];
+  return [0, 1, 2, 3, 4, 5].map((power) => ({ size: 1024 ** power, name: scaledSize(1024 ** power).unit }));
+}
+
 /** Formats a figure, or else its lower bound. */
 export function formatAtLeast(format: (value: Value) => string, value: Value, atLeast: Value): string {
   return value == null && atLeast != null ? `≥ ${format(atLeast)}` : format(value);

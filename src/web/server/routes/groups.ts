@@ -15,6 +15,7 @@ import { boundsSchema, gapsSchema } from '../gaps.ts';
 import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
+import { chartSchema, rateOf, rateSchema, trafficSeries } from '../rates.ts';
 import { defineRoute } from '../route.ts';
 import { optional } from '../snapshot.ts';
 import {
@@ -49,6 +50,8 @@ const positionSchema = z.object({
   behindMs: figure,
   clientId: z.string().nullable().describe('The member that the partition is assigned to'),
 });
+
+const groupRateSchema = rateSchema.extend({ history: chartSchema });
 
 async function membersOf(
   { client, coordinators }: Cluster,
@@ -95,7 +98,7 @@ export const groupRoutes = [
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/groups/:group',
-    summary: 'Describe a group: its members, its position in each partition and its lag over time',
+    summary: 'Describe a group: its members, its position in each partition and its lag and rates over time',
     action: 'view',
     input: z.object({ group: z.string(), range: rangeSchema, ...listParameters(['name', 'lag', 'behindMs'], 'name') }),
     output: groupSchema.extend({
@@ -103,6 +106,9 @@ export const groupRoutes = [
       positions: pageSchema(positionSchema),
       behindHistory: seriesSchema,
       lagHistory: seriesSchema,
+      hasHistory: z.boolean().describe('False if the group also reads topics that the user may not see'),
+      consumed: groupRateSchema.describe('The advance of the committed offsets, as a mean over about 30 seconds'),
+      produced: groupRateSchema.describe('The advance of the high watermarks of the same partitions'),
       atLeast: z.object({ behindHistory: boundsSchema, lagHistory: boundsSchema }),
       gaps: gapsSchema,
     }),
@@ -135,10 +141,14 @@ export const groupRoutes = [
         behindMs: exactValue(behindMs),
         clientId: owners.get(partitionKey(topic, partition)) ?? null,
       }));
+      const hasHistory = mayViewHistory(request.access, group);
+      const rates = cluster.history.traffic.ofGroup(group.id, snapshot.mayView);
+      const rate = (field: keyof typeof rates) => ({
+        ...rateOf(rates[field]),
+        history: hasHistory ? trafficSeries(request, field, group.id) : seriesOf([]),
+      });
       const history = (field: 'lag' | 'behindMs') =>
-        mayViewHistory(request.access, group)
-          ? seriesInRange(request, field, group.id, cluster.history.ofGroup(group.id, field))
-          : seriesOf([]);
+        hasHistory ? seriesInRange(request, field, group.id, cluster.history.ofGroup(group.id, field)) : seriesOf([]);
       const [behind, lag] = [history('behindMs'), history('lag')];
       return {
         ...groupSummary(group, positions),
@@ -146,6 +156,9 @@ export const groupRoutes = [
         positions: pageOf(rows, input),
         behindHistory: behind.values,
         lagHistory: lag.values,
+        hasHistory,
+        consumed: rate('consumed'),
+        produced: rate('produced'),
         atLeast: { behindHistory: behind.atLeast, lagHistory: lag.atLeast },
         gaps: summarizeGaps(lagGaps(snapshot, [group])),
       };

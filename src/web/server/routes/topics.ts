@@ -13,9 +13,11 @@ import type { Cluster } from '../cluster.ts';
 import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
+import { outgoingRate, outgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type PartitionSnapshot, type TopicSnapshot } from '../snapshot.ts';
 import { figure, topicGaps, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
+import { topicAccessRoute } from './topic-access.ts';
 
 /** A broker that hangs must not delay the figures of the others for long. */
 const REPLICA_WAIT_MS = 3_000;
@@ -101,12 +103,13 @@ export const topicRoutes = [
     summary: 'Describe a topic',
     action: 'view',
     input: z.object({ topic: topicName }),
-    output: topicSchema.extend({ id: z.string(), gaps: gapsSchema }),
-    async handle({ cluster, input }) {
+    output: topicSchema.extend({ id: z.string(), outgoing: outgoingSchema, gaps: gapsSchema }),
+    async handle({ cluster, access, input }) {
       const topic = await findTopic(cluster, input.topic);
       return {
         ...topicSummary(topic),
         id: topic.id,
+        outgoing: outgoingRate({ cluster, access }, [topic.name]),
         gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [topic])),
       };
     },
@@ -163,4 +166,5 @@ export const topicRoutes = [
       return { ...page, rows, gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [found])) };
     },
   }),
+  topicAccessRoute,
 ] as const;

@@ -2,16 +2,14 @@
 import 'uplot/dist/uPlot.min.css';
 import { useEffect, useRef } from 'preact/hooks';
 import Plot from 'uplot';
-import { formatAtLeast, formatDuration } from '../format.ts';
+import { formatAtLeast, formatCount, unitsOf } from '../format.ts';
 import { locale } from '../language.ts';
 import { text } from '../pages/strings.ts';
+import { planAxis } from './axis.ts';
 import { Card } from './layout.tsx';
+import { Term } from './term.tsx';
 
 const COLORS = ['--accent', '--series-2', '--series-3'];
-/** Axis steps that are round in seconds, minutes, hours or days. */
-const DURATION_STEPS_MS = [1_000, 60_000, 3_600_000, 86_400_000, 8_640_000_000]
-  .flatMap((unit) => [1, 2, 5, 10, 30].map((count) => count * unit))
-  .sort((a, b) => a - b);
 
 interface Series {
   readonly label: string;
@@ -22,7 +20,8 @@ interface Series {
 
 interface ChartProps {
   readonly title: string;
-  /** All series have the same times. */
+  /** Says what the figures are derived from. */
+  readonly explanation?: string;
   readonly series: readonly Series[];
   readonly format: (value: number | null | undefined) => string;
   /** The smallest top of the axis, which keeps noise from filling the chart. */
@@ -40,6 +39,17 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
     const isMidnight = new Date(ms).setHours(0, 0, 0, 0) === ms;
     return isMidnight ? day(ms) : time(ms, stepMs < 60_000);
   };
+  const units = unitsOf(format);
+  const sizes = units.map(({ size }) => size);
+  let valueAxis = planAxis(minTop, sizes);
+  const range = (max: number | null): Plot.Range.MinMax => {
+    valueAxis = planAxis(Math.max(minTop, (max ?? 0) * 1.05), sizes);
+    return [0, valueAxis.ticks.at(-1) as number];
+  };
+  const tickLabel = (value: number) => {
+    const { size, name } = units[valueAxis.unit] as (typeof units)[number];
+    return `${formatCount(value / size)} ${name}`.trim();
+  };
   return {
     width: element.clientWidth,
     height: element.clientHeight,
@@ -47,7 +57,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
     padding: [10, 26, 0, 0],
     legend: { show: false },
     cursor: { show: false },
-    scales: { y: { range: (_, __, max) => [0, Math.max(minTop, (max ?? 0) * 1.15)] } },
+    scales: { y: { range: (_, __, max) => range(max) } },
     axes: [
       {
         ...axis,
@@ -59,10 +69,9 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
       {
         ...axis,
         size: 76,
-        space: 36,
-        ...(format === formatDuration ? { incrs: DURATION_STEPS_MS } : {}),
+        splits: () => valueAxis.ticks,
         grid: { stroke: color('--line'), width: 1 },
-        values: (_, ticks) => ticks.map(format),
+        values: (_, ticks) => ticks.map(tickLabel),
       },
     ],
     series: [
@@ -100,12 +109,12 @@ function Canvas(props: ChartProps) {
     };
   }, [series.length]);
   useEffect(() => {
-    const times = series[0]?.points.map(([ms]) => ms) ?? [];
-    const lines = series.flatMap(({ points, atLeast }) => {
+    const tables = series.map(({ points, atLeast }): Plot.AlignedData => {
       const bounds = new Map(atLeast);
-      return [points.map(([, value]) => value), times.map((ms) => bounds.get(ms) ?? null)];
+      const times = points.map(([ms]) => ms);
+      return [times, points.map(([, value]) => value), times.map((ms) => bounds.get(ms) ?? null)];
     });
-    plot.current?.setData([times, ...lines]);
+    plot.current?.setData(Plot.join(tables));
   }, [series]);
   return <div ref={element} class="chart" role="img" aria-label={props.title} />;
 }
@@ -117,12 +126,14 @@ export function Chart(props: ChartProps) {
   };
   const legend = props.series.map((series, index) => (
     <span key={series.label} class="legend">
-      <i style={{ background: `var(${COLORS[index]})` }} /> {series.label} <b>{latest(series)}</b>
+      <i style={{ background: `var(${COLORS[index]})` }} /> <span title={series.label}>{series.label}</span>{' '}
+      <b>{latest(series)}</b>
     </span>
   ));
-  const hasLine = (props.series[0]?.points.length ?? 0) > 1;
+  const hasLine = props.series.some(({ points }) => points.length > 1);
+  const { title, explanation } = props;
   return (
-    <Card title={props.title} actions={legend}>
+    <Card title={explanation ? <Term term={[title, explanation]} /> : title} actions={legend}>
       {hasLine ? <Canvas {...props} /> : <div class="chart empty">{text.collecting}</div>}
     </Card>
   );

@@ -23,6 +23,19 @@ interface TableProps<Row> {
   readonly sort?: string;
 }
 
+/** Shorter names fit beside the numbers of any table, even on a phone. */
+const LONG_NAME_LENGTH = 20;
+
+/** A name that users chose. A long one wraps in its cell, so that it cannot push the other columns out of view. */
+export function Name({ of }: { of: string }) {
+  return of.length > LONG_NAME_LENGTH ? <span class="long-name">{of}</span> : of;
+}
+
+function cellOf<Row>({ cell, isNumeric }: Column<Row>, row: Row): ComponentChildren {
+  const content = cell(row);
+  return typeof content === 'string' && !isNumeric ? <Name of={content} /> : content;
+}
+
 function classOf({ isNumeric, isOptional }: { isNumeric?: boolean; isOptional?: boolean }): string {
   return `${isNumeric ? 'numeric' : ''} ${isOptional ? 'optional' : ''}`;
 }
@@ -56,7 +69,7 @@ export function Table<Row>({ label, columns, rows, rowKey, sort }: TableProps<Ro
             <tr key={rowKey(row)}>
               {columns.map((column, index) => (
                 <td key={index} class={classOf(column)}>
-                  {column.cell(row)}
+                  {cellOf(column, row)}
                 </td>
               ))}
             </tr>

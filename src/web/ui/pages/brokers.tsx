@@ -1,17 +1,19 @@
-/** The list of brokers, and the page of one broker with its log directories and configs. */
+/** The list of brokers, and the page of one broker with its charts, log directories and configs. */
 
 import { type Output, useData } from '../api.ts';
 import { BrokerChanges } from '../changes/configs.tsx';
 import { CommandLine } from '../components/command-line.tsx';
 import { GapNote } from '../components/gaps.tsx';
-import { Card, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Card, PageHeader, Stat, Stats, Tag, type Tone } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { RangePicker } from '../components/range-picker.tsx';
 import { Table } from '../components/table.tsx';
 import { formatAtLeast, formatBytes, formatCount } from '../format.ts';
 import { href } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
 import { ConfigTable } from './configs.tsx';
+import { BrokerCharts } from './rates.tsx';
 import { Bar, LinkTo } from './status.tsx';
 import { text } from './strings.ts';
 
@@ -23,13 +25,17 @@ export function formatShare(share: number | null): string {
   return share === null ? formatCount(null) : `${Math.round(share * 100)} %`;
 }
 
+function diskTone(share: number | null | undefined): Tone {
+  return (share ?? 0) >= DISK_WARNING ? 'warn' : 'plain';
+}
+
 function storedText(broker: Broker | undefined): string {
   return formatAtLeast(formatBytes, broker?.sizeBytes, broker?.atLeast.sizeBytes);
 }
 
 function Role({ isOnline, role }: Broker) {
   if (!isOnline) return <Tag tone="bad">{text.offline}</Tag>;
-  return <Tag tone={role === 'leader' ? 'ok' : 'plain'}>{role === null ? text.online : text.roles[role]}</Tag>;
+  return <span class={role === 'leader' ? 'strong' : 'dim'}>{role === null ? text.online : text.roles[role]}</span>;
 }
 
 export function BrokerTable({ brokers }: { brokers: readonly Broker[] }) {
@@ -55,9 +61,9 @@ export function BrokerTable({ brokers }: { brokers: readonly Broker[] }) {
         {
           label: text.diskUsed,
           cell: ({ diskUsed }) => (
-            <>
+            <span class={`text-${diskTone(diskUsed)}`}>
               {diskUsed !== null && <Bar kind="meter" share={diskUsed} />} {formatShare(diskUsed)}
-            </>
+            </span>
           ),
           isNumeric: true,
           isOptional: true,
@@ -95,7 +101,7 @@ function BrokerConfigs({ name }: { name: string }) {
 
 export function BrokerPage({ name }: { name: string }) {
   const broker = useData('/clusters/:cluster/brokers').data?.find(({ id }) => String(id) === name);
-  const maySeeConfigs = useAllowed('view');
+  const maySeeCluster = useAllowed('view');
   return (
     <>
       <PageHeader
@@ -104,6 +110,7 @@ export function BrokerPage({ name }: { name: string }) {
         status={broker && <Role {...broker} />}
       >
         <code class="dim">{broker?.address}</code>
+        {maySeeCluster && <RangePicker />}
         <BrokerChanges id={name} />
       </PageHeader>
       <GapNote gaps={broker?.gaps ?? []} />
@@ -111,8 +118,9 @@ export function BrokerPage({ name }: { name: string }) {
         <Stat label={text.leaders} value={formatCount(broker?.leaders)} />
         <Stat label={text.replicas} value={formatCount(broker?.replicas)} />
         <Stat label={text.stored} value={storedText(broker)} />
-        <Stat label={text.diskUsed} value={formatShare(broker?.diskUsed ?? null)} />
+        <Stat label={text.diskUsed} value={formatShare(broker?.diskUsed ?? null)} tone={diskTone(broker?.diskUsed)} />
       </Stats>
+      {broker && maySeeCluster && <BrokerCharts broker={name} />}
       {broker && broker.directories.length > 0 && (
         <Card title={text.directories}>
           <Table
@@ -140,7 +148,7 @@ export function BrokerPage({ name }: { name: string }) {
           <CommandLine args={['log-dirs', '--describe', '--broker-list', name]} />
         </Card>
       )}
-      {maySeeConfigs && <BrokerConfigs name={name} />}
+      {maySeeCluster && <BrokerConfigs name={name} />}
     </>
   );
 }

@@ -3,15 +3,16 @@ import { type Output, useData } from '../api.ts';
 import { GroupChanges } from '../changes/groups.tsx';
 import { Chart } from '../components/chart.tsx';
 import { CommandLine } from '../components/command-line.tsx';
-import { Card, EmptyState, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Card, EmptyState, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
-import { type Column, Pager, Table } from '../components/table.tsx';
+import { type Column, Name, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
 import { formatCount, formatDuration, formatRate } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
+import { GroupRateChart, GroupRateStats } from './rates.tsx';
 import { Bar, formatBehind, formatLag, GroupState, LagTrend, lagTone, TimeBehind } from './status.tsx';
 import { text } from './strings.ts';
 
@@ -28,7 +29,15 @@ function PositionBar({ startOffset, committed, endOffset, lag }: Position) {
 }
 
 const POSITION_COLUMNS: readonly Column<Position>[] = [
-  { label: text.partition, cell: ({ name, topic }) => <a href={href(['topics', topic])}>{name}</a>, sort: 'name' },
+  {
+    label: text.partition,
+    cell: ({ name, topic }) => (
+      <a href={href(['topics', topic])}>
+        <Name of={name} />
+      </a>
+    ),
+    sort: 'name',
+  },
   { label: text.position, cell: (position) => <PositionBar {...position} />, isOptional: true },
   {
     label: <Term term={text.committed} />,
@@ -49,13 +58,29 @@ const POSITION_COLUMNS: readonly Column<Position>[] = [
     sort: '-lag',
     isNumeric: true,
   },
-  { label: text.clientId, cell: ({ clientId }) => <span class="dim">{clientId ?? '–'}</span>, isOptional: true },
+  {
+    label: text.clientId,
+    cell: ({ clientId }) => (
+      <span class="dim">
+        <Name of={clientId ?? '–'} />
+      </span>
+    ),
+    isOptional: true,
+  },
 ];
 
 const MEMBER_COLUMNS: readonly Column<NonNullable<Details['members']>[number]>[] = [
   { label: text.clientId, cell: ({ clientId }) => clientId },
   { label: text.host, cell: ({ host }) => <code>{host.replace(/^\//, '')}</code> },
-  { label: text.memberId, cell: ({ memberId }) => <code class="dim">{memberId}</code>, isOptional: true },
+  {
+    label: text.memberId,
+    cell: ({ memberId }) => (
+      <code class="dim">
+        <Name of={memberId} />
+      </code>
+    ),
+    isOptional: true,
+  },
   { label: text.partitions, cell: ({ assignment }) => formatCount(assignment.length || null), isNumeric: true },
 ];
 
@@ -70,10 +95,12 @@ function GroupDetails({ group }: { group: Details }) {
           tone={lagTone(group) === 'warn' ? 'warn' : undefined}
         />
         <Stat label={text.lagInMessages} value={formatLag(group)} />
+        <GroupRateStats group={group} />
         <Stat label={text.lagChange} value={`${(growth ?? 0) > 0 ? '+' : ''}${formatRate(growth)}`} unit="/s" />
         <Stat label={text.members} value={formatCount(members?.length)} />
       </Stats>
-      {positions.total > 0 && (
+      {!group.hasHistory && <Note tone="plain">{text.historyHidden}</Note>}
+      {positions.total > 0 && group.hasHistory && (
         <div class="columns">
           <Chart
             title={text.timeBehind}
@@ -86,6 +113,7 @@ function GroupDetails({ group }: { group: Details }) {
             series={[{ label: '', points: group.lagHistory, atLeast: group.atLeast.lagHistory }]}
             format={formatCount}
           />
+          <GroupRateChart group={group} />
         </div>
       )}
       <Card title={text.partitions}>

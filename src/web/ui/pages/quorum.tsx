@@ -1,5 +1,5 @@
 /** The KRaft quorum: the active controller, and how far each node has replicated the metadata log. */
-import { useData } from '../api.ts';
+import { type Output, useData } from '../api.ts';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -9,11 +9,36 @@ import { formatCount, formatDuration } from '../format.ts';
 import { common } from '../strings.ts';
 import { text } from './strings.ts';
 
+type Replica = Output<'/clusters/:cluster/quorum'>['replicas'][number];
+
+/** A live node fetches at least twice a second, and by default gives up on the leader after two seconds. */
+const SILENT_MS = 5_000;
+
+function isSilent({ status, lastFetchAgeMs }: Replica): boolean {
+  return status !== 'leader' && (lastFetchAgeMs === null || lastFetchAgeMs > SILENT_MS);
+}
+
+function Role(replica: Replica) {
+  const { status } = replica;
+  return (
+    <span class="list">
+      <span class={status === 'leader' ? 'strong' : 'dim'}>{text.roles[status]}</span>
+      {isSilent(replica) && <Tag tone={status === 'follower' ? 'bad' : 'warn'}>{text.notFetching}</Tag>}
+    </span>
+  );
+}
+
+function Voters({ replicas }: { replicas: readonly Replica[] }) {
+  const voters = replicas.filter(({ status }) => status !== 'observer');
+  const active = voters.filter((voter) => !isSilent(voter)).length;
+  return <Tag tone={active < voters.length ? 'bad' : 'ok'}>{text.votersFetching(active, voters.length)}</Tag>;
+}
+
 export function QuorumPage() {
   const resource = useData('/clusters/:cluster/quorum');
   return (
     <>
-      <PageHeader title={common.quorum}>
+      <PageHeader title={common.quorum} status={resource.data && !resource.error && <Voters {...resource.data} />}>
         {resource.data && (
           <span class="dim">
             {text.clusterId} <code>{resource.data.clusterId}</code>
@@ -37,7 +62,7 @@ export function QuorumPage() {
                   { label: text.node, cell: ({ nodeId }) => nodeId },
                   {
                     label: text.role,
-                    cell: ({ status }) => <Tag tone={status === 'leader' ? 'ok' : 'plain'}>{text.roles[status]}</Tag>,
+                    cell: (replica) => <Role {...replica} />,
                   },
                   {
                     label: text.address,

@@ -2,6 +2,7 @@
 
 import type { Gap, Output } from '../api.ts';
 import { EmptyState, Tag, type Tone } from '../components/layout.tsx';
+import { Name } from '../components/table.tsx';
 import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate } from '../format.ts';
 import { href } from '../router.ts';
 import { common } from '../strings.ts';
@@ -19,9 +20,8 @@ interface Behind {
   readonly isUncertain: boolean;
 }
 
-export function lagTone({ behindMs, isUncertain }: Behind): Tone {
-  if (behindMs !== null && behindMs >= LATE_MS) return 'warn';
-  return behindMs === null || isUncertain ? 'plain' : 'ok';
+export function lagTone({ behindMs }: Behind): Tone {
+  return behindMs !== null && behindMs >= LATE_MS ? 'warn' : 'plain';
 }
 
 export function formatBehind({ behindMs, isUncertain }: Behind): string {
@@ -53,7 +53,7 @@ export function topicFigure(topic: Topic, field: keyof typeof TOPIC_FORMATS): st
 export function LagTrend({ group }: { group: Group }) {
   if (!group.isLagExact) return <Tag tone="warn">{text.uncertain}</Tag>;
   if (lagTone(group) !== 'warn' || !group.growth) return null;
-  return group.growth > 0 ? <Tag tone="warn">{text.growing}</Tag> : <Tag tone="ok">{text.catchingUp}</Tag>;
+  return group.growth > 0 ? <Tag tone="warn">{text.growing}</Tag> : <Tag>{text.catchingUp}</Tag>;
 }
 
 export function GroupState({ state }: { state: string }) {
@@ -69,7 +69,11 @@ export function TopicHealth({ topic }: { topic: Topic }) {
 }
 
 export function LinkTo({ kind, name }: { kind: 'topics' | 'groups' | 'brokers'; name: string | number }) {
-  return <a href={href([kind, name])}>{name}</a>;
+  return (
+    <a href={href([kind, name])}>
+      <Name of={String(name)} />
+    </a>
+  );
 }
 
 export function TopicLinks({ topics }: { topics: readonly string[] }) {

@@ -1,7 +1,7 @@
 /** The parts that features add to the page of a topic. */
 
 import type { ComponentType } from 'preact';
-import type { Permission } from '../../server/permissions.ts';
+import type { Permission, Resource } from '../../server/permissions.ts';
 import { TopicChanges } from '../changes/topics.tsx';
 import { MessagesTab } from './messages/messages.tsx';
 import { ProduceButton } from './messages/produce.tsx';
@@ -18,6 +18,8 @@ export interface TopicTab {
   readonly label: string;
   readonly component: ComponentType<TopicProps>;
   readonly permission?: Permission;
+  /** What the permission must cover. The default is the topic. */
+  readonly resource?: Resource;
 }
 
 /** These tabs precede Partitions, Consumers and Configuration. The first tab is the default. */

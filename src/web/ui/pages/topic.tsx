@@ -1,4 +1,5 @@
-/** The page of one topic: its figures, and tabs for its partitions, consumers, metrics and configs. */
+/** The page of one topic: its figures, and tabs for its partitions, consumers, metrics, configs and access. */
+import { WHOLE_CLUSTER } from '../../server/permissions.ts';
 import { type Output, useData } from '../api.ts';
 import { Chart } from '../components/chart.tsx';
 import { CommandLine } from '../components/command-line.tsx';
@@ -7,26 +8,26 @@ import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
-import { formatBytes, formatCount, formatDuration, formatRate } from '../format.ts';
+import { formatBytes, formatCount, formatDuration } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
 import { ConfigTable } from './configs.tsx';
 import { GroupList } from './groups.tsx';
+import { OutgoingStat, ThroughputChart } from './rates.tsx';
 import { Bar, LinkTo, TopicHealth, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
+import { ACCESS_LABEL, AccessTab } from './topic-access.tsx';
 import { TOPIC_ACTIONS, TOPIC_TABS, type TopicProps, type TopicTab } from './topic-tabs.ts';
 
 type Partition = Output<'/clusters/:cluster/topics/:topic/partitions'>['rows'][number];
 
-function Replicas({ replicas, highWatermark }: Partition) {
-  // The ISR of a partition whose leader is unavailable is only the last one that was known.
-  const inSyncTone = highWatermark === null ? 'plain' : 'ok';
+function Replicas({ replicas }: Partition) {
   return (
     <span class="list">
       {replicas.map(({ broker, isInSync, sizeBytes }) => (
         <span key={broker} title={formatBytes(sizeBytes)}>
-          <Tag tone={isInSync ? inSyncTone : 'bad'}>{isInSync ? broker : `${broker} · ${text.outOfSync}`}</Tag>
+          <Tag tone={isInSync ? 'plain' : 'bad'}>{isInSync ? broker : `${broker} · ${text.outOfSync}`}</Tag>
         </span>
       ))}
     </span>
@@ -59,7 +60,7 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
 type Replica = Partition['replicas'][number] & Pick<Partition, 'partition' | 'leader'> & { longestLogEnd: number };
 
 function ReplicaRole({ broker, leader, isInSync }: Replica) {
-  if (broker === leader) return <Tag tone="ok">{text.leader}</Tag>;
+  if (broker === leader) return <span class="strong">{text.leader}</span>;
   return isInSync ? <span class="dim">{text.inSyncFollower}</span> : <Tag tone="bad">{text.outOfSync}</Tag>;
 }
 
@@ -129,12 +130,11 @@ function Metrics({ topic }: TopicProps) {
         <RangePicker />
       </div>
       <Loaded resource={resource}>
-        {({ messagesPerSecond, bytesPerSecond, sizeBytes, atLeast }) => (
+        {({ messagesPerSecond, bytesPerSecond, sizeBytes, outgoing, atLeast }) => (
           <div class="columns">
-            <Chart
-              title={text.throughput}
-              series={[{ label: '', points: messagesPerSecond, atLeast: atLeast.messagesPerSecond }]}
-              format={formatRate}
+            <ThroughputChart
+              incoming={{ values: messagesPerSecond, atLeast: atLeast.messagesPerSecond }}
+              outgoing={outgoing}
             />
             <Chart
               title={text.bytesPerSecond}
@@ -179,12 +179,15 @@ const TABS: readonly TopicTab[] = [
   { id: 'consumers', label: text.consumers, component: ({ topic }) => <GroupList topic={topic} /> },
   { id: 'metrics', label: text.metrics, component: Metrics },
   { id: 'configuration', label: text.configuration, component: Configs },
+  { id: 'access', label: ACCESS_LABEL, component: AccessTab, resource: WHOLE_CLUSTER },
 ];
 
 export function TopicPage({ name }: { name: string }) {
   const resource = useData('/clusters/:cluster/topics/:topic', { topic: name });
   const session = useSession();
-  const allowedTabs = TABS.filter(({ permission = 'view' }) => isAllowed(session, permission, { topic: name }));
+  const allowedTabs = TABS.filter(({ permission = 'view', resource = { topic: name } }) =>
+    isAllowed(session, permission, resource),
+  );
   const { data, error } = resource;
   const current =
     allowedTabs.find(({ id }) => id === currentQuery()['tab']) ?? ((allowedTabs[0] ?? TABS[0]) as TopicTab);
@@ -217,6 +220,7 @@ export function TopicPage({ name }: { name: string }) {
                 unit={text.timesReplicas(topic.replicationFactor)}
               />
               <Stat label={text.messagesIn} value={topicFigure(topic, 'messagesPerSecond')} unit="/s" />
+              <OutgoingStat outgoing={topic.outgoing} />
               <Retention topic={name} />
             </Stats>
             <Tabs label={text.topic} tabs={tabs} />
