@@ -9,6 +9,7 @@ import process from 'node:process';
 import tls from 'node:tls';
 import type { Worker } from 'node:worker_threads';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ThreadInput } from '../../../../src/runtime/node/network-threads/thread-input.ts';
 import { nodeFiles } from '../../../../src/runtime/node/node-files.ts';
 import { nodeSockets } from '../../../../src/runtime/node/node-sockets.ts';
 import { nodeTimers } from '../../../../src/runtime/node/node-timers.ts';
@@ -135,16 +136,12 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
   it('reports a reset only after the bytes that it has read', async () => {
     const { socket, client, connection } = await connect();
     const events: string[] = [];
-    // The thread reads both words at once, and the owner pauses after the first.
-    connection.onRead?.(
-      () => Buffer.alloc(5),
-      (chunk) => {
-        events.push(String(chunk));
-        if (events.length === 1) connection.pause();
-      },
-    );
-    client.write('firstlater');
-    await vi.waitUntil(() => events.length === 1, WAIT);
+    const arrived = vi.spyOn(ThreadInput.prototype, 'receive');
+    onTestFinished(() => arrived.mockRestore());
+    connection.onData((chunk) => events.push(String(chunk)));
+    connection.pause();
+    client.write('unread');
+    await vi.waitUntil(() => arrived.mock.calls.length > 0, WAIT);
     // A write that the peer does not read shows when the thread has noticed the reset.
     const written = new Promise<void>((resolve) => connection.write(CONTENT, resolve));
     await once(client, 'readable');
@@ -153,7 +150,7 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     const gone = closed(connection).then(() => events.push('closed'));
     connection.resume();
     await gone;
-    expect(events).toEqual(['first', 'later', 'closed']);
+    expect(events).toEqual(['unread', 'closed']);
   });
 
   it('counts the bytes that a peer has not read, and signals when they have drained', async () => {

@@ -15,8 +15,8 @@ function busyThread() {
   const flood = () => {
     const peer = { isPaused: false, readBytes: 0, receive: (_: Buffer) => {}, close: () => {} };
     const connection = {
-      onData: (receive) => (peer.receive = receive),
-      onClose: (close) => (peer.close = close),
+      onData: (receive: (bytes: Buffer) => void) => (peer.receive = receive),
+      onClose: (close: () => void) => (peer.close = close),
       onPeerEnd() {},
       pause: () => (peer.isPaused = true),
       resume: () => (peer.isPaused = false),
@@ -32,10 +32,10 @@ describe('the read-ahead of a network thread', () => {
   it('shrinks to the minimum for each connection once the allowance is used up', () => {
     const { host, flood } = busyThread();
     const peers = Array.from({ length: 20 }, flood);
-    expect([peers[0].readBytes, peers[19].readBytes]).toEqual([MAX_READ_AHEAD_BYTES, MIN_READ_AHEAD_BYTES]);
+    expect([peers[0]?.readBytes, peers[19]?.readBytes]).toEqual([MAX_READ_AHEAD_BYTES, MIN_READ_AHEAD_BYTES]);
     expect(host.borrowedBytes).toBe(THREAD_ALLOWANCE_BYTES);
-    peers[19].socket.obey(['consumed', 0, MIN_READ_AHEAD_BYTES / 2]);
-    expect(peers[19].isPaused).toBe(false);
+    peers[19]?.socket.obey(['consumed', 0, MIN_READ_AHEAD_BYTES / 2]);
+    expect(peers[19]?.isPaused).toBe(false);
   });
 
   it('gets back the allowance of connections that close', () => {
