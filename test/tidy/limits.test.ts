@@ -100,7 +100,11 @@ import { MAX_HEAP_MB } from '../../src/web/server/dashboard-thread.ts';
 import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/web/server/handle-route.ts';
 import { MAX_REGEX_TIME_MS } from '../../src/web/server/messages/bounded-filter.ts';
 import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
-import { MAX_BYTES as MAX_HISTORY_BYTES, MAX_SERIES_PER_KIND } from '../../src/web/server/stored-history.ts';
+import {
+  MAX_BYTES as MAX_HISTORY_BYTES,
+  MAX_RATE_SERIES,
+  MAX_SERIES_PER_KIND,
+} from '../../src/web/server/stored-history.ts';
 
 const count = (value: number) => value.toLocaleString('en-US');
 const seconds = (ms: number) => `${count(ms / 1000)} s`;
@@ -271,6 +275,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Response time of a channel | ${seconds(CHANNEL_TIMEOUT_MS)} | The delivery is retried. |
 | Stored alert events | ${count(MAX_EVENTS)} | The oldest are deleted. The page shows the latest 200. |
 | Topics, and groups, in a step of the history | ${count(MAX_SERIES_PER_KIND)} | The least busy have a gap. Groups with ids above 255 characters are not stored. |
+| Outgoing rates of topics, and rates of groups, in a step of the history | ${count(MAX_RATE_SERIES)} | The least busy have a gap. |
 | Data in the dashboard's file | ${size(MAX_HISTORY_BYTES)} | The oldest history is deleted. |
 
 ## Flume agents

@@ -121,10 +121,16 @@ export class ClusterSampler {
       // A topic that was deleted and created again has nothing to compare with.
       if (previous?.id === id) for (const now of partitions) before.set(now, previous.partitions[now.partition]);
     }
+    const earlier = (now: PartitionSample, field: 'highWatermark' | 'sizeBytes'): Change[1] => {
+      const previous = before.get(now);
+      // Replicas delete and compact their segments independently, so the sizes on two leaders are not comparable.
+      const hasMoved = field === 'sizeBytes' && previous !== undefined && previous.leader !== now.leader;
+      return hasMoved ? { what: 'size', reason: 'no-leader' } : previous?.[field];
+    };
     return (partitions) => {
       const rate = (field: 'highWatermark' | 'sizeBytes') =>
         rateOf(
-          partitions.map((now) => [now[field], before.get(now)?.[field]]),
+          partitions.map((now) => [now[field], earlier(now, field)]),
           seconds > 0 ? seconds : undefined,
         );
       return {

@@ -6,6 +6,7 @@ import { sumOf } from '../../../admin/completeness/measured.ts';
 import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
+import { clusterOutgoing, clusterOutgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { ALL_TOPICS } from '../stored-history.ts';
@@ -91,6 +92,7 @@ export const overviewRoutes = [
       bytesPerSecond: figure,
       storedBytes: figure.describe('The size of all replicas'),
       throughput: seriesSchema,
+      outgoing: clusterOutgoingSchema,
       atLeast: atLeastSchema('messagesPerSecond', 'bytesPerSecond', 'storedBytes').extend({ throughput: boundsSchema }),
       busiestTopics: z.array(topicSchema.extend({ trend: z.array(figure) })),
       slowestGroups: z.array(
@@ -123,6 +125,7 @@ export const overviewRoutes = [
         offline: all.reduce((sum, topic) => sum + topic.offline, 0),
         ...figures,
         throughput: throughput.values,
+        outgoing: clusterOutgoing(request, snapshot),
         atLeast: { ...figures.atLeast, throughput: throughput.atLeast },
         busiestTopics: top(topics, '-messagesPerSecond', TOP).map((topic) => ({
           ...topic,

@@ -14,6 +14,7 @@ import { common } from '../strings.ts';
 import { FiringNote } from './alerts/firing-note.tsx';
 import { BrokerTable, DISK_WARNING, formatShare } from './brokers.tsx';
 import { FlowMap } from './flow.tsx';
+import { OutgoingStat, ThroughputChart } from './rates.tsx';
 import { formatBehind, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 import { FirstTopic } from './topics.tsx';
@@ -85,6 +86,7 @@ function Figures({ data }: { data: Overview }) {
         value={formatAtLeast(formatRate, data.messagesPerSecond, atLeast.messagesPerSecond)}
         unit={data.bytesPerSecond || atLeast.bytesPerSecond ? `/s · ${bytesIn}/s` : '/s'}
       />
+      <OutgoingStat outgoing={data.outgoing} />
       <Stat label={text.stored} value={formatAtLeast(formatBytes, data.storedBytes, atLeast.storedBytes)} />
     </Stats>
   );
@@ -99,10 +101,9 @@ function Activity({ data }: { data: Overview }) {
   return (
     <>
       <div class="columns">
-        <Chart
-          title={text.throughput}
-          series={[{ label: '', points: data.throughput, atLeast: data.atLeast.throughput }]}
-          format={formatRate}
+        <ThroughputChart
+          incoming={{ values: data.throughput, atLeast: data.atLeast.throughput }}
+          outgoing={data.outgoing.history}
         />
         {lags.length > 0 ? (
           <Chart title={text.consumerLag} series={lags} format={formatDuration} minTop={10_000} />
