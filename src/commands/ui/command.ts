@@ -15,7 +15,7 @@ import { type DashboardOptions, startDashboard } from '../../web/server/dashboar
 import type { StorageOptions } from '../../web/server/storage.ts';
 import { readAccessOptions } from './access.ts';
 import { brokerFinder, type ImportedCluster, type ImportedSetup, withImportedOptions } from './imported-setup.ts';
-import { parseMaskOption } from './mask-rules.ts';
+import { parseMaskExceptOption, parseMaskOption } from './mask-rules.ts';
 import { MAX_HISTORY_DAYS, uiTable } from './options.ts';
 import { readLocalSchemas } from './schema-files.ts';
 
@@ -82,7 +82,10 @@ export default class Ui extends Command<void> {
 
   /** Adds the masks and schema files, which apply to every cluster. */
   async #withMessageOptions(clusters: readonly ClusterOptions[]): Promise<ClusterOptions[]> {
-    const masks = this.options.values('mask').map(parseMaskOption);
+    const masks = [
+      ...this.options.values('mask').map(parseMaskOption),
+      ...this.options.values('mask-except').map(parseMaskExceptOption),
+    ];
     const localSchemaOf = await readLocalSchemas(this.context, this.options);
     return clusters.map(({ policy, ...cluster }) => ({
       ...cluster,

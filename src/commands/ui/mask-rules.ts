@@ -1,9 +1,11 @@
-/** Builds the rules for masking messages from `--mask` and from kafka-ui's variables. */
+/** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
+import { parsePath } from '../../admin/records/json-path.ts';
 import { usageError } from '../../console/command-error.ts';
 import { compileLinearRegex } from '../../runtime/linear-regex.ts';
-import type { MaskRule } from '../../web/server/messages/masking.ts';
+import type { FieldPath, FieldSelector, MaskRule } from '../../web/server/messages/masking.ts';
 
-const EXAMPLE = "for example --mask 'orders-.*=email,card'";
+const EXAMPLE = "for example --mask 'orders-.*=email,payment.card'";
+const EXCEPT_EXAMPLE = "for example --mask-except 'orders-.*=id,status,address.country'";
 
 function matcher(pattern: string, source: string): (name: string) => boolean {
   try {
@@ -13,9 +15,33 @@ function matcher(pattern: string, source: string): (name: string) => boolean {
   }
 }
 
-function nameMatcher(names: readonly string[]): (field: string) => boolean {
-  const wanted = new Set(names.map((name) => name.trim().toLowerCase()));
-  return (field) => wanted.has(field.toLowerCase());
+function byName(name: string): FieldSelector {
+  return { kind: 'name', name: name.trim().toLowerCase() };
+}
+
+/** Parses a path as in filters, with an optional `$` for the root, and `.*` for `[*]`. Returns undefined if invalid. */
+function pathOf(text: string): FieldPath | undefined {
+  const relative = text.trim().replace(/^\$(?=[.[])/, '');
+  const source = (/^[.[]/.test(relative) ? relative : `.${relative}`).replace(
+    /\["[^"]*"\]|\['[^']*'\]|\.\*/g,
+    (step) => (step === '.*' ? '[*]' : step),
+  );
+  const { steps, end } = parsePath(source, 0);
+  return end === source.length ? steps : undefined;
+}
+
+/** An invalid path would match no field, and leave the data visible. */
+function requiredPath(text: string, option: string): FieldPath {
+  const path = pathOf(text);
+  if (path !== undefined) return path;
+  throw usageError(`invalid path '${text}' in ${option}`, 'write user.email, items[*].card or user["full name"]');
+}
+
+/** Text without a dot is a field name. If it has brackets, it can be a path too, and both readings are masked. */
+function selectorsOf(text: string): FieldSelector[] {
+  if (text.includes('.')) return [{ kind: 'path', path: requiredPath(text, '--mask') }];
+  const path = text.includes('[') ? pathOf(text) : undefined;
+  return path === undefined ? [byName(text)] : [byName(text), { kind: 'path', path }];
 }
 
 /** `orders-*` is a wildcard in other commands. As a regex it would match no such topic, and leave the data visible. */
@@ -27,21 +53,27 @@ export function topicMatcher(pattern: string, option: string, example: string): 
   return matcher(pattern.replace(/\.?\*+/g, '.*'), option);
 }
 
-/** Parses `TOPIC_REGEX` or `TOPIC_REGEX=FIELD,…`. */
-export function parseMaskOption(text: string): MaskRule {
+function parseRule(text: string, option: string, example: string) {
   const [topics = '', fields, extra] = text.split('=');
   const names = fields?.split(',');
   if (topics.trim() === '' || extra !== undefined || names?.some((name) => name.trim() === '')) {
-    throw usageError(`invalid --mask '${text}'`, EXAMPLE);
+    throw usageError(`invalid ${option} '${text}'`, example);
   }
-  // A path would match no field, and leave the data visible.
-  const path = names?.find((name) => name.includes('.'));
-  if (path !== undefined) throw usageError(`--mask takes field names, not the path '${path}'`, EXAMPLE);
-  return {
-    appliesTo: topicMatcher(topics.trim(), '--mask', EXAMPLE),
-    part: 'value',
-    isMasked: names && nameMatcher(names),
-  };
+  return { appliesTo: topicMatcher(topics.trim(), option, example), names };
+}
+
+/** Parses `TOPIC_REGEX` or `TOPIC_REGEX=FIELD,…`, where a field is a name or a path. */
+export function parseMaskOption(text: string): MaskRule {
+  const { appliesTo, names } = parseRule(text, '--mask', EXAMPLE);
+  return { appliesTo, part: 'value', fields: names?.flatMap(selectorsOf) };
+}
+
+/** Parses `TOPIC_REGEX=PATH,…`. */
+export function parseMaskExceptOption(text: string): MaskRule {
+  const { appliesTo, names } = parseRule(text, '--mask-except', EXCEPT_EXAMPLE);
+  if (names === undefined) throw usageError(`--mask-except '${text}' names no fields`, EXCEPT_EXAMPLE);
+  const paths = names.map((name) => requiredPath(name, '--mask-except'));
+  return { appliesTo, part: 'value', fields: [{ kind: 'except', paths }] };
 }
 
 /** `settings` holds the variables below `prefix`, by their names without the prefix and without underscores. */
@@ -52,14 +84,12 @@ export function kafkaUiMaskRules(prefix: string, settings: ReadonlyMap<string, s
   if (unknown !== undefined) throw usageError(`unknown masking setting ${prefix}_${unknown}`, 'correct or remove it');
   const names = [...settings].flatMap(([name, value]) => (/^FIELDS\d*$/.test(name) ? value.split(',') : []));
   const namePattern = settings.get('FIELDSNAMEPATTERN');
-  const tests = [
-    ...(names.length > 0 ? [nameMatcher(names)] : []),
-    ...(namePattern ? [matcher(namePattern, prefix)] : []),
-  ];
-  const isMasked = tests.length === 0 ? undefined : (field: string) => tests.some((test) => test(field));
+  const selectors = names.map(byName);
+  if (namePattern) selectors.push({ kind: 'pattern', pattern: namePattern, matches: matcher(namePattern, prefix) });
+  const fields = selectors.length === 0 ? undefined : selectors;
   const rules = (['key', 'value'] as const).flatMap((part) => {
     const pattern = settings.get(`TOPIC${part.toUpperCase()}SPATTERN`);
-    return pattern ? [{ appliesTo: matcher(pattern, prefix), part, isMasked }] : [];
+    return pattern ? [{ appliesTo: matcher(pattern, prefix), part, fields }] : [];
   });
   if (rules.length > 0) return rules;
   throw usageError(`${prefix} selects no topic`, `set ${prefix}_TOPICVALUESPATTERN or ${prefix}_TOPICKEYSPATTERN`);

@@ -35,7 +35,16 @@ export const uiTable = tool({
     value('--efak-config', 'FILE', "take the clusters and settings from EFAK's system-config.properties", {
       ktsOnly: true,
     }),
-    value('--mask', 'TOPIC_REGEX[=FIELD,…]', 'hide fields of message values, or whole values; may be repeated', {
+    value(
+      '--mask',
+      'TOPIC_REGEX[=FIELD,…]',
+      'hide fields of values by name or path, or whole values; may be repeated',
+      {
+        ktsOnly: true,
+        many: true,
+      },
+    ),
+    value('--mask-except', 'TOPIC_REGEX=PATH,…', 'hide all fields of values except these; may be repeated', {
       ktsOnly: true,
       many: true,
     }),

@@ -4,48 +4,140 @@
  */
 import type { RecordRewriter } from '../../../admin/records/browser.ts';
 import { decodedText } from '../../../admin/records/decode.ts';
+import type { PathStep } from '../../../admin/records/json-path.ts';
 import type { RecordView } from '../../../admin/records/record-view.ts';
 import { rawJSON } from '../../../admin/records/values/number.ts';
 
 const MASK = '***';
+const PARTS = ['key', 'value'] as const;
+const { isRawJSON } = JSON as unknown as { isRawJSON(value: unknown): boolean };
 
-type Part = 'key' | 'value';
+type Part = (typeof PARTS)[number];
+
+/** The steps from the root of a document to a field. `null` is any element or field. */
+export type FieldPath = readonly PathStep[];
+
+export type FieldSelector =
+  /** A lowercase field name, at any depth. */
+  | { readonly kind: 'name'; readonly name: string }
+  | { readonly kind: 'pattern'; readonly pattern: string; readonly matches: (field: string) => boolean }
+  | { readonly kind: 'path'; readonly path: FieldPath }
+  /** Every field that is not at or below one of the paths. */
+  | { readonly kind: 'except'; readonly paths: readonly FieldPath[] };
 
 export interface MaskRule {
   readonly appliesTo: (topic: string) => boolean;
   readonly part: Part;
-  /** Selects fields by name, at any depth. Without it, the whole key or value is replaced. */
-  readonly isMasked?: ((field: string) => boolean) | undefined;
+  /** Without it, the whole key or value is replaced. */
+  readonly fields?: readonly FieldSelector[] | undefined;
 }
 
-function maskedText(text: string, rules: readonly MaskRule[]): string {
-  if (!/^\s*[{[]/.test(text) || rules.some(({ isMasked }) => isMasked === undefined)) return MASK;
+type Container = Record<string, unknown>;
+
+function isContainer(value: unknown): value is Container {
+  return typeof value === 'object' && value !== null && !isRawJSON(value);
+}
+
+/**
+ * Returns the rest of each path that leads into this field. A name passes through an array to its elements. A masked
+ * path `a.b` also leads into a field that is named `a.b`, and ignores case; an allowed path does neither.
+ */
+function pathsInto(parent: Container, field: string, paths: readonly FieldPath[], isMasking: boolean): FieldPath[] {
+  return paths.flatMap((path) => {
+    const [step] = path;
+    if (Array.isArray(parent) && typeof step === 'string' && !/^\d+$/.test(step)) return [path];
+    if (step === null || String(step) === field) return [path.slice(1)];
+    if (!isMasking) return [];
+    const names = field.toLowerCase().split('.');
+    const isSame = (name: string, at: number) =>
+      at >= path.length || path[at] === null || String(path[at]).toLowerCase() === name;
+    if (String(step).toLowerCase() === field.toLowerCase()) return [path.slice(1)];
+    return names.every(isSame) ? [path.slice(names.length)] : [];
+  });
+}
+
+function withoutPaths(value: unknown, paths: readonly FieldPath[]): unknown {
+  if (paths.length === 0) return value;
+  // A string in the middle of a path may be JSON that contains the field.
+  if (typeof value === 'string' || paths.some((path) => path.length === 0)) return MASK;
+  if (!isContainer(value)) return value;
+  for (const field of Object.keys(value)) {
+    value[field] = withoutPaths(value[field], pathsInto(value, field, paths, true));
+  }
+  return value;
+}
+
+function withOnlyPaths(value: unknown, paths: readonly FieldPath[]): unknown {
+  if (paths.some((path) => path.length === 0)) return value;
+  if (paths.length === 0 || !isContainer(value)) return MASK;
+  for (const field of Object.keys(value)) {
+    value[field] = withOnlyPaths(value[field], pathsInto(value, field, paths, false));
+  }
+  return value;
+}
+
+function textMasker(rules: readonly MaskRule[]): (text: string) => string {
+  if (rules.some(({ fields }) => fields === undefined)) return () => MASK;
+  const selectors = rules.flatMap(({ fields = [] }) => fields);
+  const names = new Set(selectors.flatMap((one) => (one.kind === 'name' ? [one.name] : [])));
+  const patterns = selectors.filter((one) => one.kind === 'pattern');
+  const paths = selectors.flatMap((one) => (one.kind === 'path' ? [one.path] : []));
+  const allowLists = selectors.flatMap((one) => (one.kind === 'except' ? [one.paths] : []));
   const revive = (field: string, value: unknown, context?: { readonly source?: string }) => {
-    if (field !== '' && rules.some(({ isMasked }) => isMasked?.(field))) return MASK;
+    if (field !== '' && (names.has(field.toLowerCase()) || patterns.some(({ matches }) => matches(field)))) return MASK;
     // Numbers keep their digits.
     return typeof value === 'number' ? rawJSON(context?.source ?? String(value)) : value;
   };
-  try {
-    return JSON.stringify(JSON.parse(text, revive));
-  } catch {
-    return MASK;
-  }
+  return (text) => {
+    if (!/^\s*[{[]/.test(text)) return MASK;
+    try {
+      return JSON.stringify(allowLists.reduce(withOnlyPaths, withoutPaths(JSON.parse(text, revive), paths)));
+    } catch {
+      return MASK;
+    }
+  };
 }
 
-/** Returns undefined if no rule applies to the topic. */
-export function recordMasker(all: readonly MaskRule[], topic: string): RecordRewriter | undefined {
-  const rules = Map.groupBy(
-    all.filter(({ appliesTo }) => appliesTo(topic)),
-    ({ part }) => part,
+function rulesOf(all: readonly MaskRule[], topic: string, part: Part): MaskRule[] {
+  return all.filter((rule) => rule.part === part && rule.appliesTo(topic));
+}
+
+export function maskedParts(all: readonly MaskRule[], topic: string): Part[] {
+  return PARTS.filter((part) => rulesOf(all, topic, part).length > 0);
+}
+
+/** Whether the rules of `target` hide everything in a key or value that those of `source` hide. In doubt, they do not. */
+export function masksAtLeast(all: readonly MaskRule[], target: string, source: string, part: Part): boolean {
+  const ofTarget = rulesOf(all, target, part);
+  if (ofTarget.some(({ fields }) => fields === undefined)) return true;
+  const idOf = (value: FieldSelector | FieldPath) => JSON.stringify(value);
+  const selectors = ofTarget.flatMap(({ fields = [] }) => fields);
+  const covers = (wanted: FieldSelector, other: FieldSelector) =>
+    wanted.kind === 'except' && other.kind === 'except'
+      ? other.paths.every((path) => wanted.paths.map(idOf).includes(idOf(path)))
+      : idOf(wanted) === idOf(other);
+  return rulesOf(all, source, part).every(({ fields }) =>
+    fields?.every((wanted) => selectors.some((other) => covers(wanted, other))),
   );
-  if (rules.size === 0) return undefined;
-  const masked = (record: RecordView, part: Part) => {
-    const [bytes, ofPart] = [record[part], rules.get(part)];
-    if (bytes === null || ofPart === undefined) return bytes;
-    return Buffer.from(maskedText(decodedText(bytes, { topic, part, key: record.key }), ofPart));
+}
+
+/** Returns undefined if no rule applies to the topic. The result holds nothing of a masked part but its masked text. */
+export function recordMasker(all: readonly MaskRule[], topic: string): RecordRewriter | undefined {
+  const maskers = maskedParts(all, topic).map((part) => [part, textMasker(rulesOf(all, topic, part))] as const);
+  if (maskers.length === 0) return undefined;
+  const fieldsOf = ({ offset, timestamp, isLogAppendTime, headers, key, value }: RecordView) => {
+    return { offset, timestamp, isLogAppendTime, headers, key, value };
   };
   return (record) => {
-    const { offset, timestamp, isLogAppendTime, headers } = record;
-    return { offset, timestamp, isLogAppendTime, headers, key: masked(record, 'key'), value: masked(record, 'value') };
+    const stored = record.stored ?? record;
+    const masked: Partial<Record<Part, Buffer | null>> = {};
+    const decoding = { key: undefined, value: undefined, ...record.decoding };
+    for (const [part, mask] of maskers) {
+      const bytes = record[part];
+      masked[part] = bytes && Buffer.from(mask(decodedText(bytes, { topic, part, key: stored.key })));
+      decoding[part] = undefined;
+    }
+    const view = { ...fieldsOf(record), ...masked };
+    return record.stored === undefined ? view : { ...view, decoding, stored: { ...fieldsOf(stored), ...masked } };
   };
 }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { parseMaskOption } from '../../../../src/commands/ui/mask-rules.ts';
-import { recordMasker } from '../../../../src/web/server/messages/masking.ts';
+import { parseMaskExceptOption, parseMaskOption } from '../../../../src/commands/ui/mask-rules.ts';
+import { masksAtLeast, recordMasker } from '../../../../src/web/server/messages/masking.ts';
 
 const rules = ['orders-.*=email,Card', 'salaries'].map(parseMaskOption);
 
-function masked(topic: string, text: string): string | undefined {
+function masked(topic: string, text: string, all = rules): string | undefined {
   const record = { offset: 0, timestamp: 0, isLogAppendTime: false, headers: [], key: null, value: Buffer.from(text) };
-  return recordMasker(rules, topic)?.(record).value?.toString();
+  return recordMasker(all, topic)?.(record).value?.toString();
 }
 
 it.each([
@@ -28,9 +28,61 @@ it.each(['orders-*=email', '*=email', 'orders-.* = email', '*-eu', 'orders-(eu|u
   expect(parseMaskOption(text).appliesTo('orders-eu')).toBe(true);
 });
 
-it.each(['a,b=email', 'orders:email', '=email', 'orders=', 'orders=user.email', '(=email'])(
+it.each(['a,b=email', 'orders:email', '=email', 'orders=', 'orders=user..email', 'orders=user.full name', '(=email'])(
   'rejects --mask %s',
   (text) => {
     expect(() => parseMaskOption(text)).toThrow('--mask');
   },
 );
+
+it.each([
+  ['user.email', '{"email":1.0,"User":{"EMAIL":"a","id":2}}', '{"email":1.0,"User":{"EMAIL":"***","id":2}}'],
+  ['$.id', '{"id":1,"user":{"id":2}}', '{"id":"***","user":{"id":2}}'],
+  ['items.card', '[{"items":[{"card":1},[{"card":2}]]}]', '[{"items":[{"card":"***"},[{"card":"***"}]]}]'],
+  ['items[1].card', '{"items":[{"card":1},{"card":2}]}', '{"items":[{"card":1},{"card":"***"}]}'],
+  ['cards.*.pin', '{"cards":{"a":{"pin":1,"n":2}}}', '{"cards":{"a":{"pin":"***","n":2}}}'],
+  ['cards[*]', '{"cards":[1],"cards[*]":2}', '{"cards":["***"],"cards[*]":"***"}'],
+  ['user.email', '{"user.email":"a","user.id":1}', '{"user.email":"***","user.id":1}'],
+  ['$["a.b"]', '{"A.b":1}', '{"A.b":"***"}'],
+  ['user.email', '{"user":"{\\"email\\":1}"}', '{"user":"***"}'],
+  ['$.__proto__.pin', '{"__proto__":{"pin":1}}', '{"__proto__":{"pin":"***"}}'],
+  ['user.email', '{"user":{"email":"a"}', '***'],
+])('masks the path %s in %s', (path, text, expected) => {
+  expect(masked('t', text, [parseMaskOption(`t=${path}`)])).toBe(expected);
+});
+
+it.each([
+  ['{"id":1.50,"ID":2,"":3,"new":{"id":4}}', '{"id":1.50,"ID":"***","":"***","new":"***"}'],
+  ['{"user":{"name":"a","land":{"code":"cn"}}}', '{"user":{"name":"***","land":{"code":"cn"}}}'],
+  ['{"user":[{"land":1,"name":2},"a"]}', '{"user":[{"land":1,"name":"***"},"***"]}'],
+  ['{"user":"a","user.land":1}', '{"user":"***","user.land":"***"}'],
+  ['[1,{"id":2}]', '["***",{"id":2}]'],
+  ['{"id":1', '***'],
+  ['42', '***'],
+])('shows only the allowed fields of %s', (text, expected) => {
+  expect(masked('t', text, [parseMaskExceptOption('t=id,user.land')])).toBe(expected);
+});
+
+it('shows a field only if every rule allows it', () => {
+  const all = [parseMaskExceptOption('t=a,b,c'), parseMaskExceptOption('t=b,c'), parseMaskOption('t=c')];
+  expect(masked('t', '{"a":1,"b":2,"c":3}', all)).toBe('{"a":"***","b":2,"c":"***"}');
+});
+
+it.each(['t', 't=', 't=a b'])('rejects --mask-except %s', (text) => {
+  expect(() => parseMaskExceptOption(text)).toThrow('--mask-except');
+});
+
+it('compares the masks of two topics', () => {
+  const all = [
+    ...['a=pin,u.mail', 'same=PIN', 'same=u.mail,more', 'less=pin', 'whole'].map(parseMaskOption),
+    ...['wide=id,name', 'narrow=id'].map(parseMaskExceptOption),
+  ];
+  const targetsOf = (source: string) =>
+    ['a', 'same', 'less', 'whole', 'wide', 'narrow', 'none'].filter((target) =>
+      masksAtLeast(all, target, source, 'value'),
+    );
+  expect(targetsOf('a')).toEqual(['a', 'same', 'whole']);
+  expect(targetsOf('whole')).toEqual(['whole']);
+  expect(targetsOf('wide')).toEqual(['whole', 'wide', 'narrow']);
+  expect(targetsOf('narrow')).toEqual(['whole', 'narrow']);
+});
