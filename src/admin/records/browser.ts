@@ -64,7 +64,8 @@ export class RecordBrowser {
   readonly consumer: Consumer;
   readonly selection: SelectedTopics;
   readonly decoder: RecordDecoder | undefined;
-  readonly #view: RecordDecoder['decode'] | undefined;
+  /** Returns a stored record as filters and visitors see it. Undefined if they see the stored record. */
+  readonly view: RecordDecoder['decode'] | undefined;
   readonly #options: BrowserOptions;
   readonly #gaps: Gap[] = [];
   /** The topics and partitions that a read has given up on. Later reads skip them. */
@@ -76,7 +77,7 @@ export class RecordBrowser {
   private constructor(consumer: Consumer, selection: SelectedTopics, options: BrowserOptions) {
     this.#options = options;
     this.decoder = options.decoder;
-    this.#view = options.decoder === undefined && options.rewrite === undefined ? undefined : this.#viewOf;
+    this.view = options.decoder === undefined && options.rewrite === undefined ? undefined : this.#viewOf;
     this.consumer = consumer;
     this.selection = selection;
   }
@@ -144,11 +145,12 @@ export class RecordBrowser {
 
   /** Reads a range. A range without an end also covers partitions that are created later. */
   read(range: PlannedRange, options: ReadOptions): Promise<void> {
-    const decode = this.#view;
-    return this.#scan(range, { ...options, ...(decode && decoding({ decode }, options.accepts, options.visit)) });
+    const decode = this.view;
+    return this.readStored(range, { ...options, ...(decode && decoding({ decode }, options.accepts, options.visit)) });
   }
 
-  async #scan(range: PlannedRange, options: ReadOptions): Promise<void> {
+  /** Like `read`, but filters and visitors get the stored records, which `view` can then decode. */
+  async readStored(range: PlannedRange, options: ReadOptions): Promise<void> {
     const isReadable = (one: TopicPartition) =>
       !this.#deniedTopics.has(one.topic) && !this.#unavailable.has(partitionText(one));
     const starts = range.starts.filter(isReadable);
@@ -198,10 +200,10 @@ export class RecordBrowser {
     if (count > 0) {
       const logs = { first: offsetsOf(partitions), end: offsetsOf(readableEnds) };
       // Candidates are held as they are stored, and only the selected records are decoded for the visitor.
-      const decode = this.#view;
+      const decode = this.view;
       const accepts = decode ? decoding({ decode }, selection.accepts, visit).accepts : selection.accepts;
       const read = (range: PlannedRange, visitor: RecordVisitor) =>
-        this.#scan(range, { ...selection, accepts, visit: visitor, progress });
+        this.readStored(range, { ...selection, accepts, visit: visitor, progress });
       const visitSelected = decode ? decoding({ decode }, undefined, visit).visit : visit;
       await visitNewestRecords({ partitions, logs, count, read, progress }, visitSelected);
     }

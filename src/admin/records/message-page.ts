@@ -8,6 +8,7 @@ import type { Filter } from './filter/filter.ts';
 import type { PlannedRange } from './range.ts';
 import type { RecordView } from './record-view.ts';
 import type { ScanProgress } from './scan.ts';
+import { transactionalProducerAt } from './transaction-outcomes.ts';
 
 /** The offsets of one partition from `start` up to, but not including, `end`. */
 export interface OffsetSpan {
@@ -24,8 +25,8 @@ export interface PageQuery<Item> {
   readonly filter: Filter | undefined;
   /** After this time, no further window is read and the page is returned as it is. */
   readonly budgetMs: number;
-  /** Copies what the page needs from a record, whose buffers are reused. */
-  readonly toItem: (record: RecordView, partition: number) => Item;
+  /** Copies what the page needs from a record, whose buffers are reused. Only transactional records have `producerId`. */
+  readonly toItem: (record: RecordView, partition: number, producerId: number | undefined) => Item;
   /** If the search is stopped through this object, its result must be discarded. */
   readonly progress: ScanProgress;
 }
@@ -71,6 +72,15 @@ export function rangeOf(spans: readonly OffsetSpan[], topic: string): PlannedRan
     starts: spans.map(({ partition, start }) => ({ topic, partition, offset: start })),
     ends: new Map(spans.map(({ partition, end }) => [partitionKey(topic, partition), end])),
   };
+}
+
+export function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]): OffsetSpan[] {
+  const byPartition = new Map(wanted.map((span) => [span.partition, span]));
+  return spans.flatMap(({ partition, start, end }) => {
+    const other = byPartition.get(partition);
+    const common = other && { partition, start: Math.max(start, other.start), end: Math.min(end, other.end) };
+    return common !== undefined && common.start < common.end ? [common] : [];
+  });
 }
 
 export function offsetCount(spans: readonly OffsetSpan[]): number {
@@ -147,11 +157,13 @@ class PageSearch<Item> {
     const mayMatch = filter?.batchCheck([topic]);
     /** The lowest rank in the fetched data that is being visited. */
     let lowest = Number.POSITIVE_INFINITY;
+    let producerId: number | undefined;
     const windowEnds = new Map(windows.map(({ partition, end }) => [partition, end]));
     await this.#browser.read(rangeOf(windows, topic), {
       progress,
       // The frontier must also advance over batches that are skipped.
       acceptsBatch: (records, at) => {
+        producerId = transactionalProducerAt(records, at);
         if (mayMatch === undefined || mayMatch(records, at)) return true;
         lowest = Math.min(lowest, sign * Number(records.readBigInt64BE(at + BASE_TIMESTAMP_AT)));
         return false;
@@ -162,7 +174,7 @@ class PageSearch<Item> {
         const matches = byPartition.get(partition)?.matches;
         if (matches === undefined || (!isNewest && matches.length > limit)) return;
         if (filter !== undefined && !filter.matches(record, partition, topic)) return;
-        matches.push({ offset: record.offset, rank, item: toItem(record, partition) });
+        matches.push({ offset: record.offset, rank, item: toItem(record, partition, producerId) });
         // One match more than a page is kept. It is never consumed, so it marks where the next page starts.
         if (matches.length > limit + 1) matches.shift();
       },

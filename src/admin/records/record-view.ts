@@ -2,24 +2,31 @@
 import { isUtf8 } from 'node:buffer';
 import { MAX_DATE_MS } from '../../base/time-zone.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
+import type { DecoderName } from './decoder-names.ts';
 
-/** The schema with which a key or value was decoded to JSON text, or the reason why it still has its stored bytes. */
+/** The schema or the chosen decoder with which a part was decoded to text, or the reason why it still has its stored bytes. */
 export interface PartDecoding {
   readonly schema?: {
     readonly type: 'AVRO' | 'PROTOBUF' | 'JSON';
     readonly id: number | string | undefined;
     readonly name: string | undefined;
   };
+  readonly decoder?: DecoderName;
   readonly error?: string;
   /** Set if the record may well be valid, but the registry does not have its schema or has failed. */
   readonly missing?: 'no-schema' | 'no-registry';
 }
 
+interface RecordDecoding extends Readonly<Record<'key' | 'value', PartDecoding | undefined>> {
+  /** In the order of the record's headers. */
+  readonly headers?: readonly (PartDecoding | undefined)[] | undefined;
+}
+
 /** A record from a broker or a log file. Its buffers are valid only during the callback that receives it. */
 export interface RecordView
   extends Pick<RecordCursor, 'offset' | 'timestamp' | 'isLogAppendTime' | 'headers' | 'key' | 'value'> {
-  /** Set by a `RecordDecoder` if the key or the value has a schema. */
-  readonly decoding?: Readonly<Record<'key' | 'value', PartDecoding | undefined>> | undefined;
+  /** Set by a `RecordDecoder` if a part has a schema or a chosen decoder. */
+  readonly decoding?: RecordDecoding | undefined;
   /** The record before it was decoded. */
   readonly stored?: RecordView | undefined;
 }
@@ -28,7 +35,7 @@ export type RecordVisitor = (record: RecordView, partition: number, topic: strin
 
 type RecordFilter = (...record: Parameters<RecordVisitor>) => boolean;
 
-/** Decodes keys and values that have a schema. See schema-decoder.ts. */
+/** Decodes the parts of records. See schema-decoder.ts and chosen-decoder.ts. */
 export interface RecordDecoder {
   /** Returns a promise if a schema must be fetched before the record can be decoded. */
   readonly prepare: (record: RecordView, topic: string) => Promise<unknown> | undefined;
@@ -110,7 +117,7 @@ export function recordData(record: RecordView, partition: number, topic: string)
 
 /**
  * Returns `data` as one line of JSON. A decoded key or value is embedded as JSON, with all digits of its numbers, and is
- * described by `keySchema` or `valueSchema`. `keyError` or `valueError` says why a part is not decoded.
+ * described by `keySchema` or `valueSchema`. `keyError`, `valueError` or `headerError` says why a part is not decoded.
  */
 export function recordLine(data: RecordJson, { decoding: parts }: RecordView): string {
   if (parts === undefined) return JSON.stringify(data);
@@ -122,7 +129,8 @@ export function recordLine(data: RecordJson, { decoding: parts }: RecordView): s
     keyError: parts.key?.error,
     valueSchema: parts.value?.schema,
     valueError: parts.value?.error,
+    headerError: parts.headers?.find((header) => header?.error)?.error,
   });
   const head = JSON.stringify(rest).slice(0, -1);
-  return `${head},"key":${json(key, parts.key)},"value":${json(value, parts.value)},${notes.slice(1)}`;
+  return `${head},"key":${json(key, parts.key)},"value":${json(value, parts.value)}${notes === '{}' ? '' : ','}${notes.slice(1)}`;
 }

@@ -3,6 +3,7 @@ import { api } from '../../network/api.ts';
 import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { AbortedTransaction } from '../consumer/fetch/fetched-partition.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './groups.ts';
 
@@ -17,6 +18,8 @@ export interface ReplicaRecords {
   readonly highWatermark: number;
   /** Record batches. The last one may be truncated. */
   readonly records: Uint8Array;
+  /** Returned only with `readCommitted`. */
+  readonly aborted?: readonly AbortedTransaction[];
 }
 
 export interface ReplicaFetchOptions {
@@ -25,6 +28,8 @@ export interface ReplicaFetchOptions {
   readonly maxWaitMs: number;
   /** Fetches as a read_uncommitted consumer, which every Kafka-compatible service allows. `node` must be the leader. */
   readonly asConsumer?: boolean;
+  /** With `asConsumer`, fetches only up to the last stable offset. */
+  readonly readCommitted?: boolean;
   /** Collects the error codes of the omitted partitions, keyed by `topic-partition`. */
   readonly errors?: Map<string, number>;
 }
@@ -33,7 +38,7 @@ export interface ReplicaFetchOptions {
 export async function fetchReplicas(
   cluster: ClusterClient,
   wanted: readonly (TopicPartition & { readonly offset: number })[],
-  { node, maxBytes, maxWaitMs, asConsumer = false, errors }: ReplicaFetchOptions,
+  { node, maxBytes, maxWaitMs, asConsumer = false, readCommitted = false, errors }: ReplicaFetchOptions,
 ): Promise<Map<string, ReplicaRecords>> {
   const topics = groupByTopic(wanted).map(([topic, partitions]) => ({
     topic,
@@ -42,7 +47,8 @@ export async function fetchReplicas(
       return { partition, fetchOffset: offset, partitionMaxBytes: maxBytes };
     }),
   }));
-  const request = { replicaId: asConsumer ? CONSUMER : DEBUGGING_CONSUMER, maxWaitMs, minBytes: 1, topics };
+  const replicaId = asConsumer ? CONSUMER : DEBUGGING_CONSUMER;
+  const request = { replicaId, isolationLevel: Number(readCommitted), maxWaitMs, minBytes: 1, topics };
   const options = { node, maxVersion: LAST_VERSION, timeoutMs: cluster.settings.requestTimeoutMs + maxWaitMs };
   const response = await cluster.call(FETCH, request, { ...options, operation: 'fetch' });
   const { responses } = await upgradeFetchedRecords(response, -1);
@@ -52,9 +58,10 @@ export async function fetchReplicas(
   }
   for (const { topic, topicId, partitions } of responses) {
     const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');
-    for (const { partitionIndex, errorCode, highWatermark, records } of partitions) {
+    for (const { partitionIndex, errorCode, highWatermark, records, abortedTransactions } of partitions) {
       const bytes = (records ?? new Uint8Array()) as Uint8Array;
-      if (errorCode === 0) found.set(partitionKey(name, partitionIndex), { highWatermark, records: bytes });
+      const aborted = abortedTransactions ?? [];
+      if (errorCode === 0) found.set(partitionKey(name, partitionIndex), { highWatermark, records: bytes, aborted });
       else errors?.set(partitionKey(name, partitionIndex), errorCode);
     }
   }

@@ -9,6 +9,7 @@ import {
   planCopy,
 } from '../../admin/records/copy/plan.ts';
 import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
+import { copySelection } from '../../admin/records/copy/selection.ts';
 import {
   type CopyTarget,
   describeTopicIfExists,
@@ -31,10 +32,11 @@ import { countText, spanText } from '../../console/show/quantity.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { copyTable } from './options.ts';
+import { copyTable, FILTER_DECODING } from './options.ts';
 import { connectTarget, type TargetCluster } from './target-cluster.ts';
 
 const CONSUMER_SETTINGS = { readCommitted: true, partitionMaxBytes: 1 << 20 };
+const DECODING_NAMES = FILTER_DECODING.flatMap(({ names }) => names.map((name) => name.replace(/^-+/, '')));
 
 interface TopicNames {
   readonly from: string;
@@ -43,7 +45,7 @@ interface TopicNames {
 
 interface Summary extends TopicNames {
   readonly dryRun: boolean;
-  /** In a dry run this is an upper bound, because compaction and transactions leave offsets without a record. */
+  /** In a dry run this is an upper bound, because it counts offsets and applies no filter. */
   readonly records: number;
 }
 
@@ -61,7 +63,11 @@ export default class Copy extends Command<Summary> {
 
   async run(): Promise<Summary> {
     const names = this.#topicNames();
-    const source = { topics: [names.from], clientId: 'kts-copy', settings: CONSUMER_SETTINGS };
+    const isRaw = !this.options.has('where');
+    const unused = isRaw ? DECODING_NAMES.find((name) => this.options.has(name)) : undefined;
+    if (unused !== undefined)
+      throw usageError(`--${unused} requires --where`, 'kts copy always writes the stored bytes');
+    const source = { topics: [names.from], clientId: 'kts-copy', settings: CONSUMER_SETTINGS, isRaw };
     await withRecordReader(this, source, async (reader) => {
       const other = await connectTarget(this.context, this.options);
       try {
@@ -118,7 +124,7 @@ export default class Copy extends Command<Summary> {
         `warning: ${to} has a shorter retention than ${from} (retention.ms=${targetMs}), so it will delete older copied records`,
       );
     }
-    const group = copyGroup(source, to);
+    const group = copyGroup(source, to, this.#selectionOptions(reader));
     // Initialising the producer would fence a copy that is running.
     if (validateOnly) return this.#dryRun(reader, { cluster, group, topic: to, partitions }, target);
     const producer = await createCopyProducer(cluster, to, { ...settings, transactionalId: group });
@@ -135,6 +141,10 @@ export default class Copy extends Command<Summary> {
         partitions,
         keepsPartitions,
         group,
+        selection: copySelection(reader.browser, {
+          filter: reader.filter,
+          originalTopic: this.options.value('original-topic'),
+        }),
         copied,
         ends,
         onGaps: (gaps: readonly Gap[]) => reader.browser.addGaps(gaps),
@@ -145,6 +155,19 @@ export default class Copy extends Command<Summary> {
     } finally {
       await producer.close();
     }
+  }
+
+  /** A copy moves past the records that it does not select, so it must not resume where another selection ended. */
+  #selectionOptions({ browser, filter }: RecordReader): string[] {
+    // The address of a registry does not change what a record means, but a profile can turn decoding on.
+    const names = [
+      'where',
+      'original-topic',
+      'partition',
+      ...DECODING_NAMES.filter((name) => name !== 'schema-registry'),
+    ];
+    const given = names.flatMap((name) => this.options.values(name).map((value) => `${name}=${value}`));
+    return filter?.readsContent && browser.decoder !== undefined ? [...given, 'decoded'] : given;
   }
 
   async #dryRun(reader: RecordReader, target: Target, { created }: CopyTarget): Promise<void> {
@@ -175,12 +198,14 @@ export default class Copy extends Command<Summary> {
     const range = await reader.range({ follows: this.options.has('follow') && !this.options.has('dry-run') });
     const earlier = isAgain ? new Map() : await readCopied(cluster, group);
     if (earlier.size === 0 && !isAgain && !hasFrom && (await hasRecords(cluster, topic, partitions))) {
-      this.#report(`${topic} already has records, but no earlier copy was found: copying from the beginning`);
+      const kind = this.#selectionOptions(reader).length === 0 ? 'copy' : 'copy with this selection';
+      this.#report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
     }
     const plan = planCopy(range, earlier);
     if (plan.alreadyCopied > 0) {
+      const verb = this.options.has('where') || this.options.has('original-topic') ? 'searched' : 'copied';
       this.#report(
-        `resuming after ${counted(plan.alreadyCopied, 'record')} copied earlier; use --again to copy everything`,
+        `resuming after ${counted(plan.alreadyCopied, 'record')} ${verb} earlier; use --again to copy everything`,
       );
     }
     if (plan.beforeEarlierCopy > 0) {
@@ -217,6 +242,11 @@ export default class Copy extends Command<Summary> {
     const spinner = startProgress(this.context, () => progressText(copy, total, clock.monotonicMs() - startMs));
     try {
       await copy.run();
+    } catch (error) {
+      spinner.stop();
+      const { records } = copy.committed;
+      if (records > 0) this.#report(`copied ${counted(records, 'record')} to ${to} before the failure`);
+      throw error;
     } finally {
       watcher?.stop();
       spinner.stop();
@@ -235,7 +265,10 @@ export default class Copy extends Command<Summary> {
       });
     }
     if (copy.isStopped && copy.remaining) this.#report('stopped; run the same command again to resume');
-    else if (!copy.isStopped && browser.gaps.some(({ reason }) => reason !== 'records-deleted')) {
+    else if (
+      !copy.isStopped &&
+      browser.gaps.some(({ reason }) => reason !== 'records-deleted' && reason !== 'no-schema')
+    ) {
       this.#report('the copy is incomplete; run the same command again later to resume');
     }
   }

@@ -1,5 +1,6 @@
 /** The options of `kts copy`. */
-import { FROM, TO } from '../../console/options/records.ts';
+import { DECODER_OPTIONS, FROM, PARTITION, TO, WHERE } from '../../console/options/records.ts';
+import { DECODING } from '../../console/options/schemas.ts';
 import {
   argumentOption,
   BOOTSTRAP,
@@ -13,6 +14,9 @@ import {
   value,
 } from '../../console/options/table.ts';
 
+/** These options decide what --where sees. The copy always has the stored bytes. */
+export const FILTER_DECODING = [...DECODING, ...DECODER_OPTIONS];
+
 export const copyTable = tool({
   name: 'copy',
   parser: 'joptsimple',
@@ -22,6 +26,11 @@ export const copyTable = tool({
     { ...argumentOption('--topic', 'the source topic, instead of the argument FROM'), many: false },
     FROM,
     TO,
+    PARTITION,
+    WHERE,
+    value('--original-topic', 'TOPIC', 'copy only the dead letters whose headers name this topic and no other', {
+      ktsOnly: true,
+    }),
     flag('--follow', 'keep copying new records until Ctrl-C', { short: '-f', ktsOnly: true }),
     flag('--again', 'copy everything again, including records that were copied earlier', { ktsOnly: true }),
     value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the target cluster (default: the source cluster)', {
@@ -32,6 +41,7 @@ export const copyTable = tool({
       ktsOnly: true,
     }),
     value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
+    ...FILTER_DECODING,
     DRY_RUN,
     SUMMARY_OUTPUT,
     BOOTSTRAP,
@@ -46,5 +56,6 @@ export const copyTable = tool({
       line: 'kts copy -f orders --to-bootstrap-server other:9092',
     },
     { what: 'copy the last day to the cluster of a profile', line: 'kts copy orders --from 1d --to-profile test' },
+    { what: 'replay dead letters', line: "kts copy orders.DLT orders --where 'value.status = failed'" },
   ],
 });

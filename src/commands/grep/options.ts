@@ -1,5 +1,6 @@
 /** The options of `kts grep`. */
 import {
+  DECODER_OPTIONS,
   FOLLOW,
   FROM,
   ISOLATION_LEVEL,
@@ -55,6 +56,7 @@ export const grepTable = tool({
     ...LAYOUT_OPTIONS,
     RECORD_OUTPUT,
     ...DECODING,
+    ...DECODER_OPTIONS,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -1,5 +1,6 @@
 /** The options of `kts tail`. */
 import {
+  DECODER_OPTIONS,
   FOLLOW,
   FROM,
   ISOLATION_LEVEL,
@@ -39,6 +40,7 @@ export const tailTable = tool({
     ...LAYOUT_OPTIONS,
     RECORD_OUTPUT,
     ...DECODING,
+    ...DECODER_OPTIONS,
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

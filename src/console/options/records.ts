@@ -1,4 +1,5 @@
 /** The options that tail, grep, export and copy share. */
+import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
 import { flag, type OptionRow, value } from './table.ts';
 
 export const POSITIONS =
@@ -36,6 +37,14 @@ export const ISOLATION_LEVEL: OptionRow = value('--isolation-level', 'LEVEL', 'r
   ktsOnly: true,
   default: 'read_uncommitted',
 });
+export const DECODER_OPTIONS: readonly OptionRow[] = DECODED_PARTS.map((part) =>
+  value(
+    `--${part}-decoder`,
+    'NAME',
+    `read ${part}s as ${part === 'key' ? DECODER_NAMES.join(', ') : 'one of the formats of --key-decoder'}`,
+    { ktsOnly: true },
+  ),
+);
 export const LAYOUT_OPTIONS: readonly OptionRow[] = [
   value(
     '--format',

@@ -53,6 +53,8 @@ function lineFormat(output: BulkOutput, { paint, found, pretty }: LineSettings):
       const [keyError, valueError] = [record.decoding?.key?.error, record.decoding?.value?.error];
       if (keyError !== undefined) cells.push(paint('bad', `(key not decoded: ${keyError})`));
       if (valueError !== undefined) cells.push(paint('bad', `(value not decoded: ${valueError})`));
+      const headerError = record.decoding?.headers?.find((header) => header?.error)?.error;
+      if (headerError !== undefined) cells.push(paint('bad', `(header not decoded: ${headerError})`));
       const bytes = Buffer.from(`${cells.join('\t')}\n`);
       output.bytes(bytes, 0, bytes.length);
     },

@@ -1,8 +1,10 @@
 /** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { RecordBrowser } from '../../admin/records/browser.ts';
+import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { PlannedRange } from '../../admin/records/range.ts';
+import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import type { ScanOptions } from '../../admin/records/scan.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { counted } from '../../base/plural.ts';
@@ -157,6 +159,21 @@ async function whereFilter(context: CommandContext, options: ParsedOptions): Pro
   return compileFilter(text, context.runtime.clock.nowMs());
 }
 
+async function withChosenDecoders(options: ParsedOptions, fallback: RecordDecoder | undefined) {
+  const chosen = DECODED_PARTS.filter((part) => options.has(`${part}-decoder`)).map((part) => {
+    const text = options.value(`${part}-decoder`);
+    const name = DECODER_NAMES.find((known) => known === text?.toLowerCase());
+    if (name === undefined) {
+      throw usageError(`invalid value '${text}' for --${part}-decoder`, `use one of ${DECODER_NAMES.join(', ')}`);
+    }
+    if (options.has(`${part}-schema`)) throw usageError(`--${part}-decoder cannot be combined with --${part}-schema`);
+    return [part, name];
+  });
+  if (chosen.length === 0) return fallback;
+  const { chosenDecoder } = await import('../../admin/records/chosen-decoder.ts');
+  return chosenDecoder(Object.fromEntries(chosen), fallback);
+}
+
 /** Connects, calls `work` with a reader, and disconnects. */
 export async function withRecordReader<Result>(
   command: Command<unknown>,
@@ -167,7 +184,7 @@ export async function withRecordReader<Result>(
   const filter = await whereFilter(context, options);
   const lookup = await keyOption(options);
   const isolation = isolationOption(options);
-  const decoder = isRaw ? undefined : await recordDecoder(context, options);
+  const decoder = isRaw ? undefined : await withChosenDecoders(options, await recordDecoder(context, options));
   const bootstrap = await bootstrapOf(context, options, '');
   const configured = await configuredSettings(context, options);
   const cluster = connect(context, { bootstrap, clientId, checked: configured.checked });

@@ -2,8 +2,9 @@
  * Stores the progress of a copy as the committed offsets of a dedicated group in the target cluster. The offsets are
  * committed in the same transaction as the records, so neither can exist without the other. Deleting the target topic
  * also deletes the offsets. The group id includes the source's topic id, so a source that was deleted and recreated is
- * copied from the beginning.
+ * copied from the beginning. It also includes a hash of the selection, so each selection has its own progress.
  */
+import { createHash } from 'node:crypto';
 import { fetchOffsets } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
@@ -15,8 +16,15 @@ const METADATA_PAGE = /.{1,4000}(?:,|$)/g;
 /** The prefix of the progress groups, and of the transactional ids that commit to them. */
 export const COPY_PREFIX = 'kts-copy.';
 
-export function copyGroup(source: { readonly name: string; readonly id: string }, target: string): string {
-  return `${COPY_PREFIX}${source.name}.${target}.${source.id}`;
+/** `selection` lists the options that decide which records are copied. It is empty for a copy of all records. */
+export function copyGroup(
+  source: { readonly name: string; readonly id: string },
+  target: string,
+  selection: readonly string[] = [],
+): string {
+  const group = `${COPY_PREFIX}${source.name}.${target}.${source.id}`;
+  if (selection.length === 0) return group;
+  return `${group}.v1-${createHash('sha256').update(JSON.stringify(selection)).digest('hex').slice(0, 16)}`;
 }
 
 /** Progress groups do not consume, so their lag has no meaning. */

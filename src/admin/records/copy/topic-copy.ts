@@ -28,6 +28,7 @@ import { deletedRecords } from '../deletion-watch.ts';
 import type { PartitionOffset } from '../range.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
+import type { CopySelection } from './selection.ts';
 
 /** A transaction is committed when it has been open for this long. */
 const COMMIT_INTERVAL_MS = 5_000;
@@ -45,8 +46,12 @@ export interface TopicCopyOptions {
   readonly partitions: number;
   /** Whether each partition is copied to the one with the same number. */
   readonly keepsPartitions: boolean;
-  /** The group whose offsets store the progress. */
-  readonly group: string;
+  /** The group whose offsets store the progress. Without it, only `committed` has the progress. */
+  readonly group: string | undefined;
+  /** By default all records are copied. If it throws, the copy commits the preceding batches and then fails. */
+  readonly selection?: CopySelection | undefined;
+  readonly commitIntervalMs?: number;
+  readonly onCommit?: () => void;
   /** The range of each partition that earlier copies have covered. This copy starts at its end. */
   readonly copied: CopiedRanges;
   /** The exclusive end offset of each partition, or undefined to follow the source. */
@@ -56,6 +61,18 @@ export interface TopicCopyOptions {
    * with an end. The next copy resumes those partitions.
    */
   readonly onGaps: (gaps: readonly Gap[]) => void;
+}
+
+interface CopyRange {
+  readonly partition: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface CopyProgress {
+  readonly records: number;
+  /** The next offset to copy, by source partition. */
+  readonly positions: ReadonlyMap<number, number>;
 }
 
 export class TopicCopy {
@@ -70,8 +87,11 @@ export class TopicCopy {
   #inTransaction = false;
   #transactionStartMs = 0;
   #roundRobin = 0;
+  #selectionError: unknown;
+  /** Includes the records of the open transaction. */
   records = 0;
   bytes = 0;
+  committed: CopyProgress;
   /** Set this to end the copy after committing the open transaction. */
   isStopped = false;
 
@@ -80,6 +100,7 @@ export class TopicCopy {
     this.#positions = new Map([...options.copied].map(([partition, { next }]) => [partition, next]));
     this.#firsts = new Map([...options.copied].map(([partition, { first }]) => [partition, first]));
     this.#ends = options.ends && new Map(options.ends);
+    this.committed = this.#progress();
   }
 
   /** The number of offsets that remain to be copied, or undefined if the copy has no end. */
@@ -87,6 +108,10 @@ export class TopicCopy {
     const ends = this.#ends;
     if (ends === undefined) return undefined;
     return [...ends].reduce((sum, [partition, end]) => sum + Math.max(0, end - this.#position(partition)), 0);
+  }
+
+  #progress(): CopyProgress {
+    return { records: this.records, positions: new Map(this.#positions) };
   }
 
   #position(partition: number): number {
@@ -123,6 +148,8 @@ export class TopicCopy {
       if (this.#inTransaction && (fetched === undefined || this.#shouldCommit())) await this.#commit();
     }
     if (this.#inTransaction) await this.#commit();
+    this.committed = this.#progress();
+    if (this.#selectionError !== undefined) throw this.#selectionError;
   }
 
   #endOf(partition: number): number {
@@ -132,7 +159,7 @@ export class TopicCopy {
 
   #shouldCommit(): boolean {
     const ageMs = this.#options.consumer.cluster.runtime.clock.monotonicMs() - this.#transactionStartMs;
-    return ageMs >= COMMIT_INTERVAL_MS;
+    return ageMs >= (this.#options.commitIntervalMs ?? COMMIT_INTERVAL_MS);
   }
 
   #begin(): void {
@@ -143,15 +170,17 @@ export class TopicCopy {
   }
 
   async #commit(): Promise<void> {
-    const { producer, target, partitions, group } = this.#options;
+    const { producer, target, partitions, group, onCommit } = this.#options;
     this.#sendMerged();
     const ranges = new Map([...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at) }]));
     // Errors are ignored here because the commit reports them.
-    for (const [groupId, offsets] of progressOf(group, ranges, target, partitions)) {
+    for (const [groupId, offsets] of group === undefined ? [] : progressOf(group, ranges, target, partitions)) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
     }
     await producer.commitTransaction();
     this.#inTransaction = false;
+    this.committed = this.#progress();
+    onCommit?.();
   }
 
   /** Advances past records that were deleted before they were copied. Otherwise no fetch would reach the end offset. */
@@ -203,23 +232,48 @@ export class TopicCopy {
       },
     );
     this.#begin();
-    for (const at of batches) await this.#copy(records, at, { partition, start: fetched.offset, end });
+    const range = { partition, start: fetched.offset, end };
+    const { selection } = this.#options;
+    for (const at of batches) {
+      const selected = selection && (await this.#select(selection, records, at, range));
+      if (this.#selectionError !== undefined) {
+        this.#positions.set(partition, Math.max(fetched.offset, baseOffsetAt(records, at)));
+        return;
+      }
+      if (selected?.size !== 0) await this.#copy(records, at, range, selected);
+    }
     this.#positions.set(partition, Math.min(end, fetched.nextOffset));
     consumer.recycle(fetched);
     if (fetched.nextOffset >= end) consumer.pause([fetched]);
   }
 
-  async #copy(
-    records: Buffer,
-    at: number,
-    range: { readonly partition: number; readonly start: number; readonly end: number },
-  ): Promise<void> {
-    if (this.#options.keepsPartitions && canSendUnchanged(records, at, range)) {
+  /** Returns the offsets of the batch that the selection accepts. */
+  async #select({ prepare, accepts }: CopySelection, records: Buffer, at: number, range: CopyRange) {
+    const { source } = this.#options;
+    const selected = new Set<number>();
+    try {
+      for (const cursor = RecordCursor.open(records, at); cursor.next(); ) {
+        if (cursor.offset < range.start || cursor.offset >= range.end) continue;
+        const preparing = prepare?.(cursor, source);
+        if (preparing !== undefined) await preparing;
+        if (accepts(cursor, range.partition, source)) selected.add(cursor.offset);
+      }
+    } catch (error) {
+      this.#selectionError = error;
+      this.isStopped = true;
+    }
+    return selected;
+  }
+
+  async #copy(records: Buffer, at: number, range: CopyRange, selected: ReadonlySet<number> | undefined): Promise<void> {
+    const isWhole = selected === undefined || selected.size === recordCountAt(records, at);
+    if (isWhole && this.#options.keepsPartitions && canSendUnchanged(records, at, range)) {
       if (isWorthJoining(records, at)) await this.#join(range.partition, records, at);
       else await this.#write(range.partition, records, at);
       return;
     }
-    for (const [partition, batch] of this.#rebuild(records, at, range)) await this.#write(partition, batch, 0);
+    for (const [partition, batch] of this.#rebuild(records, at, range, selected))
+      await this.#write(partition, batch, 0);
   }
 
   async #join(partition: number, records: Buffer, at: number): Promise<void> {
@@ -254,7 +308,8 @@ export class TopicCopy {
   #rebuild(
     records: Buffer,
     at: number,
-    { partition, start, end }: { readonly partition: number; readonly start: number; readonly end: number },
+    { partition, start, end }: CopyRange,
+    selected: ReadonlySet<number> | undefined,
   ): Map<number, Buffer> {
     const { keepsPartitions, partitions } = this.#options;
     const codec = codecAt(records, at);
@@ -262,7 +317,7 @@ export class TopicCopy {
     const keylessPartition = this.#roundRobin++ % partitions;
     const cursor = RecordCursor.open(records, at);
     while (cursor.next()) {
-      if (cursor.offset < start || cursor.offset >= end) continue;
+      if (cursor.offset < start || cursor.offset >= end || selected?.has(cursor.offset) === false) continue;
       const { key, value, headers, timestamp } = cursor;
       const to = keepsPartitions
         ? partition
