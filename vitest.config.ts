@@ -11,6 +11,7 @@ const LONG_TESTS = [
   'test/commands/apply/command.test.ts',
   'test/commands/cluster/fleet/host-shell.test.ts',
   'test/commands/console-producer/feed.test.ts',
+  'test/commands/copy/selection.test.ts',
   'test/commands/efak/command.test.ts',
   'test/commands/fleet.test.ts',
   'test/commands/flume-ng/command.test.ts',
@@ -69,7 +70,9 @@ const LONG_TESTS = [
   'test/web/server/changes/routes.test.ts',
   'test/web/server/cluster-policy.test.ts',
   'test/web/server/dashboard-thread.test.ts',
+  'test/web/server/messages/decoding.test.ts',
   'test/web/server/messages/schemas.test.ts',
+  'test/web/server/routes/replays.test.ts',
 ];
 
 const LONGEST = [

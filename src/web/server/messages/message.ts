@@ -1,14 +1,19 @@
 /** A message as the API returns it: decoded for display, and shortened in lists. */
 
 import { z } from 'zod';
-import { decode, FORMATS } from '../../../admin/records/decode.ts';
-import type { RecordView } from '../../../admin/records/record-view.ts';
+import { decode, FORMATS, type Origin } from '../../../admin/records/decode.ts';
+import { DECODER_NAMES } from '../../../admin/records/decoder-names.ts';
+import type { PartDecoding, RecordView } from '../../../admin/records/record-view.ts';
+import { TRANSACTION_OUTCOMES, transactionOutcomes } from '../../../admin/records/transaction-outcomes.ts';
 import { matchesUnescaped, unescapeJson } from '../../../base/json-escapes.ts';
+import type { Cluster } from '../cluster.ts';
 
 /** Lists hold this many characters of a key or value. */
 const PREVIEW_LENGTH = 300;
 /** A preview starts this many characters before the first search term. */
 const LEAD_LENGTH = 24;
+/** After this time, the outcome of a transaction is reported as unknown. */
+const OUTCOME_TIMEOUT_MS = 5_000;
 
 const SCHEMA_FORMATS = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'jsonSchema' } as const;
 
@@ -18,9 +23,16 @@ const payloadSchema = z.object({
   sizeBytes: z.number(),
   schemaId: z.union([z.number(), z.string()]).optional().describe('The id or GUID of the schema'),
   schemaName: z.string().optional(),
-  error: z.string().optional().describe('Why the bytes could not be decoded with their schema'),
+  decoder: z.enum(DECODER_NAMES).optional().describe('The chosen decoder'),
+  error: z.string().optional().describe('Why the bytes could not be decoded with their schema or the chosen decoder'),
 });
-const position = { partition: z.number(), offset: z.number(), timestamp: z.number() };
+export const transactionSchema = z.object({ producerId: z.number(), outcome: z.enum(TRANSACTION_OUTCOMES) });
+const position = {
+  partition: z.number(),
+  offset: z.number(),
+  timestamp: z.number(),
+  transaction: transactionSchema.optional().describe('Absent if the message is not transactional'),
+};
 const fullPayloadSchema = payloadSchema.extend({ base64: z.string() }).nullable();
 
 export const previewSchema = z.object({ ...position, key: payloadSchema.nullable(), value: payloadSchema.nullable() });
@@ -35,14 +47,44 @@ export const messageSchema = z.object({
 
 type Payload = z.output<typeof payloadSchema>;
 
-function payloadOf(record: RecordView, part: 'key' | 'value', topic: string): Payload | null {
-  const bytes = record[part];
-  if (bytes === null) return null;
-  const sizeBytes = (record.stored?.[part] ?? bytes).length;
-  const { schema, error } = record.decoding?.[part] ?? {};
-  if (schema === undefined) return { ...decode(bytes, { topic, part, key: record.key }), sizeBytes, error };
+type Transaction = z.output<typeof transactionSchema>;
+
+function decodedPayload(bytes: Buffer, stored: Buffer, decoding: PartDecoding | undefined, origin: Origin): Payload {
+  const sizeBytes = stored.length;
+  const { schema, decoder, error } = decoding ?? {};
+  if (decoder === 'hex') return { format: 'binary', text: bytes.toString(), sizeBytes, decoder };
+  if (schema === undefined) return { ...decode(bytes, origin), sizeBytes, decoder, error };
   const format = SCHEMA_FORMATS[schema.type];
   return { format, text: bytes.toString(), sizeBytes, schemaId: schema.id, schemaName: schema.name };
+}
+
+function payloadOf(record: RecordView, part: 'key' | 'value', topic: string): Payload | null {
+  const bytes = record[part];
+  const origin = { topic, part, key: record.key };
+  return bytes && decodedPayload(bytes, record.stored?.[part] ?? bytes, record.decoding?.[part], origin);
+}
+
+/** `withOutcomes` looks up the outcome. */
+export function transactionOf(producerId: number | undefined): Transaction | undefined {
+  return producerId === undefined ? undefined : { producerId, outcome: 'unknown' };
+}
+
+/** Fills in the outcomes of the transactions. A `read_committed` read has returned only committed messages. */
+export async function withOutcomes<
+  Message extends { partition: number; offset: number; transaction?: Transaction | undefined },
+>({ client }: Cluster, topic: string, messages: readonly Message[], isolation?: string): Promise<Message[]> {
+  const records = messages.flatMap(({ partition, offset, transaction }) =>
+    transaction === undefined ? [] : [{ partition, offset, producerId: transaction.producerId }],
+  );
+  const outcomes =
+    isolation === 'read_committed'
+      ? records.map(() => 'committed')
+      : await transactionOutcomes(client, topic, records, OUTCOME_TIMEOUT_MS);
+  return messages.map((message) =>
+    message.transaction === undefined
+      ? message
+      : { ...message, transaction: { ...message.transaction, outcome: outcomes.shift() } },
+  );
 }
 
 function previewPayload(payload: Payload | null, terms: readonly string[]): Payload | null {
@@ -61,10 +103,11 @@ function previewPayload(payload: Payload | null, terms: readonly string[]): Payl
 
 /** Returns a function that converts a record to a list item. The item shows the first of `terms` that occurs. */
 export function previewer(topic: string, terms: readonly string[] = []) {
-  return (record: RecordView, partition: number): z.output<typeof previewSchema> => ({
+  return (record: RecordView, partition: number, producerId?: number): z.output<typeof previewSchema> => ({
     partition,
     offset: record.offset,
     timestamp: record.timestamp,
+    transaction: transactionOf(producerId),
     key: previewPayload(payloadOf(record, 'key', topic), terms),
     value: previewPayload(payloadOf(record, 'value', topic), terms),
   });
@@ -76,12 +119,13 @@ export function fullMessage(record: RecordView, partition: number, topic: string
     const shown = payloadOf(record, part, topic);
     return shown && { ...shown, base64: (record.stored ?? record)[part]?.toString('base64') ?? '' };
   };
-  const headerPayload = (bytes: Buffer | null) =>
-    bytes && {
-      ...decode(bytes, { topic, part: 'header', key }),
-      sizeBytes: bytes.length,
-      base64: bytes.toString('base64'),
-    };
+  const storedHeaders = (record.stored ?? record).headers;
+  const headerPayload = (bytes: Buffer | null, at: number) => {
+    if (bytes === null) return null;
+    const stored = storedHeaders[at]?.value ?? bytes;
+    const shown = decodedPayload(bytes, stored, record.decoding?.headers?.[at], { topic, part: 'header', key });
+    return { ...shown, base64: stored.toString('base64') };
+  };
   return {
     partition,
     offset,
@@ -89,7 +133,7 @@ export function fullMessage(record: RecordView, partition: number, topic: string
     timestampType: record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime',
     key: payload('key'),
     value: payload('value'),
-    headers: record.headers.map((header) => ({ key: header.key, value: headerPayload(header.value) })),
+    headers: record.headers.map((header, at) => ({ key: header.key, value: headerPayload(header.value, at) })),
   };
 }
 

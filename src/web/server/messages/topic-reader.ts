@@ -2,6 +2,8 @@
 
 import { BRIEF_WAITS, DEFAULT_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { RecordBrowser } from '../../../admin/records/browser.ts';
+import { chosenDecoder } from '../../../admin/records/chosen-decoder.ts';
+import type { DecoderName } from '../../../admin/records/decoder-names.ts';
 import { compileFilter, type Filter } from '../../../admin/records/filter/filter.ts';
 import { type OffsetSpan, spansOf } from '../../../admin/records/message-page.ts';
 import { type Bound, parseBound } from '../../../admin/records/range.ts';
@@ -11,6 +13,7 @@ import type { Cluster } from '../cluster.ts';
 import { rewriterOf } from '../cluster-policy.ts';
 import { HttpError } from '../http-error.ts';
 import { boundedFilter, REGEX_FETCH_BYTES } from './bounded-filter.ts';
+import { maskedParts } from './masking.ts';
 import { decoderOf } from './schemas.ts';
 import { Slots } from './slots.ts';
 
@@ -26,6 +29,13 @@ export interface Selection {
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly timeZone?: string | undefined;
+  /** The time to which ages such as `10m` are relative. Defaults to now. */
+  readonly asOfMs?: number | undefined;
+  readonly keyDecoder?: DecoderName | undefined;
+  readonly valueDecoder?: DecoderName | undefined;
+  readonly headerDecoder?: DecoderName | undefined;
+  /** Overrides the isolation level of a read that does not need committed records. */
+  readonly isolation?: 'read_committed' | 'read_uncommitted' | undefined;
 }
 
 export interface TopicReader {
@@ -57,14 +67,24 @@ function boundOf(name: string, text: string | undefined, nowMs: number, zone: Ti
   );
 }
 
+/** A masked part gets no chosen decoder: in another encoding, a field name would no longer match its mask. */
+export function decoderChoiceOf({ policy }: Cluster, selection: Selection) {
+  const masked = maskedParts(policy.masks ?? [], selection.topic);
+  return {
+    key: masked.includes('key') ? undefined : selection.keyDecoder,
+    value: masked.includes('value') ? undefined : selection.valueDecoder,
+    header: selection.headerDecoder,
+  };
+}
+
 /** The caller must close the reader's browser. */
 export async function openTopic(cluster: Cluster, selection: Selection, readCommitted: boolean): Promise<TopicReader> {
   const { client, policy } = cluster;
   const { topic, partition, where } = selection;
-  const nowMs = client.runtime.clock.nowMs();
+  const nowMs = selection.asOfMs ?? client.runtime.clock.nowMs();
   const zone = zoneOf(selection.timeZone);
   const rewrite = rewriterOf(policy, topic);
-  const decoder = decoderOf(cluster);
+  const decoder = chosenDecoder(decoderChoiceOf(cluster, selection), decoderOf(cluster));
   const compiled = where?.trim() ? boundedFilter(compileFilter(where, nowMs, zone), client.runtime) : undefined;
   // The batch check reads the stored bytes, so it would miss decoded text and reveal masked text.
   const filter = compiled && (rewrite || decoder) ? { ...compiled, batchCheck: () => undefined } : compiled;
@@ -78,7 +98,11 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
     rewrite,
     // A search is repeated for every page, while an export is a single request.
     waits: readCommitted ? DEFAULT_WAITS : BRIEF_WAITS,
-    settings: { ...SETTINGS, readCommitted, ...(filter?.regexLength ? { fetchMaxBytes: REGEX_FETCH_BYTES } : {}) },
+    settings: {
+      ...SETTINGS,
+      readCommitted: readCommitted || selection.isolation === 'read_committed',
+      ...(filter?.regexLength ? { fetchMaxBytes: REGEX_FETCH_BYTES } : {}),
+    },
   });
   try {
     // A name that does not exist must not act as a pattern, because permissions were checked for the name.

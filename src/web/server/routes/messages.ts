@@ -5,13 +5,15 @@
 
 import { z } from 'zod';
 import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
-import { findMessagePage, type OffsetSpan, offsetCount, rangeOf } from '../../../admin/records/message-page.ts';
+import { findMessagePage, intersect, offsetCount, rangeOf } from '../../../admin/records/message-page.ts';
+import { transactionalProducerAt } from '../../../admin/records/transaction-outcomes.ts';
 import { codecAt } from '../../../protocol/batch/batch.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import type { Cluster } from '../cluster.ts';
 import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { exportMessages } from '../messages/export.ts';
+import { maskedParts } from '../messages/masking.ts';
 import {
   fullMessage,
   messageSchema,
@@ -19,39 +21,29 @@ import {
   previewer,
   previewSchema,
   topicSchema as topic,
+  transactionOf,
+  transactionSchema,
+  withOutcomes,
 } from '../messages/message.ts';
+import { decoderFields, filterFields, rangeFields, spanSchema } from '../messages/selection.ts';
 import { readTopic } from '../messages/topic-reader.ts';
 import { defineRoute } from '../route.ts';
+import { replayRoutes } from './replays.ts';
 
 const SEARCH_BUDGET_MS = 1_000;
 
-const index = z.int().min(0);
 const parameter = z.coerce.number().int().min(0);
-const where = z.string().optional().describe('A filter, as in kts grep --where');
-const bound = z.string().max(100).optional().describe('An offset, an age or a time, as in kts grep --from');
-const timeZone = z
-  .string()
-  .max(100)
-  .optional()
-  .describe("The zone of times that name none, such as Asia/Shanghai; by default the server's");
 const limit = z.int().min(1).max(500).default(50);
-const spanSchema = z.object({ partition: index, start: index, end: index });
+const isolation = z.enum(['read_uncommitted', 'read_committed']).default('read_uncommitted');
+const undecidedSchema = z.array(positionSchema.extend({ transaction: transactionSchema })).max(500);
 const found = {
   messages: z.array(previewSchema),
   terms: z.array(z.string()).describe('The text to highlight'),
+  masked: z.array(z.enum(['key', 'value'])).describe('The parts to which a mask applies'),
   gaps: gapsSchema,
 };
 
-const exportSchema = z.object({ topic, where, partition: parameter.optional(), from: bound, to: bound, timeZone });
-
-function intersect(spans: readonly OffsetSpan[], wanted: readonly OffsetSpan[]): OffsetSpan[] {
-  const byPartition = new Map(wanted.map((span) => [span.partition, span]));
-  return spans.flatMap(({ partition, start, end }) => {
-    const other = byPartition.get(partition);
-    const common = other && { partition, start: Math.max(start, other.start), end: Math.min(end, other.end) };
-    return common !== undefined && common.start < common.end ? [common] : [];
-  });
-}
+const exportSchema = z.object({ topic, ...filterFields, ...rangeFields, partition: parameter.optional() });
 
 /** Returns the groups that have committed an offset in the partition, and whether that offset is past the message. */
 async function readersOf(cluster: Cluster, name: string, partition: number, offset: number) {
@@ -70,11 +62,9 @@ export const messageRoutes = [
     action: 'read-messages',
     input: z.object({ topic }),
     body: z.object({
-      where,
-      partition: index.optional(),
-      from: bound,
-      to: bound,
-      timeZone,
+      ...filterFields,
+      ...rangeFields,
+      isolation,
       order: z.enum(['newest', 'oldest']).default('newest'),
       limit,
       remaining: z.array(spanSchema).optional(),
@@ -95,7 +85,8 @@ export const messageRoutes = [
         const { items, remaining } = await findMessagePage(browser, query);
         const scanned = offsetCount(spans) - offsetCount(remaining);
         return {
-          messages: items,
+          messages: await withOutcomes(request.cluster, input.topic, items, body.isolation),
+          masked: maskedParts(request.cluster.policy.masks ?? [], input.topic),
           terms: [...(filter?.terms ?? [])],
           scanned,
           remaining,
@@ -111,13 +102,13 @@ export const messageRoutes = [
     action: 'read-messages',
     input: z.object({ topic }),
     body: z.object({
-      where,
-      timeZone,
-      partition: index.optional(),
+      ...filterFields,
+      isolation,
       limit,
       positions: z.array(positionSchema).optional(),
+      undecided: undecidedSchema.default([]).describe('Earlier messages whose transaction is looked up again'),
     }),
-    output: z.object({ ...found, skipped: z.number(), positions: z.array(positionSchema) }),
+    output: z.object({ ...found, skipped: z.number(), positions: z.array(positionSchema), rechecked: undecidedSchema }),
     handle: ({ input, body, ...request }) =>
       readTopic(request, { ...body, ...input }, async ({ browser, filter, spans: all }, progress) => {
         const seen = new Map(body.positions?.map(({ partition, offset }) => [partition, offset]));
@@ -126,11 +117,19 @@ export const messageRoutes = [
         const query = { ...input, limit: body.limit, spans: intersect(all, unseen), filter, toItem, progress };
         const page = await findMessagePage(browser, { ...query, order: 'newest', budgetMs: SEARCH_BUDGET_MS });
         // A partition that is unavailable keeps its position, so that it continues there when it is back.
-        const unavailable = browser.gaps.filter(({ reason }) => reason !== 'records-deleted');
+        const unavailable = browser.gaps.filter(
+          ({ reason }) => reason !== 'records-deleted' && reason !== 'open-transaction',
+        );
         const unread = new Set(unavailable.map(({ partition }) => partition));
         const reached = all.map(({ partition, end }) => ({ partition, offset: end }));
+        const [messages, rechecked] = await Promise.all([
+          withOutcomes(request.cluster, input.topic, page.items, body.isolation),
+          withOutcomes(request.cluster, input.topic, body.undecided),
+        ]);
         return {
-          messages: page.items,
+          messages,
+          rechecked,
+          masked: maskedParts(request.cluster.policy.masks ?? [], input.topic),
           terms: [...(filter?.terms ?? [])],
           skipped: body.positions === undefined ? 0 : offsetCount(page.remaining),
           positions: [
@@ -169,19 +168,21 @@ export const messageRoutes = [
     path: '/clusters/:cluster/topics/:topic/messages/:partition/:offset',
     summary: 'Get a whole message, and the groups that have consumed it',
     action: 'read-messages',
-    input: z.object({ topic, partition: parameter, offset: parameter }),
+    input: z.object({ topic, partition: parameter, offset: parameter, ...decoderFields }),
     output: messageSchema.extend({
       compression: z.string(),
       groups: z.array(z.object({ group: z.string(), hasConsumed: z.boolean() })),
     }),
-    handle: ({ input: { topic: name, partition, offset }, ...request }) =>
-      readTopic(request, { topic: name, partition }, async ({ browser, spans }, progress) => {
+    handle: ({ input: { topic: name, partition, offset, ...decoders }, ...request }) =>
+      readTopic(request, { topic: name, partition, ...decoders }, async ({ browser, spans }, progress) => {
         let codec = 0;
+        let producerId: number | undefined;
         let message: z.output<typeof messageSchema> | undefined;
         await browser.read(rangeOf(intersect(spans, [{ partition, start: offset, end: offset + 1 }]), name), {
           progress,
           acceptsBatch: (records, at) => {
-            if (message === undefined) codec = codecAt(records, at);
+            if (message === undefined)
+              [codec, producerId] = [codecAt(records, at), transactionalProducerAt(records, at)];
             return true;
           },
           visit: (record) => {
@@ -196,11 +197,16 @@ export const messageRoutes = [
         }
         const compression = Object.entries(CODEC).find(([, id]) => id === codec)?.[0] ?? 'none';
         const readers = await readersOf(request.cluster, name, partition, offset);
+        const [checked] = await withOutcomes(request.cluster, name, [
+          { partition, offset, transaction: transactionOf(producerId) },
+        ]);
         return {
           ...message,
+          transaction: checked?.transaction,
           compression,
           groups: readers.filter(({ group }) => request.access.can('view', { group })),
         };
       }),
   }),
+  ...replayRoutes,
 ] as const;

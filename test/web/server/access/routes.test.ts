@@ -122,6 +122,12 @@ const position = (topic: string) => ({ topic, partition: 0, offset: 0 });
 const BEYOND_THE_ROLE: Record<string, object[]> = {
   sql: [{ query: 'select * from hidden' }, { query: 'select * from shop where msg in (select msg from hidden)' }],
   'reassignment-proposal': [{ topics: ['shop', 'hidden'], brokers: [1] }],
+  replays: [
+    { topic: 'hidden', target: 'shop', spans: [], asOfMs: 0 },
+    { topic: 'shop', target: 'hidden', spans: [], asOfMs: 0 },
+  ],
+  'replays/cancel': [{ topic: 'hidden', id: '1' }],
+  'replays/resume': [{ topic: 'hidden', id: '1' }],
   'alerts/rules': ['', 'hidden', 'sho*'].map((pattern) => ({ name: 'x', kind: 'lag-records', pattern })),
   'alerts/silences': [{ minutes: 1 }, { minutes: 1, subject: 'shop' }, { minutes: 1, ruleId: 2, subject: 'hidden' }],
   'changes/create-topic': [{ topic: 'hidden' }],

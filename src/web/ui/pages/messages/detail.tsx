@@ -9,8 +9,10 @@ import { currentQuery, hrefWith } from '../../router.ts';
 import { useAllowed } from '../../session.ts';
 import { common } from '../../strings.ts';
 import type { TopicProps } from '../topic-tabs.ts';
-import { FullPayload, InlinePayload } from './payload.tsx';
+import { type Decoders, decoderLabel } from './decoders.tsx';
+import { FullPayload, InlinePayload, TransactionTag } from './payload.tsx';
 import { ProduceDialog } from './produce.tsx';
+import { replayStrings } from './replay-strings.ts';
 import { strings } from './strings.ts';
 
 const MESSAGE = '/clusters/:cluster/topics/:topic/messages/:partition/:offset';
@@ -22,7 +24,15 @@ type Part = (typeof PARTS)[number];
 function payloadOf({ key, value }: Message, part: Part): Message['value'] {
   if (part !== 'raw' || value === null) return part === 'key' ? key : value;
   const text = atob(value.base64).replace(/./gs, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0'));
-  return { ...value, format: 'binary', text };
+  return { ...value, format: 'binary', text, error: value.decoder === undefined ? value.error : undefined };
+}
+
+/** Text from a chosen decoder would be produced as UTF-8, so such parts are produced again from their bytes. */
+function withStoredBytes(message: Message): Message {
+  const stored = (payload: Message['value']): Message['value'] =>
+    payload?.decoder === undefined ? payload : { ...payload, format: 'binary' };
+  const headers = message.headers.map(({ key, value }) => ({ key, value: stored(value) }));
+  return { ...message, key: stored(message.key), value: stored(message.value), headers };
 }
 
 function Facts({ message, payload }: { message: Message; payload: Message['value'] }) {
@@ -35,6 +45,8 @@ function Facts({ message, payload }: { message: Message; payload: Message['value
       strings.schema,
       [payload?.schemaName, payload?.schemaId && strings.schemaId(payload.schemaId)].filter(Boolean).join(', '),
     ],
+    [strings.decoder, payload?.decoder && !payload.error && decoderLabel(payload.decoder)],
+    [strings.transaction, message.transaction && strings.outcomes[message.transaction.outcome]],
     [strings.compression, message.compression],
     [strings.consumedBy, groups(true)],
     [strings.notConsumedBy, groups(false)],
@@ -51,7 +63,13 @@ function Facts({ message, payload }: { message: Message; payload: Message['value
   );
 }
 
-function Content({ message, terms, ...topic }: TopicProps & { message: Message; terms: readonly string[] }) {
+interface DetailProps extends TopicProps {
+  readonly terms: readonly string[];
+  /** Undefined if the user may not replay messages. */
+  readonly onReplay: (() => void) | undefined;
+}
+
+function Content({ message, terms, onReplay, ...topic }: DetailProps & { message: Message }) {
   const [isProducing, setProducing] = useState(false);
   const mayProduce = useAllowed('produce', { topic: topic.topic });
   const part = PARTS.find((one) => one === currentQuery()['part']) ?? 'value';
@@ -86,15 +104,22 @@ function Content({ message, terms, ...topic }: TopicProps & { message: Message; 
             {strings.produceAgain}
           </button>
         )}
+        {onReplay && message.transaction?.outcome !== 'aborted' && (
+          <button type="button" class="link" onClick={onReplay}>
+            {replayStrings.replayOne}
+          </button>
+        )}
       </div>
-      {isProducing && <ProduceDialog {...topic} original={message} onClose={() => setProducing(false)} />}
+      {isProducing && (
+        <ProduceDialog {...topic} original={withStoredBytes(message)} onClose={() => setProducing(false)} />
+      )}
     </>
   );
 }
 
-export function MessageDetail(props: TopicProps & { partition: number; offset: number; terms: readonly string[] }) {
-  const { partition, offset, ...rest } = props;
-  const resource = useData(MESSAGE, { topic: props.topic, partition, offset }, { refreshMs: 0 });
+export function MessageDetail(props: DetailProps & { partition: number; offset: number; decoders: Decoders }) {
+  const { partition, offset, decoders, ...rest } = props;
+  const resource = useData(MESSAGE, { topic: props.topic, partition, offset, ...decoders }, { refreshMs: 0 });
   const title = strings.position(partition, formatCount(offset));
   const panel = useRef<HTMLElement>(null);
   // On a narrow screen, the panel is above the list.
@@ -103,6 +128,7 @@ export function MessageDetail(props: TopicProps & { partition: number; offset: n
     <section ref={panel} class="card message-detail" aria-label={title}>
       <div class="card-head">
         <h2 class="grow">{title}</h2>
+        <TransactionTag transaction={resource.data?.transaction} />
         <a class="dim" href={hrefWith({ message: undefined, part: undefined })} aria-label={common.close}>
           ✕
         </a>

@@ -9,19 +9,32 @@ import { errorText } from '../../components/loaded.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { formatCount, formatDuration, formatTime } from '../../format.ts';
 import { currentQuery, hrefWith } from '../../router.ts';
+import { useAllowed } from '../../session.ts';
 import type { TopicProps } from '../topic-tabs.ts';
+import { useDecoders } from './decoders.tsx';
 import { MessageDetail } from './detail.tsx';
-import { InlinePayload } from './payload.tsx';
+import { InlinePayload, TransactionTag } from './payload.tsx';
+import { ReplayDialog, type ReplaySelection } from './replay-dialog.tsx';
+import { Replays } from './replay-status.tsx';
+import { replayStrings } from './replay-strings.ts';
 import { strings } from './strings.ts';
 import { Toolbar } from './toolbar.tsx';
-import { type MessageList, type MessageQuery, type Preview, useMessages } from './use-messages.ts';
+import { idOf, type MessageList, type MessageQuery, type Preview, useMessages } from './use-messages.ts';
+import { useSelection } from './use-selection.tsx';
 
-const idOf = ({ partition, offset }: Preview) => `${partition}:${offset}`;
-
-function commandOf(topic: string, { where, partition, from, to, order }: MessageQuery, isLive: boolean): string[] {
+function commandOf(topic: string, query: MessageQuery, isLive: boolean, masked: readonly string[]): string[] {
+  const { where, partition, from, to, order, isolation } = query;
   const hasStart = order === 'oldest' || from !== undefined || to !== undefined;
   const range = hasStart ? { from: from ?? 'earliest', to } : { lines: 50 };
-  const options = Object.entries({ where, partition, ...(isLive ? {} : range) });
+  const options = Object.entries({
+    where,
+    partition,
+    ...(isLive ? {} : range),
+    'isolation-level': isolation === 'read_committed' ? isolation : undefined,
+    'key-decoder': masked.includes('key') ? undefined : query.keyDecoder,
+    'value-decoder': masked.includes('value') ? undefined : query.valueDecoder,
+    'header-decoder': query.headerDecoder,
+  });
   const args = options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
   return ['tail', topic, ...(isLive ? ['--follow'] : []), ...args];
 }
@@ -44,7 +57,15 @@ function columnsOf(terms: readonly string[], selected: string | undefined): Colu
       ),
     },
     { label: strings.key, cell: ({ key }) => <InlinePayload payload={key} terms={terms} /> },
-    { label: strings.value, cell: ({ value }) => <InlinePayload payload={value} terms={terms} /> },
+    {
+      label: strings.value,
+      cell: ({ value, transaction }) => (
+        <>
+          <TransactionTag transaction={transaction} />
+          <InlinePayload payload={value} terms={terms} />
+        </>
+      ),
+    },
   ];
 }
 
@@ -64,8 +85,11 @@ function Summary({ list, hasFilter, isLive }: { list: MessageList; hasFilter: bo
 }
 
 export function MessagesTab(props: TopicProps) {
-  const { where, partition, from, to, order, live, message } = currentQuery();
+  const { where, partition, from, to, order, live, message, isolation } = currentQuery();
+  const decoders = useDecoders(props.topic);
   const query: MessageQuery = {
+    ...decoders,
+    isolation: isolation === 'read_committed' ? isolation : 'read_uncommitted',
     where,
     from,
     to,
@@ -80,6 +104,30 @@ export function MessagesTab(props: TopicProps) {
   const { messages, terms, error, isRunning, remaining } = list;
   const selected = /^(\d+):(\d+)$/.exec(message ?? '');
   const isNarrowed = [where, partition, from, to].some(Boolean);
+  const mayReplay = useAllowed('produce', {});
+  const [replay, setReplay] = useState<ReplaySelection>();
+  const selection = useSelection(messages, `${props.topic} ${JSON.stringify(query)} ${isLive}`);
+  const { order: _order, isolation: _isolation, ...matches } = query;
+  const position = selected && { partition: Number(selected[1]), offset: Number(selected[2]) };
+  const replayActions = mayReplay && !isLive && messages.length > 0 && (
+    <>
+      <button type="button" class="link" onClick={selection.toggleMode}>
+        {selection.isActive ? replayStrings.endSelection : replayStrings.select}
+      </button>
+      <button
+        type="button"
+        class="link"
+        disabled={selection.isActive && selection.positions.length === 0}
+        onClick={() => setReplay(selection.isActive ? { messages: selection.positions } : matches)}
+      >
+        {selection.isActive
+          ? replayStrings.replaySelected(selection.positions.length)
+          : isNarrowed
+            ? replayStrings.replayMatches
+            : replayStrings.replayAll}
+      </button>
+    </>
+  );
   const action = isRunning ? strings.cancel : where ? strings.further : strings.more;
   const button = !isLive && remaining?.length !== 0 && error?.status !== 400 && (
     <button type="button" class="link" onClick={isRunning ? cancel : more}>
@@ -88,21 +136,35 @@ export function MessagesTab(props: TopicProps) {
   );
   return (
     <>
-      <Toolbar {...props} query={query} isLive={isLive} onReload={reload} onExportGaps={setExportGaps} />
+      <Toolbar
+        {...props}
+        query={query}
+        isLive={isLive}
+        masked={list.masked}
+        onReload={reload}
+        onExportGaps={setExportGaps}
+      />
       {error && (
         <div role="alert">
           <Note tone="bad">{errorText(error)}</Note>
         </div>
       )}
       <GapNote gaps={[...list.gaps, ...exportGaps]} />
+      {mayReplay && <Replays key={props.topic} topic={props.topic} />}
       <div class="message-panels">
         <section class="card message-list">
           <div class="card-head">
             <Summary list={list} hasFilter={Boolean(where)} isLive={isLive} />
             {button}
+            {replayActions}
           </div>
           {messages.length > 0 && (
-            <Table label={strings.messages} columns={columnsOf(terms, message)} rows={messages} rowKey={idOf} />
+            <Table
+              label={strings.messages}
+              columns={[...selection.columns, ...columnsOf(terms, message)]}
+              rows={messages}
+              rowKey={idOf}
+            />
           )}
           {messages.length > 20 && button && <div class="pager">{button}</div>}
           {messages.length === 0 && remaining?.length === 0 && (
@@ -114,18 +176,20 @@ export function MessagesTab(props: TopicProps) {
               )}
             </EmptyState>
           )}
-          <CommandLine args={commandOf(props.topic, query, isLive)} />
+          <CommandLine args={commandOf(props.topic, query, isLive, list.masked)} />
         </section>
-        {selected && (
+        {position && (
           <MessageDetail
             key={message}
             {...props}
-            partition={Number(selected[1])}
-            offset={Number(selected[2])}
+            {...position}
             terms={terms}
+            decoders={decoders}
+            onReplay={mayReplay ? () => setReplay({ messages: [position] }) : undefined}
           />
         )}
       </div>
+      {replay && <ReplayDialog topic={props.topic} selection={replay} onClose={() => setReplay(undefined)} />}
     </>
   );
 }

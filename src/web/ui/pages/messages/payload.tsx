@@ -1,5 +1,6 @@
 /** Shows keys and values. JSON is indented token by token and never parsed, so numbers appear exactly as they were written. */
 import type { ComponentChildren } from 'preact';
+import { decoderLabel } from './decoders.tsx';
 import { strings } from './strings.ts';
 import type { Preview } from './use-messages.ts';
 
@@ -40,16 +41,32 @@ function indentedJson(text: string, terms: readonly string[]): ComponentChildren
   });
 }
 
+function failureText({ decoder, error }: NonNullable<Preview['value']>): string {
+  return decoder === undefined ? `${strings.notDecoded}: ${error}` : strings.doesNotFitHint(decoderLabel(decoder));
+}
+
+/** Marks a message that consumers with `read_committed` do not get, or may not get. */
+export function TransactionTag({ transaction }: Pick<Preview, 'transaction'>) {
+  if (transaction === undefined || transaction.outcome === 'committed') return null;
+  const { outcome } = transaction;
+  return (
+    <span class={`tag transaction ${outcome === 'aborted' ? 'bad' : 'warn'}`} title={strings.outcomeHints[outcome]}>
+      {strings.outcomes[outcome]}
+    </span>
+  );
+}
+
 /** One line. Null, empty and binary data each have their own look. */
 export function InlinePayload({ payload, terms }: PayloadProps) {
   if (payload === null) return <i class="dim">null</i>;
   if (payload.sizeBytes === 0) return <span class="tag plain">{strings.empty}</span>;
-  const { format, text, error } = payload;
-  const tag = error !== undefined ? strings.notDecoded : TAGGED_FORMATS.includes(format) && strings.formats[format];
+  const { format, text, error, decoder } = payload;
+  const failure = decoder === undefined ? strings.notDecoded : strings.doesNotFit(decoderLabel(decoder));
+  const tag = error !== undefined ? failure : TAGGED_FORMATS.includes(format) && strings.formats[format];
   return (
     <>
       {tag && (
-        <span class="tag plain" title={error}>
+        <span class="tag plain" title={error && failureText(payload)}>
           {tag}
         </span>
       )}{' '}
@@ -69,7 +86,7 @@ export function FullPayload({ payload, terms }: PayloadProps) {
   const text = payload.text.slice(0, MAX_SHOWN_LENGTH);
   return (
     <>
-      {payload.error && <p class="text-warn">{`${strings.notDecoded}: ${payload.error}`}</p>}
+      {payload.error && <p class="text-warn">{failureText(payload)}</p>}
       <pre>
         {format === 'binary'
           ? text.replace(/../g, '$& ')

@@ -1,5 +1,20 @@
 /** The strings of the message browser, the produce dialog and the SQL page. */
+import type { DecoderName } from '../../../../admin/records/decoder-names.ts';
 import { defineStrings } from '../../language.ts';
+
+/** The other decoders are shown by their names in upper case. */
+const DECODERS: Partial<Record<DecoderName, string>> = {
+  int16: 'Int16',
+  int32: 'Int32',
+  int64: 'Int64',
+  uint32: 'UInt32',
+  uint64: 'UInt64',
+  float32: 'Float',
+  float64: 'Double',
+  big5: 'Big5',
+  shift_jis: 'Shift JIS',
+  'windows-1252': 'Windows-1252',
+};
 
 export const strings = defineStrings({
   en: {
@@ -63,6 +78,24 @@ export const strings = defineStrings({
     schema: 'Schema',
     schemaId: (id: number | string) => `id ${id}`,
     notDecoded: 'Not decoded',
+    decoder: 'Decoder',
+    decoderOf: (part: string) => `${part} decoder`,
+    automaticDecoder: 'Automatic',
+    decoders: { ...DECODERS, hex: 'Hex', boolean: 'Boolean' },
+    doesNotFit: (decoder: string) => `Not ${decoder}`,
+    doesNotFitHint: (decoder: string) =>
+      `These bytes are not valid ${decoder}, so they are shown without that decoder.`,
+    masked: 'Masked',
+    maskedHint: 'A mask applies, so no other decoder can be chosen.',
+    isolation: 'Isolation level',
+    transaction: 'Transaction',
+    outcomes: { committed: 'Committed', aborted: 'Aborted', open: 'Open', unknown: 'Outcome unknown' },
+    outcomeHints: {
+      committed: '',
+      aborted: 'The transaction was aborted. Consumers with read_committed skip this message.',
+      open: 'The transaction has not ended. Consumers with read_committed wait for it.',
+      unknown: 'The brokers did not report in time whether the transaction was committed.',
+    },
     compression: 'Compression',
     consumedBy: 'Consumed by',
     notConsumedBy: 'Not yet by',
@@ -155,6 +188,23 @@ export const strings = defineStrings({
     schema: 'Schema',
     schemaId: (id) => `ID ${id}`,
     notDecoded: '未解码',
+    decoder: '解码方式',
+    decoderOf: (part) => `${part}的解码方式`,
+    automaticDecoder: '自动',
+    decoders: { ...DECODERS, hex: '十六进制', boolean: '布尔值' },
+    doesNotFit: (decoder) => `不是 ${decoder}`,
+    doesNotFitHint: (decoder) => `这些字节不是有效的 ${decoder}，因此未按该方式解码。`,
+    masked: '已脱敏',
+    maskedHint: '已应用脱敏规则，不能选择其他解码方式。',
+    isolation: '隔离级别',
+    transaction: '事务',
+    outcomes: { committed: '已提交', aborted: '已中止', open: '未结束', unknown: '结果未知' },
+    outcomeHints: {
+      committed: '',
+      aborted: '事务已中止。使用 read_committed 的消费者会跳过此消息。',
+      open: '事务尚未结束。使用 read_committed 的消费者会等待它结束。',
+      unknown: 'Broker 未能及时返回该事务是否已提交。',
+    },
     compression: '压缩',
     consumedBy: '已消费',
     notConsumedBy: '尚未消费',

@@ -4,6 +4,7 @@ import { LOCAL_ZONE } from '../../../../base/time-zone.ts';
 import { apiLink, type Gap, send } from '../../api.ts';
 import { hrefWith, navigate } from '../../router.ts';
 import type { TopicProps } from '../topic-tabs.ts';
+import { DecoderSelects } from './decoders.tsx';
 import { PartitionOptions } from './produce.tsx';
 import { useSavedFilters } from './saved-filters.ts';
 import { strings } from './strings.ts';
@@ -25,10 +26,33 @@ function withZone(text: string): string {
   return ms !== undefined && dependsOnZone ? new Date(ms).toISOString() : text;
 }
 
+function ExportLinks({ topic, query, onGaps }: { topic: string; query: MessageQuery; onGaps: (gaps: Gap[]) => void }) {
+  const { order: _order, isolation: _isolation, ...selection } = query;
+  const exportUrl = (format: string) =>
+    apiLink('/clusters/:cluster/topics/:topic/messages/export', { ...selection, topic, format });
+  // A page cannot see the headers of a download. If this request fails, so does the download.
+  const checkExport = () =>
+    send('get', '/clusters/:cluster/topics/:topic/messages/export-gaps', { ...selection, topic }).then(
+      ({ gaps }) => onGaps(gaps),
+      () => {},
+    );
+  return (
+    <>
+      <a class="button" download href={exportUrl('ndjson')} onClick={checkExport}>
+        {strings.export} NDJSON
+      </a>
+      <a class="button" download href={exportUrl('csv')} onClick={checkExport}>
+        {strings.export} CSV
+      </a>
+    </>
+  );
+}
+
 export function Toolbar(
   props: TopicProps & {
     query: MessageQuery;
     isLive: boolean;
+    masked: readonly string[];
     onReload: () => void;
     onExportGaps: (gaps: Gap[]) => void;
   },
@@ -40,19 +64,11 @@ export function Toolbar(
     const fields = Object.fromEntries(new FormData(form ?? undefined)) as Record<string, string | undefined>;
     const [from, to] = [fields['from'], fields['to']].map((text) => withZone(text?.trim() ?? ''));
     const order = fields['order'] === 'oldest' ? 'oldest' : undefined;
-    const url = hrefWith({ ...fields, from, to, order, live: live ? 1 : undefined });
+    const isolation = fields['isolation'] === 'read_committed' ? 'read_committed' : undefined;
+    const url = hrefWith({ ...fields, from, to, order, isolation, live: live ? 1 : undefined });
     if (url === hrefWith({})) props.onReload();
     else navigate(url);
   };
-  const { order: _, ...selection } = query;
-  const exportUrl = (format: string) =>
-    apiLink('/clusters/:cluster/topics/:topic/messages/export', { ...selection, topic, format });
-  // A page cannot see the headers of a download. If this request fails, so does the download.
-  const checkExport = () =>
-    send('get', '/clusters/:cluster/topics/:topic/messages/export-gaps', { ...selection, topic }).then(
-      ({ gaps }) => props.onExportGaps(gaps),
-      () => {},
-    );
   return (
     <form
       class="row message-toolbar"
@@ -125,12 +141,22 @@ export function Toolbar(
         <button type="button" class="button" onClick={(event) => apply(event.currentTarget.form, !isLive)}>
           <span aria-hidden="true">{isLive ? '■' : '▶'}</span> {isLive ? strings.stopLive : strings.live}
         </button>
-        <a class="button" download href={exportUrl('ndjson')} onClick={checkExport}>
-          {strings.export} NDJSON
-        </a>
-        <a class="button" download href={exportUrl('csv')} onClick={checkExport}>
-          {strings.export} CSV
-        </a>
+        <ExportLinks topic={topic} query={query} onGaps={props.onExportGaps} />
+      </div>
+      <div class="row options">
+        <DecoderSelects topic={topic} decoders={query} masked={props.masked} />
+        <label class="choice">
+          <span class="dim">{strings.isolation}</span>
+          <select
+            class="field"
+            name="isolation"
+            value={query.isolation}
+            onChange={(event) => apply(event.currentTarget.form)}
+          >
+            <option>read_uncommitted</option>
+            <option>read_committed</option>
+          </select>
+        </label>
       </div>
     </form>
   );

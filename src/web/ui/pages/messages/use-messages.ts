@@ -1,6 +1,7 @@
 /** Loads the messages of a topic, page by page or live. Each request is short, so a search can be cancelled at any time. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type ApiError, type Output, send } from '../../api.ts';
+import type { Decoders } from './decoders.tsx';
 
 const SEARCH = '/clusters/:cluster/topics/:topic/messages/search';
 const TAIL = '/clusters/:cluster/topics/:topic/messages/tail';
@@ -16,7 +17,9 @@ export const PRODUCED_EVENT = 'kts-produced';
 type Page = Output<typeof SEARCH, 'post'>;
 export type Preview = Page['messages'][number];
 
-export interface MessageQuery {
+export const idOf = ({ partition, offset }: Pick<Preview, 'partition' | 'offset'>) => `${partition}:${offset}`;
+
+export interface MessageQuery extends Decoders {
   readonly where: string | undefined;
   readonly partition: number | undefined;
   readonly from: string | undefined;
@@ -24,6 +27,7 @@ export interface MessageQuery {
   /** The zone of the times in the filter and the range that name none. */
   readonly timeZone: string;
   readonly order: 'newest' | 'oldest';
+  readonly isolation: 'read_uncommitted' | 'read_committed';
 }
 
 export interface MessageList extends Omit<Page, 'remaining'> {
@@ -38,6 +42,7 @@ export interface MessageList extends Omit<Page, 'remaining'> {
 const INITIAL: MessageList = {
   messages: [],
   terms: [],
+  masked: [],
   gaps: [],
   scanned: 0,
   remaining: undefined,
@@ -82,21 +87,29 @@ async function searchPage(
 /** Failed requests are repeated from the same positions, unless the request itself is invalid. */
 async function follow(
   topic: string,
-  { where, partition, timeZone }: MessageQuery,
+  { from: _from, to: _to, order: _order, ...query }: MessageQuery,
   report: Report,
   signal: AbortSignal,
 ) {
   let positions: Output<typeof TAIL, 'post'>['positions'] | undefined;
   for (let list = INITIAL; !signal.aborted; ) {
     try {
-      const body = { where, partition, timeZone, positions, limit: positions === undefined ? PAGE_SIZE : LIVE_ROWS };
+      const undecided = list.messages.flatMap(({ partition, offset, transaction }) =>
+        transaction?.outcome === 'open' || transaction?.outcome === 'unknown'
+          ? [{ partition, offset, transaction }]
+          : [],
+      );
+      const body = { ...query, undecided, positions, limit: positions === undefined ? PAGE_SIZE : LIVE_ROWS };
       const page = await send('post', TAIL, { topic }, body, signal);
       positions = page.positions;
-      const messages = [...page.messages, ...list.messages].slice(0, LIVE_ROWS);
+      const rechecked = new Map(page.rechecked.map((message) => [idOf(message), message]));
+      const earlier = list.messages.map((message) => ({ ...message, ...rechecked.get(idOf(message)) }));
+      const messages = [...page.messages, ...earlier].slice(0, LIVE_ROWS);
       list = {
         ...list,
         messages,
         terms: page.terms,
+        masked: page.masked,
         gaps: page.gaps,
         remaining: [],
         skipped: list.skipped + page.skipped,

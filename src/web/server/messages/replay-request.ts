@@ -1,0 +1,85 @@
+/** What a replay selects, who may start it, and its equivalent command. */
+import { z } from 'zod';
+import type { Access } from '../access.ts';
+import { option } from '../changes/change.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { maskedParts, masksAtLeast } from './masking.ts';
+import { positionSchema, topicSchema } from './message.ts';
+import { filterFields, rangeFields, spanSchema } from './selection.ts';
+import { decoderChoiceOf } from './topic-reader.ts';
+
+export const MAX_REPLAY_SELECTION = 200;
+
+/** Strict, because a misspelt filter would otherwise replay every message. */
+export const replaySelectionSchema = z.strictObject({
+  ...filterFields,
+  ...rangeFields,
+  messages: z.array(positionSchema).min(1).max(MAX_REPLAY_SELECTION).optional().describe('Only these messages'),
+  originalTopic: z.string().min(1).optional().describe('Only the messages whose headers name this topic and no other'),
+  target: topicSchema.optional(),
+});
+
+export const replayRequestSchema = replaySelectionSchema.extend({
+  topic: topicSchema,
+  target: topicSchema,
+  spans: z
+    .array(spanSchema)
+    .refine(
+      (spans) => new Set(spans.map(({ partition }) => partition)).size === spans.length,
+      'a partition is repeated',
+    )
+    .refine((spans) => spans.every(({ start, end }) => start <= end), 'a span ends before its start')
+    .describe("The preview's offsets, which replace `from` and `to`"),
+  asOfMs: z.number().describe("The preview's time, to which the ages in the filter are relative"),
+});
+
+export type ReplayRequest = z.output<typeof replayRequestSchema>;
+
+/** A replay writes the stored bytes, so the target must hide everything that the source hides. */
+export function authorizeReplay(
+  { policy, localSchemaOf }: Cluster,
+  access: Access,
+  topic: string,
+  target: string,
+): void {
+  access.require('read-messages', { topic });
+  access.require('produce', { topic: target });
+  const { masks = [] } = policy;
+  for (const part of maskedParts(masks, topic)) {
+    if (!masksAtLeast(masks, target, topic, part)) {
+      const problem = `${topic} has masked ${part}s, which ${target} would reveal`;
+      throw new HttpError(403, problem, `apply the same masks to ${target}`, 'REPLAY_UNMASKS');
+    }
+    // Another schema could give a masked field another name.
+    const schema = localSchemaOf?.(target, part);
+    if (schema !== undefined && schema !== localSchemaOf?.(topic, part)) {
+      const problem = `${topic} has masked ${part}s, which the schema file of ${target} could reveal`;
+      throw new HttpError(403, problem, `let one --${part}-schema option match both topics`);
+    }
+  }
+}
+
+/** Returns the arguments after `kts`. */
+export function equivalentCopy(
+  cluster: Cluster,
+  request: z.output<typeof replaySelectionSchema> & { readonly topic: string; readonly target: string },
+): string[] {
+  const { topic, target, messages = [] } = request;
+  const listed = [...Map.groupBy(messages, ({ partition }) => partition)]
+    .map(
+      ([partition, list]) => `partition = ${partition} and offset in (${list.map(({ offset }) => offset).join(', ')})`,
+    )
+    .join(' or ');
+  const filter = request.where?.trim();
+  const decoders = filter ? Object.entries(decoderChoiceOf(cluster, request)) : [];
+  return [
+    ...['copy', topic, target],
+    ...option('--where', filter && listed ? `(${filter}) and (${listed})` : filter || listed || undefined),
+    ...option('--original-topic', request.originalTopic),
+    ...option('--partition', request.partition),
+    ...option('--from', request.from || undefined),
+    ...option('--to', request.to || undefined),
+    ...decoders.flatMap(([part, name]) => option(`--${part}-decoder`, name)),
+  ];
+}

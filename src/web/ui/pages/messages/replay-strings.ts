@@ -1,0 +1,105 @@
+/** The strings of the replay dialog and of a replay's status. */
+import { defineStrings } from '../../language.ts';
+
+const messages = (text: string, count: number) => `${text} ${count === 1 ? 'message' : 'messages'}`;
+
+export const replayStrings = defineStrings({
+  en: {
+    select: 'Select',
+    endSelection: 'End selection',
+    selectShown: 'Select all shown messages',
+    replayOne: 'Replay…',
+    replayAll: 'Replay all…',
+    replayMatches: 'Replay matches…',
+    replaySelected: (count: number) => `Replay ${count} selected…`,
+    title: (topic: string) => `Replay from ${topic}`,
+    sendTo: 'Send to',
+    originOf: (text: string, count: number) => `original topic of ${messages(text, count)}; sends only those`,
+    otherTopic: 'Another topic, for all messages',
+    withoutOrigin: (count: string) => `Messages without one of these original topics: ${count}.`,
+    ambiguous: (count: string) =>
+      `Messages whose headers name several original topics: ${count}. They are sent only to a topic that you name.`,
+    target: 'Target topic',
+    atLeast: (count: string) => `at least ${count}`,
+    willSend: (text: string, count: number, target: string) => `Sends ${messages(text, count)} to ${target}.`,
+    partlyCounted: (scanned: string, total: string) =>
+      `The preview searched ${scanned} of ${total} offsets; the replay searches all of them.`,
+    unchanged:
+      'Key, value, headers and timestamp stay as they are. Aborted messages, and those that arrive after this preview, are not sent.',
+    samePartition: 'Each message keeps its partition number.',
+    byKey: 'The partition counts differ, so messages are partitioned by key.',
+    missing: (count: string) =>
+      `Selected messages that are aborted, deleted or not readable yet: ${count}. They are not sent.`,
+    warnings: {
+      'other-origin': (count: string) => `Messages whose headers name a different original topic: ${count}.`,
+      empty: (count: string) =>
+        `Messages without a key and a value: ${count}. A dead letter may be only a reference to its original.`,
+      compacted: (count: string) =>
+        `The target is compacted, so replayed messages replace newer values of their keys. Affected messages: ${count}.`,
+      'no-key': (count: string) =>
+        `The target is compacted, so the replay will fail at a message without a key. Such messages: ${count}.`,
+      expired: (count: string) =>
+        `Messages that are older than the target's retention: ${count}. The target may delete them before they are read.`,
+    },
+    unmasks: 'This topic has masked data that the target would reveal. A replay needs the same masks on both topics.',
+    submit: 'Replay',
+    replayTo: (target: string) => `Replay to ${target}`,
+    states: { running: 'Running', cancelling: 'Cancelling', done: 'Done', cancelled: 'Cancelled', failed: 'Failed' },
+    sent: (text: string, count: number) => `${messages(text, count)} sent`,
+    progress: 'Searched offsets',
+    cancel: 'Cancel replay',
+    resume: 'Send the rest',
+    dismiss: 'Dismiss',
+    span: (partition: number, first: string, last: string) => `partition ${partition}, offsets ${first}–${last}`,
+    remaining: (spans: readonly string[]) => `Not replayed: ${spans.join('; ')}.`,
+    aborted: (count: string) =>
+      `Messages in failed transactions: up to ${count}. They do not count as sent, but consumers with read_uncommitted may get them.`,
+    inDoubt: (count: string) =>
+      `The last commit got no response, so either all or none of its messages (${count}) were sent too. Check the target.`,
+  },
+  zh: {
+    select: '选择',
+    endSelection: '结束选择',
+    selectShown: '选择显示的全部消息',
+    replayOne: '重放…',
+    replayAll: '全部重放…',
+    replayMatches: '重放匹配的消息…',
+    replaySelected: (count) => `重放所选的 ${count} 条…`,
+    title: (topic) => `重放 ${topic} 的消息`,
+    sendTo: '发送到',
+    originOf: (text) => `${text} 条消息的原主题；仅发送这些消息`,
+    otherTopic: '其他主题（发送全部消息）',
+    withoutOrigin: (count) => `${count} 条消息不属于以上任何一个原主题。`,
+    ambiguous: (count) => `${count} 条消息的消息头包含多个原主题，只能发送到您指定的主题。`,
+    target: '目标主题',
+    atLeast: (count) => `至少 ${count}`,
+    willSend: (text, _, target) => `将向 ${target} 发送 ${text} 条消息。`,
+    partlyCounted: (scanned, total) => `预览搜索了 ${total} 个偏移量中的 ${scanned} 个；重放会搜索全部。`,
+    unchanged: '键、值、消息头和时间戳保持不变。已中止的消息以及本次预览之后到达的消息不会发送。',
+    samePartition: '每条消息保持原分区号。',
+    byKey: '两个主题的分区数不同，消息将按键分区。',
+    missing: (count) => `所选消息中有 ${count} 条已中止、已删除或暂不可读，不会发送。`,
+    warnings: {
+      'other-origin': (count) => `${count} 条消息的消息头指向其他原主题。`,
+      empty: (count) => `${count} 条消息没有键和值。死信可能只是对原消息的引用。`,
+      compacted: (count) => `目标主题启用了日志压实，${count} 条重放的消息会覆盖其键的较新值。`,
+      'no-key': (count) => `目标主题启用了日志压实，而 ${count} 条消息没有键，重放将在这些消息处失败。`,
+      expired: (count) => `${count} 条消息早于目标主题的保留期限，可能在被读取之前就被删除。`,
+    },
+    unmasks: '此主题含有脱敏数据，重放到目标主题会泄露这些数据。两个主题须使用相同的脱敏规则。',
+    submit: '重放',
+    replayTo: (target) => `重放到 ${target}`,
+    states: { running: '进行中', cancelling: '正在取消', done: '已完成', cancelled: '已取消', failed: '失败' },
+    sent: (text) => `已发送 ${text} 条消息`,
+    progress: '已搜索的偏移量',
+    cancel: '取消重放',
+    resume: '发送剩余消息',
+    dismiss: '隐藏',
+    span: (partition, first, last) => `分区 ${partition} 的偏移量 ${first}–${last}`,
+    remaining: (spans) => `尚未重放：${spans.join('；')}。`,
+    aborted: (count) =>
+      `失败的事务中最多有 ${count} 条消息。它们不计入已发送，但使用 read_uncommitted 的消费者可能会收到。`,
+    inDoubt: (count) =>
+      `最后一次提交未得到响应，其中的 ${count} 条消息要么全部已发送，要么全部未发送。请检查目标主题。`,
+  },
+});
