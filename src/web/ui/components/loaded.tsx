@@ -2,13 +2,16 @@
 
 import type { ComponentChildren } from 'preact';
 import type { ApiError, Resource } from '../api.ts';
+import { chineseErrorText } from '../errors/translate.ts';
 import { formatTime } from '../format.ts';
+import { language } from '../language.ts';
 import { common } from '../strings.ts';
 import { GapNote } from './gaps.tsx';
 import { Card, EmptyState, Note } from './layout.tsx';
 
-export function errorText({ message, hint }: ApiError): string {
-  if (/\p{Script=Han}$/u.test(message) && !hint) return `${message}。`;
+export function errorText(error: ApiError): string {
+  if (language === 'zh') return chineseErrorText(error, common.failures[error.status] ?? '请求失败');
+  const { message, hint } = error;
   return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}${hint ? `; ${hint}` : ''}.`;
 }
 
