@@ -7,6 +7,7 @@ import { AuditTrail } from './access/audit-trail.ts';
 import type { Sender } from './access/sender.ts';
 import { Access, type Identity } from './access.ts';
 import { HttpError } from './http-error.ts';
+import { unescapeSegment } from './path-segment.ts';
 import { EVERYTHING, isChange, type Resource, WHOLE_CLUSTER } from './permissions.ts';
 import type { Route, Services } from './route.ts';
 
@@ -79,7 +80,9 @@ export async function handleRoute(
 ): Promise<Response> {
   const { req } = context;
   const { authenticator, runtime, log } = services;
-  const parameters: Parameters = req.param();
+  const parameters: Parameters = Object.fromEntries(
+    Object.entries(req.param()).map(([key, segment]) => [key, unescapeSegment(segment)]),
+  );
   const name = parameters['cluster'];
   const isPublic = route.action === 'public';
   const cluster = name === undefined ? undefined : services.clusters.get(name);

@@ -4,6 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { z } from 'zod';
 import type { ROUTES } from '../server/features.ts';
 import type { ErrorBody } from '../server/http-error.ts';
+import { encodeSegment } from '../server/path-segment.ts';
 import type { Method } from '../server/route.ts';
 import { currentCluster, type Query, queryString } from './router.ts';
 import { sessionKey } from './session-key.ts';
@@ -44,7 +45,7 @@ export function apiUrl(path: AnyRoute['path'], input: Query = {}): string {
   const filled = path.replace(/:(\w+)/g, (_, name: string) => {
     const value = rest[name] ?? (name === 'cluster' ? currentCluster() : '');
     delete rest[name];
-    return encodeURIComponent(value);
+    return encodeSegment(value);
   });
   return `api${filled}${queryString(rest)}`;
 }

@@ -1,5 +1,6 @@
 /** Keeps the view in the URL. Links are ordinary `<a href>` elements; clicks on them are handled without a page load. */
 import { useEffect, useReducer } from 'preact/hooks';
+import { encodeSegment, unescapeSegment } from '../server/path-segment.ts';
 
 const BASE_PATH = new URL(document.baseURI).pathname;
 const listeners = new Set<() => void>();
@@ -10,7 +11,7 @@ function notify(): void {
 
 function decode(segment: string): string {
   try {
-    return decodeURIComponent(segment);
+    return unescapeSegment(decodeURIComponent(segment));
   } catch {
     return segment;
   }
@@ -38,7 +39,7 @@ export function queryString(query: Query): string {
 
 /** The link to a page of a cluster: `href(['topics', name], { tab: 'partitions' })`. */
 export function href(segments: readonly (string | number)[], query: Query = {}, cluster = currentCluster()): string {
-  return `${BASE_PATH}${['clusters', cluster, ...segments].map(encodeURIComponent).join('/')}${queryString(query)}`;
+  return `${BASE_PATH}${['clusters', cluster, ...segments].map(encodeSegment).join('/')}${queryString(query)}`;
 }
 
 /** The link to the current page with some query parameters changed. */
