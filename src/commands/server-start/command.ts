@@ -90,7 +90,7 @@ export default class ServerStart extends Command<void> {
       await this.#background(file);
       return;
     }
-    const overrides = parsePairs(options.values('override'));
+    const overrides = this.#overrides();
     if (options.has('show-config')) {
       await this.#showConfig(file, overrides);
       return;
@@ -257,8 +257,16 @@ export default class ServerStart extends Command<void> {
     };
   }
 
-  #port(): number | undefined {
-    const port = this.options.integer('port');
+  #overrides(): ReadonlyMap<string, string> {
+    const overrides = parsePairs(this.options.values('override'));
+    const uiPort = this.#port('ui-port');
+    if (uiPort === undefined) return overrides;
+    if (overrides.has(UI_PORT)) throw usageError(`--ui-port cannot be combined with --override ${UI_PORT}`);
+    return new Map([...overrides, [UI_PORT, String(uiPort)]]);
+  }
+
+  #port(option = 'port'): number | undefined {
+    const port = this.options.integer(option);
     if (port === undefined || (port >= 0 && port < 65_536)) return port;
     throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
   }
@@ -329,11 +337,12 @@ export default class ServerStart extends Command<void> {
     if (!this.strict && file !== undefined) await readProperties(context, file);
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);
     const dataDirectory = options.value('data-dir') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
-    const port = this.#port();
+    const [port, uiPort] = [this.#port(), this.#port('ui-port')];
     const args = [
       this.nodeClass,
       ...(file === undefined ? ['--data-dir', dataDirectory] : [file]),
       ...(port === undefined ? [] : ['--port', String(port)]),
+      ...(uiPort === undefined ? [] : ['--ui-port', String(uiPort)]),
       ...['ui', 'schema-registry'].flatMap((name) => (options.has(name) ? [`--${name}`] : [])),
       ...options.values('apply').flatMap((path) => ['--apply', path]),
       ...options.values('override').flatMap((pair) => ['--override', pair]),
