@@ -53,16 +53,21 @@ export async function registerVersion(
 }
 
 /** Returns the config that applies to a subject: its own, that of its context, or the global one. */
-export async function effectiveConfig(client: RegistryClient, subject: string): Promise<SubjectConfig | undefined> {
+export async function effectiveConfig(client: RegistryClient, subject?: string): Promise<SubjectConfig | undefined> {
   return (await client.config(subject, { defaultToGlobal: true })) ?? client.config();
 }
 
 /**
- * Changes settings of a subject. A subject's first config replaces the inherited one as a whole, so it starts as a copy
- * of that. Otherwise setting a policy would silently reset the compatibility level.
+ * Changes settings of a subject, or the global ones. A subject's first config replaces the inherited one as a whole, so
+ * it starts as a copy of that. Otherwise setting a policy would silently reset the compatibility level.
  */
-export async function updateConfig(client: RegistryClient, subject: string, update: SubjectConfig): Promise<void> {
-  const inherited = (await client.config(subject)) === undefined ? await effectiveConfig(client, subject) : undefined;
+export async function updateConfig(
+  client: RegistryClient,
+  subject: string | undefined,
+  update: SubjectConfig,
+): Promise<void> {
+  const isFirst = subject !== undefined && (await client.config(subject)) === undefined;
+  const inherited = isFirst ? await effectiveConfig(client, subject) : undefined;
   const { alias: _, ...settings } = inherited ?? {};
   await client.setConfig(subject, { ...settings, ...update });
 }

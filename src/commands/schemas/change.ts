@@ -1,8 +1,14 @@
-/** The subcommands of `kts schemas` that write to a registry or a file: register, delete, export and import. */
+/** The subcommands of `kts schemas` that write to a registry or a file: register, compatibility, delete, export and import. */
 
 import { exportSchemas, parseSchemaExport, withoutRules } from '../../admin/schemas/export.ts';
 import { importSchemas } from '../../admin/schemas/import.ts';
-import { deleteSubject, ownVersion, registerVersion, updateConfig } from '../../admin/schemas/subjects.ts';
+import {
+  deleteSubject,
+  effectiveConfig,
+  ownVersion,
+  registerVersion,
+  updateConfig,
+} from '../../admin/schemas/subjects.ts';
 import { plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
@@ -33,6 +39,16 @@ export async function register(invocation: Invocation): Promise<Result> {
   const { id, version } = await registerVersion(client, subject, schema, normalize);
   const line = context.output.outIsTerminal ? `${subject} version ${version} has id ${id}` : String(id);
   return plainResult([line], { subject, version, id });
+}
+
+export async function compatibility(invocation: Invocation): Promise<Result> {
+  const { options, client } = invocation;
+  const [subject] = wordsOf(options, [], 1);
+  const compatibilityLevel = choiceOf(invocation, 'set', COMPATIBILITY_LEVELS);
+  if (compatibilityLevel !== undefined) await updateConfig(client, subject, { compatibilityLevel });
+  const level = compatibilityLevel ?? (await effectiveConfig(client, subject))?.compatibilityLevel;
+  if (level === undefined) throw new CommandError(`${client.url} reports no compatibility level`, { stage: 'run' });
+  return plainResult([printable(level)], { subject: subject ?? null, compatibility: level });
 }
 
 async function confirmDelete({ context, options }: Invocation, what: string): Promise<void> {

@@ -8,13 +8,23 @@ import type { Shown } from '../../console/show/shown.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import type { RegistryClient } from '../../schemas/registry-client.ts';
 import type { Invocation } from './arguments.ts';
-import { exportAll, importAll, register, remove } from './change.ts';
+import { compatibility, exportAll, importAll, register, remove } from './change.ts';
 import { check, diff, get, list } from './inspect.ts';
 import { schemasTable } from './options.ts';
 import type { Result } from './result.ts';
 
 const DEFAULT_URL = 'http://localhost:8081';
-const SUBCOMMANDS = { list, get, register, check, diff, delete: remove, export: exportAll, import: importAll };
+const SUBCOMMANDS = {
+  list,
+  get,
+  register,
+  check,
+  compatibility,
+  diff,
+  delete: remove,
+  export: exportAll,
+  import: importAll,
+};
 
 /** Suggests an existing subject. People often give the name of the topic instead. */
 async function withSubjectHint(error: RegistryError, client: RegistryClient, subject: string): Promise<KtsError> {

@@ -93,6 +93,12 @@ export const schemasTable = tool({
       [TYPE, REFERENCE, NORMALIZE, OUTPUT],
     ),
     subcommand(
+      'compatibility',
+      'print or set the compatibility level of a subject or of the registry',
+      ['[SUBJECT]', 'the subject (default: the global level)'],
+      [value('--set', 'LEVEL', 'the new level, such as BACKWARD, FULL_TRANSITIVE or NONE', KTS_ONLY), OUTPUT],
+    ),
+    subcommand(
       'diff',
       'compare versions of a subject with each other or with a file',
       [

@@ -23,9 +23,10 @@ function plainValue(value: unknown): string {
 export function auditedFields(fields: Fields): Pick<AuditEntry, 'target' | 'details'> {
   const present = (names: readonly string[]) => names.filter((name) => plainValue(fields[name]) !== '');
   return {
-    target: present(TARGET_FIELDS)
-      .map((name) => plainValue(fields[name]))
-      .join(' '),
+    target:
+      present(TARGET_FIELDS)
+        .map((name) => plainValue(fields[name]))
+        .join(' ') || plainValue(fields['subject']),
     details: present(DETAIL_FIELDS)
       .map((name) => `${name}=${plainValue(fields[name])}`)
       .join(' '),

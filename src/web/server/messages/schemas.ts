@@ -2,6 +2,7 @@
 import { SchemaDecoder } from '../../../admin/records/schema-decoder.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
 import { checkSubjectRules, findSchema, RecordEncoder, registeredEncoder } from '../../../schemas/record-encoder.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -16,6 +17,11 @@ export function decoderOf(cluster: Cluster): SchemaDecoder | undefined {
   const decoder = decoders.get(cluster) ?? new SchemaDecoder({ registry, localSchemaOf, clock });
   decoders.set(cluster, decoder);
   return decoder;
+}
+
+export function registryOf({ name, schemaRegistry }: Cluster): RegistryClient {
+  if (schemaRegistry === undefined) throw new HttpError(404, `cluster '${name}' has no schema registry`);
+  return schemaRegistry;
 }
 
 export interface JsonWithSchema {

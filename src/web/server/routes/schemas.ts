@@ -1,12 +1,14 @@
 /** The routes that show the subjects of a cluster's schema registry. */
 import { z } from 'zod';
 import { effectiveConfig, ownVersion, summarizeSubjects } from '../../../admin/schemas/subjects.ts';
-import { referencedSubject, splitSubject } from '../../../schemas/registry-api.ts';
+import { referencedSubject } from '../../../schemas/registry-api.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { diffSchemas, readableSchema } from '../../../schemas/schema-diff.ts';
-import type { Access } from '../access.ts';
-import { HttpError } from '../http-error.ts';
+import { diffSchema, referenceSchema } from '../changes/schemas.ts';
+import { registryOf } from '../messages/schemas.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
+import { resourceOf, topicOf } from '../subject-access.ts';
 
 const versionParameter = z.coerce.number().int().min(1).optional();
 const summarySchema = z.object({
@@ -17,14 +19,9 @@ const summarySchema = z.object({
   compatibility: z.string().nullable(),
 });
 
-/** The topic of a subject that is named after one. */
-function topicOf(subject: string): string | undefined {
-  return /^([\w.-]+)-(?:key|value)$/.exec(splitSubject(subject).name)?.[1];
-}
-
-/** A subject that is not named after a topic may be used by any, so it needs the permission for all of them. */
-function resourceOf(subject: string): Parameters<Access['can']>[1] {
-  return { topic: topicOf(subject) ?? '*' };
+async function listSubjects(registry: RegistryClient, deleted: boolean): Promise<string[]> {
+  const live = new Set(await registry.subjects());
+  return deleted ? (await registry.subjects({ deleted })).filter((subject) => !live.has(subject)) : [...live];
 }
 
 export const schemaRoutes = [
@@ -34,17 +31,23 @@ export const schemaRoutes = [
     summary: 'List the subjects of the schema registry with their latest versions',
     action: 'view',
     isScopedByHandler: true,
-    input: z.object(listParameters(['name'], 'name')),
+    input: z.object({
+      ...listParameters(['name'], 'name'),
+      deleted: z.enum(['true', 'false']).optional().describe('List the soft-deleted subjects instead'),
+    }),
     output: pageSchema(summarySchema).extend({
       registryUrl: z.string().nullable().describe('Null if the cluster has no schema registry'),
+      compatibility: z.string().nullable().describe('The global level'),
     }),
     async handle({ cluster: { schemaRegistry }, input, access }) {
-      const subjects = (await schemaRegistry?.subjects()) ?? [];
+      const deleted = input.deleted === 'true';
+      const subjects = schemaRegistry === undefined ? [] : await listSubjects(schemaRegistry, deleted);
       const visible = subjects.flatMap((name) => (access.can('view', resourceOf(name)) ? [{ name }] : []));
       const page = pageOf(visible, input);
       const names = page.rows.map(({ name }) => name);
-      const rows = schemaRegistry === undefined ? [] : await summarizeSubjects(schemaRegistry, names);
-      return { ...page, rows, registryUrl: schemaRegistry?.url ?? null };
+      const rows = schemaRegistry === undefined ? [] : await summarizeSubjects(schemaRegistry, names, { deleted });
+      const compatibility = (await schemaRegistry?.config())?.compatibilityLevel ?? null;
+      return { ...page, rows, compatibility, registryUrl: schemaRegistry?.url ?? null };
     },
   }),
   defineRoute({
@@ -62,18 +65,19 @@ export const schemaRoutes = [
       registryUrl: z.string(),
       topic: z.string().nullable().describe('The topic that the subject is named after, if it exists'),
       versions: z.array(z.int()),
+      deletedVersions: z.array(z.int()).describe('The soft-deleted versions'),
       text: z.string(),
-      references: z.array(z.object({ name: z.string(), subject: z.string(), version: z.int() })),
+      references: z.array(referenceSchema),
       base: z.int().nullable(),
-      diff: z.array(z.object({ change: z.enum(['same', 'added', 'removed']), text: z.string() })),
+      diff: diffSchema,
     }),
     async handle({ cluster, input, access }) {
       const { subject } = input;
-      const registry = cluster.schemaRegistry;
       access.require('view', resourceOf(subject));
-      if (registry === undefined) throw new HttpError(404, `cluster '${cluster.name}' has no schema registry`);
-      const [versions, shown, config] = await Promise.all([
+      const registry = registryOf(cluster);
+      const [versions, allVersions, shown, config] = await Promise.all([
         registry.versions(subject),
+        registry.versions(subject, { deleted: true }),
         ownVersion(registry, subject, input.version),
         effectiveConfig(registry, subject),
       ]);
@@ -88,6 +92,7 @@ export const schemaRoutes = [
         registryUrl: registry.url,
         topic: topic !== undefined && cluster.client.metadata.topic(topic) !== undefined ? topic : null,
         versions,
+        deletedVersions: allVersions.filter((version) => !versions.includes(version)),
         text: readableSchema(shown),
         references: (shown.references ?? []).map((to) => ({ ...to, subject: referencedSubject(to, subject) })),
         base: base ?? null,

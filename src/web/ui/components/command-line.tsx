@@ -41,7 +41,9 @@ export function CommandLine({
   stdin?: string | undefined;
   isLocal?: boolean;
 }) {
-  const cluster = useSession().clusters.find(({ name }) => !isLocal && name === currentCluster());
+  // kts schemas connects only to a registry.
+  const hasCluster = !isLocal && args[0] !== 'schemas';
+  const cluster = useSession().clusters.find(({ name }) => hasCluster && name === currentCluster());
   const command = ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
   const line = stdin === undefined ? command : `printf '%s\\n' ${stdin.split('\n').map(quote).join(' ')} | ${command}`;
   return (
