@@ -154,8 +154,8 @@ export function CreateTopicButton() {
   );
 }
 
-function AddPartitionsDialog({ topic, partitionCount }: TopicProps) {
-  const [count, setCount] = useState(String(partitionCount + 1));
+export function AddPartitionsDialog({ topic, initialCount }: { topic: string; initialCount: number }) {
+  const [count, setCount] = useState(String(initialCount));
   return (
     <ChangeDialog
       change="add-partitions"
@@ -238,7 +238,7 @@ export function TopicChanges(props: TopicProps) {
   const { topic } = props;
   const items = [
     configMenuItem('topics', topic),
-    { label: strings.add, dialog: <AddPartitionsDialog {...props} /> },
+    { label: strings.add, dialog: <AddPartitionsDialog topic={topic} initialCount={props.partitionCount + 1} /> },
     { label: reassignLabel, dialog: <ReassignDialog topic={topic} /> },
     electionMenuItem(topic),
     { label: strings.clone, dialog: <CloneTopicDialog topic={topic} /> },
