@@ -1,110 +1,112 @@
 /**
- * Plans a balanced placement from the current one. Unlike `proposeReassignment`, which places every partition again,
- * it keeps replicas where they are unless they must move, so it copies little data and gives the same plan each time.
+ * Plans a balanced placement from the current one. Unlike `proposeReassignment`, which places every partition again as
+ * Kafka's tool does, it keeps replicas where they are unless they must move, and gives the same plan each time.
+ *
+ * Its goals are, in this order: racks, replica counts, bytes and preferred leaders. No step undoes an earlier goal, so
+ * planning ends. It ends only when no step applies, so a second plan is empty.
  */
-import { KtsError } from '../../base/kts-error.ts';
-import type { LiveBroker } from './cluster-state.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { exchangeLeaders, reorderLeaders } from './even-leaders.ts';
+import { ByteTarget, evenBytes, evenCounts } from './even-replicas.ts';
+import {
+  addReplica,
+  type LayoutBroker,
+  type LayoutPartition,
+  moveReplica,
+  rackCount,
+  removeReplica,
+  type TargetBroker,
+} from './layout.ts';
 import type { PlacedPartition } from './plan.ts';
 
-/** Counts replicas or leaders per broker. */
-class Load {
-  readonly #counts = new Map<number, number>();
-
-  of(id: number): number {
-    return this.#counts.get(id) ?? 0;
-  }
-
-  add(id: number, change: number): void {
-    this.#counts.set(id, this.of(id) + change);
-  }
-
-  lightestFirst(ids: readonly number[]): number[] {
-    return ids.toSorted((a, b) => this.of(a) - this.of(b));
-  }
+export interface SizedPartition extends PlacedPartition {
+  /** Bytes are evened out only if every partition has a size. */
+  readonly sizeBytes?: number | undefined;
 }
 
-type RackCount = (replicas: readonly number[]) => number;
-
-/** Returns the first candidate whose replica list spans the most racks. */
-function widest(candidates: readonly number[], racksWith: (id: number) => number): number {
-  return candidates.reduce((best, id) => (racksWith(id) > racksWith(best) ? id : best));
+export interface RebalanceOptions {
+  /** By default each partition keeps its replica count. */
+  readonly replicationFactor?: number | undefined;
+  /** Changes only the partitions that have a replica outside the brokers. */
+  readonly onlyDisplaced?: boolean;
 }
 
-function resize(replicas: number[], size: number, ids: readonly number[], load: Load, racks: RackCount): void {
-  while (replicas.length > size) {
-    // The preferred leader stays.
-    const heaviestFirst = load.lightestFirst(replicas.slice(1)).reverse();
-    const removed = widest(heaviestFirst, (id) => racks(replicas.filter((other) => other !== id)));
-    replicas.splice(replicas.indexOf(removed), 1);
-    load.add(removed, -1);
-  }
-  while (replicas.length < size) {
-    const unused = load.lightestFirst(ids.filter((id) => !replicas.includes(id)));
-    const added = widest(unused, (id) => racks([...replicas, id]));
-    replicas.push(added);
-    load.add(added, 1);
-  }
+function lightestFirst(brokers: readonly LayoutBroker[]): LayoutBroker[] {
+  return brokers.toSorted((a, b) => a.partitions.size - b.partitions.size || a.bytes - b.bytes);
 }
 
-/** Moves one replica to a broker that has at least two fewer, unless that loses a rack. Returns whether it did. */
-function moveReplica(replicas: number[], ids: readonly number[], load: Load, racks: RackCount): boolean {
-  const unused = load.lightestFirst(ids.filter((id) => !replicas.includes(id)));
-  for (const from of load.lightestFirst(replicas).reverse()) {
-    const index = replicas.indexOf(from);
-    const to = unused.find(
-      (id) => load.of(from) - load.of(id) > 1 && racks(replicas.with(index, id)) >= racks(replicas),
-    );
-    if (to === undefined) continue;
-    replicas[index] = to;
-    load.add(from, -1);
-    load.add(to, 1);
-    return true;
-  }
-  return false;
+function inOtherRacks(brokers: readonly LayoutBroker[], { replicas }: LayoutPartition): LayoutBroker[] {
+  return brokers.filter((broker) => replicas.every(({ rack }) => rack !== broker.rack));
 }
 
-/** Prefers another replica as the leader if its broker leads at least two fewer partitions. Copies no data. */
-function moveLeader(replicas: number[], leaders: Load): boolean {
-  const [from, to] = [replicas[0], leaders.lightestFirst(replicas)[0]] as [number, number];
-  if (leaders.of(from) - leaders.of(to) <= 1) return false;
-  replicas[replicas.indexOf(to)] = from;
-  replicas[0] = to;
-  leaders.add(from, -1);
-  leaders.add(to, 1);
-  return true;
+/** Returns the heaviest follower, preferably one that shares its rack with another replica. */
+function spareFollower({ replicas }: LayoutPartition): LayoutBroker {
+  const followers = lightestFirst(replicas.slice(1));
+  const sharesRack = (broker: LayoutBroker) => replicas.some((other) => other !== broker && other.rack === broker.rack);
+  return (followers.findLast(sharesRack) ?? followers.at(-1)) as LayoutBroker;
 }
 
-/** Ends because every step makes the load more even. */
-function repeatUntilStable(lists: readonly number[][], step: (replicas: number[]) => boolean): void {
-  let hasChanged = true;
-  while (hasChanged) hasChanged = lists.map(step).includes(true);
-}
-
-/** Returns the partitions in the same order, placed on `brokers` only. By default each keeps its replica count. */
-export function planRebalance(
-  current: readonly PlacedPartition[],
-  brokers: readonly LiveBroker[],
-  replicationFactor?: number,
-) {
-  const ids = brokers.map(({ id }) => id);
-  const rackOf = new Map(brokers.map(({ id, rack }) => [id, rack]));
-  const racks: RackCount = (replicas) => new Set(replicas.map((id) => rackOf.get(id))).size;
-  const load = new Load();
-  const placed = current.map(({ topic, partition, replicas }) => {
-    const size = replicationFactor ?? replicas.length;
-    if (size > ids.length) {
-      throw new KtsError(`topic '${topic}' needs ${size} brokers, but the selection has ${ids.length}`, {
-        hint: 'select more brokers or lower the replication factor',
-      });
+function resize(partition: LayoutPartition & { topic: string; factor: number }, open: readonly LayoutBroker[]): void {
+  const { topic, factor, replicas } = partition;
+  while (replicas.length > factor) removeReplica(partition, spareFollower(partition));
+  while (replicas.length < factor) {
+    const unused = lightestFirst(open.filter((broker) => !replicas.includes(broker)));
+    const added = inOtherRacks(unused, partition)[0] ?? unused[0];
+    if (added === undefined) {
+      throw new KtsError(
+        `topic '${topic}' needs ${factor} brokers, but only ${replicas.length} can hold its replicas`,
+        {
+          hint: 'use more brokers or lower the replication factor',
+          exitCode: EXIT.refused,
+        },
+      );
     }
-    return { topic, partition, size, replicas: replicas.filter((id) => rackOf.has(id)) };
+    addReplica(partition, added);
+  }
+}
+
+function spreadOverRacks(partition: LayoutPartition, open: readonly LayoutBroker[]): void {
+  while (rackCount(partition.replicas) < partition.replicas.length) {
+    const [to] = lightestFirst(inOtherRacks(open, partition));
+    if (to === undefined) return;
+    moveReplica(partition, spareFollower(partition), to);
+  }
+}
+
+/** Returns the partitions in the same order, placed on `targets` only. */
+export function planRebalance(
+  current: readonly SizedPartition[],
+  targets: readonly TargetBroker[],
+  { replicationFactor, onlyDisplaced = false }: RebalanceOptions = {},
+) {
+  const brokers = new Map<number, LayoutBroker>(
+    targets.map((broker) => [broker.id, { ...broker, partitions: new Set(), bytes: 0 }]),
+  );
+  const open = [...brokers.values()].filter(({ isCordoned }) => !isCordoned);
+  const hasSizes = current.every(({ sizeBytes }) => sizeBytes !== undefined);
+  const partitions = current.map(({ topic, partition, replicas, sizeBytes = 0 }) => {
+    const factor = replicationFactor ?? replicas.length;
+    const placed = { topic, partition, factor, sizeBytes: hasSizes ? sizeBytes : 0, replicas: [] as LayoutBroker[] };
+    for (const broker of replicas.map((id) => brokers.get(id))) if (broker) addReplica(placed, broker);
+    return placed;
   });
-  const lists = placed.map(({ replicas }) => replicas);
-  for (const id of lists.flat()) load.add(id, 1);
-  for (const { replicas, size } of placed) resize(replicas, size, ids, load, racks);
-  repeatUntilStable(lists, (replicas) => moveReplica(replicas, ids, load, racks));
-  const leaders = new Load();
-  for (const [leader] of lists) leaders.add(leader as number, 1);
-  repeatUntilStable(lists, (replicas) => moveLeader(replicas, leaders));
-  return placed.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
+  const displaced = partitions.filter(({ replicas, factor }) => replicas.length !== factor);
+  for (const partition of displaced.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) resize(partition, open);
+  if (onlyDisplaced) reorderLeaders(partitions, displaced);
+  else {
+    // If only some brokers have a rack, this would put a replica of every partition on them.
+    if (targets.every(({ rack }) => rack !== null)) for (const one of partitions) spreadOverRacks(one, open);
+    const target = new ByteTarget(open);
+    while (
+      evenCounts(open) ||
+      evenBytes(open, target) ||
+      reorderLeaders(partitions) ||
+      exchangeLeaders(partitions, open, target)
+    );
+  }
+  return partitions.map(({ topic, partition, replicas }) => ({
+    topic,
+    partition,
+    replicas: replicas.map(({ id }) => id),
+  }));
 }

@@ -6,7 +6,7 @@ import { planRebalance } from '../../../src/admin/reassignment/rebalance.ts';
 function rebalance(lists: readonly number[][], racks: string, replicationFactor?: number): number[][] {
   const current = lists.map((replicas, partition) => ({ topic: 'orders', partition, replicas }));
   const brokers = [...racks].map((rack, index) => ({ id: index + 1, rack }));
-  return planRebalance(current, brokers, replicationFactor).map(({ replicas }) => replicas);
+  return planRebalance(current, brokers, { replicationFactor }).map(({ replicas }) => replicas);
 }
 
 it('leaves a balanced placement unchanged', () => {

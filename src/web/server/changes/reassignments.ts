@@ -16,6 +16,7 @@ import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type Snapshot } from '../snapshot.ts';
 import { figure } from '../summaries.ts';
+import { balanceCanceller } from './balance.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { brokerIds, MAX_PARTITIONS, replicationFactor, topicName, topicPartition } from './fields.ts';
 
@@ -145,7 +146,7 @@ export const reassignmentChanges = [
       if (offline !== undefined) throw new HttpError(400, `broker ${offline} is not online`);
       const brokers = live.filter(({ id }) => body.brokers.includes(id));
       const current = await currentPlacement(cluster, body.topics);
-      const proposed = planRebalance(current, brokers, body.replicationFactor);
+      const proposed = planRebalance(current, brokers, { replicationFactor: body.replicationFactor });
       return {
         partitions: proposed.filter(({ replicas }, index) => String(replicas) !== String(current[index]?.replicas)),
       };
@@ -224,13 +225,15 @@ export const reassignmentChanges = [
       const partitions = inOrder(await ongoingReassignments(admin)).map(({ topic, partition, replicas, removing }) => {
         return { topic, partition, replicas: replicas.filter((id) => !removing.includes(id)) };
       });
-      if (partitions.length === 0) throw new HttpError(409, 'no reassignment is in progress');
+      const cancelBalance = balanceCanceller(cluster);
+      if (partitions.length === 0 && !cancelBalance) throw new HttpError(409, 'no reassignment is in progress');
       return {
         details: { partitions: partitions.length },
         commands: [planCommand(['--cancel', '--preserve-throttles'], partitions)],
         topics: partitions.map(({ topic }) => topic),
         apply: async () => {
           const result = await cancelReassignment(admin, { partitions, moves: [] });
+          cancelBalance?.();
           if (result.outcome === 'refused') throwFirstError(result.partitions.map(({ error }) => error));
         },
       };

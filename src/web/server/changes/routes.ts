@@ -1,5 +1,6 @@
 /** The routes that change a cluster, and the lists that their pages show. */
 import { aclChanges } from './acls.ts';
+import { balanceChanges } from './balance.ts';
 import { configChanges } from './configs.ts';
 import { electionChanges } from './elections.ts';
 import { groupChanges } from './groups.ts';
@@ -20,5 +21,6 @@ export const changeRoutes = [
   ...electionChanges,
   ...transactionChanges,
   ...reassignmentChanges,
+  ...balanceChanges,
   ...throttleChanges,
 ] as const;

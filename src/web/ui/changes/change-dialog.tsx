@@ -98,6 +98,14 @@ export function ChangeButton(props: ChangeButtonProps) {
   );
 }
 
+/** Opens the dialog in `children` if the URL has `?action=NAME`, for a change that has no button of its own. */
+export function RequestedChange(props: Requirement & { action: string; children: ComponentChildren }) {
+  const [isOpen, setOpen] = useState(false);
+  useRequestedAction(props.action, () => setOpen(true));
+  if (!useAllowed(props.permission ?? 'change', props.resource) || !isOpen) return null;
+  return <CloseContext.Provider value={() => setOpen(false)}>{props.children}</CloseContext.Provider>;
+}
+
 export function ErrorNote({ error }: { error: ApiError | undefined }) {
   if (error === undefined) return null;
   return (
@@ -114,6 +122,8 @@ interface ChangeDialogProps<Name extends ChangeName> {
   readonly body: ChangeBody<Name> | undefined;
   /** Fields that are sent with the change, but not with its previews. */
   readonly secrets?: Partial<ChangeBody<Name>>;
+  /** Fields of the preview that are sent with the change, so that the server applies what was shown. */
+  readonly pinned?: (details: ChangeDetails<Name>) => Partial<ChangeBody<Name>>;
   readonly preview: (details: ChangeDetails<Name>) => ComponentChildren;
   readonly hasEffect?: (details: ChangeDetails<Name>) => boolean;
   /** Words a warning in the page's language. Without a result, its English message is shown. */
@@ -142,7 +152,8 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
     if (!isReady) return;
     setAttempt({ isRunning: true });
     try {
-      await post(apiUrl(path, { confirm: confirmation }), JSON.stringify({ ...(body as object), ...props.secrets }));
+      const request = { ...(body as object), ...props.secrets, ...props.pinned?.(details) };
+      await post(apiUrl(path, { confirm: confirmation }), JSON.stringify(request));
     } catch (failure) {
       return setAttempt({ error: failure as ApiError });
     }

@@ -5,7 +5,8 @@ import { useData } from '../api.ts';
 import { formatBytes, formatDuration } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { useAllowed } from '../session.ts';
-import { type ChangeBody, ChangeButton, ChangeDialog, ErrorNote } from './change-dialog.tsx';
+import { DrainDialog, drainLabel } from './balance-dialog.tsx';
+import { type ChangeBody, ChangeButton, ChangeDialog, ErrorNote, RequestedChange } from './change-dialog.tsx';
 import { ChangeMenu } from './change-menu.tsx';
 import { Checkbox, PreviewTable, TextField } from './fields.tsx';
 import { text } from './strings.ts';
@@ -146,8 +147,24 @@ export function EditTopicConfig({ topic, configKey }: { topic: string; configKey
   );
 }
 
+/** Opens the editor of `retention.ms` for `?action=retention`. */
+export function RequestedRetention({ topic }: { topic: string }) {
+  return (
+    <RequestedChange action="retention" resource={{ topic }}>
+      <ConfigDialog type="topics" name={topic} title={`${strings.edit} · ${topic}`} initialKey="retention.ms" />
+    </RequestedChange>
+  );
+}
+
 export function BrokerChanges({ id }: { id: string }) {
   const configs = [configMenuItem('brokers', id), configMenuItem('brokers', '', strings.editAll)];
   const items = [...(useAllowed('admin') ? configs : []), configMenuItem('broker-loggers', id, strings.logLevel)];
-  return <ChangeMenu items={items} />;
+  return (
+    <>
+      <ChangeButton label={drainLabel} action="drain">
+        <DrainDialog broker={id} />
+      </ChangeButton>
+      <ChangeMenu items={items} />
+    </>
+  );
 }

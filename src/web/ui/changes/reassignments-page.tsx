@@ -6,6 +6,8 @@ import { Loaded } from '../components/loaded.tsx';
 import type { Column } from '../components/table.tsx';
 import { formatBytes, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
+import { useAllowed } from '../session.ts';
+import { BalanceDialog, BalanceNote, balanceLabel } from './balance-dialog.tsx';
 import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
 import { ElectLeadersButton } from './elections.tsx';
 import { Bar, PagedTable } from './fields.tsx';
@@ -92,6 +94,11 @@ function ThrottleNote({ isMoving }: { isMoving: boolean }) {
   );
 }
 
+function LatestBalance() {
+  const run = useData('/clusters/:cluster/balance', {}, { refreshMs: PROGRESS_REFRESH_MS }).data?.run;
+  return run ? <BalanceNote run={run} /> : null;
+}
+
 export function ReassignmentsPage() {
   const resource = useData('/clusters/:cluster/reassignments', {}, { refreshMs: PROGRESS_REFRESH_MS });
   const count = resource.data?.length ?? 0;
@@ -111,10 +118,14 @@ export function ReassignmentsPage() {
     <>
       <PageHeader title={text.reassignments} status={count > 0 && <Tag tone="warn">{strings.moving(count)}</Tag>}>
         <ElectLeadersButton />
-        <ChangeButton resource={{}} label={reassignLabel} action="reassign" class="button primary">
+        <ChangeButton resource={{}} label={reassignLabel} action="reassign">
           <ReassignDialog />
         </ChangeButton>
+        <ChangeButton label={balanceLabel} action="balance" class="button primary">
+          <BalanceDialog />
+        </ChangeButton>
       </PageHeader>
+      {useAllowed('view') && <LatestBalance />}
       <ThrottleNote isMoving={count > 0} />
       <Loaded resource={resource}>
         {(moves) => (

@@ -9,7 +9,7 @@ import type { TopicProps } from '../pages/topic-tabs.ts';
 import { href, navigate } from '../router.ts';
 import { ChangeButton, type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
 import { ChangeMenu } from './change-menu.tsx';
-import { configMenuItem } from './configs.tsx';
+import { configMenuItem, RequestedRetention } from './configs.tsx';
 import { electionMenuItem } from './elections.tsx';
 import { optionalNumber, SelectField, TextField } from './fields.tsx';
 import { ReassignDialog, reassignLabel } from './reassign-dialog.tsx';
@@ -248,5 +248,10 @@ export function TopicChanges(props: TopicProps) {
       isDestructive: true,
     })),
   ];
-  return <ChangeMenu items={items} resource={{ topic }} />;
+  return (
+    <>
+      <ChangeMenu items={items} resource={{ topic }} />
+      <RequestedRetention topic={topic} />
+    </>
+  );
 }

@@ -1,0 +1,232 @@
+/** Reads a cluster's placement, sizes, racks and cordons, and plans how to balance it or to drain brokers. */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
+import { sizeText } from '../../base/size-text.ts';
+import type { LogDirectory } from '../../client/admin/cluster.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { checkFields } from '../../client/options/check-options.ts';
+import { callable, listOf, type OptionTable } from '../../client/options/option.ts';
+import type { AdminClient } from '../admin-client.ts';
+import { type LogDirectories, logDirectories } from '../cluster/log-directories.ts';
+import { inOrder, partitionText } from '../topics/partition-list.ts';
+import { findTopics, type LiveBroker, liveBrokers, ongoingReassignments } from './cluster-state.ts';
+import type { TargetBroker } from './layout.ts';
+import { planRebalance, type SizedPartition } from './rebalance.ts';
+
+export const BALANCE_PLAN_VERSION = 1;
+
+/** The options of `planBalance`. */
+export interface BalanceOptions {
+  /** Moves every replica off these brokers, which may be offline, and changes no other partition. */
+  readonly drain?: readonly number[] | undefined;
+  /** Selects the topics to count and to move. By default, all. */
+  readonly includesTopic?: ((topic: string) => boolean) | undefined;
+}
+
+/** A partition that gets other replicas or another leader. */
+export interface BalanceMove extends TopicPartition {
+  /** Broker ids, the preferred leader first. The lists are equal if the partition only needs an election. */
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  /** Null if the size is unknown. */
+  readonly copyBytes: number | null;
+}
+
+/** What a broker holds. `bytes` is null if the size of one of its partitions is unknown. */
+export interface BrokerLoad {
+  readonly replicas: number;
+  readonly leaders: number;
+  readonly bytes: number | null;
+}
+
+/** A limit of a plan. `brokers` are the brokers that it concerns. */
+export interface BalanceWarning {
+  readonly kind: 'sizes-unknown' | 'cordoned' | 'racks-in-part' | 'not-cordoned' | 'disk-space' | 'fewer-racks';
+  readonly brokers: readonly number[];
+  readonly message: string;
+}
+
+/** The result of `planBalance`. It is plain JSON, and has no moves if the cluster is balanced. */
+export interface BalancePlan {
+  readonly version: typeof BALANCE_PLAN_VERSION;
+  readonly moves: readonly BalanceMove[];
+  /** Null if a size is unknown. */
+  readonly copyBytes: number | null;
+  readonly brokers: readonly (LiveBroker & { readonly before: BrokerLoad; readonly after: BrokerLoad })[];
+  readonly warnings: readonly BalanceWarning[];
+}
+
+type Partition = SizedPartition & { readonly leader: number };
+
+const OPTIONS: OptionTable<BalanceOptions> = {
+  drain: listOf('a list of broker ids', Number.isInteger),
+  includesTopic: callable("(topic) => topic.startsWith('orders')"),
+};
+
+export function balanceRejection(message: string, hint: string): KtsError {
+  return new KtsError(message, { hint, exitCode: EXIT.refused });
+}
+
+/** The replicas of a moving partition are neither its old nor its new ones, so no plan can start from them. */
+export async function rejectOngoing(client: AdminClient): Promise<void> {
+  if ((await ongoingReassignments(client)).length === 0) return;
+  throw balanceRejection('another reassignment is in progress', 'wait until it has finished, or cancel it');
+}
+
+async function currentPartitions(client: AdminClient, { includesTopic = () => true }: BalanceOptions) {
+  const names = (await listTopics(client.cluster)).map(({ name }) => name).filter((name) => includesTopic(name));
+  const { topics } = await findTopics(client, names);
+  return inOrder(
+    [...topics.values()].flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition, replicas, leader }) => ({ topic, partition, replicas, leader })),
+    ),
+  );
+}
+
+function checkAvailability(partitions: readonly Partition[], live: readonly LiveBroker[], drain: readonly number[]) {
+  const online = new Set(live.map(({ id }) => id));
+  const assigned = new Set(partitions.flatMap(({ replicas }) => replicas));
+  const unknown = drain.find((id) => !online.has(id) && !assigned.has(id));
+  if (unknown !== undefined) {
+    const hint = `the online brokers are ${[...online].join(', ')}`;
+    throw new KtsError(`broker ${unknown} is not online and has no replicas`, { hint, exitCode: EXIT.notFound });
+  }
+  const offline = [...assigned].find((id) => !online.has(id) && !drain.includes(id));
+  if (offline !== undefined) {
+    throw balanceRejection(`broker ${offline} is offline`, 'start it, or drain it if it will not return');
+  }
+  const leaderless = partitions.find(({ leader }) => leader < 0);
+  if (leaderless !== undefined) {
+    const problem = `partition ${partitionText(leaderless)} has no leader, so it cannot be copied`;
+    throw balanceRejection(problem, `start one of its brokers: ${leaderless.replicas.join(', ')}`);
+  }
+}
+
+async function readDirectories({ cluster }: AdminClient, drain: readonly number[]): Promise<readonly LogDirectory[]> {
+  const { directories, gaps } = (await logDirectories(cluster, { brokers: [], topics: [] })) as LogDirectories;
+  for (const { broker = -1, reason } of gaps) {
+    if (drain.includes(broker) || cluster.metadata.broker(broker) === undefined) continue;
+    if (reason !== 'offline' && reason !== 'unreachable') continue;
+    const problem = reason === 'offline' ? 'has a failed log directory' : 'does not respond';
+    throw balanceRejection(`broker ${broker} ${problem}`, 'repair it, or drain it');
+  }
+  return directories;
+}
+
+/** A partition has the size of its largest replica, because a follower may be behind. */
+function withSizes(partitions: readonly Partition[], directories: readonly LogDirectory[]): Partition[] {
+  const sizes = new Map<string, number>();
+  for (const replica of directories.flatMap(({ replicas }) => replicas)) {
+    sizes.set(partitionText(replica), Math.max(replica.sizeBytes, sizes.get(partitionText(replica)) ?? 0));
+  }
+  return partitions.map((one) => ({ ...one, sizeBytes: sizes.get(partitionText(one)) }));
+}
+
+const NO_LOAD: BrokerLoad = { replicas: 0, leaders: 0, bytes: 0 };
+
+function loads(partitions: readonly Partition[]): Map<number, BrokerLoad> {
+  const found = new Map<number, BrokerLoad>();
+  for (const { replicas: ids, leader, sizeBytes } of partitions) {
+    for (const id of ids) {
+      const { replicas, leaders, bytes } = found.get(id) ?? NO_LOAD;
+      const total = bytes === null || sizeBytes === undefined ? null : bytes + sizeBytes;
+      found.set(id, { replicas: replicas + 1, leaders: leaders + Number(id === leader), bytes: total });
+    }
+  }
+  return found;
+}
+
+interface Planned {
+  readonly partitions: readonly Partition[];
+  readonly moves: readonly BalanceMove[];
+  readonly live: readonly TargetBroker[];
+  readonly directories: readonly LogDirectory[];
+  readonly drain: readonly number[];
+}
+
+function warningsOf({ partitions, moves, live, directories, drain }: Planned): BalanceWarning[] {
+  const warnings: BalanceWarning[] = [];
+  const warn = (kind: BalanceWarning['kind'], list: readonly LiveBroker[], text: (brokers: string) => string) => {
+    const brokers = list.map(({ id }) => id);
+    const message = text(`broker${brokers.length === 1 ? '' : 's'} ${brokers.join(', ')}`);
+    if (brokers.length > 0) warnings.push({ kind, brokers, message });
+  };
+  const unsized = partitions.filter(({ sizeBytes }) => sizeBytes === undefined);
+  const holders = new Set(unsized.flatMap(({ replicas }) => replicas));
+  const silent = live.filter(({ id }) => holders.has(id) || directories.every(({ brokerId }) => brokerId !== id));
+  const unsizedText = (names: string) =>
+    `${names} did not report the sizes of ${counted(unsized.length, 'partition')}, so the plan ignores bytes and may miss cordons`;
+  if (unsized.length > 0) warn('sizes-unknown', silent, unsizedText);
+  const targets = live.filter(({ id }) => !drain.includes(id));
+  const cordoned = targets.filter(({ isCordoned }) => isCordoned);
+  warn('cordoned', cordoned, (names) => `no replica moves to cordoned ${names}`);
+  const rackless = targets.filter(({ rack }) => rack === null);
+  if (rackless.length < targets.length) {
+    warn('racks-in-part', rackless, (names) => `broker.rack is not set on ${names}, so the racks may be used unevenly`);
+  }
+  const drained = live.filter(({ id }) => drain.includes(id));
+  const rackOf = new Map(live.map(({ id, rack }) => [id, rack]));
+  const racks = (ids: readonly number[]) => new Set(ids.map((id) => rackOf.get(id) ?? null).filter(Boolean)).size;
+  if (moves.some(({ before, after }) => racks(after) < racks(before))) {
+    warn('fewer-racks', drained, (names) => `without ${names}, some partitions span fewer racks`);
+  }
+  warn(
+    'not-cordoned',
+    drained.filter(({ isCordoned }) => !isCordoned),
+    (names) => `new partitions can still be placed on ${names}; set cordoned.log.dirs=* there to prevent that`,
+  );
+  for (const broker of targets) {
+    const own = directories.filter(({ brokerId, isCordoned }) => brokerId === broker.id && !isCordoned);
+    if (own.length === 0 || own.some(({ usableBytes }) => usableBytes < 0)) continue;
+    const freeBytes = own.reduce((sum, { usableBytes }) => sum + usableBytes, 0);
+    const incomingBytes = moves.reduce((sum, { before, after, copyBytes }) => {
+      const added = after.filter((id) => !before.includes(id));
+      return added.includes(broker.id) ? sum + (copyBytes ?? 0) / added.length : sum;
+    }, 0);
+    const text = (name: string) => `${name} receives ${sizeText(incomingBytes)}, but has ${sizeText(freeBytes)} free`;
+    if (incomingBytes > freeBytes) warn('disk-space', [broker], text);
+  }
+  return warnings;
+}
+
+export async function planBalance(client: AdminClient, options: BalanceOptions = {}): Promise<BalancePlan> {
+  checkFields('planBalance()', OPTIONS, options);
+  const { drain = [] } = options;
+  await rejectOngoing(client);
+  const [online, placed] = await Promise.all([liveBrokers(client), currentPartitions(client, options)]);
+  checkAvailability(placed, online, drain);
+  const directories = await readDirectories(client, drain);
+  const partitions = withSizes(placed, directories);
+  const live = online.map((broker) => {
+    const own = directories.filter(({ brokerId }) => brokerId === broker.id);
+    return { ...broker, isCordoned: own.length > 0 && own.every(({ isCordoned }) => isCordoned) };
+  });
+  const onlyDisplaced = drain.length > 0;
+  const targets = live.filter(({ id }) => !drain.includes(id));
+  const moves: BalanceMove[] = [];
+  const planned = planRebalance(partitions, targets, { onlyDisplaced }).map(({ replicas: after }, index) => {
+    const current = partitions[index] as Partition;
+    const { topic, partition, replicas: before, leader, sizeBytes } = current;
+    if (String(before) === String(after) && (onlyDisplaced || leader === after[0])) return current;
+    const copies = after.filter((id) => !before.includes(id)).length;
+    const copyBytes = copies === 0 ? 0 : sizeBytes === undefined ? null : sizeBytes * copies;
+    moves.push({ topic, partition, before, after, copyBytes });
+    return { ...current, replicas: after, leader: after[0] as number };
+  });
+  const [before, after] = [loads(partitions), loads(planned)];
+  const ids = [...new Set([...live.map(({ id }) => id), ...drain])].sort((a, b) => a - b);
+  const isExact = moves.every(({ copyBytes }) => copyBytes !== null);
+  return {
+    version: BALANCE_PLAN_VERSION,
+    moves,
+    copyBytes: isExact ? moves.reduce((sum, { copyBytes }) => sum + (copyBytes ?? 0), 0) : null,
+    brokers: ids.map((id) => ({
+      id,
+      rack: live.find((broker) => broker.id === id)?.rack ?? null,
+      before: before.get(id) ?? NO_LOAD,
+      after: after.get(id) ?? NO_LOAD,
+    })),
+    warnings: warningsOf({ partitions, moves, live, directories, drain }),
+  };
+}

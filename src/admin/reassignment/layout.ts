@@ -1,0 +1,101 @@
+/** The planner's working copy of a placement. It keeps each broker's replicas and bytes in step with the partitions. */
+import type { LiveBroker } from './cluster-state.ts';
+
+export interface TargetBroker extends LiveBroker {
+  /** A cordoned broker keeps its replicas and receives no new ones. */
+  readonly isCordoned?: boolean;
+}
+
+export interface LayoutBroker extends TargetBroker {
+  readonly partitions: Set<LayoutPartition>;
+  bytes: number;
+}
+
+export interface LayoutPartition {
+  readonly partition: number;
+  readonly sizeBytes: number;
+  /** The preferred leader first. */
+  readonly replicas: LayoutBroker[];
+}
+
+export function rackCount(replicas: readonly LayoutBroker[]): number {
+  return new Set(replicas.map(({ rack }) => rack)).size;
+}
+
+export function addReplica(partition: LayoutPartition, to: LayoutBroker, index = partition.replicas.length): void {
+  partition.replicas.splice(index, 0, to);
+  to.partitions.add(partition);
+  to.bytes += partition.sizeBytes;
+}
+
+export function removeReplica(partition: LayoutPartition, from: LayoutBroker): void {
+  partition.replicas.splice(partition.replicas.indexOf(from), 1);
+  from.partitions.delete(partition);
+  from.bytes -= partition.sizeBytes;
+}
+
+export function moveReplica(partition: LayoutPartition, from: LayoutBroker, to: LayoutBroker): void {
+  const index = partition.replicas.indexOf(from);
+  removeReplica(partition, from);
+  addReplica(partition, to, index);
+}
+
+/**
+ * Returns the partitions whose replica can move without losing a rack, smallest first. Partitions of equal size are
+ * ordered by their index, so that consecutive moves take turns among the topics.
+ */
+export function movable(from: LayoutBroker, to: LayoutBroker): LayoutPartition[] {
+  const keepsRacks = ({ replicas }: LayoutPartition) =>
+    from.rack === to.rack ||
+    replicas.every(({ rack }) => rack !== to.rack) ||
+    replicas.some((other) => other !== from && other.rack === from.rack);
+  return [...from.partitions]
+    .filter((partition) => !partition.replicas.includes(to) && keepsRacks(partition))
+    .sort((a, b) => a.sizeBytes - b.sizeBytes || a.partition - b.partition);
+}
+
+function firstAtLeast(sorted: readonly LayoutPartition[], sizeBytes: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as LayoutPartition).sizeBytes < sizeBytes) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Returns the index of the first partition whose size is nearest to `sizeBytes`, in a result of `movable`. */
+export function nearestIndex(sorted: readonly LayoutPartition[], sizeBytes: number): number {
+  const index = firstAtLeast(sorted, sizeBytes);
+  const [below, above] = [sorted[index - 1], sorted[index]];
+  if (below === undefined || (above && above.sizeBytes - sizeBytes < sizeBytes - below.sizeBytes)) return index;
+  return firstAtLeast(sorted, below.sizeBytes);
+}
+
+/**
+ * Offers pairs of brokers to `shift`, the heaviest and the lightest first, until it has declined every pair. A pair that
+ * it has declined is not offered again. Returns whether anything was shifted.
+ */
+export function shiftBetweenPairs(
+  brokers: readonly LayoutBroker[],
+  weightOf: (broker: LayoutBroker) => number,
+  shift: (from: LayoutBroker, to: LayoutBroker) => boolean,
+): boolean {
+  const declined = new Map(brokers.map((broker) => [broker, new Set<LayoutBroker>()]));
+  const shiftOnce = () => {
+    const lightestFirst = brokers.toSorted((a, b) => weightOf(a) - weightOf(b));
+    for (const from of brokers.toSorted((a, b) => weightOf(b) - weightOf(a))) {
+      const skipped = declined.get(from) as Set<LayoutBroker>;
+      for (const to of lightestFirst) {
+        if (weightOf(to) >= weightOf(from)) break;
+        if (skipped.has(to)) continue;
+        if (shift(from, to)) return true;
+        skipped.add(to);
+      }
+    }
+    return false;
+  };
+  let hasShifted = false;
+  while (shiftOnce()) hasShifted = true;
+  return hasShifted;
+}

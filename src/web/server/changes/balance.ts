@@ -1,0 +1,151 @@
+/**
+ * Balances the cluster or drains brokers. Sizes change all the time, so a preview stores its plan, and the request that
+ * applies the change names that plan. The dashboard then follows the moves in the background.
+ */
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { type BalancePlan, planBalance } from '../../../admin/reassignment/balance-plan.ts';
+import { DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../../admin/reassignment/balance-run.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { defineRoute } from '../route.ts';
+import { figure } from '../summaries.ts';
+import { defineChange, option } from './change.ts';
+import { brokerIds, topicPartition } from './fields.ts';
+
+const MAX_STORED_PLANS = 16;
+const MAX_LISTED_MOVES = 200;
+
+const loadSchema = z.object({ replicas: z.number(), leaders: z.number(), bytes: figure });
+const runSchema = z.object({
+  state: z.enum(['running', 'balanced', 'cancelled', 'failed']),
+  partitions: z.number(),
+  finished: z.number(),
+  notElected: z.number().describe('The number of partitions whose planned leader could not be elected'),
+  error: z.string().optional(),
+});
+
+interface Balancing {
+  readonly plans: Map<string, BalancePlan>;
+  run?: z.output<typeof runSchema>;
+  abort?: AbortController;
+}
+
+const balancing = new WeakMap<Cluster, Balancing>();
+
+function balancingOf(cluster: Cluster): Balancing {
+  const state = balancing.get(cluster) ?? { plans: new Map() };
+  balancing.set(cluster, state);
+  return state;
+}
+
+/** Returns the function that cancels the plan that the dashboard is executing, if there is one. */
+export function balanceCanceller(cluster: Cluster): (() => void) | undefined {
+  const { run, abort } = balancingOf(cluster);
+  return run?.state === 'running' ? () => abort?.abort() : undefined;
+}
+
+function rejectRunning(cluster: Cluster): void {
+  if (balanceCanceller(cluster) === undefined) return;
+  throw new HttpError(409, 'another reassignment is in progress', 'wait until it has finished, or cancel it');
+}
+
+function store({ plans }: Balancing, plan: BalancePlan): string {
+  const id = createHash('sha256').update(JSON.stringify(plan.moves)).digest('hex').slice(0, 16);
+  plans.delete(id);
+  plans.set(id, plan);
+  for (const oldest of [...plans.keys()].slice(0, -MAX_STORED_PLANS)) plans.delete(oldest);
+  return id;
+}
+
+/** Resolves once the cluster has accepted the first moves. */
+function start(cluster: Cluster, plan: BalancePlan, throttle: number): Promise<void> {
+  rejectRunning(cluster);
+  const run: z.output<typeof runSchema> = {
+    state: 'running',
+    partitions: plan.moves.length,
+    finished: 0,
+    notElected: 0,
+  };
+  const abort = new AbortController();
+  Object.assign(balancingOf(cluster), { run, abort });
+  return new Promise((resolve, reject) => {
+    const onProgress = (finished: number) => {
+      run.finished = finished;
+      resolve();
+    };
+    executeBalance({ cluster: cluster.client }, plan, { throttle, signal: abort.signal, onProgress }).then(
+      ({ outcome, finished, notElected }) => {
+        Object.assign(run, { state: outcome, notElected: notElected.length });
+        cluster.invalidate();
+        onProgress(finished);
+      },
+      (error: Error) => {
+        Object.assign(run, { state: 'failed', error: error.message });
+        reject(error);
+      },
+    );
+  });
+}
+
+export const balanceChanges = [
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/balance',
+    summary: 'Show the progress of the latest balance plan that this dashboard has started',
+    action: 'view',
+    output: z.object({ run: runSchema.nullable() }),
+    handle: async ({ cluster }) => ({ run: balancingOf(cluster).run ?? null }),
+  }),
+  defineChange({
+    name: 'balance',
+    summary: 'Even out the replicas, leaders and bytes of the brokers, or drain brokers',
+    body: z.strictObject({
+      drain: brokerIds.default([]).describe('Move every replica off these brokers, and nothing else'),
+      throttle: z.int().min(0).default(DEFAULT_BALANCE_THROTTLE).describe('Bytes per second for each broker, or 0'),
+      plan: z.string().max(100).optional().describe("The preview's `plan`. Required to apply the change"),
+    }),
+    details: z.object({
+      plan: z.string(),
+      partitions: z.number().describe('The number of partitions that change'),
+      copies: z.number().describe('The number of replicas that are copied'),
+      copyBytes: figure,
+      brokers: z.array(
+        z.object({ id: z.number(), rack: z.string().nullable(), before: loadSchema, after: loadSchema }),
+      ),
+      moves: z
+        .array(topicPartition.extend({ before: brokerIds, after: brokerIds, copyBytes: figure }))
+        .describe(`The ${MAX_LISTED_MOVES} largest moves`),
+    }),
+    plan: async ({ drain, throttle, plan: id }, cluster, access) => {
+      rejectRunning(cluster);
+      const state = balancingOf(cluster);
+      const includesTopic = (topic: string) => access.can('view', { topic });
+      const plan =
+        id === undefined
+          ? await planBalance({ cluster: cluster.client }, { drain, includesTopic })
+          : state.plans.get(id);
+      if (plan === undefined) throw new HttpError(409, `plan '${id}' has expired`, 'preview the change again');
+      const { moves, copyBytes, brokers, warnings } = plan;
+      const largest = moves.toSorted((a, b) => (b.copyBytes ?? 0) - (a.copyBytes ?? 0)).slice(0, MAX_LISTED_MOVES);
+      const drained = drain.flatMap((broker) => option('--drain', broker));
+      return {
+        details: {
+          plan: store(state, plan),
+          partitions: moves.length,
+          copies: moves.flatMap(({ before, after }) => after.filter((one) => !before.includes(one))).length,
+          copyBytes,
+          brokers: [...brokers],
+          moves: largest.map((move) => ({ ...move, before: [...move.before], after: [...move.after] })),
+        },
+        warnings,
+        commands: [{ args: ['balance', ...drained, '--execute', ...option('--throttle', throttle)] }],
+        topics: [...new Set(moves.map(({ topic }) => topic))],
+        authorize: () => {
+          if (id === undefined) throw new HttpError(400, "missing 'plan'", "repeat the 'plan' of the preview");
+        },
+        apply: () => start(cluster, plan, throttle),
+      };
+    },
+  }),
+] as const;
