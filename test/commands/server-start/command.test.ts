@@ -16,6 +16,11 @@ describe('the address of a node without a file', () => {
     expect(stdout).toMatch(/^advertised\.listeners=PLAINTEXT\\?:\/\/localhost\\?:19192$/m);
   });
 
+  it("sets the dashboard's port with --ui-port", async () => {
+    const { stdout } = await runTool('server-start --ui-port 18048 --data-dir /nowhere --show-config'.split(' '));
+    expect(stdout).toMatch(/^kts\.ui\.port=18048$/m);
+  });
+
   it("ignores an application's variables and does not print their values", async () => {
     const env = { KAFKA_PORT: '1234', KAFKA_SASL_PASS: 'hunter2' };
     const { stdout } = await runTool('server-start --port 19192 --data-dir /nowhere --show-config'.split(' '), { env });
@@ -33,6 +38,8 @@ describe('the address of a node without a file', () => {
   );
 
   it.each([
+    ['server-start --ui-port 70000', 'invalid port 70000'],
+    ['server-start --ui-port 1 --override kts.ui.port=2', '--ui-port cannot be combined with --override'],
     ['server-start --port 70000', 'invalid port 70000'],
     ['server-start --port 19192 server.properties', '--port cannot be combined with a properties file'],
   ])('rejects %s', async (line, message) => {
