@@ -68,6 +68,7 @@ const LONG_TESTS = [
   'test/web/server/access/sign-in.test.ts',
   'test/web/server/changes/reassignments.test.ts',
   'test/web/server/changes/routes.test.ts',
+  'test/web/server/changes/schemas.test.ts',
   'test/web/server/cluster-policy.test.ts',
   'test/web/server/dashboard-thread.test.ts',
   'test/web/server/messages/decoding.test.ts',

@@ -14,6 +14,7 @@ import type { ClusterOptions } from '../../web/server/cluster.ts';
 import { type DashboardOptions, startDashboard } from '../../web/server/dashboard.ts';
 import type { StorageOptions } from '../../web/server/storage.ts';
 import { readAccessOptions } from './access.ts';
+import { parseRegistries, withRegistries } from './cluster-registries.ts';
 import { brokerFinder, type ImportedCluster, type ImportedSetup, withImportedOptions } from './imported-setup.ts';
 import { parseMaskExceptOption, parseMaskOption } from './mask-rules.ts';
 import { MAX_HISTORY_DAYS, uiTable } from './options.ts';
@@ -108,7 +109,9 @@ export default class Ui extends Command<void> {
   async #clusters(imported: ImportedSetup | undefined): Promise<ClusterOptions[]> {
     const given = this.options.values('cluster');
     if (given.length === 0 && imported === undefined) return [await this.#selectedCluster()];
-    const conflict = CLUSTER_OPTIONS.find((name) => name !== 'cluster' && this.options.has(name));
+    const conflict = CLUSTER_OPTIONS.find(
+      (name) => !['cluster', 'schema-registry'].includes(name) && this.options.has(name),
+    );
     if (conflict !== undefined) {
       throw usageError(`--cluster cannot be combined with --${conflict}`, 'give each cluster its own --cluster');
     }
@@ -118,12 +121,14 @@ export default class Ui extends Command<void> {
     );
     const repeated = clusters.find(({ name }, index) => clusters.findIndex((other) => other.name === name) < index);
     if (repeated !== undefined) throw usageError(`cluster '${repeated.name}' is given twice`, 'use distinct names');
-    return clusters;
+    return withRegistries(this.context, clusters, this.options.values('schema-registry'));
   }
 
   /** The cluster that any other command would connect to. */
   async #selectedCluster(): Promise<ClusterOptions> {
     const { context, options } = this;
+    // Rejects the forms that need --cluster.
+    parseRegistries(options.values('schema-registry'), []);
     const servers = await bootstrapOf(context, options, '');
     const file = options.value('command-config');
     const properties = await clientProperties(context, file);

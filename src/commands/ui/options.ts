@@ -81,7 +81,11 @@ export const uiTable = tool({
     }),
     BOOTSTRAP,
     COMMAND_CONFIG,
-    SCHEMA_REGISTRY,
+    {
+      ...SCHEMA_REGISTRY,
+      many: true,
+      help: 'the schema registry; with --cluster, repeat it as NAME=URL for one cluster',
+    },
     HELP,
     VERSION,
   ],

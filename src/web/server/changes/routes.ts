@@ -6,6 +6,7 @@ import { electionChanges } from './elections.ts';
 import { groupChanges } from './groups.ts';
 import { quotaChanges } from './quotas.ts';
 import { reassignmentChanges } from './reassignments.ts';
+import { schemaChanges } from './schemas.ts';
 import { throttleChanges } from './throttles.ts';
 import { topicChanges } from './topics.ts';
 import { transactionChanges } from './transactions.ts';
@@ -18,6 +19,7 @@ export const changeRoutes = [
   ...aclChanges,
   ...userChanges,
   ...quotaChanges,
+  ...schemaChanges,
   ...electionChanges,
   ...transactionChanges,
   ...reassignmentChanges,

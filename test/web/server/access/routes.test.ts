@@ -155,6 +155,12 @@ const BEYOND_THE_ROLE: Record<string, object[]> = {
     { topic: 'hidden', name: 'shop.copy' },
     { topic: 'shop', name: 'hidden' },
   ],
+  'changes/register-schema': [
+    ...['hidden-value', 'shop', ':.other:shop-value'].map((subject) => ({ subject })),
+    { subject: 'shop-value', references: [{ name: 'a', subject: 'hidden-value', version: 1 }] },
+  ].map((body) => ({ ...body, schemaType: 'AVRO', schema: '"int"' })),
+  'changes/delete-schema': [{ subject: 'hidden-key' }, { subject: 'shop-value', permanent: true }],
+  'changes/set-compatibility': [{ level: 'NONE' }, { subject: 'hidden-value', level: 'NONE' }],
   'changes/recreate-topic': [{ topic: 'hidden' }],
   'changes/reassign-partitions': [{ partitions: placement('hidden') }, { partitions: placement('shop'), throttle: 1 }],
 };
