@@ -6,6 +6,7 @@
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { TransactionError } from '../../../client/producer/transaction/transaction-error.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RecordBrowser } from '../browser.ts';
 import type { OffsetSpan } from '../message-page.ts';
 import { createCopyProducer } from './plan.ts';
@@ -104,7 +105,8 @@ export class Replay {
       const uncommitted = copy.records - copy.committed.records;
       if (error instanceof TransactionError && error.outcome === 'unknown') this.inDoubt = uncommitted;
       else this.aborted += uncommitted;
-      throw error;
+      // The advice of a TransactionError is for programs that drive the transaction themselves.
+      throw error instanceof TransactionError && error.cause instanceof KafkaError ? error.cause : error;
     } finally {
       this.#copy = undefined;
       account();

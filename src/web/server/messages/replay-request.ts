@@ -48,13 +48,13 @@ export function authorizeReplay(
   const { masks = [] } = policy;
   for (const part of maskedParts(masks, topic)) {
     if (!masksAtLeast(masks, target, topic, part)) {
-      const problem = `${topic} has masked ${part}s, which ${target} would reveal`;
+      const problem = `${topic} has a masked ${part}, which ${target} would reveal`;
       throw new HttpError(403, problem, `apply the same masks to ${target}`, 'REPLAY_UNMASKS');
     }
     // Another schema could give a masked field another name.
     const schema = localSchemaOf?.(target, part);
     if (schema !== undefined && schema !== localSchemaOf?.(topic, part)) {
-      const problem = `${topic} has masked ${part}s, which the schema file of ${target} could reveal`;
+      const problem = `${topic} has a masked ${part}, which the schema file of ${target} could reveal`;
       throw new HttpError(403, problem, `let one --${part}-schema option match both topics`);
     }
   }

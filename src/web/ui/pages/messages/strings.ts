@@ -1,4 +1,4 @@
-/** The strings of the message browser, the produce dialog and the SQL page. */
+/** The strings of the message browser and the SQL page. */
 import type { DecoderName } from '../../../../admin/records/decoder-names.ts';
 import { defineStrings } from '../../language.ts';
 
@@ -30,7 +30,6 @@ export const strings = defineStrings({
     newest: 'Newest first',
     oldest: 'Oldest first',
     allPartitions: 'All partitions',
-    partitionNumber: (partition: number) => `Partition ${partition}`,
     from: 'From',
     to: 'To',
     fromHint: 'From: 10m, 14:30',
@@ -101,17 +100,7 @@ export const strings = defineStrings({
     notConsumedBy: 'Not yet by',
     shortened: 'Only the beginning is shown. Copy takes the whole text.',
     copyLink: 'Copy link',
-    produce: 'Produce message',
     produceAgain: 'Produce again…',
-    encoding: (part: string) => `${part} encoding`,
-    encodings: { text: 'Text', schema: 'JSON with schema', base64: 'Base64', null: 'Null' },
-    header: (number: number) => `Header ${number}`,
-    headerName: (number: number) => `Header ${number} name`,
-    addHeader: 'Add header',
-    remove: 'Remove',
-    automatic: 'Automatic (by key)',
-    tombstone: 'A null value is a tombstone: in a compacted topic, it deletes the key.',
-    send: 'Produce',
     query: 'Query',
     run: 'Run',
     columns:
@@ -140,7 +129,6 @@ export const strings = defineStrings({
     newest: '从新到旧',
     oldest: '从旧到新',
     allPartitions: '全部分区',
-    partitionNumber: (partition) => `分区 ${partition}`,
     from: '起点',
     to: '终点',
     fromHint: '起点：10m、14:30',
@@ -210,17 +198,7 @@ export const strings = defineStrings({
     notConsumedBy: '尚未消费',
     shortened: '仅显示开头部分。“复制”会复制完整内容。',
     copyLink: '复制链接',
-    produce: '发送消息',
     produceAgain: '重新发送…',
-    encoding: (part) => `${part}的编码`,
-    encodings: { text: '文本', schema: 'JSON（按 Schema 编码）', base64: 'Base64', null: 'Null' },
-    header: (number) => `消息头 ${number}`,
-    headerName: (number) => `消息头 ${number} 的名称`,
-    addHeader: '添加消息头',
-    remove: '删除',
-    automatic: '自动（按键分配）',
-    tombstone: '值为 null 的消息是墓碑消息：在启用日志压实的主题中，它会删除该键。',
-    send: '发送',
     query: '查询语句',
     run: '运行',
     columns:
