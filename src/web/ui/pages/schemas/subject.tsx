@@ -1,18 +1,22 @@
 /** One version of a subject: its schema, its references, and how it differs from another version. */
 import './schemas.css';
+import { resourcesToChange } from '../../../server/subject-access.ts';
 import { type Output, useData } from '../../api.ts';
+import { ChangeButton } from '../../changes/change-dialog.tsx';
+import { ChangeMenu } from '../../changes/change-menu.tsx';
 import { CopyButton } from '../../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Stat, Stats, Tabs, Tag } from '../../components/layout.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Table } from '../../components/table.tsx';
 import { currentQuery, href, hrefWith, navigate } from '../../router.ts';
+import { strings } from './change-strings.ts';
+import { CompatibilityDialog, DeleteDialog, RegisterDialog } from './dialogs.tsx';
+import { SchemaDiff } from './diff.tsx';
 import { FormatTag } from './format.tsx';
 import { text } from './strings.ts';
 import { REFRESH, SchemasCommand } from './subjects.tsx';
 
 type Subject = Output<'/clusters/:cluster/schemas/:subject'>;
-
-const LINE_ELEMENTS = { same: 'span', added: 'ins', removed: 'del' } as const;
 
 function VersionPicker(props: {
   label: string;
@@ -90,18 +94,28 @@ function Changes({ subject, version, versions, base, diff, registryUrl }: Subjec
   );
   return (
     <Card title={`${text.versionNumber(base)} → ${text.versionNumber(version)}`} actions={actions}>
-      {added + removed === 0 ? (
-        <EmptyState title={text.identical} />
-      ) : (
-        <pre class="schema-text schema-diff">
-          {diff.map((line, index) => {
-            const Line = LINE_ELEMENTS[line.change];
-            return <Line key={index}>{line.text}</Line>;
-          })}
-        </pre>
-      )}
+      {added + removed === 0 ? <EmptyState title={text.identical} /> : <SchemaDiff diff={diff} />}
       <SchemasCommand args={['diff', subject, base, version]} registryUrl={registryUrl} />
     </Card>
+  );
+}
+
+function Actions({ subject }: { subject: Subject }) {
+  const [resource = {}] = resourcesToChange(subject.subject);
+  const compatibility = <CompatibilityDialog subject={subject.subject} current={subject.compatibility} />;
+  return (
+    <>
+      <ChangeMenu
+        resource={resource}
+        items={[
+          { label: strings.setCompatibility, dialog: compatibility },
+          { label: strings.delete, dialog: <DeleteDialog {...subject} />, isDestructive: true },
+        ]}
+      />
+      <ChangeButton label={strings.newVersion} class="button primary" resource={resource}>
+        <RegisterDialog base={subject} />
+      </ChangeButton>
+    </>
   );
 }
 
@@ -126,6 +140,7 @@ export function SubjectPage({ name }: { name: string }) {
             onPick={(picked) => navigate(hrefWith({ version: picked, base: undefined }))}
           />
         )}
+        {data && <Actions subject={data} />}
       </PageHeader>
       <Loaded resource={resource}>
         {(subject) => (

@@ -1,11 +1,17 @@
 /** The list of the subjects in the cluster's schema registry. */
+
+import { ALL_TOPICS } from '../../../server/subject-access.ts';
 import { type Output, useData } from '../../api.ts';
+import { ChangeButton } from '../../changes/change-dialog.tsx';
+import { text as changeText } from '../../changes/strings.ts';
 import { CommandLine } from '../../components/command-line.tsx';
-import { Card, EmptyState, PageHeader } from '../../components/layout.tsx';
+import { Card, EmptyState, PageHeader, Tabs } from '../../components/layout.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type Column, Pager, SearchBox, Table } from '../../components/table.tsx';
-import { currentQuery, href } from '../../router.ts';
+import { currentQuery, href, hrefWith } from '../../router.ts';
 import { common } from '../../strings.ts';
+import { strings } from './change-strings.ts';
+import { CompatibilityDialog, DeleteDialog, RegisterDialog } from './dialogs.tsx';
 import { FormatTag } from './format.tsx';
 import { text } from './strings.ts';
 
@@ -13,7 +19,7 @@ import { text } from './strings.ts';
 export const REFRESH = { refreshMs: 30_000 };
 
 export function SchemasCommand({ args, registryUrl }: { args: readonly (string | number)[]; registryUrl: string }) {
-  return <CommandLine isLocal args={['schemas', ...args, '--schema-registry', registryUrl]} />;
+  return <CommandLine args={['schemas', ...args, '--schema-registry', registryUrl]} />;
 }
 
 const COLUMNS: readonly Column<Output<'/clusters/:cluster/schemas'>['rows'][number]>[] = [
@@ -22,6 +28,19 @@ const COLUMNS: readonly Column<Output<'/clusters/:cluster/schemas'>['rows'][numb
   { label: text.compatibility, cell: ({ compatibility }) => compatibility, isOptional: true },
   { label: text.latestVersion, cell: ({ version }) => version, isNumeric: true },
   { label: text.id, cell: ({ id }) => id, isNumeric: true, isOptional: true },
+];
+
+const DELETED_COLUMNS: typeof COLUMNS = [
+  { label: text.subject, cell: ({ subject }) => subject, sort: 'name' },
+  ...COLUMNS.slice(1),
+  {
+    label: changeText.actions,
+    cell: ({ subject }) => (
+      <ChangeButton label={strings.deletePermanently} class="link text-bad" resource={ALL_TOPICS}>
+        <DeleteDialog subject={subject} />
+      </ChangeButton>
+    ),
+  },
 ];
 
 function NoRegistry() {
@@ -34,27 +53,51 @@ function NoRegistry() {
   );
 }
 
-export function SubjectsPage() {
+function SubjectList({ isDeleted }: { isDeleted: boolean }) {
   const { q, sort, page } = currentQuery();
+  const resource = useData('/clusters/:cluster/schemas', { q, sort, page, deleted: isDeleted || undefined }, REFRESH);
+  const { data } = resource;
+  const tab = (label: string, deleted: boolean) => ({
+    label,
+    href: hrefWith({ deleted: deleted || undefined, page: undefined }),
+    isCurrent: deleted === isDeleted,
+  });
   return (
     <>
       <PageHeader title={text.schemas}>
         <SearchBox label={text.filter} />
+        {data?.registryUrl && (
+          <>
+            <ChangeButton label={strings.globalCompatibility} resource={ALL_TOPICS}>
+              <CompatibilityDialog current={data.compatibility} />
+            </ChangeButton>
+            <ChangeButton label={strings.register} class="button primary" resource={{}}>
+              <RegisterDialog />
+            </ChangeButton>
+          </>
+        )}
       </PageHeader>
-      <Loaded resource={useData('/clusters/:cluster/schemas', { q, sort, page }, REFRESH)}>
+      {data?.registryUrl !== null && (
+        <Tabs label={text.views} tabs={[tab(strings.active, false), tab(strings.softDeleted, true)]} />
+      )}
+      <Loaded resource={resource}>
         {({ registryUrl, ...list }) => {
           if (registryUrl === null) return <NoRegistry />;
-          const isEmpty = list.total === 0 && !q;
+          const isNew = list.total === 0 && !q && !isDeleted;
+          const emptyTitle = q ? common.noMatches : isDeleted ? strings.noneDeleted : text.noSubjects;
+          const columns = isDeleted ? DELETED_COLUMNS : COLUMNS;
           return (
             <Card>
               {list.total === 0 ? (
-                <EmptyState title={q ? common.noMatches : text.noSubjects}>{isEmpty && text.noSubjectsHint}</EmptyState>
+                <EmptyState title={emptyTitle}>{isNew && text.noSubjectsHint}</EmptyState>
               ) : (
-                <Table label={text.schemas} {...list} rowKey={({ subject }) => subject} columns={COLUMNS} />
+                <Table label={text.schemas} {...list} rowKey={({ subject }) => subject} columns={columns} />
               )}
               <Pager {...list} />
               <SchemasCommand
-                args={isEmpty ? ['register', 'orders-value', 'order.avsc'] : ['list']}
+                args={
+                  isNew ? ['register', 'orders-value', 'order.avsc'] : ['list', ...(isDeleted ? ['--deleted'] : [])]
+                }
                 registryUrl={registryUrl}
               />
             </Card>
@@ -63,4 +106,10 @@ export function SubjectsPage() {
       </Loaded>
     </>
   );
+}
+
+export function SubjectsPage() {
+  const isDeleted = currentQuery()['deleted'] === 'true';
+  // The key keeps active subjects from appearing as deleted while the other list loads.
+  return <SubjectList key={isDeleted} isDeleted={isDeleted} />;
 }
