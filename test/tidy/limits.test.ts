@@ -4,6 +4,7 @@ import * as clusterFile from '../../src/admin/apply/yaml-events.ts';
 import * as yamlTree from '../../src/admin/apply/yaml-tree.ts';
 import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
+import { MAX_ORIGINAL_TOPICS } from '../../src/admin/records/copy/replay-preview.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
@@ -99,7 +100,10 @@ import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/web/server/alerts/store.ts
 import { MAX_HEAP_MB } from '../../src/web/server/dashboard-thread.ts';
 import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/web/server/handle-route.ts';
 import { MAX_REGEX_TIME_MS } from '../../src/web/server/messages/bounded-filter.ts';
+import { MAX_KEPT_REPLAYS, MAX_RUNNING_REPLAYS } from '../../src/web/server/messages/replay-jobs.ts';
+import { MAX_REPLAY_SELECTION } from '../../src/web/server/messages/replay-request.ts';
 import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
+import { REPLAY_PREVIEW_MS } from '../../src/web/server/routes/replays.ts';
 import {
   MAX_BYTES as MAX_HISTORY_BYTES,
   MAX_RATE_SERIES,
@@ -242,6 +246,11 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Request body | ${size(MAX_BODY_BYTES)} | The request is rejected. |
 | Rows in one page of a list | ${count(MAX_PAGE_SIZE)} | The request is rejected. |
 | Time that the regexes of a search may block other requests | ${seconds(MAX_REGEX_TIME_MS)} | The search fails with status 400. |
+| Running replays in one cluster | ${count(MAX_RUNNING_REPLAYS)} | Another replay fails with status 429. |
+| Replays that are listed for one cluster | ${count(MAX_KEPT_REPLAYS)} | The oldest that has ended remains only in the audit log. |
+| Messages selected one by one for a replay | ${count(MAX_REPLAY_SELECTION)} | The request is rejected. Use a filter or a range. |
+| Time that the preview of a replay searches | ${seconds(REPLAY_PREVIEW_MS)} | Its counts are lower bounds. The replay searches the whole range. |
+| Original topics that a replay offers | ${count(MAX_ORIGINAL_TOPICS)} | Further topics are not offered. |
 | Heap of a dashboard beside a node | ${size(MAX_HEAP_MB * 2 ** 20)} | The dashboard stops, and the node keeps running. |
 
 ## Dashboard access

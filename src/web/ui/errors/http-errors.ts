@@ -16,6 +16,19 @@ export const HTTP_ERRORS = {
   "unknown cluster '{}'": '集群“{1}”不存在',
   '{} {} are already running': '已有 {1} 个{2t}正在运行',
   'try again when one has finished': '请等其中一个结束后重试',
+  // Replays
+  'a replay from {} to {} is already running': '从 {1} 到 {2} 的重放已在运行',
+  'wait for it or cancel it': '请等待它结束或将其取消',
+  'resuming could send messages twice': '继续重放可能会重复发送消息',
+  'check which messages have arrived in {}': '请检查哪些消息已到达 {1}',
+  'some offsets of {} could not be read': '无法读取 {1} 的部分偏移量',
+  'resume when they are available': '请在它们可读后继续',
+  '{} has a masked {}, which {} would reveal': '{1} 的{2t}已脱敏，而 {3} 会泄露其内容',
+  'apply the same masks to {}': '请对 {1} 应用相同的脱敏规则',
+  '{} has a masked {}, which the schema file of {} could reveal':
+    '{1} 的{2t}已脱敏，而 {3} 的 Schema 文件可能泄露其内容',
+  'let one --{}-schema option match both topics': '请用同一个 --{1}-schema 选项匹配这两个主题',
+  "{} has no replay '{}'": '{1} 没有重放“{2}”',
   // Permissions and sign-in
   "topic '{}' is hidden by the dashboard's configuration": '主题“{1}”已被控制台配置隐藏',
   "user '{}' does not have the permission '{}'{}": '用户“{1}”没有“{2}”权限{3t}',

@@ -8,6 +8,7 @@ export const OTHER_ERRORS = {
   exports: '导出',
   searches: '搜索',
   queries: '查询',
+  replays: '重放',
   rules: '规则',
   channels: '渠道',
   silences: '静默',
@@ -24,6 +25,12 @@ export const OTHER_ERRORS = {
   " in cluster '{}'": '（集群“{1}”）',
   'internal error': '内部错误',
   "see the dashboard's log": '请查看控制台日志',
+  // Replays
+  'cannot replay {} to itself': '不能将 {1} 重放到其自身',
+  'choose another topic': '请选择其他主题',
+  'the filter cannot be applied at {}, because the schema registry has failed':
+    'Schema Registry 出错，无法对 {1} 应用过滤条件',
+  'resume when the registry is available': '请在 Schema Registry 恢复后继续',
   // Connections
   'no broker responds at {}: {}': '{1} 上没有 Broker 响应：{2t}',
   'no active controller responds: {}': '没有活动控制器响应：{1t}',
