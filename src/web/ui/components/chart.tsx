@@ -10,6 +10,12 @@ import { Card } from './layout.tsx';
 import { Term } from './term.tsx';
 
 const COLORS = ['--accent', '--series-2', '--series-3'];
+/** uPlot's own steps go from 1 to 5 minutes, which can leave a narrow chart without a label. */
+const TIME_STEPS_MS = [
+  ...[1_000, 60_000].flatMap((unit) => [1, 2, 5, 10, 15, 30].map((count) => count * unit)),
+  ...[1, 2, 3, 6, 12].map((hours) => hours * 3_600_000),
+  ...[1, 2, 4, 7, 15, 30, 60].map((days) => days * 86_400_000),
+];
 
 interface Series {
   readonly label: string;
@@ -63,6 +69,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
         ...axis,
         size: 28,
         space: 70,
+        incrs: TIME_STEPS_MS,
         grid: { show: false },
         values: (_, ticks, __, ___, step) => ticks.map((ms) => label(ms, step)),
       },

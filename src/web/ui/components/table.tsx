@@ -1,5 +1,5 @@
 /** A table, its pager and its search box. The order, the page and the search text are kept in the URL. */
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, cloneElement, Fragment, isValidElement } from 'preact';
 import { formatCount } from '../format.ts';
 import { currentQuery, hrefWith, navigate } from '../router.ts';
 import { common } from '../strings.ts';
@@ -26,14 +26,29 @@ interface TableProps<Row> {
 /** Shorter names fit beside the numbers of any table, even on a phone. */
 const LONG_NAME_LENGTH = 20;
 
-/** A name that users chose. A long one wraps in its cell, so that it cannot push the other columns out of view. */
-export function Name({ of }: { of: string }) {
-  return of.length > LONG_NAME_LENGTH ? <span class="long-name">{of}</span> : of;
+/**
+ * A name that users chose. A long one wraps in its cell, so that it cannot push the other columns out of view. It is cut
+ * after three lines unless it `isWhole`.
+ */
+export function Name({ of, isWhole = false }: { of: string; isWhole?: boolean }) {
+  if (of.length <= LONG_NAME_LENGTH) return of;
+  return (
+    <span class={isWhole ? 'long-name' : 'long-name clamped'} title={of}>
+      {of}
+    </span>
+  );
 }
 
-function cellOf<Row>({ cell, isNumeric }: Column<Row>, row: Row): ComponentChildren {
-  const content = cell(row);
-  return typeof content === 'string' && !isNumeric ? <Name of={content} /> : content;
+/** Elements whose text is plain enough to contain a name. Components decide for themselves. */
+const TEXT_ELEMENTS: readonly unknown[] = [Fragment, 'a', 'span', 'b', 'code'];
+const LONG_WORD = new RegExp(`\\S{${LONG_NAME_LENGTH + 1}}`);
+
+/** Lets the long names in a cell wrap, so that no table has to ask for that. */
+function withNames(content: ComponentChildren): ComponentChildren {
+  if (typeof content === 'string') return LONG_WORD.test(content) ? <Name of={content} isWhole /> : content;
+  if (Array.isArray(content)) return content.map(withNames);
+  if (!isValidElement(content) || !TEXT_ELEMENTS.includes(content.type)) return content;
+  return cloneElement(content, {}, withNames(content.props.children));
 }
 
 function classOf({ isNumeric, isOptional }: { isNumeric?: boolean; isOptional?: boolean }): string {
@@ -69,7 +84,7 @@ export function Table<Row>({ label, columns, rows, rowKey, sort }: TableProps<Ro
             <tr key={rowKey(row)}>
               {columns.map((column, index) => (
                 <td key={index} class={classOf(column)}>
-                  {cellOf(column, row)}
+                  {column.isNumeric ? column.cell(row) : withNames(column.cell(row))}
                 </td>
               ))}
             </tr>

@@ -148,7 +148,7 @@ export function BrokerPage({ name }: { name: string }) {
           <CommandLine args={['log-dirs', '--describe', '--broker-list', name]} />
         </Card>
       )}
-      {maySeeCluster && <BrokerConfigs name={name} />}
+      {maySeeCluster && broker?.isOnline !== false && <BrokerConfigs name={name} />}
     </>
   );
 }

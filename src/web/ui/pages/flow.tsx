@@ -25,7 +25,7 @@ export function FlowMap({
       <div>
         {topics.map((topic) => (
           <a key={topic.name} href={href(['topics', topic.name])}>
-            <span>{topic.name}</span>
+            <span title={topic.name}>{topic.name}</span>
             <small class="dim">{text.perSecond(topicFigure(topic, 'messagesPerSecond'))}</small>
           </a>
         ))}
@@ -41,7 +41,7 @@ export function FlowMap({
       <div>
         {ordered.map((group) => (
           <a key={group.name} class={lagTone(group)} href={href(['groups', group.name])}>
-            <span>{group.name}</span>
+            <span title={group.name}>{group.name}</span>
             <small class={`text-${lagTone(group)}`}>{lagText(group)}</small>
           </a>
         ))}

@@ -6,7 +6,7 @@ import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
-import { type Column, Name, Pager, Table } from '../components/table.tsx';
+import { type Column, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
 import { formatCount, formatDuration, formatRate } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
@@ -31,11 +31,7 @@ function PositionBar({ startOffset, committed, endOffset, lag }: Position) {
 const POSITION_COLUMNS: readonly Column<Position>[] = [
   {
     label: text.partition,
-    cell: ({ name, topic }) => (
-      <a href={href(['topics', topic])}>
-        <Name of={name} />
-      </a>
-    ),
+    cell: ({ name, topic }) => <a href={href(['topics', topic])}>{name}</a>,
     sort: 'name',
   },
   { label: text.position, cell: (position) => <PositionBar {...position} />, isOptional: true },
@@ -60,11 +56,7 @@ const POSITION_COLUMNS: readonly Column<Position>[] = [
   },
   {
     label: text.clientId,
-    cell: ({ clientId }) => (
-      <span class="dim">
-        <Name of={clientId ?? '–'} />
-      </span>
-    ),
+    cell: ({ clientId }) => <span class="dim">{clientId ?? '–'}</span>,
     isOptional: true,
   },
 ];
@@ -74,18 +66,19 @@ const MEMBER_COLUMNS: readonly Column<NonNullable<Details['members']>[number]>[]
   { label: text.host, cell: ({ host }) => <code>{host.replace(/^\//, '')}</code> },
   {
     label: text.memberId,
-    cell: ({ memberId }) => (
-      <code class="dim">
-        <Name of={memberId} />
-      </code>
-    ),
+    cell: ({ memberId }) => <code class="dim">{memberId}</code>,
     isOptional: true,
   },
   { label: text.partitions, cell: ({ assignment }) => formatCount(assignment.length || null), isNumeric: true },
 ];
 
 function GroupDetails({ group }: { group: Details }) {
-  const { positions, members, growth } = group;
+  const { positions, members, produced, consumed } = group;
+  // The growth between two samples swings with every commit, and would contradict the two means beside it.
+  const growth =
+    produced.perSecond === null || consumed.perSecond === null
+      ? group.growth
+      : Math.round((produced.perSecond - consumed.perSecond) * 10) / 10 || 0;
   return (
     <>
       <Stats>

@@ -192,7 +192,9 @@ function Principals({ principals }: Access) {
   if (rows.length === 0) return <EmptyState title={common.noMatches} />;
   return (
     <>
-      <Table label={strings.title} columns={columns} rows={rows} rowKey={keyOf} />
+      <div class="access-matrix">
+        <Table label={strings.title} columns={columns} rows={rows} rowKey={keyOf} />
+      </div>
       <Pager {...principals} />
       {selected && (
         <Dialog
