@@ -2,6 +2,8 @@
  * The last hour of rates and lag, in memory. Memory is bounded: there is one point per interval, and a point holds only
  * the brokers, the busiest topics and groups, and the groups that are furthest behind.
  */
+
+import type { Snapshot } from '../../admin/cluster/snapshot.ts';
 import { Traffic, TrafficMeter } from '../../admin/cluster/traffic.ts';
 import { exactValue, gapsOf, type Measured, rankOf, sumOf } from '../../admin/completeness/measured.ts';
 import {
@@ -12,7 +14,6 @@ import {
   type TrafficFigures,
   trafficFigures,
 } from './history-series.ts';
-import type { Snapshot } from './snapshot.ts';
 
 const RETENTION_MS = 3_600_000;
 const INTERVAL_MS = 4_000;

@@ -1,5 +1,6 @@
 /** The features that keep state in the data file: the history and the alerts. They follow the samples of each cluster. */
 
+import type { Names } from '../../admin/cluster/snapshot.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Monitor } from './alerts/monitor.ts';
@@ -7,7 +8,6 @@ import { Outbox } from './alerts/outbox.ts';
 import { AlertStore } from './alerts/store.ts';
 import type { Cluster } from './cluster.ts';
 import { Database, openDatabase } from './database.ts';
-import type { Names } from './snapshot.ts';
 import { StoredHistory } from './stored-history.ts';
 
 export interface StorageOptions {

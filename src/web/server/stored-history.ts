@@ -4,6 +4,7 @@
  * snapshots has no bucket and is returned as a gap.
  */
 
+import type { Snapshot } from '../../admin/cluster/snapshot.ts';
 import { exactValue, type Measured } from '../../admin/completeness/measured.ts';
 import type { Database } from './database.ts';
 import type { Point } from './history.ts';
@@ -18,7 +19,6 @@ import {
   snapshotFigures,
   type TrafficFigures,
 } from './history-series.ts';
-import type { Snapshot } from './snapshot.ts';
 
 export { ALL_TOPICS };
 

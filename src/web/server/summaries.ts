@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { quorumGaps, quorumLeader } from '../../admin/cluster/quorum-watch.ts';
+import type { BrokerSnapshot, Snapshot, TopicSnapshot } from '../../admin/cluster/snapshot.ts';
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exact, gapsOf, lowerBound, type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
@@ -10,7 +11,6 @@ import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';
 import { WHOLE_CLUSTER } from './permissions.ts';
-import type { BrokerSnapshot, Snapshot, TopicSnapshot } from './snapshot.ts';
 
 /** A number, or null if the cluster did not report it. */
 export const figure = z.number().nullable();

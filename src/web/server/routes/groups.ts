@@ -1,6 +1,7 @@
 /** The routes that describe classic, consumer, share and streams groups. */
 
 import { z } from 'zod';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { explainUnlistedGroup } from '../../../admin/completeness/coordinator-listing.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { gapError, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
@@ -17,7 +18,6 @@ import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { chartSchema, rateOf, rateSchema, trafficSeries } from '../rates.ts';
 import { defineRoute } from '../route.ts';
-import { optional } from '../snapshot.ts';
 import {
   atMostOf,
   figure,

@@ -1,12 +1,12 @@
 /** The history of topics and brokers. The overview and the group routes include their own history. */
 import { z } from 'zod';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { boundsSchema } from '../gaps.ts';
 import { type Point, readingOf } from '../history.ts';
 import { rangeSchema, seriesInRange } from '../history-range.ts';
 import { HttpError } from '../http-error.ts';
 import { chartSchema, outgoingChartSchema, outgoingSeries, trafficSeries } from '../rates.ts';
 import { defineRoute } from '../route.ts';
-import { optional } from '../snapshot.ts';
 import { seriesSchema } from '../summaries.ts';
 
 export const historyRoutes = [

@@ -1,6 +1,7 @@
 /** The routes that describe topics and their partitions. */
 
 import { z } from 'zod';
+import { optional, type PartitionSnapshot, type TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
@@ -15,7 +16,6 @@ import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { outgoingRate, outgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
-import { optional, type PartitionSnapshot, type TopicSnapshot } from '../snapshot.ts';
 import { figure, topicGaps, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
 import { topicAccessRoute } from './topic-access.ts';
 
