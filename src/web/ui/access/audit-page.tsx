@@ -2,7 +2,7 @@
 import { type Output, useData } from '../api.ts';
 import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, PageHeader, Tag } from '../components/layout.tsx';
-import { Loaded } from '../components/loaded.tsx';
+import { Loaded, serverText } from '../components/loaded.tsx';
 import { type Column, Pager, SearchBox, Table } from '../components/table.tsx';
 import { formatTime } from '../format.ts';
 import { currentQuery, hrefWith, navigate } from '../router.ts';
@@ -23,7 +23,7 @@ function Description({ action, target, cluster, details, error, outcome, user, a
         {user || text.unknownUser} · {formatTime(atMs)}
       </small>
       {details && <code class="dim">{details}</code>}
-      {error && <small class={outcome === 'failed' ? 'text-bad' : 'dim'}>{error}</small>}
+      {error && <small class={outcome === 'failed' ? 'text-bad' : 'dim'}>{serverText(error)}</small>}
       {outcome === 'failed' && <small class="dim">{text.maybePartial}</small>}
     </div>
   );

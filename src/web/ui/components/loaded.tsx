@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import type { ApiError, Resource } from '../api.ts';
-import { chineseErrorText } from '../errors/translate.ts';
+import { chineseErrorText, translate } from '../errors/translate.ts';
 import { formatTime } from '../format.ts';
 import { language } from '../language.ts';
 import { common } from '../strings.ts';
@@ -13,6 +13,11 @@ export function errorText(error: ApiError): string {
   if (language === 'zh') return chineseErrorText(error, common.failures[error.status] ?? '请求失败');
   const { message, hint } = error;
   return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}${hint ? `; ${hint}` : ''}.`;
+}
+
+/** For a message of the server that is not the error of a request, such as a stored one. */
+export function serverText(message: string): string {
+  return (language === 'zh' && translate(message)) || message;
 }
 
 function failureTitle({ status, code }: ApiError): string {

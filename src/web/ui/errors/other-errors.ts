@@ -47,6 +47,12 @@ export const OTHER_ERRORS = {
     '请在客户端配置中设置 basic.auth.user.info=USER:PASSWORD',
   '{} did not respond like a schema registry': '{1} 的响应不像 Schema Registry',
   'check the port and the path': '请检查端口和路径',
+  'start a broker with kts server-start, or select another with --bootstrap-server or KTS_BOOTSTRAP_SERVER':
+    '请用 kts server-start 启动 Broker，或通过 --bootstrap-server 或 KTS_BOOTSTRAP_SERVER 选择其他 Broker',
+  'connection refused': '连接被拒绝',
+  'connection reset': '连接被重置',
+  'connection timed out': '连接超时',
+  'unknown host': '无法解析主机',
   // Accounts
   "{} '{}' does not exist": '{1t}“{2}”不存在',
   "account '{}' already exists": '账号“{1}”已存在',
@@ -69,6 +75,16 @@ export const OTHER_ERRORS = {
   "'{}' is not a regular expression: {}": '“{1}”不是有效的正则表达式：{2}',
   "the order of day and month in '{}' is ambiguous; write the date as 2026-01-31":
     '无法确定“{1}”中日和月的顺序；请写成 2026-01-31',
+  "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field":
+    "可用的列有 partition、offset、key、msg、timespan、date 和 headers，字段用 JSON(msg, 'name') 读取",
+  'for example: {}': '例如：{1}',
+  "expected {} at position {}, near '{}'": '第 {2} 个字符（“{3}”附近）应为{1t}',
+  'expected {} at the end': '末尾缺少{1t}',
+  'a value': '值',
+  'a condition': '条件',
+  'a closing quote for the string': '字符串的结束引号',
+  'an operator such as =, >, contains or exists': '运算符，如 =、>、contains 或 exists',
+  'the end of the filter': '过滤条件的结尾',
   // Schemas
   'the registry at {} has no subject {}': 'Schema Registry {1} 中没有 Subject {2}',
   'the registry has no schema {}': 'Schema Registry 中没有 Schema {1}',
@@ -90,6 +106,25 @@ export const OTHER_ERRORS = {
   'an object': '对象',
   'an array': '数组',
   'a string': '字符串',
+  'an int': 'int',
+  'a long': 'long',
+  'a float': 'float',
+  'a double': 'double',
+  'a boolean': 'boolean',
+  'a key in double quotes': '用双引号括起的键',
+  'invalid JSON at column {}: {}': 'JSON 第 {1} 列有误：{2t}',
+  'invalid JSON at line {}, column {}: {}': 'JSON 第 {1} 行第 {2} 列有误：{3t}',
+  "Subject '{}' not found.": 'Subject“{1}”不存在',
+  'Version {} not found.': '版本 {1} 不存在',
+  '{} has the unknown type {}; define it or add a reference': '{1t} 含有未知类型 {2}；请定义它或添加引用',
+  'the schema': 'Schema',
+  'version {}: {}': '版本 {1}：{2t}',
+  'field \'{}\' was added without a default, so old records cannot be read; give it a "default"{}':
+    '新增的字段“{1}”没有默认值，因此无法读取旧消息；请为它设置 "default"{2}',
+  'field \'{}\' was removed but has no default in the old schema; keep it, or first register a version with a "default"{}':
+    '被删除的字段“{1}”在旧 Schema 中没有默认值；请保留它，或先注册一个带 "default" 的版本{2}',
+  "field '{}' is {} in {}, which cannot read the {} of {}; keep the type, or add a new field{}":
+    '字段“{1}”的类型 {2} 无法读取 {4}；请保持类型不变，或新增字段{6}',
   // The rules of request fields
   "use 1 to 64 letters, digits, '.', '_', '@' or '-'": '请使用 1 到 64 个字母、数字、“.”、“_”、“@”或“-”',
   "use 1 to 249 letters, digits, '.', '_' or '-'": '请使用 1 到 249 个字母、数字、“.”、“_”或“-”',

@@ -38,8 +38,10 @@ it('finds the texts of an HttpError in conditions, constants and concatenations'
 });
 
 it('has no translation of another error or code that the source has lost', () => {
-  const source = sourcesIn('web/server', 'admin', 'schemas', 'client', 'base').join('');
-  const isLost = (key: string) => key.split(/'?\{\}'?|subject /).some((part) => !source.includes(part.trim()));
+  const source = sourcesIn('web/server', 'admin', 'schemas', 'client', 'base', 'network/client', 'registry').join('');
+  // The source assembles some texts, so the check is by clause.
+  const clauses = (key: string) => key.split(/'?\{\}'?|subject |[,;] |^an? |\b(?:line|column) /);
+  const isLost = (key: string) => clauses(key).some((clause) => !source.includes(clause.trim()));
   expect(Object.keys(OTHER_ERRORS).filter(isLost)).toEqual([]);
   const protocol = sourcesIn('protocol').join('');
   expect(Object.keys(KAFKA_ERRORS).filter((code) => !protocol.includes(code))).toEqual([]);

@@ -7,6 +7,7 @@ import { Checkbox, SelectField, TextField } from '../../changes/fields.tsx';
 import { text as changeText } from '../../changes/strings.ts';
 import { Field } from '../../components/dialog.tsx';
 import { Note } from '../../components/layout.tsx';
+import { serverText } from '../../components/loaded.tsx';
 import { href, navigate } from '../../router.ts';
 import { useAllowed } from '../../session.ts';
 import { strings } from './change-strings.ts';
@@ -36,7 +37,7 @@ function Verdict(details: ChangeDetails<'register-schema'>) {
         <Note tone="bad">
           <b>{strings.incompatible(level)}</b>
           {problems.map((problem) => (
-            <p key={problem}>{problem}</p>
+            <p key={problem}>{serverText(problem)}</p>
           ))}
         </Note>
       ) : level === 'NONE' ? (

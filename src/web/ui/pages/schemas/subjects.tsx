@@ -71,7 +71,7 @@ function SubjectList({ isDeleted }: { isDeleted: boolean }) {
             <ChangeButton label={strings.globalCompatibility} resource={ALL_TOPICS}>
               <CompatibilityDialog current={data.compatibility} />
             </ChangeButton>
-            <ChangeButton label={strings.register} class="button primary" resource={{}}>
+            <ChangeButton label={strings.register} class="button primary" action="register-schema" resource={{}}>
               <RegisterDialog />
             </ChangeButton>
           </>
