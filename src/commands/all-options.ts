@@ -3,6 +3,7 @@
 import type { ToolTable } from '../console/options/table.ts';
 import { aclsTable } from './acls/options.ts';
 import { applyTable } from './apply/options.ts';
+import { balanceTable } from './balance/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
 import { certificatesTable } from './certificates/options.ts';
 import { clientMetricsTable } from './client-metrics/options.ts';
@@ -89,6 +90,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   aclsTable,
   applyTable,
   certificatesTable,
+  balanceTable,
   reassignPartitionsTable,
   leaderElectionTable,
   getOffsetsTable,

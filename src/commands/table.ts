@@ -25,6 +25,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   lag: () => import('./lag/command.ts'),
   apply: () => import('./apply/command.ts'),
   configs: () => import('./configs/command.ts'),
+  balance: () => import('./balance/command.ts'),
   'reassign-partitions': () => import('./reassign-partitions/command.ts'),
   'leader-election': () => import('./leader-election/command.ts'),
   'get-offsets': () => import('./get-offsets/command.ts'),

@@ -89,6 +89,7 @@ export {
   unregisterBroker,
   unregisterController,
 } from '../admin/admin-functions.ts';
+export { executeBalance, planBalance } from '../admin/balance-functions.ts';
 export type { Gap } from '../admin/completeness/gap.ts';
 export type { Measured } from '../admin/completeness/measured.ts';
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/configs/config-changes.ts';
@@ -102,6 +103,14 @@ export {
   type ResetPlan,
   type ResetTarget,
 } from '../admin/groups/offset-reset.ts';
+export type {
+  BalanceMove,
+  BalanceOptions,
+  BalancePlan,
+  BalanceWarning,
+  BrokerLoad,
+} from '../admin/reassignment/balance-plan.ts';
+export type { BalanceResult, BalanceRunOptions } from '../admin/reassignment/balance-run.ts';
 export { type CancelResult, cancelReassignment } from '../admin/reassignment/cancel.ts';
 export type { ReassignmentPlan } from '../admin/reassignment/plan.ts';
 export { type ReassignmentProgress, reassignmentProgress } from '../admin/reassignment/progress.ts';

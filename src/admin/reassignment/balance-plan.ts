@@ -64,6 +64,11 @@ const OPTIONS: OptionTable<BalanceOptions> = {
   includesTopic: callable("(topic) => topic.startsWith('orders')"),
 };
 
+/** The number of replicas that the moves copy. */
+export function copyCount(moves: readonly BalanceMove[]): number {
+  return moves.reduce((sum, { before, after }) => sum + after.filter((id) => !before.includes(id)).length, 0);
+}
+
 export function balanceRejection(message: string, hint: string): KtsError {
   return new KtsError(message, { hint, exitCode: EXIT.refused });
 }

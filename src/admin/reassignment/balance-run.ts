@@ -11,7 +11,7 @@ import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { runLeaderElection } from '../topics/elections.ts';
 import { partitionText } from '../topics/partition-list.ts';
-import { type BalanceMove, type BalancePlan, balanceRejection, rejectOngoing } from './balance-plan.ts';
+import { type BalanceMove, type BalancePlan, balanceRejection, copyCount, rejectOngoing } from './balance-plan.ts';
 import { cancelReassignment } from './cancel.ts';
 import { findTopics, liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import type { ReassignmentPlan } from './plan.ts';
@@ -102,7 +102,7 @@ class BalanceRun {
   async #start(moves: readonly BalanceMove[]): Promise<void> {
     if (moves.length === 0) return;
     const { throttle = DEFAULT_BALANCE_THROTTLE } = this.#options;
-    const isThrottled = throttle > 0 && moves.some(({ before, after }) => after.some((id) => !before.includes(id)));
+    const isThrottled = throttle > 0 && copyCount(moves) > 0;
     if (isThrottled) this.#throttled.push(...moves);
     const plan = toReassignment(moves);
     const options = { additional: true, ...(isThrottled && { throttle }) };

@@ -6,6 +6,7 @@ import {
   type PartiallyAddedAcls,
   type ResourceAcls,
 } from '../../admin/acls.ts';
+import { aclWarnings } from '../../admin/warnings/acl-warnings.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
@@ -15,12 +16,12 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
+import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { addedText, type RemoveResult, removedText, removeRules } from './change.ts';
 import { checkAclsOptions } from './check-options.ts';
-import { ineffectiveRules } from './ineffective-rules.ts';
 import { type ListedRules, listRules, listText } from './list.ts';
 import { aclsTable } from './options.ts';
 
@@ -56,7 +57,7 @@ export default class Acls extends Command<AclsResult> {
       if (action === 'list') return { listed: await listRules(client, options, word) };
       if (action === 'add') {
         const rules = rulesToAdd(options, word);
-        if (!this.strict) for (const line of ineffectiveRules(rules)) context.output.err(`kts: ${line}\n`);
+        if (!this.strict) reportWarnings(context, aclWarnings(rules));
         return { added: this.#checked(await addAcls(client, rules, { validateOnly: this.#dryRun })) };
       }
       const rules = rulesOf(options, word);

@@ -6,6 +6,7 @@ import { diffLines } from '../../admin/apply/diff-text.ts';
 import { executePlan, preparePlan } from '../../admin/apply/execute.ts';
 import { exportClusterFile } from '../../admin/apply/export-file.ts';
 import { type Plan, PRUNABLE, type Prunable } from '../../admin/apply/plan.ts';
+import { planWarnings } from '../../admin/apply/plan-warnings.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
 import { MAX_FILE_BYTES } from '../../admin/apply/yaml-events.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -16,6 +17,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { readStandardInput } from '../../console/files/text-file.ts';
 import { canPrompt, readLine } from '../../console/prompt.ts';
 import { formatOf } from '../../console/show/format.ts';
@@ -39,6 +41,7 @@ export default class Apply extends Command<void> {
     await this.#withCluster(async (cluster) => {
       const plan = await preparePlan(cluster, file, prune);
       if (!isJson) await this.#printDiff(plan);
+      reportWarnings(context, await planWarnings(cluster, plan));
       if (!isDryRun) {
         await this.#confirmDeletions(plan);
         await executePlan(cluster, file, plan);

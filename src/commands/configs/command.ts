@@ -14,6 +14,7 @@ import { CommandError, withException } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
 import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
+import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { redactArguments, redactValue } from '../../console/redact-secrets.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -31,6 +32,8 @@ interface ConfigsResult {
   /** The changes that were made, or with --dry-run would be made. */
   readonly changed?: { readonly task: ConfigsTask; readonly changes: ConfigChanges; readonly dryRun: boolean };
 }
+
+const configChecks = () => import('../../admin/warnings/config-warnings.ts');
 
 const PACKAGE = 'org.apache.kafka.common.';
 const FAILED = 'java.util.concurrent.ExecutionException: ';
@@ -51,11 +54,6 @@ function traceOf(error: CommandError): string | undefined {
   return withException(error);
 }
 
-async function staticKeyWarning(type: EntityType, keys: Iterable<string>): Promise<string | undefined> {
-  const [startKey] = type === 'brokers' ? await startKeys(keys) : [];
-  return startKey && `${startKey} is read only at start-up; change it in the node's properties file`;
-}
-
 /** Returns a hint for a change that the broker rejected. */
 async function rejectionHint(
   error: KafkaError,
@@ -66,8 +64,8 @@ async function rejectionHint(
   if (error.code === ErrorCode.DUPLICATE_RESOURCE)
     return 'the controller accepts one credential per user and request; use a separate command for each';
   const keys = [...changes.set.keys(), ...changes.removed];
-  const staticWarning = await staticKeyWarning(type, keys);
-  if (staticWarning !== undefined) return staticWarning;
+  const [staticKey] = type === 'brokers' ? await startKeys(keys) : [];
+  if (staticKey !== undefined) return (await configChecks()).staticKeyText(staticKey);
   const unknown = await unknownKey(type, keys);
   if (unknown === undefined) return undefined;
   return unknown.near === undefined
@@ -101,8 +99,10 @@ export default class Configs extends Command<ConfigsResult> {
       }
       changes = await changesOf(context, options);
       const dryRun = !this.strict && options.has('dry-run');
+      const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
+      const warnings = this.strict ? [] : await (await configChecks()).configWarnings(client, entity, changes);
       await alter(client, task, changes, { validateOnly: dryRun });
-      if (!this.strict) await this.#warnOfUnknown(task, changes);
+      reportWarnings(context, warnings);
       return { changed: { task, changes, dryRun } };
     } catch (error) {
       throw this.strict || !(error instanceof KafkaError) ? error : await this.#explained(error, task, changes);
@@ -125,24 +125,6 @@ export default class Configs extends Command<ConfigsResult> {
       exitCode: EXIT.notFound,
       hint: near === undefined ? `${what} lists the existing ones` : `did you mean ${near}?`,
     });
-  }
-
-  /**
-   * Warns about config names that brokers accept but ignore. Brokers accept an unknown name because it may belong to a
-   * plugin. They also accept keys such as `super.users`, which they read only from their properties file.
-   */
-  async #warnOfUnknown({ types }: ConfigsTask, { set, removed }: ConfigChanges): Promise<void> {
-    const type = types[0] as EntityType;
-    const staticWarning = await staticKeyWarning(type, set.keys());
-    if (staticWarning !== undefined) this.context.output.err(`kts: ${staticWarning}\n`);
-    const staticKeys = staticWarning === undefined ? [] : await startKeys(set.keys());
-    const unknown = await unknownKey(
-      type,
-      [...set.keys(), ...removed].filter((name) => !staticKeys.includes(name)),
-    );
-    if (unknown === undefined) return;
-    const suggestion = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;
-    this.context.output.err(`kts: unknown ${singular(type)} config ${unknown.name}${suggestion}\n`);
   }
 
   /** Wraps a broker's error and adds a hint if one is known. */

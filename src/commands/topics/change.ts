@@ -5,12 +5,14 @@
 import { expandUnits } from '../../admin/configs/config-units.ts';
 import { addPartitions } from '../../admin/topics/topics.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
+import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -140,14 +142,18 @@ async function configHint({ configs = {} }: NewTopic): Promise<string> {
 
 /** Returns the name, or undefined when the topic already existed and --if-not-exists allows that. */
 export async function create(
+  context: CommandContext,
   cluster: ClusterClient,
   name: string,
   options: ParsedOptions,
-  isStrict: boolean,
 ): Promise<string | undefined> {
+  const isStrict = context.mode === 'strict';
   const topic = newTopic(name, options, isStrict);
   const outcomes = await createTopics(cluster, [topic], { validateOnly: options.has('dry-run') });
   const error = outcomes.get(name) ?? null;
+  if (error === null && !isStrict && options.has('config')) {
+    reportWarnings(context, (await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings(topic));
+  }
   if (error === null) return name;
   if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return undefined;
   throw brokerError(error, {
@@ -171,7 +177,12 @@ export async function alter(
   const assignment = text === undefined ? undefined : parseAssignment(text);
   const how = { count, assignment, validateOnly: options.has('dry-run') };
   const hints = { [ErrorCode.INVALID_PARTITIONS]: 'the partition count can only be increased' };
-  checkOutcomes(await addPartitions({ cluster }, names, how), { context, what: 'altered', hints });
+  const warningsOf = async (name: string) =>
+    (await import('../../admin/warnings/partition-warnings.ts')).addPartitionsWarnings(cluster, name);
+  const warnings = context.mode === 'strict' ? [] : await mapConcurrently(names, warningsOf);
+  const outcomes = await addPartitions({ cluster }, names, how);
+  reportWarnings(context, warnings.filter((_, index) => outcomes.get(names[index] as string) === null).flat());
+  checkOutcomes(outcomes, { context, what: 'altered', hints });
 }
 
 export async function remove(context: CommandContext, cluster: ClusterClient, names: readonly string[]): Promise<void> {

@@ -110,7 +110,7 @@ export default class Topics extends Command<TopicsResult> {
       if (this.strict) this.print(COLLISION_WARNING);
       else this.context.output.err(`${COLLISION_WARNING}\n`);
     }
-    const created = await create(cluster, name, this.options, this.strict);
+    const created = await create(this.context, cluster, name, this.options);
     return created === undefined ? [] : [created];
   }
 

@@ -2,10 +2,10 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { addAcls } from '../../../src/admin/acls.ts';
 import type { AdminClient } from '../../../src/admin/admin-client.ts';
+import { aclWarnings } from '../../../src/admin/warnings/acl-warnings.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { addedText, removeRules } from '../../../src/commands/acls/change.ts';
 import { checkAclsOptions } from '../../../src/commands/acls/check-options.ts';
-import { ineffectiveRules } from '../../../src/commands/acls/ineffective-rules.ts';
 import { listRules, listText } from '../../../src/commands/acls/list.ts';
 import { aclsTable } from '../../../src/commands/acls/options.ts';
 import { entryText, resourceText, rulesOf, rulesToAdd } from '../../../src/console/acls/acl-arguments.ts';
@@ -296,7 +296,7 @@ describe('--list and --remove', () => {
 });
 
 describe('rules that match nothing', () => {
-  const told = (line: string) => ineffectiveRules(rulesToAdd(options(line), undefined));
+  const told = (line: string) => aclWarnings(rulesToAdd(options(line), undefined)).map(({ message }) => message);
   const alice = '--allow-principal User:alice --operation Read --topic';
 
   it.each([

@@ -234,7 +234,16 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
 /** Commands and subcommands without a row, by reason. */
 export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   'changes a cluster': [
-    ...['console-producer', 'import', 'generate', 'tail-source', 'flume-ng', 'leader-election', 'delete-records'],
+    ...[
+      'console-producer',
+      'import',
+      'generate',
+      'tail-source',
+      'flume-ng',
+      'leader-election',
+      'delete-records',
+      'balance',
+    ],
     ...['streams-application-reset', 'transactions abort', 'transactions force-terminate'],
     ...[
       'transactions forceTerminateTransaction',

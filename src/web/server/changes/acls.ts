@@ -8,6 +8,7 @@ import {
   removeAcls,
   supportedOperations,
 } from '../../../admin/acls.ts';
+import { aclWarnings } from '../../../admin/warnings/acl-warnings.ts';
 import type { AclEntry, AclOperation, AclResource } from '../../../client/admin/acls.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { HttpError } from '../http-error.ts';
@@ -142,7 +143,8 @@ export const aclChanges = [
         const { failure } = await addAcls(admin, rules.map(aclsOf));
         if (failure !== undefined) throw failure;
       };
-      return { details, commands: rules.map((rule) => aclsCommand('--add', rule)), apply };
+      const warnings = aclWarnings(rules.map(aclsOf));
+      return { details, warnings, commands: rules.map((rule) => aclsCommand('--add', rule)), apply };
     },
   }),
   defineChange({

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { type BalancePlan, planBalance } from '../../../admin/reassignment/balance-plan.ts';
+import { type BalancePlan, copyCount, planBalance } from '../../../admin/reassignment/balance-plan.ts';
 import { DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../../admin/reassignment/balance-run.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -133,7 +133,7 @@ export const balanceChanges = [
         details: {
           plan: store(state, plan),
           partitions: moves.length,
-          copies: moves.flatMap(({ before, after }) => after.filter((one) => !before.includes(one))).length,
+          copies: copyCount(moves),
           copyBytes,
           brokers: [...brokers],
           moves: largest.map((move) => ({ ...move, before: [...move.before], after: [...move.after] })),

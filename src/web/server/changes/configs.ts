@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
+import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -103,8 +104,14 @@ export const configChanges = [
         after: visible(key, changes.set.get(key) ?? synonymText(key, inherited(key))),
       }));
       const set = new Map([...changes.set].map(([key, value]) => [key, visible(key, value)]));
+      const warnings = await configWarnings({ cluster: cluster.client }, body, changes, {
+        includesTopic: (topic) => access.can('view', { topic }),
+        includesGroup: (group) => access.can('view', { group }),
+      });
+      const confirmation = type === 'topics' ? name : cluster.name;
       return {
         details,
+        warnings: warnings.map((one) => (one.isDestructive ? { ...one, confirmation } : one)),
         commands: [configsCommand(entities, { set, removed: remove })],
         topics: type === 'topics' ? [name] : [],
         apply: () => alterEntity(cluster, entities, changes),

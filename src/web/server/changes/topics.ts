@@ -7,6 +7,8 @@ import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
 import { addPartitions } from '../../../admin/topics/topics.ts';
+import { newTopicWarnings } from '../../../admin/warnings/config-warnings.ts';
+import { addPartitionsWarnings } from '../../../admin/warnings/partition-warnings.ts';
 import {
   createTopics,
   deleteTopics,
@@ -135,7 +137,8 @@ export const topicChanges = [
     plan: async ({ topic, ...settings }, cluster) => {
       throwFirstError([await creationError(cluster, topic, settings, true)]);
       const apply = () => createTopic(cluster, topic, settings);
-      return { details: {}, commands: [createCommand(topic, settings)], topics: [topic], apply };
+      const warnings = newTopicWarnings({ name: topic, ...settings });
+      return { details: {}, warnings, commands: [createCommand(topic, settings)], topics: [topic], apply };
     },
   }),
   defineChange({
@@ -151,6 +154,7 @@ export const topicChanges = [
       await add(true);
       return {
         details: { before, after: count },
+        warnings: await addPartitionsWarnings(cluster.client, topic),
         commands: [{ args: ['topics', '--alter', ...exactTopic(topic), ...option('--partitions', count)] }],
         topics: [topic],
         apply: async () => {

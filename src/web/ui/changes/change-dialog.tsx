@@ -18,6 +18,7 @@ import { useRequestedAction } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { TextField } from './fields.tsx';
 import { text } from './strings.ts';
+import { warningText } from './warning-text.ts';
 
 type ChangePath<Name extends string> = `/clusters/:cluster/changes/${Name}`;
 type ChangeRoute = Extract<(typeof changeRoutes)[number], { path: ChangePath<string> }>;
@@ -126,7 +127,7 @@ interface ChangeDialogProps<Name extends ChangeName> {
   readonly pinned?: (details: ChangeDetails<Name>) => Partial<ChangeBody<Name>>;
   readonly preview: (details: ChangeDetails<Name>) => ComponentChildren;
   readonly hasEffect?: (details: ChangeDetails<Name>) => boolean;
-  /** Words a warning in the page's language. Without a result, its English message is shown. */
+  /** Words a warning that is specific to this change in the page's language. */
   readonly warningText?: (warning: PreviewWarning) => string | undefined;
   readonly submit: string;
   readonly done: string;
@@ -174,7 +175,7 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
               {data ? props.preview(details) : <p class="dim">{text.checking}</p>}
               {warnings.map((warning) => (
                 <Note key={warning.message} tone={warning.confirmation === undefined ? 'warn' : 'bad'}>
-                  {props.warningText?.(warning) ?? warning.message}
+                  {props.warningText?.(warning) ?? warningText(warning)}
                 </Note>
               ))}
             </div>

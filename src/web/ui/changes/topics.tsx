@@ -50,8 +50,7 @@ const strings = defineStrings({
     added: 'Added the partitions.',
     total: 'New partition count',
     willAdd: (before: number, after: number) => `The partition count grows from ${before} to ${after}.`,
-    keysMove:
-      'Keys will map to different partitions, so their order is not kept across this change. Partitions cannot be removed later.',
+    isFinal: 'Partitions cannot be removed later.',
     empty: 'Empty topic',
     emptied: (topic: string) => `Emptied topic ${topic}.`,
     stays: 'The topic, its configs and the committed offsets remain.',
@@ -89,7 +88,7 @@ const strings = defineStrings({
     added: '已增加分区。',
     total: '新的分区总数',
     willAdd: (before, after) => `分区数将从 ${before} 增加到 ${after}。`,
-    keysMove: '键将映射到不同的分区，更改前后的消息不保证顺序。分区增加后无法减少。',
+    isFinal: '分区增加后无法减少。',
     empty: '清空主题',
     emptied: (topic) => `已清空主题 ${topic}。`,
     stays: '主题、配置和已提交的位移都会保留。',
@@ -164,7 +163,7 @@ export function AddPartitionsDialog({ topic, initialCount }: { topic: string; in
       preview={({ before, after }) => (
         <>
           <p>{strings.willAdd(before, after)}</p>
-          <Note tone="warn">{strings.keysMove}</Note>
+          <p>{strings.isFinal}</p>
         </>
       )}
       submit={strings.add}

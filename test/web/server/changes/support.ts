@@ -11,6 +11,7 @@ interface ChangeResponse {
   readonly details: unknown;
   readonly commands: readonly EquivalentCommand[];
   readonly confirmation?: string;
+  readonly warnings?: readonly object[];
 }
 
 export type ChangeApi = Awaited<ReturnType<typeof startChangeApi>>;

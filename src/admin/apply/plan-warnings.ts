@@ -1,0 +1,29 @@
+/** Collects the warnings about the changes of a plan. */
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { ResourceType } from '../../client/admin/configs.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { aclWarnings } from '../warnings/acl-warnings.ts';
+import { configWarnings, newTopicWarnings } from '../warnings/config-warnings.ts';
+import { addPartitionsWarnings } from '../warnings/partition-warnings.ts';
+import type { ChangeWarning } from '../warnings/warning.ts';
+import type { Change, Plan } from './plan.ts';
+
+async function changeWarnings(cluster: ClusterClient, change: Change): Promise<ChangeWarning[]> {
+  if (change.type === 'createTopic') return newTopicWarnings(change.topic);
+  if (change.type === 'addPartitions') return addPartitionsWarnings(cluster, change.topic);
+  if (change.type !== 'alterConfigs') return [];
+  const { resource, settings } = change;
+  if (resource.type !== ResourceType.topic && resource.type !== ResourceType.broker) return [];
+  const type = resource.type === ResourceType.topic ? 'topics' : 'brokers';
+  const set = new Map(settings.flatMap(({ name, to }) => (to === null ? [] : [[name, to] as const])));
+  const removed = settings.filter(({ to }) => to === null).map(({ name }) => name);
+  return configWarnings({ cluster }, { type, name: resource.name }, { set, removed });
+}
+
+export async function planWarnings(cluster: ClusterClient, { changes }: Plan): Promise<ChangeWarning[]> {
+  const rules = changes.flatMap((change) =>
+    change.type === 'createAcl' ? { resource: change.acl.resource, entries: [change.acl.entry] } : [],
+  );
+  const others = await mapConcurrently(changes, (change) => changeWarnings(cluster, change));
+  return [...others.flat(), ...aclWarnings(rules)];
+}

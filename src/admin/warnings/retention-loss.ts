@@ -1,0 +1,126 @@
+/** Measures the records that a lower retention would delete, and finds the groups that have not read them. */
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { counted } from '../../base/plural.ts';
+import { fetchOffsets } from '../../client/admin/groups.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
+import { logDirectories } from '../cluster/log-directories.ts';
+import { causeOfError, numberOf } from '../completeness/gap.ts';
+import { BRIEF_WAITS, lookUpOffsets } from '../completeness/offset-lookup.ts';
+import { listAllGroups } from '../groups/all-groups.ts';
+import { partitionText } from '../topics/partition-list.ts';
+import { type ChangeWarning, namesOf, namesText, type RetentionLoss, warning } from './warning.ts';
+
+/** A partition with the limits that become stricter. The others are infinite. */
+export interface LimitedPartition extends TopicPartition {
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+}
+
+interface Cut extends TopicPartition {
+  readonly startOffset: number;
+  /** The first offset that remains. */
+  readonly keptOffset: number;
+}
+
+async function offsetsAt(cluster: ClusterClient, partitions: readonly TopicPartition[], timestamp: number) {
+  const found = await lookUpOffsets(cluster, partitions, timestamp, { what: 'offsets', waits: BRIEF_WAITS });
+  return [...found].map(([key, offset]) => [key, numberOf(offset)] as const);
+}
+
+async function sizesOf(cluster: ClusterClient, partitions: readonly TopicPartition[]): Promise<Map<string, number>> {
+  const sizes = new Map<string, number>();
+  if (partitions.length === 0) return sizes;
+  const topics = [...new Set(partitions.map(({ topic }) => topic))];
+  const described = await logDirectories(cluster, { brokers: [], topics });
+  for (const one of 'directories' in described ? described.directories.flatMap(({ replicas }) => replicas) : []) {
+    sizes.set(partitionText(one), Math.max(one.sizeBytes, sizes.get(partitionText(one)) ?? 0));
+  }
+  return sizes;
+}
+
+async function findCuts(cluster: ClusterClient, partitions: readonly LimitedPartition[]) {
+  const nowMs = cluster.runtime.clock.nowMs();
+  const byAge = Map.groupBy(
+    partitions.filter(({ retentionMs }) => retentionMs < nowMs),
+    ({ retentionMs }) => nowMs - retentionMs,
+  );
+  const [starts, ends, sizes, recent] = await Promise.all([
+    offsetsAt(cluster, partitions, OffsetSpec.earliest).then((list) => new Map(list)),
+    offsetsAt(cluster, partitions, OffsetSpec.latest).then((list) => new Map(list)),
+    sizesOf(
+      cluster,
+      partitions.filter(({ retentionBytes }) => Number.isFinite(retentionBytes)),
+    ),
+    mapConcurrently([...byAge], ([ms, list]) => offsetsAt(cluster, list, ms)).then((lists) => new Map(lists.flat())),
+  ]);
+  const cuts: Cut[] = [];
+  const unmeasured: string[] = [];
+  let isEstimate = false;
+  for (const { topic, partition, retentionBytes } of partitions) {
+    const key = partitionText({ topic, partition });
+    const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
+    const firstRecent = recent.has(key) ? recent.get(key) : startOffset;
+    const sizeBytes = Number.isFinite(retentionBytes) ? sizes.get(key) : 0;
+    if (startOffset !== undefined && startOffset === endOffset) continue;
+    if (startOffset === undefined || endOffset === undefined || firstRecent === undefined || sizeBytes === undefined) {
+      unmeasured.push(topic);
+      continue;
+    }
+    const keptByAge = firstRecent < 0 ? endOffset : firstRecent;
+    const excess = sizeBytes > retentionBytes ? 1 - retentionBytes / sizeBytes : 0;
+    const keptBySize = startOffset + Math.ceil((endOffset - startOffset) * excess);
+    isEstimate ||= keptBySize > keptByAge;
+    const keptOffset = Math.max(keptByAge, keptBySize);
+    if (keptOffset > startOffset) cuts.push({ topic, partition, startOffset, keptOffset });
+  }
+  return { cuts, unmeasured, isEstimate };
+}
+
+async function findUnread(cluster: ClusterClient, cuts: readonly Cut[], includesGroup: (group: string) => boolean) {
+  if (cuts.length === 0) return { unreadBy: namesOf([]), areGroupsPartial: false };
+  const keptOffsets = new Map(cuts.map((cut) => [partitionText(cut), cut.keptOffset]));
+  const coordinators = new Coordinators(cluster);
+  const { found, gaps } = await listAllGroups(cluster, { ofConsumers: true }, { waits: BRIEF_WAITS });
+  const groups = found.map(({ id }) => id).filter((id) => includesGroup(id));
+  let areGroupsPartial = gaps.length > 0;
+  const isBehind = await mapConcurrently(groups, async (group) => {
+    try {
+      const committed = [...(await fetchOffsets(cluster, coordinators, group)).values()];
+      return committed.some((one) => one.offset >= 0 && one.offset < (keptOffsets.get(partitionText(one)) ?? 0));
+    } catch (error) {
+      areGroupsPartial ||= causeOfError(error).reason !== 'deleted';
+      return false;
+    }
+  });
+  return { unreadBy: namesOf(groups.filter((_, index) => isBehind[index])), areGroupsPartial };
+}
+
+function lossText({ topics, records, isEstimate, isPartial, unreadBy, areGroupsPartial }: RetentionLoss): string {
+  const amount = records === 0 ? 'records' : `${isEstimate ? 'about' : 'up to'} ${counted(records, 'record')}`;
+  return [
+    `retention ${records === 0 ? 'may' : 'will'} permanently delete ${amount} of ${namesText(topics, 'topic')}`,
+    ...(isPartial ? ['some partitions could not be measured and are not counted'] : []),
+    ...(unreadBy.count > 0 ? [`not yet read by ${namesText(unreadBy, 'group')}`] : []),
+    ...(areGroupsPartial ? ['some groups could not be checked'] : []),
+  ].join('; ');
+}
+
+export async function retentionLossWarnings(
+  cluster: ClusterClient,
+  partitions: readonly LimitedPartition[],
+  includesGroup: (group: string) => boolean,
+): Promise<ChangeWarning[]> {
+  if (partitions.length === 0) return [];
+  const { cuts, unmeasured, isEstimate } = await findCuts(cluster, partitions);
+  if (cuts.length + unmeasured.length === 0) return [];
+  const loss: RetentionLoss = {
+    topics: namesOf([...new Set([...cuts.map(({ topic }) => topic), ...unmeasured])]),
+    records: cuts.reduce((sum, { startOffset, keptOffset }) => sum + keptOffset - startOffset, 0),
+    isEstimate,
+    isPartial: unmeasured.length > 0,
+    ...(await findUnread(cluster, cuts, includesGroup)),
+  };
+  return [warning({ kind: 'retention-deletes', ...loss }, lossText(loss), true)];
+}

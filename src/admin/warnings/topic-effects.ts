@@ -1,0 +1,92 @@
+/** Finds the topics whose effective configs a change of topic or broker configs alters. */
+import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
+import type { PartitionDescription } from '../../client/admin/topics.ts';
+import type { AdminClient } from '../admin-client.ts';
+import type { ConfigChanges } from '../configs/config-changes.ts';
+import { describeEntityConfigs, entityNames } from '../configs/configs.ts';
+import { findTopics } from '../reassignment/cluster-state.ts';
+
+/** The topic configs that the warnings depend on, each with its dynamic broker config and its default. */
+const KEYS = {
+  'retention.ms': ['log.retention.ms', '604800000'],
+  'retention.bytes': ['log.retention.bytes', '-1'],
+  'cleanup.policy': ['log.cleanup.policy', 'delete'],
+  'min.insync.replicas': ['min.insync.replicas', '1'],
+} as const;
+const SYNONYM_UNITS: Readonly<Record<string, number>> = {
+  'log.retention.minutes': 60_000,
+  'log.retention.hours': 3_600_000,
+};
+
+export type TopicKey = keyof typeof KEYS;
+export type TopicValues = Readonly<Record<TopicKey, string>>;
+
+/** A topic, a broker, or with an empty name the default of all brokers. */
+export interface ConfigTarget {
+  readonly type: 'topics' | 'brokers';
+  readonly name: string;
+}
+
+export interface TopicEffect {
+  readonly topic: string;
+  readonly partitions: readonly PartitionDescription[];
+  readonly before: TopicValues;
+  readonly after: TopicValues;
+  /** The changed keys for which the topic has a value of higher precedence. */
+  readonly overridden: readonly TopicKey[];
+}
+
+export function keyAt({ type }: Pick<ConfigTarget, 'type'>, key: TopicKey): string {
+  return type === 'topics' ? key : KEYS[key][0];
+}
+
+export function changedKeys(target: ConfigTarget, { set, removed }: ConfigChanges): TopicKey[] {
+  const isChanged = (name: string) => set.has(name) || removed.includes(name);
+  return (Object.keys(KEYS) as TopicKey[]).filter((key) => isChanged(keyAt(target, key)));
+}
+
+/** Sources are numbered in the order of their precedence. */
+function sourceOf({ type, name }: ConfigTarget): number {
+  if (type === 'topics') return ConfigSource.topic;
+  return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
+}
+
+function inheritedValue(key: TopicKey, entry: ConfigEntry | undefined, source: number): string {
+  const synonym = entry?.synonyms.find((one) => one.source > source && one.value !== null);
+  if (synonym === undefined) return KEYS[key][1];
+  const unit = SYNONYM_UNITS[synonym.name];
+  return unit === undefined ? (synonym.value as string) : String(Number(synonym.value) * unit);
+}
+
+export async function topicEffects(
+  client: AdminClient,
+  target: ConfigTarget,
+  changes: ConfigChanges,
+  includesTopic: (topic: string) => boolean,
+): Promise<TopicEffect[]> {
+  const names = target.type === 'topics' ? [target.name] : await entityNames(client, 'topics');
+  const { topics } = await findTopics(
+    client,
+    names.filter((name) => includesTopic(name)),
+  );
+  if (topics.size === 0) return [];
+  const source = sourceOf(target);
+  const isHeld = ({ replicas }: PartitionDescription) =>
+    source !== ConfigSource.dynamicBroker || replicas.includes(Number(target.name));
+  const described = await describeEntityConfigs(client, 'topics', [...topics.keys()], { all: true });
+  const effects = described.map(({ name: topic, entries }) => {
+    const entryOf = (key: string) => entries.find(({ name }) => name === key);
+    const values = Object.entries(KEYS).map(([key, [, fallback]]) => [key, entryOf(key)?.value ?? fallback]);
+    const before = Object.fromEntries(values) as TopicValues;
+    const after = { ...before };
+    const overridden: TopicKey[] = [];
+    for (const key of changedKeys(target, changes)) {
+      const entry = entryOf(key);
+      // A broker's own value hides the default only on that broker, so only the topic's own value counts.
+      if (target.type === 'brokers' && entry?.source === ConfigSource.topic) overridden.push(key);
+      else after[key] = changes.set.get(keyAt(target, key)) ?? inheritedValue(key, entry, source);
+    }
+    return { topic, partitions: topics.get(topic)?.partitions.filter(isHeld) ?? [], before, after, overridden };
+  });
+  return effects.filter(({ partitions }) => partitions.length > 0);
+}

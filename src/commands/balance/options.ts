@@ -1,0 +1,34 @@
+/** The options of `kts balance`. */
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  SUMMARY_OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
+
+export const balanceTable = tool({
+  name: 'balance',
+  parser: 'joptsimple',
+  summary: 'even out the replicas, leaders and bytes of the brokers, or drain a broker',
+  options: [
+    flag('--execute', 'move the partitions and wait for them; Ctrl-C cancels the unfinished moves (default: preview)'),
+    value('--drain', 'ID', 'move every replica off this broker, and nothing else; may be repeated', { many: true }),
+    value('--throttle', 'BYTES', 'the replication limit per broker and second, or 0 for none (default: 50MiB)'),
+    value('--plan', 'FILE', 'with --execute: the plan that --output json has printed; - reads stdin', { type: 'file' }),
+    flag('--force', 'with --execute: do not ask for confirmation on a terminal'),
+    SUMMARY_OUTPUT,
+    BOOTSTRAP,
+    COMMAND_CONFIG,
+    HELP,
+    VERSION,
+  ],
+  examples: [
+    { what: 'preview the plan', line: 'kts balance' },
+    { what: 'balance the cluster at 20 MiB/s', line: 'kts balance --execute --throttle 20MiB' },
+    { what: 'empty broker 3', line: 'kts balance --drain 3 --execute' },
+  ],
+});
