@@ -36,6 +36,7 @@ const LONG_TESTS = [
   'test/e2e/image/dashboard.test.ts',
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',
+  'test/e2e/incidents/incidents.test.ts',
   'test/e2e/packaging/fake-timers.test.ts',
   'test/e2e/packaging/getting-started.test.ts',
   'test/e2e/packaging/guides.test.ts',

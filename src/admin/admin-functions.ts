@@ -19,12 +19,24 @@ import { Coordinators } from '../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import type { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
+import type { Diagnosis } from './diagnosis/finding.ts';
+import type { DiagnoseOptions } from './diagnosis/observe.ts';
 
 const nodes = () => import('../client/admin/nodes.ts');
 const shareGroups = () => import('../client/admin/share-groups.ts');
 const streamsGroups = () => import('../client/admin/streams-groups.ts');
 const tokens = () => import('../client/admin/tokens.ts');
 const transactions = () => import('../client/admin/transactions.ts');
+
+// ---- diagnosis ----
+
+/**
+ * Observes the cluster and returns what is wrong with it, worst first. Each finding has its evidence, its symptoms and
+ * its repairs. `skipped` and `gaps` say what could not be checked.
+ */
+export async function diagnoseCluster({ cluster }: AdminClient, options: DiagnoseOptions = {}): Promise<Diagnosis> {
+  return (await import('./diagnosis/observe.ts')).observeCluster(cluster, options);
+}
 
 // ---- transactions ----
 

@@ -13,6 +13,7 @@ import {
   classicAssignments,
   consumerAssignments,
   fetchOffsets,
+  type GroupMembers,
   isOfConsumers,
   type ListedGroup,
   listGroupsOf,
@@ -45,6 +46,8 @@ export interface GroupPosition extends TopicPartition {
 export interface GroupOffsets {
   readonly group: ListedGroup;
   readonly offsets: readonly GroupPosition[];
+  /** Undefined for an empty group, a share group and a group that does not consume. */
+  readonly members?: GroupMembers | undefined;
   /** Why the offsets or the assignment of the group could not be read, so that partitions may be missing. */
   readonly errorCode?: number | undefined;
 }
@@ -101,12 +104,13 @@ async function consumerPositions(
   const ids = active.map(({ id }) => id);
   const assignments = ids.length === 0 ? undefined : await describe(cluster, ids, options);
   return (await committedOffsets(cluster, groups, options)).map((found) => {
-    const assigned = assignments?.get(found.group.id) ?? [];
-    if (typeof assigned === 'number') return { ...found, errorCode: found.errorCode ?? groupErrorCode(assigned) };
-    if (assigned.length === 0 || found.errorCode !== undefined) return found;
-    const positions = [...assigned.map((one) => ({ ...one, offset: undefined })), ...found.offsets];
+    const members = assignments?.get(found.group.id);
+    if (typeof members === 'number') return { ...found, errorCode: found.errorCode ?? groupErrorCode(members) };
+    if (members === undefined || found.errorCode !== undefined) return found;
+    if (members.assigned.length === 0) return { ...found, members };
+    const positions = [...members.assigned.map((one) => ({ ...one, offset: undefined })), ...found.offsets];
     const byPartition = new Map(positions.map((one) => [partitionKey(one.topic, one.partition), one]));
-    return { ...found, offsets: [...byPartition.values()] };
+    return { ...found, members, offsets: [...byPartition.values()] };
   });
 }
 

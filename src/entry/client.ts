@@ -80,6 +80,7 @@ export {
   describeShareGroup,
   describeStreamsGroup,
   describeTransaction,
+  diagnoseCluster,
   expireDelegationToken,
   fenceProducer,
   listTransactions,
@@ -95,6 +96,8 @@ export type { Measured } from '../admin/completeness/measured.ts';
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/configs/config-changes.ts';
 export type { Entities as ConfigEntities } from '../admin/configs/config-entities.ts';
 export { describeEntityConfigs, type EntityConfigs } from '../admin/configs/configs.ts';
+export type { Diagnosis, Finding } from '../admin/diagnosis/finding.ts';
+export type { DiagnoseOptions } from '../admin/diagnosis/observe.ts';
 export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups/groups.ts';
 export {
   type PlannedOffset,

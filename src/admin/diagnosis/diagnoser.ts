@@ -1,32 +1,102 @@
-/** Diagnoses a cluster from a series of snapshots. */
+/** Diagnoses a cluster from a series of snapshots: runs the checks, and puts their findings in order. */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { quorumGaps } from '../cluster/quorum-watch.ts';
 import type { Snapshot } from '../cluster/snapshot.ts';
-import type { Diagnosis } from './finding.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { gapsOf } from '../completeness/measured.ts';
+import { compareNames } from '../topics/partition-list.ts';
+import { checkBalance } from './balance-checks.ts';
+import { Examination, type Viewer } from './examination.ts';
+import type { Diagnosis, Finding, Severity } from './finding.ts';
+import { checkHotPartitions } from './hot-partitions.ts';
+import { LookupCache } from './lookup-cache.ts';
+import { clusterLookups, type Lookups } from './lookups.ts';
+import { checkMembers } from './member-checks.ts';
+import { checkNodes } from './node-checks.ts';
+import { openPositions } from './positions.ts';
+import { checkProgress } from './progress-checks.ts';
+import { blocksCommits } from './replication.ts';
+import { checkRetention } from './retention-checks.ts';
+import { Trends } from './trends.ts';
+
+export type { Viewer };
+
+export const MAX_FINDINGS = 100;
+const GRACE_MS = 60_000;
+const LOOKUP_FRESH_MS = 10_000;
+const LOOKUP_WAIT_MS = 1_500;
+
+const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
+/** Within a severity, a cause comes before the causes that it can lead to. */
+const CAUSES: readonly Finding['cause'][] = [
+  ...(['quorum-lost', 'broker-down', 'disk-failed', 'disk-full', 'disk-slow', 'partitions-offline'] as const),
+  ...(['follower-behind', 'voter-down', 'open-transaction', 'consumer-stuck', 'group-rebalancing'] as const),
+  ...(['records-expiring', 'records-lost', 'offset-past-end', 'hot-partition', 'idle-members'] as const),
+  ...(['replicas-skewed', 'leaders-skewed', 'disk-skewed'] as const),
+];
 
 export interface DiagnoserOptions {
   /** How long a state must last before it counts as a problem. The default is a minute. */
   readonly graceMs?: number | undefined;
+  /** How long a diagnosis waits for a lookup before it reports the check as skipped. */
+  readonly lookupWaitMs?: number | undefined;
+  /** Replaces the requests to the cluster. */
+  readonly lookups?: Lookups | undefined;
 }
 
-export interface Viewer {
-  /** The snapshot lacks topics that the viewer may not see, so the balance of the brokers cannot be judged. */
-  readonly isRestricted?: boolean | undefined;
-  /** Whether the viewer may see the topic's record keys unmasked. If not, no record is read. By default, true. */
-  readonly mayReadKeys?: ((topic: string) => boolean) | undefined;
+function worstFirst(a: Finding, b: Finding): number {
+  const bySeverity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+  return bySeverity || CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause) || compareNames(a.id, b.id);
+}
+
+function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapshot): Gap[] {
+  const gaps = [...quorumGaps(quorum), ...brokers.flatMap((broker) => broker.gaps), ...groupGaps];
+  for (const { messages } of topics.values()) for (const gap of gapsOf(messages)) gaps.push(gap);
+  for (const { lag, behindMs } of groups.values()) {
+    for (const gap of gapsOf(lag, behindMs)) if (gap.topic === undefined || mayView(gap.topic)) gaps.push(gap);
+  }
+  return gaps;
 }
 
 export class Diagnoser {
-  #firstMs: number | undefined;
+  readonly #graceMs: number;
+  readonly #trends: Trends;
+  readonly #lookups: Lookups;
+  readonly #cache: LookupCache;
 
-  constructor(_client: ClusterClient, _options: DiagnoserOptions = {}) {}
+  constructor(client: ClusterClient, options: DiagnoserOptions = {}) {
+    const { graceMs = GRACE_MS, lookupWaitMs = LOOKUP_WAIT_MS, lookups = clusterLookups(client) } = options;
+    this.#graceMs = graceMs;
+    this.#trends = new Trends(graceMs);
+    this.#lookups = lookups;
+    this.#cache = new LookupCache(client.runtime, Math.min(LOOKUP_FRESH_MS, graceMs / 2), lookupWaitMs);
+  }
 
   /** Records the trends of a snapshot of the whole cluster. It sends no request. */
   add(snapshot: Snapshot): void {
-    this.#firstMs ??= snapshot.atMs;
+    this.#trends.add(snapshot);
+    this.#cache.prune();
   }
 
   /** `snapshot` is the one that was added last, or a part of it. The findings name only its topics and groups. */
-  async diagnose({ atMs }: Snapshot, _viewer: Viewer = {}): Promise<Diagnosis> {
-    return { atMs, observedMs: atMs - (this.#firstMs ?? atMs), findings: [], omitted: 0, skipped: [], gaps: [] };
+  async diagnose(snapshot: Snapshot, viewer: Viewer = {}): Promise<Diagnosis> {
+    const sources = { trends: this.#trends, graceMs: this.#graceMs, lookups: this.#lookups, cache: this.#cache };
+    const exam = new Examination(snapshot, viewer, sources);
+    const { observedMs } = this.#trends;
+    if (observedMs < this.#graceMs) exam.skip('trends', 'too-early');
+    checkMembers(exam);
+    const positions = openPositions(exam);
+    const troubles = await checkNodes(exam);
+    const unavailable = troubles.flatMap(({ topic, state }) => (state === 'under-replicated' ? [] : [topic]));
+    await Promise.all([
+      checkProgress(exam, positions, !troubles.some(blocksCommits)),
+      checkRetention(exam, positions),
+      checkHotPartitions(exam, new Set(unavailable)),
+      checkBalance(exam),
+    ]);
+    const findings = exam.findings.sort(worstFirst).slice(0, MAX_FINDINGS);
+    const omitted = exam.findings.length - findings.length;
+    const skipped = [...exam.skipped.values()];
+    return { atMs: snapshot.atMs, observedMs, findings, omitted, skipped, gaps: gapsIn(snapshot) };
   }
 }

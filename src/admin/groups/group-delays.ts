@@ -3,7 +3,7 @@
  * from the second sample on, as a growth rate. A sample costs a few requests per broker, however many groups there are.
  */
 
-import type { ListedGroup } from '../../client/admin/groups.ts';
+import type { GroupMembers, ListedGroup } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../../client/group-offsets.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
@@ -48,6 +48,8 @@ export interface GroupDelay extends ListedGroup, Delay {
   readonly partitions: readonly PartitionDelay[];
   /** Why partitions may be missing from `partitions`. */
   readonly positionGaps: readonly Gap[];
+  /** Undefined for an empty group, a share group and a group that does not consume. */
+  readonly members?: GroupMembers | undefined;
 }
 
 interface Sample extends RecordTimes {
@@ -188,7 +190,7 @@ export class GroupDelays {
   }
 
   #groupDelay(
-    { group, offsets, errorCode }: GroupOffsets,
+    { group, offsets, members, errorCode }: GroupOffsets,
     vanished: readonly GroupPosition[],
     sample: Sample,
   ): GroupDelay {
@@ -216,6 +218,7 @@ export class GroupDelays {
       ...totalDelay(partitions, positionGaps),
       partitions: partitions.sort(furthestFirst),
       positionGaps,
+      members,
     };
   }
 

@@ -93,6 +93,24 @@ export async function describeConfigs(
   return results.flat();
 }
 
+/** Asks one node for some keys of many resources. The results are in the order of `names`, each with its own error. */
+export async function configValues(
+  cluster: ClusterClient,
+  node: number | 'any',
+  resourceType: ResourceType,
+  names: readonly string[],
+  configurationKeys: readonly string[],
+): Promise<(Map<string, string | null> | Error)[]> {
+  const resources = names.map((resourceName) => ({ resourceType, resourceName, configurationKeys }));
+  const { results } = await cluster.call(DESCRIBE_CONFIGS, { resources }, { node, operation: 'describeConfigs' });
+  const byName = new Map(results.map((result) => [result.resourceName, result]));
+  return names.map((name) => {
+    const { errorCode = -1, errorMessage, configs = [] } = byName.get(name) ?? {};
+    if (errorCode !== 0) return toKafkaError(errorCode, errorMessage);
+    return new Map(configs.map(({ name, value }) => [name, value]));
+  });
+}
+
 async function describeAt(
   cluster: ClusterClient,
   node: number | 'any',

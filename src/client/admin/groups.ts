@@ -1,5 +1,6 @@
 /** Consumer group administration: lists and describes groups, and reads, changes and deletes their offsets. */
 
+import { javaHashCode } from '../../base/java/order.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
@@ -186,8 +187,24 @@ function decodeAssignment(bytes: Buffer): TopicPartition[] {
   return assignment.assignedPartitions.flatMap((t) => t.partitions.map((partition) => ({ topic: t.topic, partition })));
 }
 
-/** The partitions that the members of a group hold, or the error code. */
-export type GroupAssignments = Map<string, readonly TopicPartition[] | number>;
+export interface GroupMembers {
+  readonly count: number;
+  /** Changes when a member joins or leaves. */
+  readonly fingerprint: number;
+  /** The partitions that the members hold. */
+  readonly assigned: readonly TopicPartition[];
+}
+
+/** The members of each group, or the error code. */
+export type GroupAssignments = Map<string, GroupMembers | number>;
+
+export function groupMembers(
+  members: readonly { memberId: string }[],
+  assigned: readonly TopicPartition[],
+): GroupMembers {
+  const fingerprint = members.reduce((sum, { memberId }) => sum + javaHashCode(memberId), 0);
+  return { count: members.length, fingerprint, assigned };
+}
 
 /** Returns the assignments of classic groups that one broker coordinates. */
 export async function classicAssignments(
@@ -198,7 +215,10 @@ export async function classicAssignments(
   const { groups } = await cluster.call(DESCRIBE_GROUPS, { groups: ids }, options);
   const assigned = ({ members }: (typeof groups)[number]) => {
     try {
-      return members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment));
+      return groupMembers(
+        members,
+        members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment)),
+      );
     } catch (error) {
       // Clients write these bytes, and one client's mistake must not hide the other groups.
       if (error instanceof ProtocolError || error instanceof RangeError) return ErrorCode.CORRUPT_MESSAGE;
@@ -219,7 +239,11 @@ export async function consumerAssignments(
   return new Map(
     groups.map(({ groupId, errorCode, members }) => [
       groupId,
-      errorCode || members.flatMap(({ assignment }) => flatten(assignment)),
+      errorCode ||
+        groupMembers(
+          members,
+          members.flatMap(({ assignment }) => flatten(assignment)),
+        ),
     ]),
   );
 }

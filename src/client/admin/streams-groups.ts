@@ -11,6 +11,7 @@ import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import type { GroupAssignments } from './groups.ts';
+import { groupMembers } from './groups.ts';
 
 const DESCRIBE = api(streamsGroupDescribeRequest, streamsGroupDescribeResponse);
 
@@ -63,5 +64,7 @@ export async function streamsAssignments(
   options: CallOptions,
 ): Promise<GroupAssignments> {
   const { groups } = await cluster.call(DESCRIBE, { groupIds, includeAuthorizedOperations: false }, options);
-  return new Map(groups.map((group) => [group.groupId, group.errorCode || assignedPartitions(group)]));
+  return new Map(
+    groups.map((group) => [group.groupId, group.errorCode || groupMembers(group.members, assignedPartitions(group))]),
+  );
 }

@@ -41,11 +41,22 @@ function statusResult(status: ClusterStatus): ClusterResult {
   return { text: statusText(status), shown: showStatus(status), gaps: status.gaps };
 }
 
+/** Without options, `doctor` checks the hosts of a cluster that kts manages, or else asks the default brokers. */
+function diagnosesBrokers(context: CommandContext, options: ParsedOptions): boolean {
+  if (namesCluster(options) || options.has('duration')) return true;
+  if (['dir', 'file', 'node-id', 'parallel'].some((name) => options.has(name))) return false;
+  const local = new LocalCluster(context, options);
+  return local.nodes.length === 0 && selectFleet(context, options, local) === undefined;
+}
+
 export async function runNodeCommand(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {
   const subcommand = options.subcommand ?? '';
   if (subcommand === 'init') {
     const { initFleet } = await import('./fleet/init-command.ts');
     return initFleet(context, options, options.has('roles') ? rolesOf(options) : undefined);
+  }
+  if (subcommand === 'doctor' && diagnosesBrokers(context, options)) {
+    return (await import('./doctor.ts')).remoteDoctor(context, options);
   }
   if (namesCluster(options)) {
     const { remoteStatus } = await import('./remote-status.ts');

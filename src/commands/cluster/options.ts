@@ -151,9 +151,28 @@ const EXEC: Subcommand = {
 
 const DOCTOR: Subcommand = {
   name: 'doctor',
-  summary: 'check addresses, node ids, clocks, disks and ports, and suggest fixes',
+  summary: 'say what is wrong with a cluster or its hosts, and how to repair it',
   ktsOnly: true,
-  options: [HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, OUTPUT],
+  options: [
+    HELP,
+    FILE,
+    DIRECTORY,
+    NODE_ID,
+    PARALLEL,
+    OUTPUT,
+    {
+      ...BROKERS,
+      ...KTS_ONLY,
+      help: 'diagnose the cluster of these brokers, instead of checking the hosts of one that kts cluster manages',
+    },
+    { ...COMMAND_CONFIG, ...KTS_ONLY },
+    value(
+      '--duration',
+      'TIME',
+      'how long to observe the brokers; 0 takes one sample (default: 35s, or until a finding is critical)',
+      KTS_ONLY,
+    ),
+  ],
   exclusive: [],
 };
 
@@ -295,6 +314,7 @@ export const clusterTable = tool({
     },
     { what: 'show the state of each node', line: 'kts cluster status' },
     { what: 'show the nodes of any cluster', line: 'kts cluster status --bootstrap-server localhost:9092' },
+    { what: 'find out what is wrong with any cluster', line: 'kts cluster doctor --bootstrap-server localhost:9092' },
     {
       what: 'simulate a crash of node 2, then restart it',
       line: 'kts cluster stop --node-id 2 --kill; kts cluster start',

@@ -17,6 +17,9 @@ const MAX_RECOVERY_MS = 64_000;
 /** A disk that becomes slow again within this time has relapsed. */
 const RELAPSE_MS = 5 * 60_000;
 
+/** Slow writes that are at most this far apart belong to one slow period. */
+const PERIOD_GAP_MS = 10_000;
+
 /** A sync of a large segment is slow on a healthy disk too, so a stop waits this many stall timeouts for one. */
 const SYNC_TIMEOUTS = 3;
 const STALL_CHECK_MS = 250;
@@ -44,6 +47,9 @@ export class DiskMonitor {
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #stalledMs = 0;
   #lastSlowMs = Number.NEGATIVE_INFINITY;
+  #periodStartMs = Number.NEGATIVE_INFINITY;
+  /** The last slow write while the disk counted as slow. */
+  #periodEndMs = Number.NEGATIVE_INFINITY;
   #recoveredAtMs = Number.NEGATIVE_INFINITY;
   #recoveryMs = FIRST_RECOVERY_MS;
 
@@ -104,6 +110,18 @@ export class DiskMonitor {
     return startMs === undefined ? 0 : this.#clock.monotonicMs() - Math.max(startMs, this.#lastSyncEndMs);
   }
 
+  /** How long the disk has been slow or stalled, or 0. Unlike `isSlow`, it returns to 0 on an idle disk too. */
+  get slowForMs(): number {
+    const isRecent = this.isSlow && this.#clock.monotonicMs() - this.#periodEndMs <= PERIOD_GAP_MS;
+    const stallMs = this.mayBlock ? this.writeStallMs : 0;
+    return Math.max(isRecent ? this.#periodEndMs - this.#periodStartMs : 0, stallMs);
+  }
+
+  #extendPeriod(nowMs: number): void {
+    if (nowMs - this.#periodEndMs > PERIOD_GAP_MS) this.#periodStartMs = nowMs;
+    this.#periodEndMs = nowMs;
+  }
+
   /** Whether a call on the event loop, or waiting for this disk's threads, might block indefinitely. */
   get mayBlock(): boolean {
     return Math.max(this.writeStallMs, this.syncStallMs) >= BLOCKED_MS;
@@ -135,7 +153,10 @@ export class DiskMonitor {
   #recordSlowWrite(tookMs: number): void {
     const nowMs = this.#clock.monotonicMs();
     this.#lastSlowMs = nowMs;
-    if (this.isSlow) return;
+    if (this.isSlow) {
+      this.#extendPeriod(nowMs);
+      return;
+    }
     if (nowMs > this.#windowEndMs) {
       this.#windowEndMs = nowMs + WINDOW_MS;
       this.#stalledMs = 0;
@@ -143,6 +164,7 @@ export class DiskMonitor {
     this.#stalledMs += tookMs;
     if (this.#stalledMs < STALL_BUDGET_MS) return;
     this.isSlow = true;
+    this.#extendPeriod(nowMs);
     const hasRelapsed = nowMs - this.#recoveredAtMs < RELAPSE_MS;
     this.#recoveryMs = hasRelapsed ? Math.min(2 * this.#recoveryMs, MAX_RECOVERY_MS) : FIRST_RECOVERY_MS;
     this.#logger.warn(

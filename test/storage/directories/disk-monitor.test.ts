@@ -65,3 +65,17 @@ it('does not count a long queue as a stall while its writes keep ending', () => 
   clock.ms += 10_000;
   expect(disk.writeStallMs).toBe(10_000);
 });
+
+it('reports how long the disk has been slow, across a relapse, until it is idle', () => {
+  const { clock, disk, write } = monitored();
+  write(300);
+  expect(disk.slowForMs).toBe(0);
+  write(100, 900);
+  expect(disk.slowForMs).toBe(1000);
+  write(1, 2999);
+  expect(disk.slowForMs).toBe(0);
+  write(300, 700);
+  expect(disk.slowForMs).toBe(5000);
+  clock.ms += 11_000;
+  expect([disk.isSlow, disk.slowForMs]).toEqual([true, 0]);
+});

@@ -1,0 +1,70 @@
+/** Checks how evenly leaders, replicas and bytes are spread over the brokers. */
+import type { Examination } from './examination.ts';
+import type { Action } from './finding.ts';
+import { countShares, leaderShares, outlier, replicaShares, sharingBrokers } from './shares.ts';
+
+/** With the default grace period, this outlasts the five minutes after which a controller elects preferred leaders. */
+const ELECTION_PERIODS = 6;
+/** A difference in bytes that is worth a notice, and one that is worth a warning. */
+const NOTICE_BYTES = 16 * 2 ** 20;
+const WARNING_BYTES = 10 * 2 ** 30;
+
+const link = { to: 'brokers' } as const;
+const BALANCE: Action = { action: 'balance' };
+
+export async function checkBalance(exam: Examination): Promise<void> {
+  const { snapshot, trends, graceMs } = exam;
+  if (snapshot.brokers.length < 2 || snapshot.brokers.some(({ isOnline }) => !isOnline)) return;
+  if (exam.viewer.isRestricted) return exam.skip('balance', 'denied');
+  if (trends.durationOf('replicas skewed') >= graceMs) {
+    exam.report(
+      { cause: 'replicas-skewed', shares: replicaShares(snapshot) },
+      { severity: 'warning', link, actions: [BALANCE] },
+    );
+  }
+  if (trends.durationOf('leaders skewed') >= graceMs) await reportLeaders(exam);
+  checkBytes(exam);
+}
+
+/** After a restart the leaders are skewed until the controller elects the preferred ones, which needs no action. */
+async function reportLeaders(exam: Examination): Promise<void> {
+  const { snapshot, trends, graceMs } = exam;
+  const partitions = [...snapshot.topics.values()].flatMap((topic) => topic.partitions);
+  const notPreferred = partitions.filter(({ leader, replicas }) => leader !== replicas[0]).length;
+  const isAssignmentEven = outlier(countShares(snapshot, ({ replicas }) => replicas.slice(0, 1))) === undefined;
+  const statuses = await exam.lookUp(
+    'brokerStatus',
+    null,
+    snapshot.brokers.map(({ id }) => id),
+    Number,
+  );
+  const isAutomatic = [...statuses.values()].every(({ electsPreferred }) => electsPreferred);
+  const waitedMs = isAutomatic ? trends.durationOf('leaders skewed') : snapshot.atMs - trends.brokerDownAtMs;
+  const mayPass = isAssignmentEven && waitedMs < ELECTION_PERIODS * graceMs;
+  exam.report(
+    { cause: 'leaders-skewed', shares: leaderShares(snapshot), notPreferred },
+    {
+      severity: mayPass ? 'notice' : 'warning',
+      link,
+      actions: [isAssignmentEven ? { action: 'elect-preferred' } : BALANCE],
+    },
+  );
+}
+
+function checkBytes(exam: Examination): void {
+  const brokers = sharingBrokers(exam.snapshot);
+  if (brokers.length < 2 || brokers.some(({ gaps }) => gaps.length > 0)) return;
+  const loads = brokers.map(({ id, directories }) => {
+    const sizes = directories.flatMap(({ replicas }) => replicas.map(({ sizeBytes }) => sizeBytes));
+    return { broker: id, value: sizes.reduce((a, b) => a + b, 0), largest: sizes.reduce((a, b) => Math.max(a, b), 0) };
+  });
+  const least = Math.min(...loads.map(({ value }) => value));
+  // No move evens out a difference that is due to one large replica.
+  const movable = Math.max(...loads.map(({ value, largest }) => value - largest - least));
+  if (movable < NOTICE_BYTES || outlier(loads, 0) === undefined) return;
+  const shares = loads.map(({ broker, value }) => ({ broker, value }));
+  exam.report(
+    { cause: 'disk-skewed', shares },
+    { severity: movable >= WARNING_BYTES ? 'warning' : 'notice', link, actions: [BALANCE] },
+  );
+}

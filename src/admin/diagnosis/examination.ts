@@ -1,0 +1,108 @@
+/** The state of one diagnosis, which the checks share: what they may look at, and what they have found or skipped. */
+import type { Snapshot } from '../cluster/snapshot.ts';
+import { MAX_PLACES } from '../completeness/gap-summary.ts';
+import { compareNames } from '../topics/partition-list.ts';
+import type { Action, Cause, Finding, Link, Severity, SkippedCheck, Symptom } from './finding.ts';
+import type { LookupCache } from './lookup-cache.ts';
+import type { Lookup, Lookups } from './lookups.ts';
+import { repairCommand } from './repair-command.ts';
+import type { Trends } from './trends.ts';
+
+/** The most suspects that one diagnosis looks up. Most of these lookups cost one request per broker. */
+export const MAX_SUSPECTS: Readonly<Record<keyof Lookups, number>> = {
+  topicLimits: 10_000,
+  brokerStatus: 1_000,
+  addingReplicas: 100_000,
+  voterSilenceMs: 100,
+  producers: 2_000,
+  transactionOwner: 20,
+  topKey: 10,
+};
+
+export interface Viewer {
+  /** The snapshot lacks topics that the viewer may not see, so the balance of the brokers cannot be judged. */
+  readonly isRestricted?: boolean | undefined;
+  /** Whether the viewer may see the topic's record keys unmasked. If not, no record is read. By default, true. */
+  readonly mayReadKeys?: ((topic: string) => boolean) | undefined;
+}
+
+interface Report {
+  /** Distinguishes the findings that have the same cause. */
+  readonly subject?: string | number;
+  readonly severity: Severity;
+  readonly link: Link;
+  readonly actions: readonly Action[];
+  readonly symptoms?: readonly Symptom[];
+}
+
+interface Sources {
+  readonly trends: Trends;
+  readonly graceMs: number;
+  readonly lookups: Lookups;
+  readonly cache: LookupCache;
+}
+
+type SuspectOf<Name extends keyof Lookups> = Parameters<Lookups[Name]>[0][number];
+type ResultOf<Name extends keyof Lookups> = Exclude<Awaited<ReturnType<Lookups[Name]>>[number], Error | undefined>;
+
+export class Examination {
+  /** What the viewer may see. A finding must not name any other topic or group. */
+  readonly snapshot: Snapshot;
+  readonly viewer: Viewer;
+  readonly trends: Trends;
+  readonly graceMs: number;
+  readonly findings: Finding[] = [];
+  readonly skipped = new Map<string, SkippedCheck>();
+  readonly #sources: Sources;
+
+  constructor(snapshot: Snapshot, viewer: Viewer, sources: Sources) {
+    this.snapshot = snapshot;
+    this.viewer = viewer;
+    this.trends = sources.trends;
+    this.graceMs = sources.graceMs;
+    this.#sources = sources;
+  }
+
+  report(cause: Cause, { subject, severity, link, actions, symptoms = [] }: Report): void {
+    const id = subject === undefined ? cause.cause : `${cause.cause}:${subject}`;
+    const repairs = actions.map((action) => ({ ...action, command: repairCommand(action) }));
+    this.findings.push({ id, severity, ...cause, symptoms, link, repairs });
+  }
+
+  skip(check: SkippedCheck['check'], reason: SkippedCheck['reason']): void {
+    this.skipped.set(`${check} ${reason}`, { check, reason });
+  }
+
+  /**
+   * Returns the results by `keyOf`. A suspect without a result is missing, and `check` is then reported as skipped,
+   * unless it is null. The most important suspects must come first.
+   */
+  async lookUp<Name extends keyof Lookups, Suspect extends SuspectOf<Name>, Key>(
+    name: Name,
+    check: SkippedCheck['check'] | null,
+    suspects: Iterable<Suspect>,
+    keyOf: (suspect: Suspect) => Key,
+  ): Promise<Map<Key, ResultOf<Name>>> {
+    const distinct = new Map<Key, Suspect>();
+    for (const suspect of suspects) distinct.set(keyOf(suspect), suspect);
+    if (distinct.size > MAX_SUSPECTS[name] && check !== null) this.skip(check, 'too-many');
+    const keys = [...distinct.keys()].slice(0, MAX_SUSPECTS[name]);
+    const outcomes = await this.#sources.cache.get(
+      this.#sources.lookups[name] as unknown as Lookup<Suspect, ResultOf<Name>>,
+      keys.map((key) => distinct.get(key) as Suspect),
+      keys.map((key) => `${name} ${key}`),
+    );
+    const results = new Map<Key, ResultOf<Name>>();
+    for (const [at, outcome] of outcomes.entries()) {
+      if ('result' in outcome) results.set(keys[at] as Key, outcome.result);
+      else if (check !== null) this.skip(check, outcome.reason);
+    }
+    return results;
+  }
+}
+
+export function heldBack(groups: Iterable<string>): Symptom[] {
+  const names = [...new Set(groups)].sort(compareNames);
+  if (names.length === 0) return [];
+  return [{ symptom: 'groups-held-back', count: names.length, groups: names.slice(0, MAX_PLACES) }];
+}

@@ -1,0 +1,55 @@
+/** Checks the members of groups. */
+import { lowerBound } from '../completeness/measured.ts';
+import type { GroupDelay } from '../groups/group-delays.ts';
+import type { Examination } from './examination.ts';
+import type { Action } from './finding.ts';
+import type { GroupTrend } from './trends.ts';
+
+const MIN_REBALANCES = 3;
+
+export function checkMembers(exam: Examination): void {
+  for (const group of exam.snapshot.groups.values()) {
+    const trend = exam.trends.group(group.id);
+    if (trend === undefined) continue;
+    checkRebalances(exam, group.id, trend);
+    if (exam.snapshot.atMs - (trend.idleSinceMs ?? Number.POSITIVE_INFINITY) >= exam.graceMs) reportIdle(exam, group);
+  }
+}
+
+function checkRebalances(exam: Examination, group: string, { rebalancesAtMs, rebalancingSinceMs }: GroupTrend): void {
+  const { graceMs } = exam;
+  const { atMs } = exam.snapshot;
+  const [firstMs = atMs, lastMs = atMs] = [rebalancesAtMs[0], rebalancesAtMs.at(-1)];
+  // Members that start together cause several rebalances within seconds.
+  const repeats =
+    rebalancesAtMs.length >= MIN_REBALANCES && lastMs - firstMs >= graceMs / 2 && atMs - lastMs <= graceMs;
+  const lastsMs = atMs - (rebalancingSinceMs ?? atMs);
+  if (!repeats && lastsMs < graceMs) return;
+  const evidence = repeats
+    ? { rebalances: rebalancesAtMs.length, observedMs: atMs - firstMs }
+    : { rebalances: 1, observedMs: lastsMs };
+  exam.report(
+    { cause: 'group-rebalancing', group, ...evidence },
+    {
+      subject: group,
+      severity: 'warning',
+      link: { to: 'group', group },
+      actions: [{ action: 'check-consumers', group }],
+    },
+  );
+}
+
+/** Idle members may be standbys, so they matter only while the group is behind. */
+function reportIdle(exam: Examination, { id: group, type, members, behindMs }: GroupDelay): void {
+  if (members === undefined || type === 'Streams') return;
+  const topics = [...new Set(members.assigned.map(({ topic }) => topic))];
+  if (!topics.every((topic) => exam.snapshot.topics.has(topic))) return;
+  const actions: Action[] = [{ action: 'remove-members', group }];
+  if (topics.length === 1)
+    actions.unshift({ action: 'add-partitions', topic: topics[0] as string, count: members.count });
+  const severity = (lowerBound(behindMs) ?? 0) >= exam.graceMs ? 'warning' : 'notice';
+  exam.report(
+    { cause: 'idle-members', group, members: members.count, partitions: members.assigned.length, topics },
+    { subject: group, severity, link: { to: 'group', group }, actions },
+  );
+}

@@ -1,0 +1,109 @@
+/** Finds the partitions that are offline or short of replicas, and the brokers that are to blame for each. */
+import type { TopicPartition } from '../../client/offsets.ts';
+import type { PartitionSnapshot } from '../cluster/snapshot.ts';
+import { MAX_PLACES } from '../completeness/gap-summary.ts';
+import { inOrder, partitionText } from '../topics/partition-list.ts';
+import { type Examination, heldBack } from './examination.ts';
+import type { Action, AffectedPartitions, Symptom } from './finding.ts';
+
+const OFFSETS_TOPIC = '__consumer_offsets';
+const STATES = ['offline', 'below-min-isr', 'under-replicated'] as const;
+
+export interface Trouble extends TopicPartition {
+  readonly state: (typeof STATES)[number];
+  /** The brokers whose replicas are missing. */
+  readonly brokers: readonly number[];
+  readonly isrSize: number;
+}
+
+/** Groups cannot commit offsets. */
+export function blocksCommits({ topic, state }: Trouble): boolean {
+  return topic === OFFSETS_TOPIC && state !== 'under-replicated';
+}
+
+/** Without a quorum the metadata is frozen, so the ISRs still have the brokers that are down. */
+export async function findTroubles(exam: Examination, isQuorumLost: boolean): Promise<Trouble[]> {
+  const { snapshot, trends, graceMs } = exam;
+  const down = new Set(snapshot.brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id));
+  const isOffline = ({ leader, isr }: PartitionSnapshot) => {
+    if (leader < 0 || !down.has(leader)) return leader < 0;
+    // Another replica takes over in seconds, or has already done so while the sample was taken.
+    return isQuorumLost || isr.every((id) => down.has(id)) || trends.durationOf(`down ${leader}`) >= graceMs;
+  };
+  // Every viewer's groups depend on the offsets topic.
+  const offsetsTopic = snapshot.topics.has(OFFSETS_TOPIC) ? undefined : trends.latest?.topics.get(OFFSETS_TOPIC);
+  const troubles: Trouble[] = [];
+  const short: (TopicPartition & { replicas: readonly number[]; isr: readonly number[] })[] = [];
+  for (const { name: topic, partitions } of [...snapshot.topics.values(), ...(offsetsTopic ? [offsetsTopic] : [])]) {
+    for (const view of partitions) {
+      const { partition, replicas, offline } = view;
+      const isr = isQuorumLost ? view.isr.filter((id) => !down.has(id)) : view.isr;
+      if (isOffline(view)) {
+        const brokers = replicas.filter((id) => down.has(id) || offline.includes(id));
+        troubles.push({ topic, partition, state: 'offline', brokers, isrSize: 0 });
+      } else if (isr.length < replicas.length) short.push({ topic, partition, replicas, isr });
+    }
+  }
+  const mayBeMoving = isQuorumLost
+    ? []
+    : short.filter(({ replicas, isr }) => replicas.some((id) => !isr.includes(id) && !down.has(id)));
+  const [limits, adding] = await Promise.all([
+    exam.lookUp(
+      'topicLimits',
+      'min-isr',
+      short.map(({ topic }) => topic),
+      String,
+    ),
+    exam.lookUp('addingReplicas', null, mayBeMoving, partitionText),
+  ]);
+  for (const { topic, partition, replicas, isr } of short) {
+    const added = adding.get(partitionText({ topic, partition })) ?? [];
+    const brokers = replicas.filter((id) => !isr.includes(id) && (down.has(id) || !added.includes(id)));
+    // Brokers require no more replicas than the partition has.
+    const required = Math.min(limits.get(topic)?.minIsr ?? 1, replicas.length);
+    const state = isr.length < required ? 'below-min-isr' : 'under-replicated';
+    if (brokers.length > 0) troubles.push({ topic, partition, state, brokers, isrSize: isr.length });
+  }
+  return troubles;
+}
+
+export function affected(list: readonly TopicPartition[]): AffectedPartitions {
+  const first = inOrder(list).slice(0, MAX_PLACES);
+  const partitions = first.map(({ topic, partition }) => ({ topic, partition }));
+  return { count: list.length, topicCount: new Set(list.map(({ topic }) => topic)).size, partitions };
+}
+
+export interface Impact {
+  readonly symptoms: Symptom[];
+  /** Whether clients can no longer read, write or commit. */
+  readonly isOutage: boolean;
+}
+
+/** The consequences of the troubles that the viewer may see. */
+export function impactOf({ snapshot }: Examination, troubles: readonly Trouble[]): Impact {
+  const byState = Map.groupBy(
+    troubles.filter(({ topic }) => snapshot.topics.has(topic)),
+    ({ state }) => state,
+  );
+  const symptoms = STATES.flatMap((state): Symptom[] => {
+    const list = byState.get(state);
+    return list === undefined ? [] : [{ symptom: state, ...affected(list) }];
+  });
+  const offline = new Set(byState.get('offline')?.map(partitionText));
+  if (offline.size > 0) {
+    const groups = [...snapshot.groups.values()].filter(({ partitions }) =>
+      partitions.some((one) => offline.has(partitionText(one))),
+    );
+    symptoms.push(...heldBack(groups.map(({ id }) => id)));
+  }
+  if (troubles.some(blocksCommits)) symptoms.push({ symptom: 'groups-unavailable' });
+  return { symptoms, isOutage: symptoms.some(({ symptom }) => symptom !== 'under-replicated') };
+}
+
+/** If a single topic rejects writes, a lower `min.insync.replicas` is a stopgap. */
+export function lowerMinIsr({ snapshot }: Examination, troubles: readonly Trouble[]): Action[] {
+  const below = troubles.filter(({ topic, state }) => state === 'below-min-isr' && snapshot.topics.has(topic));
+  const topic = below[0]?.topic;
+  if (topic === undefined || below.some((one) => one.topic !== topic)) return [];
+  return [{ action: 'change-min-isr', topic, value: Math.max(1, Math.min(...below.map(({ isrSize }) => isrSize))) }];
+}

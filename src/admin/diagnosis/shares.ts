@@ -1,0 +1,39 @@
+/** How leaders and replicas are spread over the brokers. */
+import type { BrokerSnapshot, PartitionSnapshot, Snapshot } from '../cluster/snapshot.ts';
+import type { BrokerShare } from './finding.ts';
+
+/** A broker stands out if it is this far from the mean, relative to the mean. */
+const MIN_DEVIATION = 0.5;
+/** Small clusters are uneven by a few partitions without harm. */
+const MIN_PARTITIONS = 5;
+
+/** A broker whose directories are all cordoned is being drained, and is meant to have less. */
+export function sharingBrokers({ brokers }: Snapshot): BrokerSnapshot[] {
+  return brokers.filter(({ directories }) => directories.length === 0 || directories.some((one) => !one.isCordoned));
+}
+
+export function countShares(
+  snapshot: Snapshot,
+  brokersOf: (partition: PartitionSnapshot) => readonly number[],
+): BrokerShare[] {
+  const counts = new Map<number, number>();
+  for (const { partitions } of snapshot.topics.values()) {
+    for (const partition of partitions)
+      for (const id of brokersOf(partition)) counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+  return sharingBrokers(snapshot).map(({ id }) => ({ broker: id, value: counts.get(id) ?? 0 }));
+}
+
+export function leaderShares(snapshot: Snapshot): BrokerShare[] {
+  return countShares(snapshot, ({ leader }) => [leader]);
+}
+
+export function replicaShares(snapshot: Snapshot): BrokerShare[] {
+  return countShares(snapshot, ({ replicas }) => replicas);
+}
+
+/** Returns a broker that is far from the mean, and at least by `minDifference`. */
+export function outlier(shares: readonly BrokerShare[], minDifference = MIN_PARTITIONS): BrokerShare | undefined {
+  const mean = shares.reduce((sum, { value }) => sum + value, 0) / shares.length;
+  return shares.find(({ value }) => Math.abs(value - mean) >= Math.max(minDifference, MIN_DEVIATION * mean));
+}

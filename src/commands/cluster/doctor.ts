@@ -1,0 +1,80 @@
+/** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
+import type { Gap } from '../../admin/completeness/gap.ts';
+import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
+import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
+import { parsePeriod } from '../../admin/records/time.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { connectAdmin } from '../../console/connection/connect.ts';
+import { printGaps } from '../../console/errors/report-gaps.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { spanText } from '../../console/show/quantity.ts';
+import type { Sheet } from '../../console/show/shown.ts';
+import { causeText, diagnosisLines } from './diagnosis-text.ts';
+import type { ClusterResult } from './node-commands.ts';
+
+/** A request for the quorum waits this long if no controller is active. */
+const TIMEOUT_MS = 8_000;
+/** Healthy clusters have gaps for these reasons. */
+const ORDINARY: readonly Gap['reason'][] = ['no-committed-offset', 'rebalancing', 'no-timestamp', 'deleted'];
+
+function durationMsOf(options: ParsedOptions): number | undefined {
+  const text = options.value('duration');
+  const ms = text === undefined ? undefined : text === '0' ? 0 : parsePeriod(text);
+  if (text !== undefined && ms === undefined)
+    throw usageError(`invalid --duration '${text}'`, 'for example --duration 2m');
+  return ms;
+}
+
+/** `--command-property` is left out, because it may hold a secret. */
+function connectionArguments(options: ParsedOptions): string[] {
+  return ['bootstrap-server', 'profile', 'command-config'].flatMap((name) =>
+    options.has(name) ? [`--${name}`, options.value(name) as string] : [],
+  );
+}
+
+function exitCodeOf({ findings, skipped, gaps }: Diagnosis): number {
+  if (findings.some(({ severity }) => severity !== 'notice')) return EXIT.failed;
+  const hasFailed = skipped.some(({ reason }) => reason !== 'too-early' && reason !== 'unsupported');
+  return hasFailed || gaps.some(({ reason }) => !ORDINARY.includes(reason)) ? EXIT.partial : EXIT.ok;
+}
+
+function sheetOf({ findings }: Diagnosis): Sheet {
+  return {
+    columns: ['severity', 'cause', 'summary'].map((key) => ({ key, head: key.toUpperCase() })),
+    rows: findings.map((finding) => [finding.severity, finding.cause, causeText(finding)[0] ?? '']),
+  };
+}
+
+export async function remoteDoctor(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {
+  const other = ['dir', 'file', 'parallel', 'node-id'].find((name) => options.has(name));
+  if (other !== undefined) {
+    throw usageError(
+      `--${other} cannot be combined with --duration or a connection option`,
+      'check the hosts and the cluster in separate runs',
+    );
+  }
+  const durationMs = durationMsOf(options);
+  const client = await connectAdmin(context, options, '', { apiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS });
+  const stop = new AbortController();
+  const removeListener = context.onStop(() => stop.abort());
+  try {
+    if (durationMs !== 0 && context.output.outIsTerminal) {
+      context.output.err(
+        `kts: observing the cluster for ${spanText(durationMs ?? DEFAULT_DURATION_MS)}; press Ctrl-C to stop earlier\n`,
+      );
+    }
+    const diagnosis = await observeCluster(client, { durationMs, signal: stop.signal });
+    // The findings of an outage already say which parts of the cluster are missing.
+    if (diagnosis.findings[0]?.severity !== 'critical') printGaps(context.output, diagnosis.gaps);
+    return {
+      exitCode: exitCodeOf(diagnosis),
+      lines: diagnosisLines(diagnosis, connectionArguments(options)),
+      shown: { data: diagnosis, sheets: [], csv: sheetOf(diagnosis) },
+    };
+  } finally {
+    removeListener();
+    client.close();
+  }
+}
