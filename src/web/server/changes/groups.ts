@@ -1,4 +1,4 @@
-/** Resets and deletes the committed offsets of groups, and deletes groups. */
+/** Resets and deletes the committed offsets of groups, skips a record, and deletes groups. */
 import { z } from 'zod';
 import { deleteConsumerGroupOffsets, deleteConsumerGroups, type GroupsClient } from '../../../admin/groups/groups.ts';
 import {
@@ -7,6 +7,7 @@ import {
   type ResetPlan,
   type ResetTarget,
 } from '../../../admin/groups/offset-reset.ts';
+import { planRecordSkip } from '../../../admin/groups/record-skip.ts';
 import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../../admin/groups/share-groups.ts';
 import { planStreamsGroupReset } from '../../../admin/groups/streams-group-reset.ts';
 import { deleteStreamsGroups, STREAMS_GROUPS } from '../../../admin/groups/streams-groups.ts';
@@ -140,6 +141,46 @@ export const groupChanges = [
         throwFirstError([...outcomes.values()].map(({ error }) => error));
       };
       return { details, commands: [resetCommand(body)], topics: details.map(({ topic }) => topic), apply };
+    },
+  }),
+  defineChange({
+    name: 'skip-record',
+    summary: 'Skip the record that a consumer group is stuck on, unless the group has moved on',
+    resources: ({ group, topic }) => [{ group }, { topic }],
+    body: z.strictObject({
+      group: entityName,
+      ...topicPartition.shape,
+      offset: z.int().min(0).describe('The committed offset at which the group is stuck'),
+    }),
+    details: z.object({
+      recordOffset: z.number(),
+      members: z
+        .array(z.object({ clientId: z.string(), host: z.string() }))
+        .describe('The change cannot be applied until these members have left the group'),
+    }),
+    plan: async ({ group, ...stuck }, cluster) => {
+      const { topic, partition } = stuck;
+      const place = `offset ${stuck.offset} of ${partitionText(stuck)}`;
+      const plan = await planRecordSkip(groupsClient(cluster), group, stuck);
+      if (plan.outcome === 'no record') throw new HttpError(404, `there is no record to skip at ${place}`);
+      if (plan.outcome === 'moved') throw new HttpError(410, `group '${group}' is no longer at ${place}`);
+      const { recordOffset } = plan;
+      const offset = recordOffset + 1;
+      const members = plan.members.map(({ clientId, host }) => ({ clientId, host }));
+      const active = new HttpError(409, `group '${group}' has active members`, 'stop its consumers first');
+      return {
+        details: { recordOffset, members },
+        commands: [resetCommand({ group, kind: 'consumer', topic, partitions: [partition], to: { offset } })],
+        topics: [topic],
+        authorize: () => {
+          if (members.length > 0) throw active;
+        },
+        apply: async () => {
+          const outcomes = await commitOffsets(cluster.coordinators, group, [{ topic, partition, offset }]);
+          const errors = [...outcomes.values()].map(({ error }) => error);
+          throwFirstError(errors.map((error) => (error?.errorName === 'UNKNOWN_MEMBER_ID' ? active : error)));
+        },
+      };
     },
   }),
   defineChange({
