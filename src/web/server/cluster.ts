@@ -2,6 +2,7 @@
  * A cluster that the dashboard shows: its client, and the latest snapshot. All viewers share that snapshot, so the load
  * on the brokers does not grow with the number of open pages.
  */
+import { Diagnoser, type DiagnoserOptions } from '../../admin/diagnosis/diagnoser.ts';
 import type { SchemaDecoderOptions } from '../../admin/records/schema-decoder.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
@@ -32,6 +33,7 @@ export interface ClusterOptions {
   /** Looks up the brokers, if `settings.bootstrapServers` is not the address of a broker. */
   readonly findInitialServers?: (() => Promise<string>) | undefined;
   readonly policy?: ClusterPolicy | undefined;
+  readonly diagnosis?: DiagnoserOptions | undefined;
   readonly schemaRegistry?: RegistryClientOptions | undefined;
   /** Selects the schema file of a topic, which takes precedence over the registry. */
   readonly localSchemaOf?: SchemaDecoderOptions['localSchemaOf'];
@@ -45,6 +47,7 @@ export class Cluster {
   readonly schemaRegistry: RegistryClient | undefined;
   readonly localSchemaOf: ClusterOptions['localSchemaOf'];
   readonly coordinators: Coordinators;
+  readonly diagnoser: Diagnoser;
   readonly history = new History();
   /** Receives each snapshot, or undefined if a sample failed. */
   onSample: ((snapshot: Snapshot | undefined) => void) | undefined;
@@ -65,6 +68,7 @@ export class Cluster {
       commandArguments,
       findInitialServers,
       policy = {},
+      diagnosis,
       schemaRegistry,
       localSchemaOf,
     }: ClusterOptions,
@@ -83,6 +87,7 @@ export class Cluster {
       schemaRegistry && new RegistryClient({ timeoutMs: TIMEOUTS.requestTimeoutMs, ...schemaRegistry });
     this.localSchemaOf = localSchemaOf;
     this.coordinators = new Coordinators(this.client);
+    this.diagnoser = new Diagnoser(this.client, diagnosis);
     this.#snapshots = new SnapshotBuilder(this.client, policy.hiddenTopics);
   }
 
@@ -119,7 +124,10 @@ export class Cluster {
       if (this.#pending !== pending) return;
       this.#sampleMs = clock.monotonicMs() - startMs;
       const pauseMs = this.#sampleMs * PAUSE_FACTOR;
-      if (snapshot !== undefined) this.history.add(snapshot);
+      if (snapshot !== undefined) {
+        this.history.add(snapshot);
+        this.diagnoser.add(snapshot);
+      }
       this.#pending = undefined;
       this.#latest = pending;
       this.#freshUntilMs = clock.monotonicMs() + Math.min(Math.max(FRESH_MS, snapshot ? pauseMs : 0), MAX_FRESH_MS);

@@ -27,6 +27,7 @@ import {
   topicSummary,
   visibleSnapshot,
 } from '../summaries.ts';
+import { diagnosisRoutes } from './diagnosis.ts';
 
 const TOP = 5;
 const CHARTED_GROUPS = 2;
@@ -74,6 +75,7 @@ function flowOf(snapshot: Snapshot, limit: number, text = ''): z.output<typeof f
 }
 
 export const overviewRoutes = [
+  ...diagnosisRoutes,
   defineRoute({
     method: 'get',
     path: '/clusters/:cluster/overview',

@@ -22,7 +22,7 @@ const strings = defineStrings({
   },
 });
 
-function ElectionDialog({ topic }: { topic?: string }) {
+export function ElectionDialog({ topic }: { topic?: string }) {
   return (
     <ChangeDialog
       change="elect-leaders"

@@ -52,6 +52,7 @@ const strings = defineStrings({
     again: (count: string) => `Reads ${count} again`,
     skips: (count: string) => `Skips ${count}`,
     first: 'First commit',
+    intoLog: 'Returns into the log',
     summary: (again: number, skipped: number) =>
       `The group will read ${formatCountOf(again, 'message')} again and skip ${formatCount(skipped)}.`,
     clamped: 'Where the position is outside the log, the nearest end of the log is used.',
@@ -82,6 +83,7 @@ const strings = defineStrings({
     again: (count) => `重新读取 ${count} 条`,
     skips: (count) => `跳过 ${count} 条`,
     first: '首次提交',
+    intoLog: '回到日志范围内',
     summary: (again, skipped) => `该组将重新读取 ${formatCount(again)} 条消息，跳过 ${formatCount(skipped)} 条。`,
     clamped: '超出日志范围的位置将改用日志最近的一端。',
   },
@@ -113,14 +115,15 @@ function parseOffsets(lines: string): Body['offsets'] {
     });
 }
 
-/** Positive if messages are skipped. Messages that retention has deleted are not counted. */
-function distance({ before, after, startOffset }: Row): number {
-  return before === null ? 0 : after - Math.max(before, startOffset);
+/** Positive if messages are skipped. Offsets outside the log are not counted, because they have no message. */
+function distance({ before, after, startOffset, endOffset }: Row): number {
+  return before === null ? 0 : after - Math.min(Math.max(before, startOffset), endOffset);
 }
 
 function effectOf(row: Row): string {
   const count = distance(row);
-  if (count === 0) return row.before === null ? strings.first : text.noChange;
+  if (row.before === null) return strings.first;
+  if (count === 0) return row.before === row.after ? text.noChange : strings.intoLog;
   return count < 0 ? strings.again(formatCount(-count)) : strings.skips(formatCount(count));
 }
 
@@ -150,11 +153,18 @@ function ResetPreview({ rows }: { rows: readonly Row[] }) {
   );
 }
 
-export function ResetDialog({ group, kind, topics }: GroupProps) {
-  const [mode, setMode] = useState<Mode>('earliest');
-  const [value, setValue] = useState('');
-  const [topic, setTopic] = useState('');
-  const [partitionList, setPartitionList] = useState('');
+interface Prefill {
+  readonly mode: Mode;
+  readonly value?: string;
+  readonly topic: string;
+  readonly partitions: readonly number[];
+}
+
+export function ResetDialog({ group, kind, topics, initial }: GroupProps & { initial?: Prefill }) {
+  const [mode, setMode] = useState<Mode>(initial?.mode ?? 'earliest');
+  const [value, setValue] = useState(initial?.value ?? '');
+  const [topic, setTopic] = useState(initial?.topic ?? '');
+  const [partitionList, setPartitionList] = useState(initial?.partitions.join(',') ?? '');
   const partitions = partitionList
     .split(/[\s,]+/)
     .filter(Boolean)

@@ -59,8 +59,6 @@ const strings = defineStrings({
   },
 });
 
-export const skipLabel = strings.skip;
-
 function SkippedMessage(place: { topic: string; partition: number; offset: number }) {
   const { data, error } = useData('/clusters/:cluster/topics/:topic/messages/:partition/:offset', place, {
     refreshMs: 0,

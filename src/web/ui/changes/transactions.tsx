@@ -7,7 +7,7 @@ import { Loaded } from '../components/loaded.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { formatCount, formatCountOf, formatTime } from '../format.ts';
 import { defineStrings } from '../language.ts';
-import { ChangeButton, ChangeDialog } from './change-dialog.tsx';
+import { type ChangeBody, ChangeButton, ChangeDialog } from './change-dialog.tsx';
 import { text } from './strings.ts';
 
 type Hanging = Output<'/clusters/:cluster/hanging-transactions'>[number];
@@ -50,6 +50,17 @@ const strings = defineStrings({
 
 const ABORT_TEXTS = { title: strings.abortTitle, submit: strings.abortTitle, done: strings.aborted };
 
+export function AbortDialog({ topic, partition, startOffset }: ChangeBody<'abort-transaction'>) {
+  return (
+    <ChangeDialog
+      change="abort-transaction"
+      {...ABORT_TEXTS}
+      body={{ topic, partition, startOffset }}
+      preview={({ producerId }) => <p>{strings.willAbort(producerId)}</p>}
+    />
+  );
+}
+
 const COLUMNS: readonly Column<Hanging>[] = [
   { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
   { label: strings.startOffset, cell: ({ startOffset }) => formatCount(startOffset), isNumeric: true },
@@ -60,12 +71,7 @@ const COLUMNS: readonly Column<Hanging>[] = [
     isNumeric: true,
     cell: ({ topic, partition, startOffset }) => (
       <ChangeButton label={strings.abort} class="link">
-        <ChangeDialog
-          change="abort-transaction"
-          {...ABORT_TEXTS}
-          body={{ topic, partition, startOffset }}
-          preview={({ producerId }) => <p>{strings.willAbort(producerId)}</p>}
-        />
+        <AbortDialog topic={topic} partition={partition} startOffset={startOffset} />
       </ChangeButton>
     ),
   },
@@ -106,15 +112,21 @@ export function HangingTransactions() {
   );
 }
 
+export function TerminateDialog({ transactionalId }: { transactionalId: string }) {
+  return (
+    <ChangeDialog
+      change="terminate-transaction"
+      {...ABORT_TEXTS}
+      body={{ transactionalId }}
+      preview={({ partitions }) => <p>{strings.willTerminate(partitions)}</p>}
+    />
+  );
+}
+
 export function TerminateButton({ transactionalId }: { transactionalId: string }) {
   return (
     <ChangeButton label={strings.abort} class="link">
-      <ChangeDialog
-        change="terminate-transaction"
-        {...ABORT_TEXTS}
-        body={{ transactionalId }}
-        preview={({ partitions }) => <p>{strings.willTerminate(partitions)}</p>}
-      />
+      <TerminateDialog transactionalId={transactionalId} />
     </ChangeButton>
   );
 }

@@ -21,7 +21,7 @@ interface DurationFieldProps {
   readonly label: string;
   /** The unit of a number that is typed without one. */
   readonly unitMs: number;
-  readonly initialMs?: number;
+  readonly initialMs?: number | undefined;
   readonly maxMs?: number;
   /** The name under which the form submits the milliseconds. */
   readonly name?: string;

@@ -2,8 +2,7 @@
 
 import { type Output, useData } from '../api.ts';
 import { Chart, Sparkline } from '../components/chart.tsx';
-import { GapNote } from '../components/gaps.tsx';
-import { Card, Note, PageHeader, Stat, Stats, Tag } from '../components/layout.tsx';
+import { Card, PageHeader, Stat, Stats } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { Table } from '../components/table.tsx';
@@ -12,49 +11,25 @@ import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate, fo
 import { currentCluster, href } from '../router.ts';
 import { common } from '../strings.ts';
 import { FiringNote } from './alerts/firing-note.tsx';
-import { BrokerTable, DISK_WARNING, formatShare } from './brokers.tsx';
+import { BrokerTable } from './brokers.tsx';
+import { type Diagnosis, DiagnosisPanel, HealthTag } from './diagnosis/panel.tsx';
 import { FlowMap } from './flow.tsx';
 import { OutgoingStat, ThroughputChart } from './rates.tsx';
-import { formatBehind, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
+import { formatBehind, type Group, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 import { FirstTopic } from './topics.tsx';
 
 type Overview = Output<'/clusters/:cluster/overview'>;
 
-function Problems({ data: { brokers, offline, underReplicated, slowestGroups } }: { data: Overview }) {
-  const unhealthy = { label: text.viewTopics, href: href(['topics'], { show: 'unhealthy' }) };
-  const [slowest] = slowestGroups;
+/** Lag alone has no known cause, so it is not a finding. It is mentioned unless a finding names the group. */
+function SlowestGroup({ group, diagnosis }: { group: Group | undefined; diagnosis: Diagnosis | undefined }) {
+  if (group === undefined || lagTone(group) !== 'warn') return null;
+  if (diagnosis?.findings.some((finding) => 'group' in finding && finding.group === group.name)) return null;
   return (
-    <>
-      {offline > 0 && (
-        <Note tone="bad" link={unhealthy}>
-          {text.partitionsOffline(offline)}
-        </Note>
-      )}
-      {brokers.map(
-        ({ id, isOnline, diskUsed }) =>
-          (!isOnline || (diskUsed ?? 0) >= DISK_WARNING) && (
-            <Note
-              key={id}
-              tone={isOnline ? 'warn' : 'bad'}
-              link={{ label: text.viewBroker, href: href(['brokers', id]) }}
-            >
-              {isOnline ? text.diskFull(id, formatShare(diskUsed)) : text.brokerOffline(id)}
-            </Note>
-          ),
-      )}
-      {underReplicated > 0 && (
-        <Note tone="warn" link={unhealthy}>
-          {text.partitionsUnderReplicated(underReplicated)}
-        </Note>
-      )}
-      {slowest && lagTone(slowest) === 'warn' && (
-        <Note tone="warn" link={{ label: text.viewGroup, href: href(['groups', slowest.name]) }}>
-          <b>{slowest.name}</b>
-          {text.groupBehind(formatBehind(slowest), slowest.topics[0] ?? '')}
-        </Note>
-      )}
-    </>
+    <a class="text-warn" href={href(['groups', group.name])}>
+      <b>{group.name}</b>
+      {text.groupBehind(formatBehind(group), group.topics[0] ?? '')}
+    </a>
   );
 }
 
@@ -135,33 +110,31 @@ function Activity({ data }: { data: Overview }) {
   );
 }
 
-function Health({ data }: { data: Overview }) {
-  const isHealthy = data.offline + data.underReplicated === 0 && data.brokers.every(({ isOnline }) => isOnline);
-  const reasons = data.gaps.map(({ reason }) => reason);
-  if (reasons.includes('no-controller')) return <Tag tone="bad">{common.noController}</Tag>;
-  if (!isHealthy) return <Tag tone={data.offline > 0 ? 'bad' : 'warn'}>{text.degraded}</Tag>;
-  const isUnknown = reasons.includes('pending') || reasons.includes('unreachable');
-  return isUnknown ? <Tag tone="warn">{text.healthUnknown}</Tag> : <Tag tone="ok">{text.healthy}</Tag>;
-}
-
 function OverviewView({ isWall }: { isWall: boolean }) {
   const resource = useData('/clusters/:cluster/overview', { range: currentRange() });
+  const diagnosis = useData('/clusters/:cluster/diagnosis');
   const { data, error } = resource;
+  const health = diagnosis.data && !diagnosis.error && <HealthTag diagnosis={diagnosis.data} />;
   return (
     <>
-      <PageHeader title={isWall ? currentCluster() : common.overview} status={data && !error && <Health data={data} />}>
+      <PageHeader title={isWall ? currentCluster() : common.overview} status={health}>
         {data && <span class="dim optional">{formatTime(data.atMs)}</span>}
         <RangePicker />
         <a class="button optional" href={href(isWall ? [] : ['tv'])}>
           {isWall ? text.exit : common.wallDisplay}
         </a>
       </PageHeader>
-      <FiringNote />
-      <Loaded resource={resource} hidesGaps>
+      <DiagnosisPanel resource={diagnosis} gaps={data?.gaps ?? []} isWall={isWall}>
+        <FiringNote />
+        <SlowestGroup group={data?.slowestGroups[0]} diagnosis={diagnosis.data} />
+      </DiagnosisPanel>
+      {/* The panel already shows an error that both requests share. */}
+      <Loaded
+        resource={data && error?.message === diagnosis.error?.message ? { ...resource, error: undefined } : resource}
+        hidesGaps
+      >
         {(data) => (
           <>
-            <Problems data={data} />
-            <GapNote gaps={data.gaps} />
             <Figures data={data} />
             {data.topicCount === 0 ? (
               <Card>

@@ -21,6 +21,7 @@ beforeAll(async () => {
   await client.createTopics([{ name: 'orders', partitions: 1 }]);
   const records = (...values: string[]) => values.map((value) => ({ value }));
   const producer = client.producer({ transactionalId: 'shop' });
+  await producer.initTransactions();
   await producer.transaction((tx) => tx.sendAll('orders', records('a', 'b', 'c')));
   await producer.transaction((tx) => tx.sendAll('orders', records('d', 'e')));
   await client.admin.deleteRecords([{ topic: 'orders', partition: 0, beforeOffset: 1 }]);

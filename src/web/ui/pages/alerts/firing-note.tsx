@@ -1,6 +1,6 @@
 /** Shows firing and undelivered alerts outside their page: on the overview, and as a count in the navigation. */
 import { useData } from '../../api.ts';
-import { Note, Tag } from '../../components/layout.tsx';
+import { Tag } from '../../components/layout.tsx';
 import { formatCount } from '../../format.ts';
 import { href } from '../../router.ts';
 import { text } from './strings.ts';
@@ -16,9 +16,9 @@ function UndeliveredNote() {
   const { notifications = [], hasMore = false } = useData('/clusters/:cluster/alerts/undelivered').data ?? {};
   if (notifications.length === 0) return null;
   return (
-    <Note tone="warn" link={{ label: text.undelivered, href: href(['alerts']) }}>
+    <a class="text-warn" href={href(['alerts'])}>
       {text.undeliveredCount(notifications.length, hasMore)}
-    </Note>
+    </a>
   );
 }
 
@@ -38,9 +38,9 @@ function FiringNames() {
   ];
   if (names.length === 0) return null;
   return (
-    <Note tone="bad" link={{ label: text.alerts, href: href(['alerts']) }}>
+    <a class="text-bad" href={href(['alerts'])}>
       <b>{text.states.firing}</b> · {names.slice(0, MAX_NAMES).join(', ')}
       {names.length > MAX_NAMES && ', …'}
-    </Note>
+    </a>
   );
 }

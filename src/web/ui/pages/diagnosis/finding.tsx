@@ -1,0 +1,140 @@
+/** One finding: its cause and best repair on one line, and below them the evidence, the symptoms and what else to do. */
+import type { BrokerShare, Finding, Link, Symptom } from '../../../../admin/diagnosis/finding.ts';
+import { text as changeText } from '../../changes/strings.ts';
+import { CommandLine } from '../../components/command-line.tsx';
+import { Tag } from '../../components/layout.tsx';
+import { formatBytes, formatCount } from '../../format.ts';
+import { href } from '../../router.ts';
+import { isAllowed, type Session, useSession } from '../../session.ts';
+import { Bar } from '../status.tsx';
+import { wordingOf } from './causes.ts';
+import { adviceOf, type Change, isChange, mayMake } from './repairs.tsx';
+import { text } from './strings.ts';
+
+const TONES = { critical: 'bad', warning: 'warn', notice: 'plain' } as const;
+const MAX_NAMES = 3;
+const MAX_BARS = 6;
+
+function urlOf(link: Link): string {
+  switch (link.to) {
+    case 'broker':
+      return href(['brokers', link.broker]);
+    case 'topic':
+      return href(['topics', link.topic], { tab: 'partitions' });
+    case 'group':
+      return href(['groups', link.group]);
+    case 'record': {
+      const { topic, partition, offset } = link;
+      return href(['topics', topic], { partition, from: offset, order: 'oldest', message: `${partition}:${offset}` });
+    }
+    case 'transaction':
+      return href(['transactions']);
+    default:
+      return href([link.to]);
+  }
+}
+
+/** A link to a page that the user may not open leads to the topic instead. */
+function allowedLink(session: Session, link: Link): Link {
+  const isDenied =
+    (link.to === 'record' && !isAllowed(session, 'read-messages', { topic: link.topic })) ||
+    (link.to === 'transaction' && !isAllowed(session, 'view'));
+  return isDenied ? { to: 'topic', topic: link.topic } : link;
+}
+
+function SymptomItem({ symptom }: { symptom: Symptom }) {
+  if (symptom.symptom === 'groups-unavailable') return <li>{text.symptoms[symptom.symptom]}</li>;
+  if (symptom.symptom === 'brokers-down') {
+    return <li>{text.symptoms[symptom.symptom](symptom.brokers.length, text.list(symptom.brokers))}</li>;
+  }
+  const { count } = symptom;
+  const isOfGroups = 'groups' in symptom;
+  const names = isOfGroups ? symptom.groups : symptom.partitions.map(({ topic, partition }) => `${topic}-${partition}`);
+  const url = isOfGroups
+    ? href(count === 1 ? ['groups', ...names] : ['groups'])
+    : href(['topics'], { show: 'unhealthy' });
+  return (
+    <li>
+      {text.symptoms[symptom.symptom](count)} <a href={url}>{text.list(names.slice(0, MAX_NAMES), count)}</a>
+    </li>
+  );
+}
+
+/** With many brokers, only those with the largest and the smallest shares are drawn. */
+function Shares({ shares, format }: { shares: readonly BrokerShare[]; format: (value: number) => string }) {
+  const sorted = shares.toSorted((a, b) => b.value - a.value);
+  const shown = shares.length > MAX_BARS ? sorted.toSpliced(MAX_BARS / 2, shares.length - MAX_BARS) : shares;
+  return (
+    <div class="finding-shares">
+      {shown.map(({ broker, value }) => (
+        <span key={broker}>
+          <span class="dim">{changeText.broker(broker)}</span>{' '}
+          <Bar kind="meter" share={value / (sorted[0]?.value || 1)} /> {format(value)}
+        </span>
+      ))}
+    </div>
+  );
+}
+
+interface FindingProps {
+  readonly finding: Finding;
+  readonly isExpanded: boolean;
+  readonly onToggle: () => void;
+  /** Undefined on the wall display, which has no buttons. */
+  readonly onRepair: ((change: Change) => void) | undefined;
+}
+
+export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingProps) {
+  const session = useSession();
+  const { severity, symptoms, repairs } = finding;
+  const [title, evidence] = wordingOf(finding);
+  const link = allowedLink(session, finding.link);
+  const changes = onRepair ? repairs.filter(isChange) : [];
+  const allowed = changes.filter((change) => mayMake(session, change));
+  const command = allowed.length === 0 ? changes[0]?.command : undefined;
+  const advice = repairs.flatMap((repair) => adviceOf(repair) ?? []);
+  // A fallback such as draining a broker is offered only beside the advice that comes before it.
+  const buttons = isExpanded ? allowed : allowed.filter((change) => change === repairs[0]);
+  return (
+    <li class={`finding ${TONES[severity]}`}>
+      <div class="finding-head">
+        <button type="button" class="finding-title" aria-expanded={isExpanded} onClick={onToggle}>
+          <Tag tone={TONES[severity]}>{text.severities[severity]}</Tag>
+          <b>{title}</b>
+        </button>
+        <a href={urlOf(link)}>{text.links[link.to]} →</a>
+        {buttons.map((change) => (
+          <button
+            key={change.action}
+            type="button"
+            class={isExpanded && change === repairs[0] ? 'button primary' : 'button'}
+            onClick={() => onRepair?.(change)}
+          >
+            {text.repairs[change.action]}
+          </button>
+        ))}
+      </div>
+      {isExpanded && (
+        <div class="finding-body">
+          <p>{evidence}</p>
+          {'shares' in finding && (
+            <Shares shares={finding.shares} format={finding.cause === 'disk-skewed' ? formatBytes : formatCount} />
+          )}
+          {symptoms.length > 0 && (
+            <ul>
+              {symptoms.map((symptom) => (
+                <SymptomItem key={symptom.symptom} symptom={symptom} />
+              ))}
+            </ul>
+          )}
+          {advice.length > 0 && (
+            <p>
+              <b>{text.whatToDo}</b> {advice.join(' ')}
+            </p>
+          )}
+          {command && <CommandLine args={command} />}
+        </div>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,131 @@
+/**
+ * The one panel of the overview that says what is wrong. It stays compact, so that the charts remain in view: the worst
+ * finding is expanded, a few more take one line each, and the rest appear on request.
+ */
+import './diagnosis.css';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Gap, Output, Resource } from '../../api.ts';
+import { CloseContext } from '../../changes/change-dialog.tsx';
+import { GapNote } from '../../components/gaps.tsx';
+import { Tag } from '../../components/layout.tsx';
+import { errorText } from '../../components/loaded.tsx';
+import { formatTime } from '../../format.ts';
+import { common } from '../../strings.ts';
+import { text as pageText } from '../strings.ts';
+import { FindingRow } from './finding.tsx';
+import { type Change, RepairDialog } from './repairs.tsx';
+import { text } from './strings.ts';
+
+export type Diagnosis = Output<'/clusters/:cluster/diagnosis'>;
+
+const FIRST_FINDINGS = 3;
+
+/** Whether a problem could have gone unnoticed because a part of the cluster does not respond. */
+function isInconclusive({ gaps, skipped }: Diagnosis): boolean {
+  return (
+    gaps.some(({ reason }) => reason === 'pending' || reason === 'unreachable' || reason === 'no-controller') ||
+    skipped.some(({ reason }) => reason === 'failed')
+  );
+}
+
+export function HealthTag({ diagnosis }: { diagnosis: Diagnosis }) {
+  const { findings } = diagnosis;
+  const severity = findings[0]?.severity;
+  if (findings[0]?.cause === 'quorum-lost') return <Tag tone="bad">{common.noController}</Tag>;
+  // A broker that is restarting is only a notice, but the cluster is not whole without it.
+  const isDegraded = findings.some(({ cause }) => cause === 'broker-down' || cause === 'follower-behind');
+  if (isDegraded) return <Tag tone={severity === 'critical' ? 'bad' : 'warn'}>{pageText.degraded}</Tag>;
+  if (severity === 'critical' || severity === 'warning') {
+    return <Tag tone={severity === 'critical' ? 'bad' : 'warn'}>{text.needsAttention}</Tag>;
+  }
+  return isInconclusive(diagnosis) ? (
+    <Tag tone="warn">{pageText.healthUnknown}</Tag>
+  ) : (
+    <Tag tone="ok">{pageText.healthy}</Tag>
+  );
+}
+
+function Unchecked({ skipped, gaps }: { skipped: Diagnosis['skipped']; gaps: readonly Gap[] }) {
+  if (skipped.length + gaps.length === 0) return null;
+  const names = [...new Set(skipped.map(({ check }) => text.checks[check]))];
+  const parts = [gaps.length > 0 && text.missingFigures, names.length > 0 && text.notChecked(text.list(names))];
+  return (
+    <details>
+      <summary>{parts.filter(Boolean).join(' · ')}</summary>
+      {skipped.map(({ check, reason }) => (
+        <p key={`${check} ${reason}`}>{text.skipped(text.checks[check], text.reasons[reason])}</p>
+      ))}
+      <GapNote gaps={gaps} />
+    </details>
+  );
+}
+
+function Status({ resource: { data, gaps, error, loadedAtMs } }: { resource: Resource<Diagnosis> }) {
+  if (error !== undefined) {
+    return (
+      <span class="text-bad" role="alert">
+        {errorText(error)} {data && common.stale(formatTime(loadedAtMs))}
+      </span>
+    );
+  }
+  if (data === undefined) return <span>{text.checking}</span>;
+  if (data.findings.length > 0) return null;
+  return gaps.length > 0 || isInconclusive(data) ? (
+    <b>{text.noneInChecked}</b>
+  ) : (
+    <b class="text-ok">{text.noProblems}</b>
+  );
+}
+
+interface PanelProps {
+  readonly resource: Resource<Diagnosis>;
+  /** What the rest of the page lacks. */
+  readonly gaps: readonly Gap[];
+  readonly isWall: boolean;
+  /** Links to other things that need attention. */
+  readonly children: ComponentChildren;
+}
+
+export function DiagnosisPanel({ resource, gaps, isWall, children }: PanelProps) {
+  const { findings = [], omitted = 0, skipped = [] } = resource.data ?? {};
+  const [expanded, setExpanded] = useState<Readonly<Record<string, boolean>>>({});
+  const [showsAll, setShowsAll] = useState(false);
+  // The dialog outlives its finding: a stuck group is no longer reported once its consumers have been stopped.
+  const [change, setChange] = useState<Change>();
+  const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
+  return (
+    <section class="card diagnosis" aria-label={text.diagnosis}>
+      {shown.length > 0 && (
+        <ol>
+          {shown.map((finding, index) => {
+            const isExpanded = expanded[finding.id] ?? (index === 0 && finding.severity !== 'notice');
+            return (
+              <FindingRow
+                key={finding.id}
+                finding={finding}
+                isExpanded={isExpanded}
+                onToggle={() => setExpanded({ ...expanded, [finding.id]: !isExpanded })}
+                onRepair={isWall ? undefined : setChange}
+              />
+            );
+          })}
+        </ol>
+      )}
+      <div class="diagnosis-foot">
+        <Status resource={resource} />
+        {findings.length > FIRST_FINDINGS && (
+          <button type="button" class="link" onClick={() => setShowsAll(!showsAll)}>
+            {showsAll ? text.fewer : text.more(findings.length - FIRST_FINDINGS)}
+          </button>
+        )}
+        {omitted > 0 && <span>{text.omitted(omitted)}</span>}
+        {children}
+        <Unchecked skipped={skipped} gaps={[...resource.gaps, ...gaps]} />
+      </div>
+      <CloseContext.Provider value={() => setChange(undefined)}>
+        {change && <RepairDialog change={change} />}
+      </CloseContext.Provider>
+    </section>
+  );
+}

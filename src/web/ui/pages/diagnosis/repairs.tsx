@@ -1,0 +1,96 @@
+/** Maps a finding's repairs to the change dialogs, prefilled, and to advice for what must be done outside the cluster. */
+import { useState } from 'preact/hooks';
+import type { Repair } from '../../../../admin/diagnosis/finding.ts';
+import { type Resource, WHOLE_CLUSTER } from '../../../server/permissions.ts';
+import { ChangeDialog } from '../../changes/change-dialog.tsx';
+import { ElectionDialog } from '../../changes/elections.tsx';
+import { optionalNumber, PreviewTable, TextField } from '../../changes/fields.tsx';
+import { ResetDialog } from '../../changes/reset-dialog.tsx';
+import { SkipDialog } from '../../changes/skip-dialog.tsx';
+import { text as changeText } from '../../changes/strings.ts';
+import { AbortDialog, TerminateDialog } from '../../changes/transactions.tsx';
+import { DurationField } from '../../components/duration-field.tsx';
+import { formatBytes, formatDuration } from '../../format.ts';
+import { isAllowed, type Session } from '../../session.ts';
+import { text } from './strings.ts';
+
+/** A repair that the dashboard can make. */
+export type Change = Repair & { readonly action: keyof typeof text.repairs };
+
+export function isChange(repair: Repair): repair is Change {
+  return repair.action in text.repairs;
+}
+
+export function adviceOf(repair: Repair): string | undefined {
+  if (repair.action === 'start-nodes') return text.startNodes(repair.nodes.length, text.list(repair.nodes));
+  return (text.advice as Partial<Record<Repair['action'], string>>)[repair.action];
+}
+
+export function mayMake(session: Session, change: Change): boolean {
+  const resources: Resource[] = 'topic' in change ? [{ topic: change.topic }] : [WHOLE_CLUSTER];
+  if ('group' in change) resources.push({ group: change.group });
+  return resources.every((resource) => isAllowed(session, 'change', resource));
+}
+
+function TopicConfigDialog(props: { title: string; topic: string; config: string; suggested: number | null }) {
+  const { topic, config } = props;
+  const [typed, setTyped] = useState(String(props.suggested ?? ''));
+  const value = optionalNumber(typed);
+  const format = { 'retention.ms': formatDuration, 'retention.bytes': formatBytes }[config];
+  const readable = (setting: string | null) =>
+    format && Number(setting) > 0 ? format(Number(setting)) : (setting ?? '–');
+  return (
+    <ChangeDialog
+      change="alter-configs"
+      title={`${props.title} · ${topic}`}
+      body={value === undefined ? undefined : { type: 'topics', name: topic, set: { [config]: String(value) } }}
+      preview={(rows) => (
+        <PreviewTable
+          rows={rows}
+          columns={[
+            { label: changeText.before, cell: ({ before }) => readable(before) },
+            { label: changeText.after, cell: ({ after }) => <b>{readable(after)}</b> },
+          ]}
+        />
+      )}
+      submit={changeText.save}
+      done={text.saved(config)}
+    >
+      {config === 'retention.ms' ? (
+        <DurationField label={config} unitMs={1} initialMs={value} onChange={(ms) => setTyped(String(ms ?? ''))} />
+      ) : (
+        <TextField type="number" label={config} value={typed} onChange={setTyped} />
+      )}
+    </ChangeDialog>
+  );
+}
+
+export function RepairDialog({ change }: { change: Change }) {
+  const title = text.repairs[change.action];
+  switch (change.action) {
+    case 'skip-record': {
+      const { group, kind, topic, partition, offset } = change;
+      if (kind === 'consumer') return <SkipDialog group={group} topic={topic} partition={partition} offset={offset} />;
+      const initial = { mode: 'offset', value: String(offset + 1), topic, partitions: [partition] } as const;
+      return <ResetDialog group={group} kind={kind} topics={[topic]} initial={initial} />;
+    }
+    case 'reset-offsets': {
+      const { group, kind, topic, partitions, to } = change;
+      return <ResetDialog group={group} kind={kind} topics={[topic]} initial={{ mode: to, topic, partitions }} />;
+    }
+    case 'abort-transaction':
+      return <AbortDialog topic={change.topic} partition={change.partition} startOffset={change.startOffset} />;
+    case 'terminate-transaction':
+      return <TerminateDialog transactionalId={change.transactionalId} />;
+    case 'elect-preferred':
+      return <ElectionDialog />;
+    case 'change-retention':
+      return <TopicConfigDialog title={title} topic={change.topic} config={change.config} suggested={change.value} />;
+    case 'change-min-isr':
+      return (
+        <TopicConfigDialog title={title} topic={change.topic} config="min.insync.replicas" suggested={change.value} />
+      );
+    default:
+      return null;
+  }
+}
