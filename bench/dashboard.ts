@@ -1,5 +1,6 @@
 /**
- * Measures the dashboard: page weight, message latency, search throughput, lists of a large cluster, and its idle cost.
+ * Measures the dashboard: page weight, message latency, search throughput, lists and diagnosis of a large cluster, and its
+ * idle cost.
  * Run: node bench/dashboard.ts [--megabytes N] [--topics N] [--groups N] [--idle-seconds N] [--only NAME,...] [--record FILE]
  * The names are idle, page, messages and lists.
  */
@@ -247,7 +248,21 @@ async function measureLists(): Promise<Figures> {
     '',
   );
   report('dashboard memory', `${peakMegabytes.toFixed(0)} MB`, 'under 300 MB');
-  return { 'ui-lists': { firstMs, slowestMs: Math.max(...times.flat()), megabytes: peakMegabytes } };
+  const diagnosisTimes: number[] = [];
+  for (let round = 0; round < RUNS; round++) {
+    await sleep(2_500);
+    diagnosisTimes.push(await timeOf(() => call(url, 'diagnosis')));
+  }
+  const diagnosis = { ms: median(diagnosisTimes), slowestMs: Math.max(...diagnosisTimes) };
+  report(
+    'diagnosis, median / slowest',
+    `${diagnosis.ms.toFixed(0)} / ${diagnosis.slowestMs.toFixed(0)} ms`,
+    'under 1000 ms',
+  );
+  return {
+    'ui-lists': { firstMs, slowestMs: Math.max(...times.flat()), megabytes: peakMegabytes },
+    'ui-diagnosis': diagnosis,
+  };
 }
 
 const MEASUREMENTS = new Map(

@@ -141,6 +141,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Newest 50 messages of an empty topic; of a 1 GB topic | {ui-newest-empty.ms} ms; {ui-newest-full.ms} ms |
 | Text search, dashboard and \`kts grep\` | {ui-search.dashboard} and {ui-search.grep} MB/s |
 | Lists with 5,000 topics and 10,000 groups: slowest request | {ui-lists.slowestMs} ms |
+| The diagnosis of that cluster: median; slowest request | {ui-diagnosis.ms} ms; {ui-diagnosis.slowestMs} ms |
 | The dashboard's memory with that cluster | {ui-lists.megabytes} MB |
 | The first list of that cluster after the dashboard starts | {ui-lists.firstMs} ms |
 | An idle node with its dashboard | {ui-idle.percent}% of a core |

@@ -32,7 +32,7 @@ it('guides the user of an empty cluster, and then reports a group that is behind
 });
 
 it('shows a name as text, and quotes it in the command', async () => {
-  await dashboard.page.getByRole('link', { name: 'View group' }).click();
+  await dashboard.page.getByRole('link', { name: 'behind on orders' }).click();
   await shown(`--group '<b>it'\\''s</b> 100% a/b'`);
   await dashboard.page.reload();
   await shown('orders-0');

@@ -27,8 +27,8 @@ type Plan = Output<typeof PATH, 'post'>;
 const strings = defineStrings({
   en: {
     skip: 'Skip the message',
-    skipWhenStopped: 'Skip when the consumers stop',
-    waiting: 'Waiting for the consumers to stop…',
+    skipWhenStopped: 'Skip once they stop',
+    waiting: 'Waiting for them to stop…',
     done: (group: string) => `${group} will continue after the skipped message. Start its consumers again.`,
     effect: (partition: string, offset: number) =>
       `The group skips only the message at offset ${formatCount(offset)} of ${partition}. The message stays in the topic.`,

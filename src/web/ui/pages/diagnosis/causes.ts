@@ -36,9 +36,9 @@ const WORDINGS = defineStrings<Wordings>({
       'The controller quorum is lost',
       sentences(
         voters.length > 0
-          ? `No controller is active. An election needs ${majority(voters)} of the voters ${voters.join(', ')}.`
-          : 'No controller is active.',
-        'Until one is, no partition gets a new leader, and topics and configs cannot change.',
+          ? `No controller is active, and ${majority(voters)} of the voters ${voters.join(', ')} must be up to elect one.`
+          : 'No controller is active, and a majority of the voters must elect one.',
+        'Until then, no partition gets a new leader, and topics and configs cannot change.',
       ),
     ],
     'broker-down': ({ broker, address, isFenced, isVoter, downForMs }) => [
@@ -70,7 +70,7 @@ const WORDINGS = defineStrings<Wordings>({
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCountOf(count, 'partition')} ${count === 1 ? 'has' : 'have'} no leader`,
-      `No broker of ${partitions.slice(0, 3).map(log).join(', ')}${count > 3 ? ' and the others' : ''} is down, but no replica has been elected. Clients can neither read nor write there.`,
+      `Clients can neither read nor write ${partitions.slice(0, 3).map(log).join(', ')}${count > 3 ? ' and others' : ''}. The brokers are up, so the controller's log should say why no replica is elected.`,
     ],
     'min-isr-unreachable': ({ topic, minIsr, replicationFactor }) => [
       `${topic} has fewer replicas than min.insync.replicas`,
@@ -188,7 +188,7 @@ const WORDINGS = defineStrings<Wordings>({
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCount(count)} 个分区没有 Leader`,
-      `${partitions.slice(0, 3).map(log).join('、')} ${count > 3 ? '等分区' : ''}所在的 Broker 均在线，但没有副本当选。客户端无法读写这些分区。`,
+      `${partitions.slice(0, 3).map(log).join('、')} ${count > 3 ? '等分区' : ''}所在的 Broker 均在线，但没有副本当选。客户端无法读写这些分区，原因请查看控制器的日志。`,
     ],
     'min-isr-unreachable': ({ topic, minIsr, replicationFactor }) => [
       `${topic} 的副本数少于 min.insync.replicas`,

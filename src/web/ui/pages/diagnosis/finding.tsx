@@ -8,7 +8,7 @@ import { href } from '../../router.ts';
 import { isAllowed, type Session, useSession } from '../../session.ts';
 import { Bar } from '../status.tsx';
 import { wordingOf } from './causes.ts';
-import { adviceOf, type Change, isChange, mayMake } from './repairs.tsx';
+import { adviceOf, type Change, isChange, labelOf, mayMake } from './repairs.tsx';
 import { text } from './strings.ts';
 
 const TONES = { critical: 'bad', warning: 'warn', notice: 'plain' } as const;
@@ -105,12 +105,12 @@ export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingP
         <a href={urlOf(link)}>{text.links[link.to]} →</a>
         {buttons.map((change) => (
           <button
-            key={change.action}
+            key={labelOf(change)}
             type="button"
             class={isExpanded && change === repairs[0] ? 'button primary' : 'button'}
             onClick={() => onRepair?.(change)}
           >
-            {text.repairs[change.action]}
+            {labelOf(change)}
           </button>
         ))}
       </div>
@@ -129,7 +129,7 @@ export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingP
           )}
           {advice.length > 0 && (
             <p>
-              <b>{text.whatToDo}</b> {advice.join(' ')}
+              <b>{allowed[0] === repairs[0] ? text.tip : text.whatToDo}</b> {advice.join(' ')}
             </p>
           )}
           {command && <CommandLine args={command} />}

@@ -2,12 +2,14 @@
 import { useState } from 'preact/hooks';
 import type { Repair } from '../../../../admin/diagnosis/finding.ts';
 import { type Resource, WHOLE_CLUSTER } from '../../../server/permissions.ts';
+import { BalanceDialog, DrainDialog } from '../../changes/balance-dialog.tsx';
 import { ChangeDialog } from '../../changes/change-dialog.tsx';
 import { ElectionDialog } from '../../changes/elections.tsx';
 import { optionalNumber, PreviewTable, TextField } from '../../changes/fields.tsx';
 import { ResetDialog } from '../../changes/reset-dialog.tsx';
 import { SkipDialog } from '../../changes/skip-dialog.tsx';
 import { text as changeText } from '../../changes/strings.ts';
+import { AddPartitionsDialog } from '../../changes/topics.tsx';
 import { AbortDialog, TerminateDialog } from '../../changes/transactions.tsx';
 import { DurationField } from '../../components/duration-field.tsx';
 import { formatBytes, formatDuration } from '../../format.ts';
@@ -15,10 +17,14 @@ import { isAllowed, type Session } from '../../session.ts';
 import { text } from './strings.ts';
 
 /** A repair that the dashboard can make. */
-export type Change = Repair & { readonly action: keyof typeof text.repairs };
+export type Change = Repair & { readonly action: keyof typeof text.repairs | 'reset-offsets' };
 
 export function isChange(repair: Repair): repair is Change {
-  return repair.action in text.repairs;
+  return repair.action in text.repairs || repair.action === 'reset-offsets';
+}
+
+export function labelOf(change: Change): string {
+  return change.action === 'reset-offsets' ? text.resetTo[change.to] : text.repairs[change.action];
 }
 
 export function adviceOf(repair: Repair): string | undefined {
@@ -66,7 +72,7 @@ function TopicConfigDialog(props: { title: string; topic: string; config: string
 }
 
 export function RepairDialog({ change }: { change: Change }) {
-  const title = text.repairs[change.action];
+  const title = labelOf(change);
   switch (change.action) {
     case 'skip-record': {
       const { group, kind, topic, partition, offset } = change;
@@ -90,7 +96,11 @@ export function RepairDialog({ change }: { change: Change }) {
       return (
         <TopicConfigDialog title={title} topic={change.topic} config="min.insync.replicas" suggested={change.value} />
       );
-    default:
-      return null;
+    case 'balance':
+      return <BalanceDialog />;
+    case 'drain':
+      return <DrainDialog broker={change.broker} />;
+    case 'add-partitions':
+      return <AddPartitionsDialog topic={change.topic} initialCount={change.count} />;
   }
 }

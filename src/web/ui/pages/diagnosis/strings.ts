@@ -39,7 +39,6 @@ export const text = defineStrings({
     } satisfies Record<Link['to'], string>,
     repairs: {
       'skip-record': 'Skip the message',
-      'reset-offsets': 'Reset offsets',
       'abort-transaction': 'Abort transaction',
       'terminate-transaction': 'Abort transaction',
       'elect-preferred': 'Elect preferred leaders',
@@ -49,7 +48,9 @@ export const text = defineStrings({
       'change-min-isr': 'Change min.insync.replicas',
       'add-partitions': 'Add partitions',
     },
+    resetTo: { earliest: 'Reset to the beginning', latest: 'Reset to the end' },
     whatToDo: 'What to do:',
+    tip: 'Tip:',
     startNodes: (count: number, nodes: string) =>
       count === 0
         ? 'Start the controllers that are down, or restore the network between them.'
@@ -62,9 +63,9 @@ export const text = defineStrings({
       'remove-members': 'Run fewer consumers, unless the idle ones are standbys.',
       'change-key': 'Give the messages keys with more distinct values. More partitions do not spread one key.',
     },
-    notChecked: (names: string) => `Not checked: ${names}`,
+    notChecked: (names: string) => `Not fully checked: ${names}`,
     missingFigures: 'Some figures are missing',
-    skipped: (check: string, reason: string) => `Not fully checked: ${check}. ${reason}`,
+    skipped: (check: string, reason: string) => `${check}: ${reason}`,
     checks: {
       trends: 'trends',
       'slow-disk': 'slow disks',
@@ -77,11 +78,11 @@ export const text = defineStrings({
       balance: 'balance',
     } satisfies Record<SkippedCheck['check'], string>,
     reasons: {
-      'too-early': 'The dashboard has not watched the cluster for long enough yet.',
-      unsupported: 'The brokers do not report it.',
-      denied: "Your role or the dashboard's Kafka user lacks the permission.",
-      'too-many': 'There are more suspects than one diagnosis looks up.',
-      failed: 'A request failed or is overdue.',
+      'too-early': 'the dashboard has not watched the cluster for long enough yet.',
+      unsupported: 'the brokers do not report it.',
+      denied: "your role or the dashboard's Kafka user lacks the permission.",
+      'too-many': 'there are more suspects than one diagnosis looks up.',
+      failed: 'a request failed or is overdue.',
     } satisfies Record<SkippedCheck['reason'], string>,
     saved: (key: string) => `Changed ${key}.`,
   },
@@ -95,8 +96,7 @@ export const text = defineStrings({
     more: (count) => `显示另外 ${formatCount(count)} 项`,
     fewer: '收起',
     omitted: (count) => `另有 ${formatCount(count)} 项未显示`,
-    list: (names, total = 0) =>
-      `${names.join('、')}${total > names.length ? ` 等 ${formatCount(total)} 个` : ''}`,
+    list: (names, total = 0) => `${names.join('、')}${total > names.length ? ` 等 ${formatCount(total)} 个` : ''}`,
     symptoms: {
       'brokers-down': (_, names) => `Broker ${names} 已离线`,
       offline: (count) => `${formatCount(count)} 个分区没有 Leader，无法读写`,
@@ -116,7 +116,6 @@ export const text = defineStrings({
     },
     repairs: {
       'skip-record': '跳过该消息',
-      'reset-offsets': '重置位移',
       'abort-transaction': '中止事务',
       'terminate-transaction': '中止事务',
       'elect-preferred': '选举首选 Leader',
@@ -126,7 +125,9 @@ export const text = defineStrings({
       'change-min-isr': '修改 min.insync.replicas',
       'add-partitions': '增加分区',
     },
-    whatToDo: '处理建议：',
+    resetTo: { earliest: '重置到最早位置', latest: '重置到最新位置' },
+    whatToDo: '处理方法：',
+    tip: '建议：',
     startNodes: (count, nodes) =>
       count === 0 ? '启动已停止的控制器，或恢复它们之间的网络。' : `重新启动节点 ${nodes}，或恢复其网络连接。`,
     advice: {
@@ -136,9 +137,9 @@ export const text = defineStrings({
       'remove-members': '减少消费者数量，除非空闲的消费者用作备用。',
       'change-key': '为消息使用取值更分散的键。增加分区无法分散同一个键。',
     },
-    notChecked: (names) => `未检查：${names}`,
+    notChecked: (names) => `未完整检查：${names}`,
     missingFigures: '部分数据缺失',
-    skipped: (check, reason) => `未完整检查：${check}。${reason}`,
+    skipped: (check, reason) => `${check}：${reason}`,
     checks: {
       trends: '变化趋势',
       'slow-disk': '慢磁盘',

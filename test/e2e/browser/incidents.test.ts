@@ -1,0 +1,227 @@
+/** Goes from the overview to the completed repair of real incidents, on two nodes, and counts the clicks. */
+import process from 'node:process';
+import type { Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { type Client, connect } from '../../../src/entry/client.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
+import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { PRODUCE } from '../cluster/support/apis.ts';
+import { TestCluster } from '../cluster/support/nodes.ts';
+import { expectAccessible, navigate, type OpenDashboard, openDashboard } from './support.ts';
+
+const MAX_CLICKS = 5;
+const HOUR_MS = 3_600_000;
+const SKEWED_PARTITIONS = 24;
+
+let cluster: TestCluster;
+let client: Client;
+let dashboard: Dashboard;
+let browser: OpenDashboard;
+let page: Page;
+let clicks = 0;
+let stuckConsumer: AsyncDisposable;
+
+const kts = async (line: string) =>
+  (await runTool([...line.split(' '), '--bootstrap-server', cluster.node(1).brokerAddress])).stdout;
+const commit = (group: string, topic: string, offset: number) =>
+  client.admin.alterGroupOffsets(group, [{ topic, partition: 0, offset }]);
+const committed = async (group: string) => [...(await client.admin.groupOffsets(group)).values()][0]?.offset;
+const panel = () => page.getByRole('region', { name: 'Diagnosis' });
+const finding = (title: string) => panel().locator('.finding', { hasText: title });
+const dialog = () => page.getByRole('dialog');
+const submitButton = () => page.locator('dialog button[type=submit]:enabled');
+
+async function click(target: Locator): Promise<void> {
+  expect(++clicks).toBeLessThanOrEqual(MAX_CLICKS);
+  await target.click();
+}
+
+async function openRepair(title: string, button: string): Promise<void> {
+  const more = panel().getByRole('button', { name: /^Show \d+ more/ });
+  await finding(title).or(more).first().waitFor();
+  if (!(await finding(title).isVisible())) await click(more);
+  await click(finding(title).getByRole('button', { name: button, exact: true }));
+}
+
+async function submit(): Promise<void> {
+  await click(submitButton());
+  await dialog().waitFor({ state: 'detached' });
+  expect(browser.errors).toEqual([]);
+}
+
+/** Joins a group, and never commits. */
+async function startConsumer(groupId: string, topic: string) {
+  const consumer = client.consumer({ groupId, autoCommit: false, readCommitted: true });
+  consumer.subscribe([topic]);
+  while (consumer.assignment().length === 0) await consumer.poll(100);
+  return consumer;
+}
+
+async function stageIncidents(): Promise<void> {
+  const producer = client.producer();
+  for (const topic of ['orders', 'ledger', 'clicks', '__consumer_offsets']) {
+    await kts(`topics --create --topic ${topic} --replica-assignment 1`);
+  }
+  await producer.sendAll('orders', [{ value: 'first' }, { value: 'poison' }, { value: 'last' }]);
+  await commit('billing', 'orders', 1);
+  await commit('restored', 'orders', 500);
+
+  const batch = { producerId: 4711, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+  const records = buildBatch([{ key: null, value: null, timestamp: Date.now() - HOUR_MS }], batch);
+  const topicData = [{ name: 'ledger', partitionData: [{ index: 0, records }] }];
+  const request = { transactionalId: 'lost', acks: -1, timeoutMs: 30_000, topicData };
+  await cluster.probe.any(PRODUCE, request, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === 0);
+  await commit('audit', 'ledger', 0);
+
+  await producer.send({ topic: 'clicks', value: 'old', timestamp: Date.now() - 160 * HOUR_MS });
+  await commit('archive', 'clicks', 0);
+
+  await kts(`topics --create --topic events --replica-assignment ${Array(SKEWED_PARTITIONS).fill('1:2')}`);
+  await client.admin.alterPartitionReassignments(
+    Array.from({ length: SKEWED_PARTITIONS / 2 }, (_, partition) => ({ topic: 'events', partition, replicas: [2, 1] })),
+  );
+  [stuckConsumer] = await Promise.all([startConsumer('billing', 'orders'), startConsumer('audit', 'ledger')]);
+}
+
+beforeAll(async () => {
+  process.env['KTS_SOURCE'] = KTS_SOURCE;
+  cluster = await TestCluster.start({
+    nodes: [
+      { id: 1, engine: 'kts' },
+      { id: 2, engine: 'kts', roles: 'broker' },
+    ],
+    properties: {
+      'auto.leader.rebalance.enable': 'false',
+      'transaction.partition.verification.enable': 'false',
+      'transaction.state.log.num.partitions': '1',
+      'transaction.state.log.replication.factor': '1',
+      'min.insync.replicas': '1',
+      'offsets.topic.num.partitions': '1',
+      'offsets.topic.replication.factor': '1',
+    },
+  });
+  client = connect({ bootstrapServers: cluster.node(1).brokerAddress, logger: null });
+  await stageIncidents();
+  const settings = { bootstrapServers: cluster.bootstrap().join(',') };
+  const clusters = [{ name: 'test', settings, diagnosis: { graceMs: 4_000 } }];
+  dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
+  browser = await openDashboard(dashboard.url, { viewport: { width: 1440, height: 900 } });
+  page = browser.page;
+}, 300_000);
+
+beforeEach(async () => {
+  clicks = 0;
+  await navigate(page, '/clusters/test');
+});
+
+afterAll(async () => {
+  await browser?.[Symbol.asyncDispose]();
+  await dashboard?.close();
+  await client?.close();
+  await cluster?.close();
+});
+
+it('names the worst cause first, and keeps the charts in view', async () => {
+  await panel().locator('.finding').first().getByText('A hanging transaction blocks ledger-0').waitFor();
+  await page.getByText('Needs attention').waitFor();
+  expect(await finding('A hanging transaction').innerText()).toMatch(/Producer 4711[\s\S]*1 group is held back audit/);
+  const chart = await page.locator('.card', { hasText: 'Consumer lag' }).boundingBox();
+  expect((chart?.y ?? Infinity) + (chart?.height ?? 0)).toBeLessThan(900);
+  await expectAccessible(page);
+});
+
+it('aborts a hanging transaction', async () => {
+  await openRepair('A hanging transaction', 'Abort transaction');
+  await click(dialog().getByLabel('to confirm'));
+  await page.keyboard.type('ledger');
+  await submit();
+  await finding('A hanging transaction').waitFor({ state: 'detached' });
+});
+
+it('shows the stuck message, and skips it as soon as the consumer stops', async () => {
+  const title = 'billing is stuck on one message of orders';
+  await click(finding(title).getByRole('link', { name: 'View the message' }));
+  await page.waitForURL(/message=0%3A1/);
+  await page.getByText('poison').first().waitFor();
+  await page.goBack();
+  await openRepair(title, 'Skip the message');
+  await dialog().getByText('poison').waitFor();
+  await dialog().getByText('The group has 1 running consumer').waitFor();
+  await expectAccessible(page);
+  await click(submitButton());
+  await dialog().getByText('Waiting for them to stop').waitFor();
+  expect(await committed('billing')).toBe(1);
+  await stuckConsumer[Symbol.asyncDispose]();
+  await dialog().waitFor({ state: 'detached' });
+  expect(await committed('billing')).toBe(2);
+});
+
+it('resets an offset that is past the end', async () => {
+  await openRepair('The offset of restored is past the end', 'Reset to the end');
+  await dialog().getByText('Returns into the log').waitFor();
+  await submit();
+  expect(await committed('restored')).toBe(3);
+});
+
+it('raises the retention before unread messages are deleted', async () => {
+  await openRepair('archive is about to lose unread messages', 'Change retention');
+  expect(await dialog().getByLabel('retention.ms').inputValue()).toBe('14 d');
+  await submit();
+  await finding('archive is about to lose').waitFor({ state: 'detached' });
+});
+
+it('elects the preferred leaders', async () => {
+  await openRepair('Leaders are uneven', 'Elect preferred leaders');
+  await submit();
+  await finding('Leaders are uneven').waitFor({ state: 'detached' });
+});
+
+it('finds actions with Ctrl-K, and resets a group by an age in days', async () => {
+  const choose = async (words: string, target: string) => {
+    await page.keyboard.press('Control+k');
+    await dialog().getByRole('textbox').fill(words);
+    await page.keyboard.press('Enter');
+    await dialog().getByRole('textbox', { name: 'Choose a' }).fill(target);
+    await dialog().getByRole('link', { name: target }).first().waitFor();
+    await page.keyboard.press('Enter');
+  };
+  for (const [words, target, title] of [
+    ['retention', 'clicks', /· clicks/],
+    ['drain', '2', /^Drain.*2/],
+  ] as const) {
+    await choose(words, target);
+    await page.getByRole('dialog', { name: title }).waitFor();
+    await page.keyboard.press('Escape');
+    await dialog().waitFor({ state: 'detached' });
+  }
+  await choose('reset', 'restored');
+  await dialog().getByLabel('Reset to').selectOption('duration');
+  await dialog().getByLabel('How long ago').fill('2 days');
+  await dialog().getByText('PT172800S').waitFor();
+  await submit();
+  expect(await committed('restored')).toBe(0);
+});
+
+it('says that the quorum is lost when the controller hangs, in Chinese and on a phone', async () => {
+  await page.evaluate("localStorage.setItem('kts-language', 'zh')");
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.reload();
+  await page.locator('.stats').waitFor();
+  await page.keyboard.press('Control+k');
+  await dialog().getByRole('textbox').fill('reset');
+  await dialog().getByRole('link', { name: '重置位移' }).waitFor();
+  await page.keyboard.press('Escape');
+  cluster.node(1).pause();
+  try {
+    await page.locator('.finding').first().getByText('控制器仲裁已丢失').waitFor();
+    await page.locator('.page-header').getByText('没有活动控制器').waitFor();
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await expectAccessible(page);
+  } finally {
+    cluster.node(1).resume();
+  }
+  expect(browser.errors).toEqual([]);
+});
