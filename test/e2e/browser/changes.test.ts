@@ -285,7 +285,7 @@ it('reports a stopped broker, and cancels a reassignment that waits for it', asy
   await cluster.node(2).stop();
   await client.admin.alterPartitionReassignments([{ topic: 'ledger', partition: 0, replicas: [2] }]);
   await open('');
-  await see('Broker 2 is offline.');
+  await see('Broker 2 is offline');
   await expectAccessible(page);
   await open('groups/unlisted');
   await see('the coordinator is not available');

@@ -56,7 +56,7 @@ async function submit(): Promise<void> {
 async function startConsumer(groupId: string, topic: string) {
   const consumer = client.consumer({ groupId, autoCommit: false, readCommitted: true });
   consumer.subscribe([topic]);
-  while (consumer.assignment().length === 0) await consumer.poll(100);
+  while (consumer.assignment.length === 0) await consumer.poll(100);
   return consumer;
 }
 

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import type { Finding, SkippedCheck } from '../../../admin/diagnosis/finding.ts';
-import { rewriterOf } from '../cluster-policy.ts';
 import { gapsSchema } from '../gaps.ts';
+import { maskedParts } from '../messages/masking.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { visibleSnapshot } from '../summaries.ts';
@@ -39,7 +39,8 @@ export const diagnosisRoutes = [
       const { cluster, access } = request;
       const { gaps, ...diagnosis } = await cluster.diagnoser.diagnose(await visibleSnapshot(request), {
         isRestricted: !access.can('view', WHOLE_CLUSTER),
-        mayReadKeys: (topic) => access.can('read-messages', { topic }) && !rewriterOf(cluster.policy, topic),
+        mayReadKeys: (topic) =>
+          access.can('read-messages', { topic }) && !maskedParts(cluster.policy.masks ?? [], topic).includes('key'),
       });
       const visible = gaps.filter(({ topic, group }) => access.can('view', { topic, group }));
       return { ...diagnosis, gaps: summarizeGaps(visible) };
