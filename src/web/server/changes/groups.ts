@@ -160,10 +160,12 @@ export const groupChanges = [
     }),
     plan: async ({ group, ...stuck }, cluster) => {
       const { topic, partition } = stuck;
-      const place = `offset ${stuck.offset} of ${partitionText(stuck)}`;
+      const name = partitionText(stuck);
       const plan = await planRecordSkip(groupsClient(cluster), group, stuck);
-      if (plan.outcome === 'no record') throw new HttpError(404, `there is no record to skip at ${place}`);
-      if (plan.outcome === 'moved') throw new HttpError(410, `group '${group}' is no longer at ${place}`);
+      if (plan.outcome === 'no record')
+        throw new HttpError(404, `there is no record to skip at offset ${stuck.offset} of ${name}`);
+      if (plan.outcome === 'moved')
+        throw new HttpError(410, `group '${group}' is no longer at offset ${stuck.offset} of ${name}`);
       const { recordOffset } = plan;
       const offset = recordOffset + 1;
       const members = plan.members.map(({ clientId, host }) => ({ clientId, host }));
