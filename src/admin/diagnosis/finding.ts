@@ -62,13 +62,6 @@ export type Cause =
   | { readonly cause: 'disk-slow'; readonly broker: number; readonly path: string }
   /** The partitions have no leader, although none of their brokers is down. */
   | ({ readonly cause: 'partitions-offline' } & AffectedPartitions)
-  /** The topic has fewer replicas than `min.insync.replicas`. */
-  | {
-      readonly cause: 'min-isr-unreachable';
-      readonly topic: string;
-      readonly minIsr: number;
-      readonly replicationFactor: number;
-    }
   /** The broker responds, but its replicas stay out of the ISR. */
   | { readonly cause: 'follower-behind'; readonly broker: number; readonly behindForMs: number }
   /** `notPreferred` counts the partitions that an election would return to their preferred leader. */

@@ -67,8 +67,6 @@ export function causeText(one: Finding): readonly string[] {
       return [`the disk of ${one.path} on broker ${one.broker} is slow`];
     case 'partitions-offline':
       return [partitionsText(one, 'without a leader'), 'Their brokers are up, so no replica may be in sync.'];
-    case 'min-isr-unreachable':
-      return [];
     case 'follower-behind':
       return [`the replicas of broker ${one.broker} are out of sync`];
     case 'leaders-skewed':

@@ -23,7 +23,11 @@ function topicOf(name: string, ...changes: Partial<PartitionSnapshot>[]): TopicS
   return { ...base, partitions: changes.map((change, partition) => ({ ...first, partition, ...change })) };
 }
 
-function reader(id: string, committed: number, { members = 1, ageMs = 0, name = 't', fingerprint = 0 } = {}): GroupDelay {
+function reader(
+  id: string,
+  committed: number,
+  { members = 1, ageMs = 0, name = 't', fingerprint = 0 } = {},
+): GroupDelay {
   const place = { topic: name, partition: 0 };
   const delay = { lag: exact(Math.max(0, 100 - committed)), behindMs: exact(ageMs), growth: 0 };
   return {
@@ -50,9 +54,10 @@ function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
   };
   const client = { runtime: { clock: { monotonicMs: () => atMs }, timers: nodeTimers } } as unknown as ClusterClient;
   const diagnoser = new Diagnoser(client, { lookups, lookupWaitMs: 5 });
-  const diagnose = (viewer?: Viewer, part: Partial<Snapshot> = {}) => diagnoser.diagnose({ ...latest, ...part }, viewer);
+  const diagnose = (viewer?: Viewer, part: Partial<Snapshot> = {}) =>
+    diagnoser.diagnose({ ...latest, ...part }, viewer);
   /** Adds samples that are ten seconds apart. Seven of them cover the grace period. */
-  const after = (count: number, contents: Contents | ((step: number) => Contents)) => {
+  const diagnoseAfter = (count: number, contents: Contents | ((step: number) => Contents)) => {
     for (let step = 0; step < count; step++) {
       atMs += stepMs;
       const given = typeof contents === 'function' ? contents(step) : contents;
@@ -61,16 +66,23 @@ function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
     }
     return diagnose();
   };
-  const causes = async (...args: Parameters<typeof after>) =>
-    (await after(...args)).findings.map(({ severity, cause }) => `${severity} ${cause}`);
-  return { lookups, after, causes, diagnose };
+  const causes = async (...args: Parameters<typeof diagnoseAfter>) =>
+    (await diagnoseAfter(...args)).findings.map(({ severity, cause }) => `${severity} ${cause}`);
+  return { lookups, diagnoseAfter, causes, diagnose };
 }
 
 describe('nodes', () => {
   it('finds nothing in a healthy cluster, and looks up no topic', async () => {
-    const { after, lookups } = setUp();
-    expect(await after(1, {})).toMatchObject({ findings: [], skipped: [{ check: 'trends', reason: 'too-early' }] });
-    expect(await after(7, { groups: [reader('g', 100)] })).toMatchObject({ findings: [], skipped: [], gaps: [] });
+    const { diagnoseAfter, lookups } = setUp();
+    expect(await diagnoseAfter(1, {})).toMatchObject({
+      findings: [],
+      skipped: [{ check: 'trends', reason: 'too-early' }],
+    });
+    expect(await diagnoseAfter(7, { groups: [reader('g', 100)] })).toMatchObject({
+      findings: [],
+      skipped: [],
+      gaps: [],
+    });
     expect(lookups.topicLimits).not.toHaveBeenCalled();
     expect(lookups.producers).not.toHaveBeenCalled();
   });
@@ -94,10 +106,14 @@ describe('nodes', () => {
   });
 
   it('explains dead voters and their partitions by the lost quorum', async () => {
-    const { after } = setUp();
-    await after(1, {});
+    const { diagnoseAfter } = setUp();
+    await diagnoseAfter(1, {});
     const lost = { quorum: { what: 'quorum', reason: 'pending' }, brokers: up(2, 3) } as const;
-    const { findings } = await after(1, { ...lost, topics: [topicOf('t', { leader: 2 }, {})], groups: [reader('g', 5)] });
+    const { findings } = await diagnoseAfter(1, {
+      ...lost,
+      topics: [topicOf('t', { leader: 2 }, {})],
+      groups: [reader('g', 5)],
+    });
     expect(findings).toMatchObject([{ cause: 'quorum-lost', repairs: [{ action: 'start-nodes', nodes: [2, 3] }] }]);
     const symptoms = findings[0]?.symptoms.map(({ symptom }) => symptom);
     expect(symptoms).toEqual(['brokers-down', 'offline', 'below-min-isr', 'groups-held-back']);
@@ -109,7 +125,9 @@ describe('nodes', () => {
   });
 
   it('finds partitions without a leader whose brokers are up', async () => {
-    expect(await setUp().causes(1, { topics: [topicOf('t', { leader: -1 })] })).toEqual(['critical partitions-offline']);
+    expect(await setUp().causes(1, { topics: [topicOf('t', { leader: -1 })] })).toEqual([
+      'critical partitions-offline',
+    ]);
   });
 
   it('blames a failed or full disk, rather than the follower, for missing replicas', async () => {
@@ -147,25 +165,29 @@ describe('groups', () => {
 
   it('does not call a slow, stopped or unsubscribed group stuck', async () => {
     const unsubscribed = { ...reader('c', 5), members: { count: 1, fingerprint: 0, assigned: [] } };
-    const groups = (step: number) => [reader('a', step), reader('b', 5, { members: step === 19 ? 1 : 0 }), unsubscribed];
+    const groups = (step: number) => [
+      reader('a', step),
+      reader('b', 5, { members: step === 19 ? 1 : 0 }),
+      unsubscribed,
+    ];
     expect(await setUp().causes(20, (step) => ({ groups: groups(step) }))).toEqual([]);
   });
 
   it('blames the broker while groups cannot commit', async () => {
     const topics = [topicOf('t', {}), topicOf('__consumer_offsets', { replicas: [1, 3], isr: [1] })];
-    const { after, diagnose } = setUp();
-    expect((await after(7, { brokers: up(3), topics, groups: [reader('g', 5)] })).findings).toHaveLength(1);
+    const { diagnoseAfter, diagnose } = setUp();
+    expect((await diagnoseAfter(7, { brokers: up(3), topics, groups: [reader('g', 5)] })).findings).toHaveLength(1);
     const { findings } = await diagnose({ isRestricted: true }, { topics: new Map([['t', topicOf('t', {})]]) });
     expect(findings).toMatchObject([{ cause: 'broker-down', symptoms: [{ symptom: 'groups-unavailable' }] }]);
   });
 
   it('blames a hanging transaction for all groups that wait at it', async () => {
     const producer = { producerId: 7, producerEpoch: 0, lastSequence: 0, lastTimestamp: 0, coordinatorEpoch: 0 };
-    const { after } = setUp({
+    const { diagnoseAfter } = setUp({
       producers: always([{ ...producer, transactionStartOffset: 5 }]),
       transactionOwner: always({ transactionalId: null, isHanging: true }),
     });
-    const { findings } = await after(7, { groups: [reader('a', 5), reader('b', 4), reader('c', 1)] });
+    const { findings } = await diagnoseAfter(7, { groups: [reader('a', 5), reader('b', 4), reader('c', 1)] });
     const command = 'transactions abort --topic t --partition 0 --start-offset 5'.split(' ');
     expect(findings).toMatchObject([
       { cause: 'open-transaction', producerId: 7, symptoms: [{ groups: ['a', 'b'] }], repairs: [{ command }] },
@@ -174,7 +196,9 @@ describe('groups', () => {
   });
 
   it('distinguishes members that start together from members that keep changing', async () => {
-    const changing = (last: number) => (step: number) => ({ groups: [reader('g', 100, { fingerprint: Math.min(step, last) })] });
+    const changing = (last: number) => (step: number) => ({
+      groups: [reader('g', 100, { fingerprint: Math.min(step, last) })],
+    });
     expect(await setUp().causes(7, changing(3))).toEqual([]);
     const { causes } = setUp();
     expect(await causes(7, changing(7))).toEqual(['warning group-rebalancing']);
@@ -187,15 +211,17 @@ describe('groups', () => {
   });
 
   it('warns of retention only if the group does not gain on the log', async () => {
-    const moving = (sign: number) => (step: number) => ({ groups: [reader('g', step, { ageMs: 9 * HOUR_MS + sign * step })] });
+    const moving = (sign: number) => (step: number) => ({
+      groups: [reader('g', step, { ageMs: 9 * HOUR_MS + sign * step })],
+    });
     expect(await setUp().causes(7, moving(-1))).toEqual([]);
     expect(await setUp().causes(7, moving(1))).toEqual(['warning records-expiring']);
   });
 
   it('finds unread records that are close to retention.bytes', async () => {
-    const { after } = setUp({ topicLimits: always({ minIsr: 1, retentionMs: -1, retentionBytes: 1000 }) });
+    const { diagnoseAfter } = setUp({ topicLimits: always({ minIsr: 1, retentionMs: -1, retentionBytes: 1000 }) });
     const groups = [reader('near', 10, { members: 0 }), reader('far', 50, { members: 0 })];
-    const { findings } = await after(1, { topics: [topicOf('t', { sizeBytes: 1000 })], groups });
+    const { findings } = await diagnoseAfter(1, { topics: [topicOf('t', { sizeBytes: 1000 })], groups });
     expect(findings).toMatchObject([{ group: 'near', config: 'retention.bytes', repairs: [{ value: 2000 }, {}] }]);
   });
 });
@@ -210,8 +236,10 @@ describe('hot partitions', () => {
   });
 
   it('does not give the key to a viewer who may not read it, even from the cache', async () => {
-    const { after, diagnose } = setUp();
-    expect((await after(7, growing(1000))).findings).toMatchObject([{ key: { text: 'k' }, messagesPerSecond: 10 }]);
+    const { diagnoseAfter, diagnose } = setUp();
+    expect((await diagnoseAfter(7, growing(1000))).findings).toMatchObject([
+      { key: { text: 'k' }, messagesPerSecond: 10 },
+    ]);
     const skipped = [{ check: 'hot-key', reason: 'denied' }];
     expect(await diagnose({ mayReadKeys: () => false })).toMatchObject({ findings: [{ key: null }], skipped });
   });
@@ -219,22 +247,24 @@ describe('hot partitions', () => {
 
 describe('the diagnosis', () => {
   it('names no topic that the viewer may not see', async () => {
-    const { after, diagnose } = setUp();
+    const { diagnoseAfter, diagnose } = setUp();
     const topics = [topicOf('secret', { startOffset: 50 }, { leader: -1, replicas: [3] })];
     const groups = [reader('g', 5, { name: 'secret', members: 2 })];
-    expect((await after(7, { brokers: up(3), topics, groups })).findings).toHaveLength(3);
+    expect((await diagnoseAfter(7, { brokers: up(3), topics, groups })).findings).toHaveLength(3);
     const restricted = await diagnose({ isRestricted: true }, { topics: new Map(), mayView: () => false });
     expect(JSON.stringify(restricted)).not.toContain('secret');
   });
 
   it('says which checks were denied, overdue or unsupported', async () => {
-    const { after } = setUp({
+    const { diagnoseAfter } = setUp({
       topicLimits: always(toKafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)),
       producers: () => new Promise(() => undefined),
       brokerStatus: always({ slowDisks: undefined, electsPreferred: true }),
     });
-    const lines = diagnosisLines(await after(7, { groups: [reader('my group', 5)] }), ['-b', 'h:1']);
-    expect(lines).toContain("    kts consumer-groups --reset-offsets --group 'my group' --topic t:0 --to-offset 6 --execute -b h:1");
+    const lines = diagnosisLines(await diagnoseAfter(7, { groups: [reader('my group', 5)] }), ['-b', 'h:1']);
+    expect(lines).toContain(
+      "    kts consumer-groups --reset-offsets --group 'my group' --topic t:0 --to-offset 6 --execute -b h:1",
+    );
     expect(lines.filter((line) => line.startsWith('not checked')).sort()).toEqual([
       'not checked: open transactions (a request failed)',
       'not checked: retention limits (permission denied)',
@@ -243,19 +273,19 @@ describe('the diagnosis', () => {
   });
 
   it('shares lookups between diagnoses until they expire', async () => {
-    const { after, diagnose, lookups } = setUp();
-    await Promise.all([after(1, {}), diagnose()]);
+    const { diagnoseAfter, diagnose, lookups } = setUp();
+    await Promise.all([diagnoseAfter(1, {}), diagnose()]);
     await diagnose();
     expect(lookups.brokerStatus).toHaveBeenCalledTimes(1);
-    await after(1, {});
+    await diagnoseAfter(1, {});
     expect(lookups.brokerStatus).toHaveBeenCalledTimes(2);
   });
 
   it('bounds the findings and the lookups for 5,000 topics and 10,000 groups', async () => {
-    const { after, lookups } = setUp({}, 60_000);
+    const { diagnoseAfter, lookups } = setUp({}, 60_000);
     const topics = Array.from({ length: 5_000 }, (_, at) => topicOf(`t${at}`, {}, { leader: 2, isr: [1, 2] }, {}));
     const groups = Array.from({ length: 10_000 }, (_, at) => reader(`g${at}`, 5, { name: `t${at % 5_000}` }));
-    const { findings, omitted, skipped } = await after(2, { brokers: up(3), topics, groups });
+    const { findings, omitted, skipped } = await diagnoseAfter(2, { brokers: up(3), topics, groups });
     expect([findings[0]?.cause, findings.length, omitted]).toEqual(['broker-down', 100, 9_901]);
     expect(skipped).toEqual([{ check: 'transactions', reason: 'too-many' }]);
     expect(lookups.producers).toHaveBeenCalledTimes(1);

@@ -211,5 +211,6 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
 /** Reading routes without a row, by reason. */
 export const OTHER_ROUTES: Readonly<Record<string, readonly string[]>> = {
   "reads the dashboard's data file": ['/alerts', '/alerts/undelivered'],
+  'reports failures as findings, which the incident tests check': ['/diagnosis'],
   'reads a schema registry': ['/schemas', '/schemas/:subject', '/topics/:topic/schemas'],
 };

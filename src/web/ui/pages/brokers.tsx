@@ -19,7 +19,7 @@ import { text } from './strings.ts';
 
 type Broker = Output<'/clusters/:cluster/brokers'>[number];
 
-export const DISK_WARNING = 0.9;
+const DISK_WARNING = 0.9;
 
 export function formatShare(share: number | null): string {
   return share === null ? formatCount(null) : `${Math.round(share * 100)} %`;

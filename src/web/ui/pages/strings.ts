@@ -2,8 +2,6 @@
 import { formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 
-const are = (number: number, noun: string) => `${formatCountOf(number, noun)} ${number === 1 ? 'is' : 'are'}`;
-
 export const text = defineStrings({
   en: {
     healthy: 'Cluster healthy',
@@ -23,19 +21,11 @@ export const text = defineStrings({
     noneListed: 'None could be listed',
     behind: (time: string) => `${time} behind`,
     groupBehind: (time: string, topic: string) => ` is ${time} behind on ${topic}.`,
-    brokerOffline: (id: number) => `Broker ${id} is offline.`,
-    diskFull: (id: number, share: string) => `The disk of broker ${id} is ${share} full.`,
-    partitionsOffline: (number: number) =>
-      `${are(number, 'partition')} without a leader and cannot be read or written.`,
-    partitionsUnderReplicated: (number: number) => `${are(number, 'partition')} under-replicated.`,
     ofOnline: (total: number) => `of ${total} online`,
     partitionCount: (number: number) => `with ${formatCountOf(number, 'partition')}`,
     timesReplicas: (number: number) => `× ${formatCountOf(number, 'replica')}`,
     openCount: (number: number) => `${formatCount(number)} open`,
     perSecond: (rate: string) => `${rate} msg/s`,
-    viewGroup: 'View group',
-    viewTopics: 'View topics',
-    viewBroker: 'View broker',
     allTopics: 'All topics',
     fullMap: 'Full map',
     messagesIn: 'Messages in',
@@ -178,18 +168,11 @@ export const text = defineStrings({
     noneListed: '未能列出任何条目',
     behind: (time) => `落后 ${time}`,
     groupBehind: (time, topic) => ` 在主题 ${topic} 上落后 ${time}。`,
-    brokerOffline: (id) => `Broker ${id} 已离线。`,
-    diskFull: (id, share) => `Broker ${id} 的磁盘已使用 ${share}。`,
-    partitionsOffline: (number) => `${formatCount(number)} 个分区没有 Leader，无法读写。`,
-    partitionsUnderReplicated: (number) => `${formatCount(number)} 个分区的同步副本不足。`,
     ofOnline: (total) => `个在线，共 ${total} 个`,
     partitionCount: (number) => `个，共 ${formatCount(number)} 个分区`,
     timesReplicas: (number) => `× ${number} 个副本`,
     openCount: (number) => `${formatCount(number)} 个进行中`,
     perSecond: (rate) => `${rate} 条/秒`,
-    viewGroup: '查看消费者组',
-    viewTopics: '查看主题',
-    viewBroker: '查看 Broker',
     allTopics: '全部主题',
     fullMap: '完整视图',
     messagesIn: '消息写入',

@@ -139,6 +139,10 @@ const BEYOND_THE_ROLE: Record<string, object[]> = {
     { group: 'shop', to: 'latest' },
     { group: 'shop', offsets: [position('hidden')] },
   ],
+  'changes/skip-record': [
+    { group: 'hidden', ...position('shop') },
+    { group: 'shop', ...position('hidden') },
+  ],
   'changes/delete-offsets': [
     { group: 'hidden', topic: 'shop' },
     { group: 'shop', topic: 'hidden' },

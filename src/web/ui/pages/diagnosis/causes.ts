@@ -72,10 +72,6 @@ const WORDINGS = defineStrings<Wordings>({
       `${formatCountOf(count, 'partition')} ${count === 1 ? 'has' : 'have'} no leader`,
       `Clients can neither read nor write ${partitions.slice(0, 3).map(log).join(', ')}${count > 3 ? ' and others' : ''}. The brokers are up, so the controller's log should say why no replica is elected.`,
     ],
-    'min-isr-unreachable': ({ topic, minIsr, replicationFactor }) => [
-      `${topic} has fewer replicas than min.insync.replicas`,
-      `It has ${formatCountOf(replicationFactor, 'replica')}, but min.insync.replicas is ${minIsr}. Writes with acks=all either fail or are less durable than configured.`,
-    ],
     'follower-behind': ({ broker, behindForMs }) => [
       `Broker ${broker} cannot keep up with replication`,
       `It responds, but its replicas have been out of sync for at least ${formatDuration(behindForMs)}.`,
@@ -189,10 +185,6 @@ const WORDINGS = defineStrings<Wordings>({
     'partitions-offline': ({ count, partitions }) => [
       `${formatCount(count)} 个分区没有 Leader`,
       `${partitions.slice(0, 3).map(log).join('、')} ${count > 3 ? '等分区' : ''}所在的 Broker 均在线，但没有副本当选。客户端无法读写这些分区，原因请查看控制器的日志。`,
-    ],
-    'min-isr-unreachable': ({ topic, minIsr, replicationFactor }) => [
-      `${topic} 的副本数少于 min.insync.replicas`,
-      `它有 ${replicationFactor} 个副本，而 min.insync.replicas 为 ${minIsr}。acks=all 的写入会失败，或达不到所配置的可靠性。`,
     ],
     'follower-behind': ({ broker, behindForMs }) => [
       `Broker ${broker} 的副本同步跟不上`,
