@@ -117,18 +117,23 @@ export function recordData(record: RecordView, partition: number, topic: string)
 
 /**
  * Returns `data` as one line of JSON. A decoded key or value is embedded as JSON, with all digits of its numbers, and is
- * described by `keySchema` or `valueSchema`. `keyError`, `valueError` or `headerError` says why a part is not decoded.
+ * described by `keySchema` or `valueSchema`. `keyDecoder`, `valueDecoder` or `headerDecoder` marks the text of a chosen
+ * decoder. `keyError`, `valueError` or `headerError` says why a part is not decoded.
  */
 export function recordLine(data: RecordJson, { decoding: parts }: RecordView): string {
   if (parts === undefined) return JSON.stringify(data);
   const { key, value, ...rest } = data;
   const json = (bytes: JsonBytes, part: PartDecoding | undefined) =>
     part?.schema !== undefined && typeof bytes === 'string' ? bytes : JSON.stringify(bytes);
+  const decoderOf = (part: PartDecoding | undefined) => (part?.error === undefined ? part?.decoder : undefined);
   const notes = JSON.stringify({
     keySchema: parts.key?.schema,
+    keyDecoder: decoderOf(parts.key),
     keyError: parts.key?.error,
     valueSchema: parts.value?.schema,
+    valueDecoder: decoderOf(parts.value),
     valueError: parts.value?.error,
+    headerDecoder: parts.headers?.map(decoderOf).find(Boolean),
     headerError: parts.headers?.find((header) => header?.error)?.error,
   });
   const head = JSON.stringify(rest).slice(0, -1);

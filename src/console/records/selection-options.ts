@@ -12,6 +12,10 @@ export async function keyOption(options: ParsedOptions): Promise<KeyLookup | und
     if (options.has('partitioner')) throw usageError('--partitioner requires --key');
     return undefined;
   }
+  if (options.has('key-decoder')) {
+    const hint = `--key compares the stored bytes; select the decoded key with --where 'key = ${JSON.stringify(key)}'`;
+    throw usageError('--key cannot be combined with --key-decoder', hint);
+  }
   const { KEY_PARTITIONERS, keyLookup } = await import('../../admin/records/key-lookup.ts');
   const name = options.valueOrDefault('partitioner');
   const partitioner = KEY_PARTITIONERS.find((known) => known === name?.toLowerCase());

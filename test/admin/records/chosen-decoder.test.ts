@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { chosenDecoder } from '../../../src/admin/records/chosen-decoder.ts';
 import { DECODER_NAMES, type DecoderName } from '../../../src/admin/records/decoder-names.ts';
+import { parseRecordLine } from '../../../src/admin/records/import/record-lines.ts';
 import { type RecordView, recordData, recordLine } from '../../../src/admin/records/record-view.ts';
 
 function recordOf(hex: string): RecordView {
@@ -38,6 +39,16 @@ it.each(SAMPLES)('reads %s from %s', (decoder, hex, text) => {
   const record = decoded(decoder, hex);
   expect([String(record.value), record.decoding?.value]).toEqual([text, { decoder }]);
   expect(JSON.parse(recordLine(recordData(record, 0, 't'), record))).toMatchObject({ value: text });
+});
+
+it.each(['key', 'value', 'header'])('keeps the text of a %s decoder from being imported as bytes', (part) => {
+  const lineOf = (hex: string) => {
+    const stored = { ...recordOf(hex), headers: [{ key: 'n', value: Buffer.from(hex, 'hex') }] };
+    const record = chosenDecoder({ [part]: 'int16' }, undefined)?.decode(stored, 0, 't') as RecordView;
+    return recordLine(recordData(record, 0, 't'), record);
+  };
+  expect(() => parseRecordLine(lineOf('0007'))).toThrow('was read with a decoder');
+  expect(() => parseRecordLine(lineOf('07'))).not.toThrow();
 });
 
 it('has a sample for every decoder', () => {

@@ -41,6 +41,7 @@ const KTS_FIELDS: ReadonlySet<string> = new Set([
   // A part that could not be decoded has its stored bytes.
   'keyError',
   'valueError',
+  'headerError',
   EXPORT_FIELD,
 ]);
 const KCAT_FIELDS: ReadonlySet<string> = new Set([...COMMON_FIELDS, 'payload', 'ts', 'tstype', 'broker']);
@@ -199,6 +200,9 @@ function checkFieldNames(fields: Fields, isKcat: boolean): void {
     throw new InvalidLineError(
       'was decoded with a schema, so its original bytes are lost; use kts export without --decode',
     );
+  }
+  if (!isKcat && /^(?:key|value|header)Decoder$/.test(unknown)) {
+    throw new InvalidLineError('was read with a decoder, so its original bytes are lost; use kts export');
   }
   throw new InvalidLineError(`has the unknown field ${quote(unknown)}`);
 }

@@ -59,6 +59,10 @@ it('shows, filters and exports what the chosen decoders read', async () => {
   const args = 'tail legacy --key-decoder int64 --value-decoder GBK --where key=42 --output json'.split(' ');
   const { stdout } = await runTool([...args, '--bootstrap-server', broker.bootstrapServers]);
   expect(JSON.parse(stdout)).toMatchObject({ key: '42', value: '中文' });
+  expect(await runTool('tail legacy --key 42 --key-decoder int64'.split(' '))).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(`--where 'key = "42"'`),
+  });
 });
 
 it.each(['people', 'allowed'])('keeps the mask of %s with every decoder, in every view', async (topic) => {
