@@ -37,11 +37,21 @@ function requiredPath(text: string, option: string): FieldPath {
   throw usageError(`invalid path '${text}' in ${option}`, 'write user.email, items[*].card or user["full name"]');
 }
 
-/** Text without a dot is a field name. If it has brackets, it can be a path too, and both readings are masked. */
+/**
+ * Text without a dot is a field name. If it has brackets, it can be a path too. In a filter, `value.email` is the field
+ * `email`. Text with two readings is masked in both.
+ */
 function selectorsOf(text: string): FieldSelector[] {
-  if (text.includes('.')) return [{ kind: 'path', path: requiredPath(text, '--mask') }];
-  const path = text.includes('[') ? pathOf(text) : undefined;
-  return path === undefined ? [byName(text)] : [byName(text), { kind: 'path', path }];
+  const byPath = (path: FieldPath): FieldSelector => ({ kind: 'path', path });
+  const path = text.includes('.') ? requiredPath(text, '--mask') : text.includes('[') ? pathOf(text) : undefined;
+  if (path === undefined) return [byName(text)];
+  const root = /^\s*(\w+)[.[]/.exec(text)?.[1];
+  if (text.includes('.') && (root === 'key' || root === 'header')) {
+    const hint = `only values are masked; write $.${text.trim()} for a field of the value`;
+    throw usageError(`--mask cannot hide '${text.trim()}'`, hint);
+  }
+  const paths = root === 'value' ? [path, path.slice(1)] : [path];
+  return [...(text.includes('.') ? [] : [byName(text)]), ...paths.map(byPath)];
 }
 
 /** `orders-*` is a wildcard in other commands. As a regex it would match no such topic, and leave the data visible. */

@@ -28,15 +28,24 @@ it.each(['orders-*=email', '*=email', 'orders-.* = email', '*-eu', 'orders-(eu|u
   expect(parseMaskOption(text).appliesTo('orders-eu')).toBe(true);
 });
 
-it.each(['a,b=email', 'orders:email', '=email', 'orders=', 'orders=user..email', 'orders=user.full name', '(=email'])(
-  'rejects --mask %s',
-  (text) => {
-    expect(() => parseMaskOption(text)).toThrow('--mask');
-  },
-);
+it.each([
+  'a,b=email',
+  'orders:email',
+  '=email',
+  'orders=',
+  'orders=user..email',
+  'orders=user.full name',
+  '(=email',
+  'orders=key.id',
+  'orders=header.token',
+])('rejects --mask %s', (text) => {
+  expect(() => parseMaskOption(text)).toThrow('--mask');
+});
 
 it.each([
   ['user.email', '{"email":1.0,"User":{"EMAIL":"a","id":2}}', '{"email":1.0,"User":{"EMAIL":"***","id":2}}'],
+  ['value.pin', '{"pin":1,"value":{"pin":2,"n":3}}', '{"pin":"***","value":{"pin":"***","n":3}}'],
+  ['$.key.id', '{"key":{"id":1}}', '{"key":{"id":"***"}}'],
   ['$.id', '{"id":1,"user":{"id":2}}', '{"id":"***","user":{"id":2}}'],
   ['items.card', '[{"items":[{"card":1},[{"card":2}]]}]', '[{"items":[{"card":"***"},[{"card":"***"}]]}]'],
   ['items[1].card', '{"items":[{"card":1},{"card":2}]}', '{"items":[{"card":1},{"card":"***"}]}'],
