@@ -9,7 +9,7 @@ import {
   planCopy,
 } from '../../admin/records/copy/plan.ts';
 import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
-import { copySelection } from '../../admin/records/copy/selection.ts';
+import { type CopySelection, copySelection } from '../../admin/records/copy/selection.ts';
 import {
   type CopyTarget,
   describeTopicIfExists,
@@ -17,6 +17,7 @@ import {
   readRetentionMs,
 } from '../../admin/records/copy/target.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
+import { offsetCount, rangeOf } from '../../admin/records/message-page.ts';
 import type { PartitionOffset } from '../../admin/records/range.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
@@ -45,7 +46,7 @@ interface TopicNames {
 
 interface Summary extends TopicNames {
   readonly dryRun: boolean;
-  /** In a dry run this is an upper bound, because it counts offsets and applies no filter. */
+  /** In a dry run this is an upper bound, unless there is a selection, because it counts offsets. */
   readonly records: number;
 }
 
@@ -141,10 +142,7 @@ export default class Copy extends Command<Summary> {
         partitions,
         keepsPartitions,
         group,
-        selection: copySelection(reader.browser, {
-          filter: reader.filter,
-          originalTopic: this.options.value('original-topic'),
-        }),
+        selection: this.#selection(reader),
         copied,
         ends,
         onGaps: (gaps: readonly Gap[]) => reader.browser.addGaps(gaps),
@@ -155,6 +153,14 @@ export default class Copy extends Command<Summary> {
     } finally {
       await producer.close();
     }
+  }
+
+  #selection({ browser, filter }: RecordReader): CopySelection | undefined {
+    return copySelection(browser, { filter, originalTopic: this.options.value('original-topic') });
+  }
+
+  get #hasSelection(): boolean {
+    return this.options.has('where') || this.options.has('original-topic');
   }
 
   /** A copy moves past the records that it does not select, so it must not resume where another selection ended. */
@@ -175,9 +181,15 @@ export default class Copy extends Command<Summary> {
       created === undefined
         ? await this.#plan(reader, target)
         : planCopy(await reader.range({ follows: false }), new Map());
-    let offsets = 0;
-    for (const [partition, end] of ends) offsets += Math.max(0, end - (copied.get(partition)?.next ?? end));
-    this.#records = offsets;
+    const spans = [...ends]
+      .map(([partition, end]) => ({ partition, start: copied.get(partition)?.next ?? end, end }))
+      .filter(({ start, end }) => start < end);
+    const { browser, progress, topics } = reader;
+    const accepts = this.#selection(reader)?.accepts;
+    if (accepts !== undefined) {
+      await browser.readStored(rangeOf(spans, topics[0] as string), { accepts, progress, visit: () => {} });
+    }
+    this.#records = accepts === undefined ? offsetCount(spans) : progress.count;
   }
 
   #reportTarget(to: string, { partitions, created }: CopyTarget, sourcePartitions: number): void {
@@ -203,7 +215,7 @@ export default class Copy extends Command<Summary> {
     }
     const plan = planCopy(range, earlier);
     if (plan.alreadyCopied > 0) {
-      const verb = this.options.has('where') || this.options.has('original-topic') ? 'searched' : 'copied';
+      const verb = this.#hasSelection ? 'searched' : 'copied';
       this.#report(
         `resuming after ${counted(plan.alreadyCopied, 'record')} ${verb} earlier; use --again to copy everything`,
       );
@@ -275,7 +287,7 @@ export default class Copy extends Command<Summary> {
 
   render({ dryRun, to, records }: Summary): void {
     if (!dryRun) return;
-    const count = records === 0 ? 'no records' : `up to ${counted(records, 'record')}`;
+    const count = records === 0 ? 'no records' : `${this.#hasSelection ? '' : 'up to '}${counted(records, 'record')}`;
     this.print(`Would copy ${count} to ${to}${this.options.has('follow') ? ', then follow the source' : ''}.`);
   }
 

@@ -37,8 +37,10 @@ it('keeps the progress of each filter apart', async () => {
       values.map((value) => ({ value })),
     );
   await send('a1', 'b1', 'a2');
+  expect((await kts('copy source target --where a --dry-run')).stdout).toBe('Would copy 2 records to target.\n');
   expect((await kts('copy source target --where a')).stderr).toContain('copied 2 records');
   await send('b2', 'a3');
+  expect((await kts('copy source target --where a --dry-run')).stdout).toBe('Would copy 1 record to target.\n');
   expect((await kts('copy source target --where a')).stderr).toContain('resuming after 3 records searched earlier');
   expect((await kts('copy source target --where b')).stderr).toContain('no earlier copy with this selection');
   await expectValues('target', ['a1', 'a2', 'a3', 'b1', 'b2']);
