@@ -6,6 +6,7 @@
 import type { Gap } from '../completeness/gap.ts';
 import { exact, gapsOf, type Measured, sumOf, unknown } from '../completeness/measured.ts';
 import type { GroupDelay, PartitionDelay } from '../groups/group-delays.ts';
+import { isCopyGroup } from '../records/copy/progress.ts';
 import { type Change, type PartitionSample, rateOf } from './cluster-sampler.ts';
 
 /** Consumers commit in bursts, every 5 s by default, so the rates of groups are means over this period. */
@@ -127,7 +128,8 @@ function flowsOf(group: GroupDelay, before: TrafficSample, now: TrafficSample): 
 }
 
 function intervalBetween(before: TrafficSample, now: TrafficSample): Interval {
-  const groups = [...now.groups.values()];
+  // The offsets of a copy's progress are those of its source, so they say nothing about the topic that holds them.
+  const groups = [...now.groups.values()].filter(({ id }) => !isCopyGroup(id));
   // A group that rebalances before its first commit has committed nothing, whatever it is assigned.
   const isUnread = ({ positionGaps }: GroupDelay) => positionGaps.some(({ reason }) => reason !== 'rebalancing');
   const unlisted = now.groupGaps.length === 0 ? [] : [...before.groups.keys()].filter((id) => !now.groups.has(id));
@@ -196,7 +198,8 @@ export class Traffic {
 
   /** Unknown for a group that has no partitions. */
   ofGroup(id: string, includesTopic: Selection = () => true): GroupRates {
-    if (!this.#sample?.groups.get(id)?.partitions.length) return { consumed: UNKNOWN, produced: UNKNOWN };
+    if (isCopyGroup(id) || !this.#sample?.groups.get(id)?.partitions.length)
+      return { consumed: UNKNOWN, produced: UNKNOWN };
     const flows = this.#byGroup.get(id)?.filter(({ topic }) => includesTopic(topic));
     const isComplete = !this.#incompleteGroups.has(id);
     return { consumed: this.#rate(flows, 'consumed', isComplete), produced: this.#rate(flows, 'produced', isComplete) };

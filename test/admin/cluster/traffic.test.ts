@@ -60,6 +60,12 @@ describe('groups and topics', () => {
     expect(trafficOf(samples).outOfTopic('t')).toEqual(exact(30));
   });
 
+  it('does not take the progress of a copy for reading its target', () => {
+    const id = 'kts-copy.u.t.ID';
+    const traffic = trafficOf([0, 50].map((offset) => ({ groups: [reader(id, { t: [offset, 900] }, 'Empty')] })));
+    expect([traffic.outOfTopic('t'), traffic.ofGroup(id).consumed]).toEqual([exact(0), UNKNOWN]);
+  });
+
   it('reports zero for a stopped group and for a topic without readers', () => {
     const traffic = trafficOf([at(5, 'Empty'), at(5, 'Empty')]);
     expect([traffic.ofGroup('a').consumed, traffic.outOfTopic('u')]).toEqual([exact(0), exact(0)]);
