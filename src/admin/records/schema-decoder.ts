@@ -32,6 +32,8 @@ export interface LocalSchema {
   readonly message: string | undefined;
   /** By default a record is decoded if only one of the two framings fits it. */
   readonly framing?: Framing | undefined;
+  /** The file, for commands that must decode the same way. */
+  readonly path?: string | undefined;
 }
 
 export interface SchemaDecoderOptions {

@@ -23,7 +23,7 @@ async function lookupOf(context: CommandContext, options: ParsedOptions, part: S
       throw usageError(`invalid ${option} '${text}': name the topic and the file`, example);
     }
     const appliesTo = topicMatcher(topics.trim(), option, example);
-    rules.push({ appliesTo, schema: { ...(await readSchemaFile(context, options, path, message)), framing } });
+    rules.push({ appliesTo, schema: { ...(await readSchemaFile(context, options, path, message)), framing, path } });
   }
   // The lookup runs for every record, and consecutive records have the same topic.
   let last: { readonly topic: string; readonly schema: LocalSchema | undefined } | undefined;

@@ -5,6 +5,10 @@ const ORIGINAL_TOPIC_HEADERS: ReadonlySet<string> = new Set([
   // Spring Kafka: DeadLetterPublishingRecoverer, and retry topics
   'kafka_dlt-original-topic',
   'kafka_original-topic',
+  // Spring Cloud Stream
+  'x-original-topic',
+  // Kafka Streams (KIP-1034)
+  '__streams.errors.topic',
   // Kafka Connect, with errors.deadletterqueue.context.headers.enable
   '__connect.errors.topic',
   // Share groups (KIP-1191)

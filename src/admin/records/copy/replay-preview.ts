@@ -18,7 +18,7 @@ export interface ReplayPreviewQuery extends CopyCriteria {
   readonly topic: string;
   readonly spans: readonly OffsetSpan[];
   readonly target: string | undefined;
-  /** After this time, the counts cover only the offsets that were scanned. */
+  /** Counts from the first records. After this time, the counts cover only the offsets that were scanned. */
   readonly budgetMs: number;
   readonly progress: ScanProgress;
 }
@@ -73,10 +73,10 @@ export async function previewReplay(browser: RecordBrowser, query: ReplayPreview
   };
   const unread = new Map(spans.map((span) => [span.partition, span]));
   const { clock } = cluster.runtime;
-  const untilMs = clock.monotonicMs() + query.budgetMs;
+  let untilMs: number | undefined;
   const progress = { count: 0, stopped: query.progress.stopped };
   const checkTime = () => {
-    progress.stopped = query.progress.stopped || clock.monotonicMs() > untilMs;
+    progress.stopped = query.progress.stopped || (untilMs !== undefined && clock.monotonicMs() > untilMs);
   };
   await browser.readStored(rangeOf(spans, topic), {
     progress,
@@ -86,6 +86,7 @@ export async function previewReplay(browser: RecordBrowser, query: ReplayPreview
     onConsumed: ({ partition }, offset) => {
       const span = unread.get(partition);
       if (span !== undefined) unread.set(partition, { ...span, start: Math.min(span.end, offset) });
+      untilMs ??= clock.monotonicMs() + query.budgetMs;
       checkTime();
     },
   });

@@ -19,6 +19,7 @@ const COMMIT_INTERVAL_MS = 1_000;
 const PRODUCER_SETTINGS = { allowAutoCreate: false, maxBlockMs: 30_000, deliveryTimeoutMs: 30_000 };
 
 export interface ReplayTarget {
+  readonly sourceId: string;
   readonly partitions: number;
   /** Whether each record keeps its partition number. Otherwise its key decides. */
   readonly keepsPartitions: boolean;
@@ -31,7 +32,8 @@ export async function checkReplayTarget(cluster: ClusterClient, source: string, 
   if (from === undefined || to === undefined) {
     throw new KtsError(`topic '${from ? target : source}' does not exist`, { exitCode: EXIT.notFound });
   }
-  return { partitions: to.partitions.length, keepsPartitions: to.partitions.length === from.partitions.length };
+  const partitions = to.partitions.length;
+  return { sourceId: from.id, partitions, keepsPartitions: partitions === from.partitions.length };
 }
 
 export interface ReplayOptions {
@@ -45,6 +47,7 @@ export interface ReplayOptions {
 export class Replay {
   readonly #options: ReplayOptions;
   #copy: TopicCopy | undefined;
+  #sourceId: string | undefined;
   /** The records of committed transactions. */
   sent = 0;
   /** The most records that failed transactions may have left in the target, where `read_uncommitted` consumers get them. */
@@ -69,7 +72,13 @@ export class Replay {
   async run(browser: RecordBrowser, criteria: CopyCriteria, onProgress: () => void): Promise<void> {
     const { id, source, target } = this.#options;
     const { consumer } = browser;
-    const placement = await checkReplayTarget(consumer.cluster, source, target);
+    const { sourceId, ...placement } = await checkReplayTarget(consumer.cluster, source, target);
+    this.#sourceId ??= sourceId;
+    if (sourceId !== this.#sourceId) {
+      throw new KtsError(`${source} was created again, so its offsets hold other records`, {
+        hint: 'start a new replay',
+      });
+    }
     const spans = await this.#readableSpans(browser);
     const transactionalId = `${COPY_PREFIX}replay.${id}`;
     const producer = await createCopyProducer(consumer.cluster, target, { ...PRODUCER_SETTINGS, transactionalId });

@@ -7,7 +7,7 @@ import { HttpError } from '../http-error.ts';
 import { maskedParts, masksAtLeast } from './masking.ts';
 import { positionSchema, topicSchema } from './message.ts';
 import { filterFields, rangeFields, spanSchema } from './selection.ts';
-import { decoderChoiceOf } from './topic-reader.ts';
+import { decoderChoiceOf, type Selection } from './topic-reader.ts';
 
 export const MAX_REPLAY_SELECTION = 200;
 
@@ -38,7 +38,7 @@ export type ReplayRequest = z.output<typeof replayRequestSchema>;
 
 /** A replay writes the stored bytes, so the target must hide everything that the source hides. */
 export function authorizeReplay(
-  { policy, localSchemaOf }: Cluster,
+  { policy, localSchemaOf, schemaRegistry }: Cluster,
   access: Access,
   topic: string,
   target: string,
@@ -53,11 +53,23 @@ export function authorizeReplay(
     }
     // Another schema could give a masked field another name.
     const schema = localSchemaOf?.(target, part);
-    if (schema !== undefined && schema !== localSchemaOf?.(topic, part)) {
-      const problem = `${topic} has a masked ${part}, which the schema file of ${target} could reveal`;
+    if ((schema !== undefined || schemaRegistry !== undefined) && schema !== localSchemaOf?.(topic, part)) {
+      const problem = `${topic} has a masked ${part}, which the schema of ${target} could reveal`;
       throw new HttpError(403, problem, `let one --${part}-schema option match both topics`);
     }
   }
+}
+
+/** Without these options, the command's filter would see other text than the dashboard's, and select other records. */
+function decodingOptions(cluster: Cluster, selection: Selection): string[] {
+  const choice = decoderChoiceOf(cluster, selection);
+  const files = (['key', 'value'] as const).flatMap((part) => {
+    const { path, message, framing } = (!choice[part] && cluster.localSchemaOf?.(selection.topic, part)) || {};
+    const values = path === undefined ? {} : { schema: path, message, framing };
+    return Object.entries(values).flatMap(([name, value]) => option(`--${part}-${name}`, value));
+  });
+  const decoders = Object.entries(choice).flatMap(([part, name]) => option(`--${part}-decoder`, name));
+  return [...decoders, ...files, ...option('--schema-registry', cluster.schemaRegistry?.url)];
 }
 
 /** Returns the arguments after `kts`. */
@@ -72,7 +84,6 @@ export function equivalentCopy(
     )
     .join(' or ');
   const filter = request.where?.trim();
-  const decoders = filter ? Object.entries(decoderChoiceOf(cluster, request)) : [];
   return [
     ...['copy', topic, target],
     ...option('--where', filter && listed ? `(${filter}) and (${listed})` : filter || listed || undefined),
@@ -80,6 +91,6 @@ export function equivalentCopy(
     ...option('--partition', request.partition),
     ...option('--from', request.from || undefined),
     ...option('--to', request.to || undefined),
-    ...decoders.flatMap(([part, name]) => option(`--${part}-decoder`, name)),
+    ...(filter ? decodingOptions(cluster, request) : []),
   ];
 }

@@ -1,8 +1,9 @@
 /** Describes the schema with which a topic's keys or values are written, with samples for the produce dialog. */
 import { z } from 'zod';
+import type { PartDecoding } from '../../../admin/records/record-view.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
-import { checkSubjectRules } from '../../../schemas/record-encoder.ts';
+import { checkSubjectRules, findSchema } from '../../../schemas/record-encoder.ts';
 import { ifFound } from '../../../schemas/registry-client.ts';
 import { checkWriteRules } from '../../../schemas/rules.ts';
 import { type Codec, type ParsedSchema, parseSchema, SCHEMA_TYPES } from '../../../schemas/schema.ts';
@@ -10,8 +11,9 @@ import { registeredSource } from '../../../schemas/schema-cache.ts';
 import { indentJson } from '../../../schemas/schema-diff.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import type { Cluster } from '../cluster.ts';
-import { describeError, errorBodySchema } from '../http-error.ts';
+import { describeError, errorBodySchema, HttpError } from '../http-error.ts';
 import { missingSchemaIdError } from './schemas.ts';
+import type { SchemasInUse } from './schemas-in-use.ts';
 
 export const MAX_OFFERED_MESSAGES = 50;
 
@@ -24,9 +26,9 @@ export const topicSchemaSchema = z.discriminatedUnion('status', [
     status: z.literal('found'),
     schemaType: z.enum(SCHEMA_TYPES),
     registered: z
-      .object({ subject: z.string(), version: z.int(), id: z.int() })
+      .object({ subject: z.string().optional(), version: z.int().optional(), id: z.int() })
       .nullable()
-      .describe('Null for a schema file'),
+      .describe("Null for a schema file. Only the id is known of a schema that the topic's newest messages use."),
     types: z
       .array(z.object({ name: z.string().nullable(), sample: z.string().nullable() }))
       .describe('The record type, or the top-level Protobuf messages, the default first. A sample is valid JSON text.'),
@@ -62,7 +64,30 @@ function typesOf({ random, clock }: Runtime, schema: ParsedSchema, message?: str
   }));
 }
 
-async function findTopicSchema(cluster: Cluster, topic: string, part: SchemaPart): Promise<TopicSchema> {
+async function describeUsedSchema(
+  { schemaRegistry: registry, client }: Cluster,
+  subject: string,
+  part: SchemaPart,
+  used: PartDecoding,
+): Promise<TopicSchema> {
+  const { id, name, type } = used.schema ?? {};
+  if (registry === undefined || typeof id !== 'number') {
+    const hint = registry === undefined ? 'start the dashboard with --schema-registry URL' : used.error;
+    throw new HttpError(400, `the newest ${part}s of this topic seem to have a schema`, hint);
+  }
+  const found = await findSchema(registry, subject, id);
+  checkWriteRules(found.ruleSet, `schema ${id}`);
+  const schema = await parseSchema(await registeredSource(registry, found, found.subject ?? subject));
+  const types = typesOf(client.runtime, schema, type === 'PROTOBUF' ? name : undefined);
+  return { status: 'found', schemaType: schema.type, registered: { id }, types };
+}
+
+async function findTopicSchema(
+  cluster: Cluster,
+  topic: string,
+  part: SchemaPart,
+  inUse: () => Promise<SchemasInUse>,
+): Promise<TopicSchema> {
   const { schemaRegistry: registry, client } = cluster;
   const subject = `${topic}-${part}`;
   const local = cluster.localSchemaOf?.(topic, part);
@@ -74,7 +99,8 @@ async function findTopicSchema(cluster: Cluster, topic: string, part: SchemaPart
   const latest = registry && (await ifFound(registry.version(subject)));
   if (registry === undefined || latest === undefined) {
     if (local !== undefined) throw missingSchemaIdError(part);
-    return { status: 'none' };
+    const used = (await inUse())[part];
+    return used === undefined ? { status: 'none' } : describeUsedSchema(cluster, subject, part, used);
   }
   const { id, version, schemaType } = latest;
   checkWriteRules(latest.ruleSet, `schema ${id}`);
@@ -84,9 +110,9 @@ async function findTopicSchema(cluster: Cluster, topic: string, part: SchemaPart
 }
 
 /** A failed lookup is `unavailable`, never `none`: plain text would then be written to a topic with a schema. */
-export async function describeTopicSchema(cluster: Cluster, topic: string, part: SchemaPart): Promise<TopicSchema> {
+export async function describeTopicSchema(...query: Parameters<typeof findTopicSchema>): Promise<TopicSchema> {
   try {
-    return await findTopicSchema(cluster, topic, part);
+    return await findTopicSchema(...query);
   } catch (error) {
     const reason = describeError(error)?.body;
     if (reason === undefined) throw error;

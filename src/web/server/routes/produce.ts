@@ -5,6 +5,7 @@ import { Producer } from '../../../client/producer/producer.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import { positionSchema, topicSchema as topic } from '../messages/message.ts';
 import { encodeWithSchema } from '../messages/schemas.ts';
+import { type SchemasInUse, schemasInUse } from '../messages/schemas-in-use.ts';
 import { openTopic } from '../messages/topic-reader.ts';
 import { describeTopicSchema, topicSchemaSchema } from '../messages/topic-schema.ts';
 import { defineRoute } from '../route.ts';
@@ -75,8 +76,13 @@ export const produceRoutes = [
     action: 'produce',
     input: z.object({ topic }),
     output: z.object({ key: topicSchemaSchema, value: topicSchemaSchema }),
-    handle: async ({ cluster, input }) => {
-      const describe = (part: SchemaPart) => describeTopicSchema(cluster, input.topic, part);
+    handle: async (request) => {
+      const { cluster, access, input } = request;
+      let used: Promise<SchemasInUse> | undefined = access.can('read-messages', input)
+        ? undefined
+        : Promise.resolve({});
+      const inUse = () => (used ??= schemasInUse(request, input.topic));
+      const describe = (part: SchemaPart) => describeTopicSchema(cluster, input.topic, part, inUse);
       const [key, value] = await Promise.all([describe('key'), describe('value')]);
       return { key, value };
     },

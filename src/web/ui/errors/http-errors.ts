@@ -25,8 +25,7 @@ export const HTTP_ERRORS = {
   'resume when they are available': '请在它们可读后继续',
   '{} has a masked {}, which {} would reveal': '{1} 的{2t}已脱敏，而 {3} 会泄露其内容',
   'apply the same masks to {}': '请对 {1} 应用相同的脱敏规则',
-  '{} has a masked {}, which the schema file of {} could reveal':
-    '{1} 的{2t}已脱敏，而 {3} 的 Schema 文件可能泄露其内容',
+  '{} has a masked {}, which the schema of {} could reveal': '{1} 的{2t}已脱敏，而 {3} 的 Schema 可能泄露其内容',
   'let one --{}-schema option match both topics': '请用同一个 --{1}-schema 选项匹配这两个主题',
   "{} has no replay '{}'": '{1} 没有重放“{2}”',
   // Permissions and sign-in
@@ -91,6 +90,12 @@ export const HTTP_ERRORS = {
   "cluster '{}' has no schema registry": '集群“{1}”没有配置 Schema Registry',
   'the {}s of this topic need a schema id, which a schema file does not have':
     '此主题的{1t}需要 Schema ID，而 Schema 文件没有 ID',
+  'the newest {}s of this topic seem to have a schema': '此主题最新消息的{1t}似乎带有 Schema',
+  "plan '{}' has expired": '方案“{1}”已过期',
+  'preview the change again': '请重新预览此变更',
+  "missing 'plan'": '缺少“plan”',
+  "repeat the 'plan' of the preview": '请提供预览返回的“plan”',
+  'start the dashboard with --schema-registry URL': '请以 --schema-registry URL 启动控制台',
   'start the dashboard with --schema-registry URL, and register the schema':
     '请以 --schema-registry URL 启动控制台，并注册该 Schema',
   'there is no schema for the {}s of this topic': '此主题的{1t}没有 Schema',

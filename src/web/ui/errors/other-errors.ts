@@ -27,6 +27,8 @@ export const OTHER_ERRORS = {
   "see the dashboard's log": '请查看控制台日志',
   // Replays
   'cannot replay {} to itself': '不能将 {1} 重放到其自身',
+  '{} was created again, so its offsets hold other records': '{1} 已被重新创建，这些偏移量对应的是其他消息',
+  'start a new replay': '请重新发起重放',
   'choose another topic': '请选择其他主题',
   'the filter cannot be applied at {}, because the schema registry has failed':
     'Schema Registry 出错，无法对 {1} 应用过滤条件',

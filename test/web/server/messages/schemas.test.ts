@@ -35,7 +35,10 @@ beforeAll(async () => {
   });
   await using client = connect({ bootstrapServers });
   await client.createTopics(
-    ['orders', 'masked', 'local-clicks', 'payments', 'without-subject'].map((name) => ({ name, partitions: 1 })),
+    ['orders', 'masked', 'local-clicks', 'payments', 'without-subject', 'by-record'].map((name) => ({
+      name,
+      partitions: 1,
+    })),
   );
   const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
   const schemaRegistry = { url: registry.url, timeoutMs: 60_000 };
@@ -82,6 +85,43 @@ it.each([
     expect(await call(`${path}/validate`, body)).toEqual({ sizeBytes: expect.any(Number) });
     expect((await request(`${path}/validate`, { ...body, json: '{"other":1}' })).status).toBe(400);
   }
+});
+
+it("offers the schema of a topic's newest messages if no subject is named after the topic", async () => {
+  await call('topics/by-record/messages', { key: { base64: 'AAAAAAEAAAA=' }, value: { base64: STORED } });
+  await call('topics/by-record/messages', { value: 'plain' });
+  expect(await call('topics/by-record/schemas')).toMatchObject({
+    key: { status: 'none' },
+    value: { status: 'found', registered: { id: 1 }, types: [{ name: 'Order' }] },
+  });
+  const clusters = [{ name: 'c', settings: { bootstrapServers: broker.bootstrapServers } }];
+  const other = await startDashboard({ runtime, port: 0, clusters });
+  onTestFinished(() => other.close());
+  expect(await call('topics/by-record/schemas', undefined, other.url)).toMatchObject({
+    key: { status: 'none' },
+    value: { status: 'unavailable', reason: { hint: expect.stringContaining('--schema-registry') } },
+  });
+});
+
+it("gives a replay's command the registry that its filter needs", async () => {
+  const preview = await call('topics/orders/replay-preview', { target: 'payments', where: 'value.id > 1' });
+  const { selected, command } = preview as { selected: number; command: string[] };
+  const { stdout } = await runTool([...command, '--dry-run', '--bootstrap-server', broker.bootstrapServers]);
+  expect([selected, stdout]).toEqual([1, 'Would copy 1 record to payments.\n']);
+});
+
+it("does not replay masked data that the registry would decode in place of the source's schema file", async () => {
+  const local = { schema: await parseSchema({ type: 'AVRO', schema: '"int"' }), message: undefined };
+  const cluster = {
+    name: 'c',
+    settings: { bootstrapServers: broker.bootstrapServers },
+    schemaRegistry: { url: registry.url },
+    localSchemaOf: (topic: string) => (topic === 'masked' ? local : undefined),
+    policy: { masks: [parseMaskOption('*=pin')] },
+  };
+  const other = await startDashboard({ runtime, port: 0, clusters: [cluster] });
+  onTestFinished(() => other.close());
+  expect((await request('topics/masked/replay-preview', { target: 'orders' }, other.url)).status).toBe(403);
 });
 
 it('reports a registry that is down instead of a topic without a schema', async () => {
@@ -158,6 +198,9 @@ it('reads and writes matching topics with the schema file of kts ui', async () =
     await call('topics/local-clicks/messages', { value: { json: text } }, url);
     const value = { format: 'protobuf', text, schemaName: 'Click', base64: btoa('\n\x01/') };
     expect(await call('topics/local-clicks/messages/0/0', undefined, url)).toMatchObject({ value });
+    expect(await call('topics/local-clicks/replay-preview', { target: 'orders', where: 'x' }, url)).toMatchObject({
+      command: expect.arrayContaining(['--value-schema', file, '--value-message', 'Click']),
+    });
     const query = 'select JSON(msg, \'page\') from "local-clicks"';
     expect(await call('sql', { query }, url)).toMatchObject({ rows: [['/']] });
     expect((await request('topics/orders/messages', { value: { json: text } }, url)).status).toBe(400);

@@ -1,10 +1,12 @@
 /** Replays through the HTTP API, against a real node. */
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { Consumer } from '../../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { TransactionError } from '../../../../src/client/producer/transaction/transaction-error.ts';
 import { parseMaskOption } from '../../../../src/commands/ui/mask-rules.ts';
 import { type Broker, startBroker } from '../../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../../src/entry/client.ts';
+import { REPLAY_PREVIEW_MS } from '../../../../src/web/server/routes/replays.ts';
 import { runTool } from '../../../support/run-tool.ts';
 import { type Caller, type Site, startSite } from '../access/support.ts';
 
@@ -229,6 +231,23 @@ it('counts nothing of a transaction that the target rejects', async () => {
   });
   expect(await lastEntry('keyed')).toMatchObject({ outcome: 'failed', details: expect.stringContaining('aborted=2') });
   await expectValues('keyed', []);
+});
+
+it('does not resume in a source that was created again', async () => {
+  await create('reborn');
+  await client.producer().send({ topic: 'reborn', value: 'old' });
+  const reference = await start('reborn', { target: 'keyed' });
+  expect(await ended('reborn')).toMatchObject({ state: 'failed', sent: 0 });
+  await client.deleteTopics(['reborn']);
+  await create('reborn');
+  await admin.call(`POST ${C}/replays/resume`, reference);
+  expect((await ended('reborn')).error.error).toContain('reborn was created again');
+});
+
+it('counts the first records in a preview, however late they arrive', async () => {
+  const idle = async () => void site.skipMinutes(REPLAY_PREVIEW_MS / 60_000);
+  vi.spyOn(Consumer.prototype, 'nextBatches').mockImplementationOnce(idle).mockImplementationOnce(idle);
+  expect((await preview('secret.dlq', {})).json).toMatchObject({ matches: 1, scanned: 1 });
 });
 
 it('does not resume after a commit without a response', async () => {

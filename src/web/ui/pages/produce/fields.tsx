@@ -71,8 +71,8 @@ function SchemaLine({ part, schema, draft, onChange }: SchemaProps) {
   return (
     <div class="row">
       <FormatTag schemaType={schemaType} />
-      {registered === null ? (
-        <span class="dim">{text.schemaFile}</span>
+      {registered?.subject === undefined || registered.version === undefined ? (
+        <span class="dim">{registered === null ? text.schemaFile : text.usedSchema(registered.id)}</span>
       ) : (
         <a target="_blank" rel="noopener" href={href(['schemas', registered.subject], { version: registered.version })}>
           {text.version(registered.subject, registered.version)}
