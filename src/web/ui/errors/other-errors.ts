@@ -55,6 +55,28 @@ export const OTHER_ERRORS = {
   'connection reset': '连接被重置',
   'connection timed out': '连接超时',
   'unknown host': '无法解析主机',
+  // Brokers, whose messages are those of Apache Kafka
+  "Topic '{}' already exists.": '主题“{1}”已存在',
+  "Topic '{}' collides with existing topic: {}": '主题“{1}”与现有主题 {2} 冲突',
+  'Unable to replicate the partition {} time(s): The target replication factor of {} cannot be reached because only {} broker(s) are registered{}':
+    '副本因子不能为 {1}，因为只有 {3} 个 Broker 可用',
+  'The topic {} currently has {} partition(s); {} would not be an increase.':
+    '主题 {1} 已有 {2} 个分区，不能减少到 {3} 个',
+  'Topic already has {} partition(s).': '主题已有 {1} 个分区',
+  'Unknown topic config name: {}': '未知的主题配置 {1}',
+  'Cannot update these configs dynamically: {}': '无法动态更改这些配置：{1}',
+  'Invalid value {} for configuration {}: {}': '配置 {2} 的值 {1} 无效：{3t}',
+  'Not a number of type {}': '不是 {1} 类型的数字',
+  'Value must be at least {}': '不能小于 {1}',
+  'Value must be no more than {}': '不能大于 {1}',
+  'String must be one of: {}': '必须是 {1} 之一',
+  'String must be one of (case insensitive): {}': '必须是 {1} 之一（不区分大小写）',
+  'Expected value to be either true or false': '必须是 true 或 false',
+  'Compacted topic cannot accept message without key in topic partition {}':
+    '分区 {1} 启用了日志压实，不接受没有键的消息',
+  'The message is {} bytes when serialized which is larger than {}': '消息序列化后为 {1} 字节，超过了大小上限',
+  "Share group '{}' is not EMPTY.": '共享组“{1}”仍有成员',
+  "Streams group '{}' is not EMPTY.": 'Streams 组“{1}”仍有成员',
   // Accounts
   "{} '{}' does not exist": '{1t}“{2}”不存在',
   "account '{}' already exists": '账号“{1}”已存在',
@@ -72,6 +94,13 @@ export const OTHER_ERRORS = {
   // Filters and queries
   'invalid filter: {}': '过滤条件无效：{1t}',
   'invalid query: {}': '查询无效：{1t}',
+  'only SELECT statements are supported': '仅支持 SELECT 语句',
+  'near "{}": this syntax is not supported': '不支持“{1}”附近的语法',
+  "'{}' is not a time": '“{1}”不是有效的时间',
+  'use an age (10m), {}': '请输入时长（10m）或时间（2026-01-31 12:00）',
+  'for a time in seconds since 1970, write @{}': '如果这是自 1970 年起的秒数，请写成 @{1}',
+  '{} has no partition {}': '{1} 没有分区 {2}',
+  'run kts topics --describe to list the partitions': '可用 kts topics --describe 查看分区',
   'the query was cancelled': '查询已取消',
   'offset {} does not exist (the highest end offset is {})': '偏移量 {1} 不存在（最大的末端偏移量为 {2}）',
   "'{}' is not a regular expression: {}": '“{1}”不是有效的正则表达式：{2}',
@@ -120,6 +149,7 @@ export const OTHER_ERRORS = {
   'Version {} not found.': '版本 {1} 不存在',
   '{} has the unknown type {}; define it or add a reference': '{1t} 含有未知类型 {2}；请定义它或添加引用',
   'the schema': 'Schema',
+  'use the schema that defines the message': '请使用定义该消息的 Schema',
   'version {}: {}': '版本 {1}：{2t}',
   'field \'{}\' was added without a default, so old records cannot be read; give it a "default"{}':
     '新增的字段“{1}”没有默认值，因此无法读取旧消息；请为它设置 "default"{2}',

@@ -38,9 +38,21 @@ it('finds the texts of an HttpError in conditions, constants and concatenations'
 });
 
 it('has no translation of another error or code that the source has lost', () => {
-  const source = sourcesIn('web/server', 'admin', 'schemas', 'client', 'base', 'network/client', 'registry').join('');
+  const source = sourcesIn(
+    'web/server',
+    'admin',
+    'schemas',
+    'client',
+    'base',
+    'network/client',
+    'registry',
+    'config',
+    'controller',
+    'storage',
+    'protocol',
+  ).join('');
   // The source assembles some texts, so the check is by clause.
-  const clauses = (key: string) => key.split(/'?\{\}'?|subject |[,;] |^an? |\b(?:line|column) /);
+  const clauses = (key: string) => key.split(/'?\{\}'?|subject |[,;:] |^an? |\b(?:line|column) /);
   const isLost = (key: string) => clauses(key).some((clause) => !source.includes(clause.trim()));
   expect(Object.keys(OTHER_ERRORS).filter(isLost)).toEqual([]);
   const protocol = sourcesIn('protocol').join('');
@@ -77,7 +89,14 @@ it.each([
     { message: "the value does not fit schema 1: field 'id': missing; it is required" },
     '值不符合 Schema 1：字段“id”：缺少此必填字段。',
   ],
-  [{ message: "Topic 'a' already exists.", code: 'TOPIC_ALREADY_EXISTS' }, "主题已存在：Topic 'a' already exists。"],
+  [{ message: "Topic 'a' is taken.", code: 'TOPIC_ALREADY_EXISTS' }, "主题已存在：Topic 'a' is taken。"],
+  [
+    {
+      message: 'Invalid value 1 for configuration segment.bytes: Value must be at least 1048576',
+      code: 'INVALID_CONFIG',
+    },
+    '配置 segment.bytes 的值 1 无效：不能小于 1048576。',
+  ],
   [{ message: "odd '订单'", hint: 'odd hint' }, "失败：odd '订单'；odd hint。"],
   [{ message: '密码错误' }, '密码错误。'],
 ])('keeps names and unknown details: %j', (error, expected) => {
