@@ -12,6 +12,7 @@ import { Card, EmptyState, PageHeader } from './components/layout.tsx';
 import { Loaded } from './components/loaded.tsx';
 import { PAGES } from './features.ts';
 import { locale } from './language.ts';
+import { Palette } from './palette.tsx';
 import { href, navigate, pathSegments, useNavigation } from './router.ts';
 import { SessionContext, useSession } from './session.ts';
 import { Sidebar } from './sidebar.tsx';
@@ -78,7 +79,7 @@ function App({ signInError }: { signInError: ApiError | undefined }) {
   return (
     <SessionContext.Provider value={session}>
       <div class={isWallDisplay ? 'wall' : 'frame'}>
-        {!isWallDisplay && <Sidebar section={segments[0] ?? ''} />}
+        {isWallDisplay ? <Palette hasButton={false} /> : <Sidebar section={segments[0] ?? ''} />}
         <main key={location.pathname}>
           <CurrentPage segments={segments} />
         </main>

@@ -133,7 +133,7 @@ function Results({ action, onAction, onClose }: ResultsProps) {
   );
 }
 
-export function Palette() {
+export function Palette({ hasButton = true }) {
   const [isOpen, setOpen] = useState(false);
   const [action, setAction] = useState<Action>();
   const close = () => {
@@ -151,9 +151,11 @@ export function Palette() {
   }, []);
   return (
     <>
-      <button type="button" class="field finder" onClick={() => setOpen(true)}>
-        {common.search} <kbd>{/Mac/.test(navigator.userAgent) ? '⌘' : 'Ctrl'} K</kbd>
-      </button>
+      {hasButton && (
+        <button type="button" class="field finder" onClick={() => setOpen(true)}>
+          {common.search} <kbd>{/Mac/.test(navigator.userAgent) ? '⌘' : 'Ctrl'} K</kbd>
+        </button>
+      )}
       {isOpen && (
         <Dialog title={action ? common.actions[action.name] : common.search} onClose={close}>
           <Results action={action} onAction={setAction} onClose={close} />

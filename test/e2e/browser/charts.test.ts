@@ -71,3 +71,12 @@ it.each([
   await expectAccessible(dashboard.page);
   expect(dashboard.errors).toEqual([]);
 });
+
+it('finds an action with Ctrl-K on the wall display', async () => {
+  const { page } = dashboard;
+  await visit('tv');
+  await page.locator('.wall .stats').waitFor();
+  await page.keyboard.press('Control+k');
+  await page.getByRole('dialog').getByRole('textbox').fill('drain');
+  await page.getByRole('dialog').getByRole('link', { name: 'Drain' }).waitFor();
+});
