@@ -7,6 +7,7 @@ import type { Gap } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { Replay } from '../../../admin/records/copy/replay.ts';
 import { offsetCount } from '../../../admin/records/message-page.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { AuditTrail } from '../access/audit-trail.ts';
 import type { Cluster } from '../cluster.ts';
 import { gapsSchema } from '../gaps.ts';
@@ -18,6 +19,7 @@ import { openTopic } from './topic-reader.ts';
 
 export const MAX_RUNNING_REPLAYS = 2;
 export const MAX_KEPT_REPLAYS = 50;
+const STOP_WAIT_MS = 10_000;
 const RUNNING = new Slots(MAX_RUNNING_REPLAYS, 'replays');
 
 export const replaySchema = z.object({
@@ -45,9 +47,18 @@ export function replaysOf(cluster: Cluster): readonly ReplayJob[] {
   return jobsByCluster.get(cluster) ?? [];
 }
 
+/** For a dashboard that stops. An open transaction would hold back the target's `read_committed` consumers. */
+export function cancelReplays(cluster: Cluster): Promise<void> {
+  const jobs = replaysOf(cluster);
+  for (const job of jobs) job.cancel();
+  return waitAtMost(cluster.client.runtime.timers, STOP_WAIT_MS, Promise.all(jobs.map(({ ended }) => ended)));
+}
+
 export class ReplayJob {
   readonly id: string;
   readonly request: ReplayRequest;
+  /** Resolves when the latest run has ended. */
+  ended = Promise.resolve();
   readonly #cluster: Cluster;
   readonly #replay: Replay;
   readonly #origin: Pick<Status, 'user' | 'startedAtMs'>;
@@ -119,7 +130,7 @@ export class ReplayJob {
       else audit.fail(error);
       this.#cluster.invalidate();
     };
-    this.#run(() => audit.startApplying(this.#auditDetails())).then(() => finish(), finish);
+    this.ended = this.#run(() => audit.startApplying(this.#auditDetails())).then(() => finish(), finish);
   }
 
   async #run(onProgress: () => void): Promise<void> {

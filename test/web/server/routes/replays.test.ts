@@ -8,7 +8,7 @@ import { type Broker, startBroker } from '../../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../../src/entry/client.ts';
 import { REPLAY_PREVIEW_MS } from '../../../../src/web/server/routes/replays.ts';
 import { runTool } from '../../../support/run-tool.ts';
-import { type Caller, type Site, startSite } from '../access/support.ts';
+import { Caller, type Site, startSite } from '../access/support.ts';
 
 const C = '/clusters/c';
 let broker: Broker;
@@ -62,6 +62,22 @@ async function fillLarge(topic: string, count: number): Promise<string[]> {
     values.map((value) => ({ value })),
   );
   return values;
+}
+
+function holdFirstRecord() {
+  const [begun, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { bulk } = Producer.prototype;
+  vi.spyOn(Producer.prototype, 'bulk').mockImplementationOnce(async function (this: Producer, ...args) {
+    const writer = await bulk.apply(this, args);
+    let isHeld = true;
+    const room = async () => {
+      begun.resolve();
+      await allowed.promise;
+      isHeld = false;
+    };
+    return { ...writer, room, whole: (...batch) => !isHeld && writer.whole(...batch) };
+  });
+  return { begun, allowed };
 }
 
 beforeAll(async () => {
@@ -193,19 +209,7 @@ it('keeps a role to its topics', async () => {
 it('accounts for a cancelled replay, and sends the rest once', async () => {
   await create('large', 'resumed');
   const values = await fillLarge('large', 4);
-  const [begun, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const { bulk } = Producer.prototype;
-  // Holds the replay at its first record.
-  vi.spyOn(Producer.prototype, 'bulk').mockImplementationOnce(async function (this: Producer, ...args) {
-    const writer = await bulk.apply(this, args);
-    let isHeld = true;
-    const room = async () => {
-      begun.resolve();
-      await allowed.promise;
-      isHeld = false;
-    };
-    return { ...writer, room, whole: (...batch) => !isHeld && writer.whole(...batch) };
-  });
+  const { begun, allowed } = holdFirstRecord();
   const reference = await start('large', { target: 'resumed' });
   await begun.promise;
   expect(await admin.status(`POST ${C}/replays/resume`, reference)).toBe(409);
@@ -271,4 +275,17 @@ it('reports offsets that were deleted after the preview, and those that do not e
     remaining: [{ start: 3, end: 9 }],
     gaps: [{ reason: 'records-deleted', places: [{ fromOffset: 0, toOffset: 2 }] }],
   });
+});
+
+it('commits the open transaction and completes the audit entry when the dashboard stops', async () => {
+  await create('stopped');
+  const { stdout } = await site.command('add-token auditor --role admin');
+  const { begun, allowed } = holdFirstRecord();
+  await start('large', { target: 'stopped' });
+  await begun.promise;
+  const restarted = site.restart({});
+  allowed.resolve();
+  const headers = { authorization: `Bearer ${stdout.trim()}` };
+  const { json } = await new Caller(await restarted, headers).call('GET /audit-log?q=stopped');
+  expect(json.rows[0].details).toMatch(/^sent=1 .*state=cancelled.*remaining=0:1-4$/s);
 });
