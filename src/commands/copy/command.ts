@@ -19,6 +19,7 @@ import {
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
 import { offsetCount, rangeOf } from '../../admin/records/message-page.ts';
 import type { PartitionOffset } from '../../admin/records/range.ts';
+import { seemsToHaveSchema } from '../../admin/records/record-view.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
@@ -29,6 +30,7 @@ import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { startProgress } from '../../console/progress.ts';
 import { type RecordReader, withRecordReader } from '../../console/records/record-reader.ts';
+import { DECODING_HINT } from '../../console/schemas/decoding.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -156,7 +158,18 @@ export default class Copy extends Command<Summary> {
   }
 
   #selection({ browser, filter }: RecordReader): CopySelection | undefined {
-    return copySelection(browser, { filter, originalTopic: this.options.value('original-topic') });
+    const selection = copySelection(browser, { filter, originalTopic: this.options.value('original-topic') });
+    if (!selection || !filter?.readsContent || browser.decoder || this.options.has('no-decode')) return selection;
+    // The filter finds no fields in such values, so it selects none of them, or all of them if it is negated.
+    let hasWarned = false;
+    const accepts: CopySelection['accepts'] = (record, partition, topic) => {
+      if (!hasWarned && seemsToHaveSchema(record.value)) {
+        hasWarned = true;
+        this.#report(`warning: ${DECODING_HINT}`);
+      }
+      return selection.accepts(record, partition, topic);
+    };
+    return { ...selection, accepts };
   }
 
   get #hasSelection(): boolean {

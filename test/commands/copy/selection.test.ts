@@ -59,6 +59,8 @@ it('filters decoded values, writes their bytes, and does not pass records while 
     'avro',
     [2, 4].map((zigzag) => ({ value: Buffer.from([0, 0, 0, 0, 1, zigzag]) })),
   );
+  const undecoded = await kts('copy avro decoded --where value.n=2 --dry-run');
+  expect(undecoded.stderr.match(/warning: these values seem to have a schema/g)).toHaveLength(1);
   const line = 'copy avro decoded --where value.n=2 --schema-registry';
   const failed = await kts(`${line} http://127.0.0.1:${await freePort()}`);
   expect(failed.stderr).toContain('copied 1 record to decoded before the failure');
