@@ -5,11 +5,17 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { aclWarnings } from '../warnings/acl-warnings.ts';
 import { configWarnings, newTopicWarnings } from '../warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../warnings/partition-warnings.ts';
+import { type CommitReader, readCommits } from '../warnings/retention-loss.ts';
 import type { ChangeWarning } from '../warnings/warning.ts';
 import type { Change, Plan } from './plan.ts';
 
-async function changeWarnings(cluster: ClusterClient, change: Change): Promise<ChangeWarning[]> {
-  if (change.type === 'createTopic') return newTopicWarnings(change.topic);
+/** A plan changes many resources, so a warning that names no topics must say which resource it concerns. */
+function about(resource: string, warnings: readonly ChangeWarning[]): ChangeWarning[] {
+  return warnings.map((one) => ('topics' in one ? one : { ...one, message: `${resource}: ${one.message}` }));
+}
+
+async function changeWarnings(cluster: ClusterClient, change: Change, commits: CommitReader): Promise<ChangeWarning[]> {
+  if (change.type === 'createTopic') return about(`topic ${change.topic.name}`, newTopicWarnings(change.topic));
   if (change.type === 'addPartitions') return addPartitionsWarnings(cluster, change.topic);
   if (change.type !== 'alterConfigs') return [];
   const { resource, settings } = change;
@@ -17,13 +23,19 @@ async function changeWarnings(cluster: ClusterClient, change: Change): Promise<C
   const type = resource.type === ResourceType.topic ? 'topics' : 'brokers';
   const set = new Map(settings.flatMap(({ name, to }) => (to === null ? [] : [[name, to] as const])));
   const removed = settings.filter(({ to }) => to === null).map(({ name }) => name);
-  return configWarnings({ cluster }, { type, name: resource.name }, { set, removed });
+  const warnings = await configWarnings({ cluster }, { type, name: resource.name }, { set, removed }, { commits });
+  return about(resource.name === '' ? 'all brokers' : `${type.slice(0, -1)} ${resource.name}`, warnings);
 }
 
 export async function planWarnings(cluster: ClusterClient, { changes }: Plan): Promise<ChangeWarning[]> {
   const rules = changes.flatMap((change) =>
     change.type === 'createAcl' ? { resource: change.acl.resource, entries: [change.acl.entry] } : [],
   );
-  const others = await mapConcurrently(changes, (change) => changeWarnings(cluster, change));
+  let read: ReturnType<CommitReader> | undefined;
+  const commits = () => {
+    read ??= readCommits(cluster);
+    return read;
+  };
+  const others = await mapConcurrently(changes, (change) => changeWarnings(cluster, change, commits));
   return [...others.flat(), ...aclWarnings(rules)];
 }

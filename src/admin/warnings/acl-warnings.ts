@@ -20,6 +20,10 @@ export function aclWarnings(rules: readonly ResourceAcls[]): ChangeWarning[] {
 }
 
 function resourceWarning({ type, name: value, pattern }: AclResource): ChangeWarning | null {
+  if (type === 'TOPIC' && /[^\w.*-]/.test(value)) {
+    const message = `'${value}' matches no topic, because topic names have only letters, digits, '.', '_' and '-'; an ACL takes no list and no regex`;
+    return warning({ kind: 'topic-name', value }, message);
+  }
   if (!value.includes('*') || (value === '*' && pattern === 'LITERAL')) return null;
   const noun = type.toLowerCase().replaceAll('_', ' ');
   const start = value.slice(0, -1);

@@ -1,12 +1,13 @@
 /** Warns about config changes of topics and brokers, and about the configs of a new topic. */
+import { KtsError } from '../../base/kts-error.ts';
 import type { NewTopic } from '../../client/admin/topics.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { type AdminClient, requireBrokers } from '../admin-client.ts';
+import type { AdminClient } from '../admin-client.ts';
 import type { ConfigChanges } from '../configs/config-changes.ts';
 import type { EntityType } from '../configs/config-entities.ts';
 import { startKeys, unknownKey } from '../configs/known-configs.ts';
-import { type LimitedPartition, retentionLossWarnings } from './retention-loss.ts';
+import { type CommitReader, type LimitedPartition, readCommits, retentionLossWarnings } from './retention-loss.ts';
 import { type ConfigTarget, changedKeys, keyAt, type TopicEffect, topicEffects } from './topic-effects.ts';
 import { type ChangeWarning, namesOf, namesText, warning } from './warning.ts';
 
@@ -14,6 +15,8 @@ import { type ChangeWarning, namesOf, namesText, warning } from './warning.ts';
 export interface WarningScope {
   readonly includesTopic?: (topic: string) => boolean;
   readonly includesGroup?: (group: string) => boolean;
+  /** Lets many changes share one reading of the groups' offsets. It replaces `includesGroup`. */
+  readonly commits?: CommitReader;
 }
 
 const RETENTION_MS = /^(?:log\.)?(?:local\.)?retention\.ms$/;
@@ -96,8 +99,12 @@ function limitedPartitions({ topic, partitions, before, after }: TopicEffect): L
 }
 
 async function effectWarnings(client: AdminClient, target: ConfigTarget, changes: ConfigChanges, scope: WarningScope) {
-  const { includesTopic = () => true, includesGroup = () => true } = scope;
-  requireBrokers(client);
+  const {
+    includesTopic = () => true,
+    includesGroup,
+    commits = () => readCommits(client.cluster, includesGroup),
+  } = scope;
+  if (client.ofControllers) throw new KtsError('controllers do not describe topics');
   const effects = await topicEffects(client, target, changes, includesTopic);
   const topicsWhere = (test: (effect: TopicEffect) => boolean) => effects.filter(test).map(({ topic }) => topic);
   const setsRetention = ['retention.ms', 'retention.bytes'].some((key) => Number(changes.set.get(key)) >= 0);
@@ -111,7 +118,7 @@ async function effectWarnings(client: AdminClient, target: ConfigTarget, changes
     return topics.count === 0 ? [] : warning({ kind: 'overridden', key, topics }, message);
   });
   return [
-    ...(await retentionLossWarnings(client.cluster, effects.flatMap(limitedPartitions), includesGroup)),
+    ...(await retentionLossWarnings(client.cluster, effects.flatMap(limitedPartitions), commits)),
     ...policyWarnings(effects),
     ...retentionIgnored(topicsWhere(({ after }) => setsRetention && !hasPolicy(after['cleanup.policy'], 'delete'))),
     ...minIsrWarnings(effects),
@@ -154,7 +161,7 @@ export async function configWarnings(
   try {
     return [...warnings, ...(await effectWarnings(client, { type, name }, changes, scope))];
   } catch (error) {
-    if (!(error instanceof KafkaError) && !isUnreachable(error)) throw error;
+    if (!(error instanceof KafkaError || error instanceof KtsError) && !isUnreachable(error)) throw error;
     const { message: reason } = error as Error;
     const mayDelete = keys.some((key) => key !== 'min.insync.replicas');
     const message = `the effect on existing topics could not be checked: ${reason}`;

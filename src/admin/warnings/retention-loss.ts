@@ -78,23 +78,33 @@ async function findCuts(cluster: ClusterClient, partitions: readonly LimitedPart
   return { cuts, unmeasured, isEstimate };
 }
 
-async function findUnread(cluster: ClusterClient, cuts: readonly Cut[], includesGroup: (group: string) => boolean) {
-  if (cuts.length === 0) return { unreadBy: namesOf([]), areGroupsPartial: false };
-  const keptOffsets = new Map(cuts.map((cut) => [partitionText(cut), cut.keptOffset]));
+/** Reads the committed offsets of the consumer groups. `isPartial` says that some groups could not be read. */
+export async function readCommits(cluster: ClusterClient, includesGroup: (group: string) => boolean = () => true) {
   const coordinators = new Coordinators(cluster);
   const { found, gaps } = await listAllGroups(cluster, { ofConsumers: true }, { waits: BRIEF_WAITS });
-  const groups = found.map(({ id }) => id).filter((id) => includesGroup(id));
-  let areGroupsPartial = gaps.length > 0;
-  const isBehind = await mapConcurrently(groups, async (group) => {
-    try {
-      const committed = [...(await fetchOffsets(cluster, coordinators, group)).values()];
-      return committed.some((one) => one.offset >= 0 && one.offset < (keptOffsets.get(partitionText(one)) ?? 0));
-    } catch (error) {
-      areGroupsPartial ||= causeOfError(error).reason !== 'deleted';
-      return false;
-    }
-  });
-  return { unreadBy: namesOf(groups.filter((_, index) => isBehind[index])), areGroupsPartial };
+  let isPartial = gaps.length > 0;
+  const groups = await mapConcurrently(
+    found.filter(({ id }) => includesGroup(id)),
+    async ({ id }) => {
+      const offsets = await fetchOffsets(cluster, coordinators, id).catch((error: unknown) => {
+        isPartial ||= causeOfError(error).reason !== 'deleted';
+      });
+      return { id, offsets: [...(offsets ?? [])] };
+    },
+  );
+  return { groups, isPartial };
+}
+
+export type CommitReader = () => ReturnType<typeof readCommits>;
+
+async function findUnread(cuts: readonly Cut[], commits: CommitReader) {
+  if (cuts.length === 0) return { unreadBy: namesOf([]), areGroupsPartial: false };
+  const keptOffsets = new Map(cuts.map((cut) => [partitionText(cut), cut.keptOffset]));
+  const { groups, isPartial } = await commits();
+  const behind = groups.filter(({ offsets }) =>
+    offsets.some(([key, { offset }]) => offset < (keptOffsets.get(key) ?? 0)),
+  );
+  return { unreadBy: namesOf(behind.map(({ id }) => id)), areGroupsPartial: isPartial };
 }
 
 function lossText({ topics, records, isEstimate, isPartial, unreadBy, areGroupsPartial }: RetentionLoss): string {
@@ -110,7 +120,7 @@ function lossText({ topics, records, isEstimate, isPartial, unreadBy, areGroupsP
 export async function retentionLossWarnings(
   cluster: ClusterClient,
   partitions: readonly LimitedPartition[],
-  includesGroup: (group: string) => boolean,
+  commits: CommitReader,
 ): Promise<ChangeWarning[]> {
   if (partitions.length === 0) return [];
   const { cuts, unmeasured, isEstimate } = await findCuts(cluster, partitions);
@@ -120,7 +130,7 @@ export async function retentionLossWarnings(
     records: cuts.reduce((sum, { startOffset, keptOffset }) => sum + keptOffset - startOffset, 0),
     isEstimate,
     isPartial: unmeasured.length > 0,
-    ...(await findUnread(cluster, cuts, includesGroup)),
+    ...(await findUnread(cuts, commits)),
   };
   return [warning({ kind: 'retention-deletes', ...loss }, lossText(loss), true)];
 }

@@ -13,10 +13,11 @@ const KEYS = {
   'cleanup.policy': ['log.cleanup.policy', 'delete'],
   'min.insync.replicas': ['min.insync.replicas', '1'],
 } as const;
-const SYNONYM_UNITS: Readonly<Record<string, number>> = {
-  'log.retention.minutes': 60_000,
-  'log.retention.hours': 3_600_000,
-};
+/** The static configs that apply without `log.retention.ms`, in order of precedence. */
+const RETENTION_UNITS = [
+  ['log.retention.minutes', 60_000],
+  ['log.retention.hours', 3_600_000],
+] as const;
 
 export type TopicKey = keyof typeof KEYS;
 export type TopicValues = Readonly<Record<TopicKey, string>>;
@@ -51,11 +52,25 @@ function sourceOf({ type, name }: ConfigTarget): number {
   return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
 }
 
-function inheritedValue(key: TopicKey, entry: ConfigEntry | undefined, source: number): string {
-  const synonym = entry?.synonyms.find((one) => one.source > source && one.value !== null);
-  if (synonym === undefined) return KEYS[key][1];
-  const unit = SYNONYM_UNITS[synonym.name];
-  return unit === undefined ? (synonym.value as string) : String(Number(synonym.value) * unit);
+/** Returns the value that applies below `source`. Brokers list no synonyms of a retention in minutes or hours. */
+function inheritedValue(key: TopicKey, entry: ConfigEntry | undefined, source: number, broker: readonly ConfigEntry[]) {
+  const [brokerKey, fallback] = KEYS[key];
+  const value = entry?.synonyms.find((one) => one.source > source && one.name === brokerKey)?.value;
+  if (value || key !== 'retention.ms') return value ?? fallback;
+  for (const [name, unitMs] of RETENTION_UNITS) {
+    const amount = broker.find((one) => one.name === name)?.value;
+    if (amount) return String(Number(amount) * unitMs);
+  }
+  return fallback;
+}
+
+/** Returns the configs of the changed broker, or of any broker if the change makes a topic inherit its retention. */
+async function brokerEntries(client: AdminClient, target: ConfigTarget, { removed }: ConfigChanges) {
+  const isOneBroker = sourceOf(target) === ConfigSource.dynamicBroker;
+  if (!isOneBroker && !removed.includes(keyAt(target, 'retention.ms'))) return [];
+  const ids = (await entityNames(client, 'brokers')).filter((id) => !isOneBroker || Number(id) === Number(target.name));
+  if (ids.length === 0) return [];
+  return (await describeEntityConfigs(client, 'brokers', ids.slice(0, 1), { all: true }))[0]?.entries ?? [];
 }
 
 export async function topicEffects(
@@ -74,17 +89,26 @@ export async function topicEffects(
   const isHeld = ({ replicas }: PartitionDescription) =>
     source !== ConfigSource.dynamicBroker || replicas.includes(Number(target.name));
   const described = await describeEntityConfigs(client, 'topics', [...topics.keys()], { all: true });
+  const broker = await brokerEntries(client, target, changes);
   const effects = described.map(({ name: topic, entries }) => {
     const entryOf = (key: string) => entries.find(({ name }) => name === key);
     const values = Object.entries(KEYS).map(([key, [, fallback]]) => [key, entryOf(key)?.value ?? fallback]);
-    const before = Object.fromEntries(values) as TopicValues;
+    const before = Object.fromEntries(values) as Record<TopicKey, string>;
     const after = { ...before };
     const overridden: TopicKey[] = [];
     for (const key of changedKeys(target, changes)) {
-      const entry = entryOf(key);
+      let entry = entryOf(key);
       // A broker's own value hides the default only on that broker, so only the topic's own value counts.
-      if (target.type === 'brokers' && entry?.source === ConfigSource.topic) overridden.push(key);
-      else after[key] = changes.set.get(keyAt(target, key)) ?? inheritedValue(key, entry, source);
+      if (target.type === 'brokers' && entry?.source === ConfigSource.topic) {
+        overridden.push(key);
+        continue;
+      }
+      if (source === ConfigSource.dynamicBroker) {
+        // Another broker may have described the topic.
+        entry = broker.find(({ name }) => name === keyAt(target, key));
+        before[key] = inheritedValue(key, entry, ConfigSource.topic, broker);
+      }
+      after[key] = changes.set.get(keyAt(target, key)) ?? inheritedValue(key, entry, source, broker);
     }
     return { topic, partitions: topics.get(topic)?.partitions.filter(isHeld) ?? [], before, after, overridden };
   });

@@ -16,7 +16,7 @@ export interface Names {
 /** The facts of a warning about an ACL. `value` is the resource name, principal or host. */
 export type AclFacts = { readonly value: string } & (
   | { readonly kind: 'literal-asterisk' | 'prefix-asterisk'; readonly prefix: string | null }
-  | { readonly kind: 'principal-type' | 'principal-list' | 'principal-asterisk' | 'principal-quotes' }
+  | { readonly kind: 'topic-name' | 'principal-type' | 'principal-list' | 'principal-asterisk' | 'principal-quotes' }
   | { readonly kind: 'host'; readonly address: string | null }
 );
 

@@ -41,6 +41,8 @@ const wording = defineStrings<Wording>({
       `“${value}” matches only a name that contains this asterisk. ${prefix === null ? 'An ACL matches one name, a prefix, or with * alone all names.' : `Enter “${prefix}” and set Match to Prefix.`}`,
     'prefix-asterisk': ({ value, prefix }) =>
       `The prefix “${value}” matches only names that contain this asterisk.${prefix === null ? '' : ` Enter “${prefix}”.`}`,
+    'topic-name': ({ value }) =>
+      `“${value}” matches no topic, because topic names have only letters, digits, “.”, “_” and “-”. An ACL takes no list and no regex.`,
     'principal-type': ({ value }) =>
       `${value} matches no client. Principals have the form User:NAME, unless the brokers use a custom principal builder.`,
     'principal-list': ({ value }) => `“${value}” is a single user with a comma in the name. Add one ACL per user.`,
@@ -75,6 +77,8 @@ const wording = defineStrings<Wording>({
       `“${value}”只匹配本身带有该星号的名称。${prefix === null ? 'ACL 只能匹配完整名称、前缀，或用单独的 * 匹配所有名称。' : `请输入“${prefix}”，并将匹配方式设为“前缀”。`}`,
     'prefix-asterisk': ({ value, prefix }) =>
       `前缀“${value}”只匹配本身带有该星号的名称。${prefix === null ? '' : `请输入“${prefix}”。`}`,
+    'topic-name': ({ value }) =>
+      `“${value}”不匹配任何主题：主题名称只能包含字母、数字、“.”、“_”和“-”。ACL 不支持列表或正则表达式。`,
     'principal-type': ({ value }) =>
       `${value} 不匹配任何客户端。除非 Broker 使用自定义的主体构建器，主体的格式应为 User:NAME。`,
     'principal-list': ({ value }) => `“${value}”是名称中带逗号的单个用户。请为每个用户分别添加 ACL。`,

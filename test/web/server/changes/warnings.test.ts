@@ -22,6 +22,7 @@ beforeAll(async () => {
   process.env['KTS_SOURCE'] = KTS_SOURCE;
   const properties = {
     'min.insync.replicas': '1',
+    'log.retention.hours': '48',
     'offsets.topic.num.partitions': '1',
     'offsets.topic.replication.factor': '1',
   };
@@ -60,6 +61,31 @@ it("applies a broker's default only to the topics that inherit it", async () => 
     { records: 3, topics: { names: ['orders'] }, confirmation: 'test' },
     { kind: 'overridden', topics: { names: ['logs'] } },
   ]);
+});
+
+it('uses the retention in hours that a topic inherits when its override is removed', async () => {
+  await api.kts(['topics', '--create', 'archive', '--config', 'retention.ms=-1']);
+  const daysAgo = [3, 1].map((days) => ({ value: 'x', timestamp: Date.now() - days * 86_400_000 }));
+  await client.producer().sendAll('archive', daysAgo);
+  expect(await warnings('alter-configs', { type: 'topics', name: 'archive', remove: ['retention.ms'] })).toMatchObject([
+    { kind: 'retention-deletes', records: 1 },
+  ]);
+  expect(
+    await warnings('alter-configs', { type: 'brokers', name: '1', set: { 'log.retention.ms': '7200000' } }),
+  ).toMatchObject([{ records: 3, topics: { names: ['orders'] } }, { kind: 'overridden' }]);
+});
+
+it('names the topic of each warning of kts apply', async () => {
+  const topics = [
+    ['orders', 30],
+    ['fresh', 7],
+  ].map(([name, ms]) => ({ name, configs: { 'retention.ms': ms } }));
+  const args = ['apply', '-f', '-', '--dry-run', '--bootstrap-server', cluster.node(1).brokerAddress];
+  const { stderr, exitCode } = await runTool(args, { stdin: JSON.stringify({ version: 1, topics }) });
+  expect(stderr).toContain('kts: topic orders: retention.ms=30 means');
+  expect(stderr).toContain('kts: topic fresh: retention.ms=7 means');
+  expect(stderr).toContain('4 records of topic orders; not yet read by 2 groups (fast, slow)');
+  expect(exitCode).toBe(0);
 });
 
 it('warns about compaction, min.insync.replicas and keys', async () => {
