@@ -1,8 +1,6 @@
 /** Reads a cluster's placement, sizes, racks and cordons, and plans how to balance it or to drain brokers. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { counted } from '../../base/plural.ts';
-import { sizeText } from '../../base/size-text.ts';
-import type { LogDirectory } from '../../client/admin/cluster.ts';
+import { describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { checkFields } from '../../client/options/check-options.ts';
@@ -10,15 +8,19 @@ import { callable, listOf, type OptionTable } from '../../client/options/option.
 import type { AdminClient } from '../admin-client.ts';
 import { type LogDirectories, logDirectories } from '../cluster/log-directories.ts';
 import { inOrder, partitionText } from '../topics/partition-list.ts';
+import { type BalanceWarning, balanceWarnings } from './balance-warnings.ts';
 import { findTopics, type LiveBroker, liveBrokers, ongoingReassignments } from './cluster-state.ts';
 import type { TargetBroker } from './layout.ts';
 import { planRebalance, type SizedPartition } from './rebalance.ts';
+import { findThrottled } from './throttles.ts';
+
+export type { BalanceWarning };
 
 export const BALANCE_PLAN_VERSION = 1;
 
 /** The options of `planBalance`. */
 export interface BalanceOptions {
-  /** Moves every replica off these brokers, which may be offline, and changes no other partition. */
+  /** Moves every replica off these brokers, which may be offline, and changes no other partitions. */
   readonly drain?: readonly number[] | undefined;
   /** Selects the topics to count and to move. By default, all. */
   readonly includesTopic?: ((topic: string) => boolean) | undefined;
@@ -38,13 +40,6 @@ export interface BrokerLoad {
   readonly replicas: number;
   readonly leaders: number;
   readonly bytes: number | null;
-}
-
-/** A limit of a plan. `brokers` are the brokers that it concerns. */
-export interface BalanceWarning {
-  readonly kind: 'sizes-unknown' | 'cordoned' | 'racks-in-part' | 'not-cordoned' | 'disk-space' | 'fewer-racks';
-  readonly brokers: readonly number[];
-  readonly message: string;
 }
 
 /** The result of `planBalance`. It is plain JSON, and has no moves if the cluster is balanced. */
@@ -79,8 +74,8 @@ export async function rejectOngoing(client: AdminClient): Promise<void> {
   throw balanceRejection('another reassignment is in progress', 'wait until it has finished, or cancel it');
 }
 
-async function currentPartitions(client: AdminClient, { includesTopic = () => true }: BalanceOptions) {
-  const names = (await listTopics(client.cluster)).map(({ name }) => name).filter((name) => includesTopic(name));
+async function currentPartitions(client: AdminClient) {
+  const names = (await listTopics(client.cluster)).map(({ name }) => name);
   const { topics } = await findTopics(client, names);
   return inOrder(
     [...topics.values()].flatMap(({ name: topic, partitions }) =>
@@ -142,64 +137,30 @@ function loads(partitions: readonly Partition[]): Map<number, BrokerLoad> {
   return found;
 }
 
-interface Planned {
-  readonly partitions: readonly Partition[];
-  readonly moves: readonly BalanceMove[];
-  readonly live: readonly TargetBroker[];
-  readonly directories: readonly LogDirectory[];
-  readonly drain: readonly number[];
+/** Brokers before Kafka 4.0 do not list fenced brokers, whose racks are then unknown. */
+async function racksOf({ cluster }: AdminClient, live: readonly LiveBroker[], drain: readonly number[]) {
+  const racks = new Map(live.map(({ id, rack }) => [id, rack]));
+  if (drain.every((id) => racks.has(id))) return racks;
+  const described = await describeCluster(cluster, { includeFenced: true }).catch(() => undefined);
+  for (const { id, rack } of described?.nodes ?? []) racks.set(id, rack);
+  return racks;
 }
 
-function warningsOf({ partitions, moves, live, directories, drain }: Planned): BalanceWarning[] {
-  const warnings: BalanceWarning[] = [];
-  const warn = (kind: BalanceWarning['kind'], list: readonly LiveBroker[], text: (brokers: string) => string) => {
-    const brokers = list.map(({ id }) => id);
-    const message = text(`broker${brokers.length === 1 ? '' : 's'} ${brokers.join(', ')}`);
-    if (brokers.length > 0) warnings.push({ kind, brokers, message });
-  };
-  const unsized = partitions.filter(({ sizeBytes }) => sizeBytes === undefined);
-  const holders = new Set(unsized.flatMap(({ replicas }) => replicas));
-  const silent = live.filter(({ id }) => holders.has(id) || directories.every(({ brokerId }) => brokerId !== id));
-  const unsizedText = (names: string) =>
-    `${names} did not report the sizes of ${counted(unsized.length, 'partition')}, so the plan ignores bytes and may miss cordons`;
-  if (unsized.length > 0) warn('sizes-unknown', silent, unsizedText);
-  const targets = live.filter(({ id }) => !drain.includes(id));
-  const cordoned = targets.filter(({ isCordoned }) => isCordoned);
-  warn('cordoned', cordoned, (names) => `no replica moves to cordoned ${names}`);
-  const rackless = targets.filter(({ rack }) => rack === null);
-  if (rackless.length < targets.length) {
-    warn('racks-in-part', rackless, (names) => `broker.rack is not set on ${names}, so the racks may be used unevenly`);
+function place(partitions: readonly Partition[], targets: readonly TargetBroker[], onlyDisplaced: boolean) {
+  try {
+    return planRebalance(partitions, targets, { onlyDisplaced });
+  } catch (error) {
+    if (!(error instanceof KtsError)) throw error;
+    throw balanceRejection(error.message, 'add or uncordon a broker, or lower the replication factor');
   }
-  const drained = live.filter(({ id }) => drain.includes(id));
-  const rackOf = new Map(live.map(({ id, rack }) => [id, rack]));
-  const racks = (ids: readonly number[]) => new Set(ids.map((id) => rackOf.get(id) ?? null).filter(Boolean)).size;
-  if (moves.some(({ before, after }) => racks(after) < racks(before))) {
-    warn('fewer-racks', drained, (names) => `without ${names}, some partitions span fewer racks`);
-  }
-  warn(
-    'not-cordoned',
-    drained.filter(({ isCordoned }) => !isCordoned),
-    (names) => `new partitions can still be placed on ${names}; set cordoned.log.dirs=* there to prevent that`,
-  );
-  for (const broker of targets) {
-    const own = directories.filter(({ brokerId, isCordoned }) => brokerId === broker.id && !isCordoned);
-    if (own.length === 0 || own.some(({ usableBytes }) => usableBytes < 0)) continue;
-    const freeBytes = own.reduce((sum, { usableBytes }) => sum + usableBytes, 0);
-    const incomingBytes = moves.reduce((sum, { before, after, copyBytes }) => {
-      const added = after.filter((id) => !before.includes(id));
-      return added.includes(broker.id) ? sum + (copyBytes ?? 0) / added.length : sum;
-    }, 0);
-    const text = (name: string) => `${name} receives ${sizeText(incomingBytes)}, but has ${sizeText(freeBytes)} free`;
-    if (incomingBytes > freeBytes) warn('disk-space', [broker], text);
-  }
-  return warnings;
 }
 
 export async function planBalance(client: AdminClient, options: BalanceOptions = {}): Promise<BalancePlan> {
   checkFields('planBalance()', OPTIONS, options);
-  const { drain = [] } = options;
+  const { drain = [], includesTopic = () => true } = options;
   await rejectOngoing(client);
-  const [online, placed] = await Promise.all([liveBrokers(client), currentPartitions(client, options)]);
+  const [online, all] = await Promise.all([liveBrokers(client), currentPartitions(client)]);
+  const placed = all.filter(({ topic }) => includesTopic(topic));
   checkAvailability(placed, online, drain);
   const directories = await readDirectories(client, drain);
   const partitions = withSizes(placed, directories);
@@ -210,7 +171,7 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
   const onlyDisplaced = drain.length > 0;
   const targets = live.filter(({ id }) => !drain.includes(id));
   const moves: BalanceMove[] = [];
-  const planned = planRebalance(partitions, targets, { onlyDisplaced }).map(({ replicas: after }, index) => {
+  const planned = place(partitions, targets, onlyDisplaced).map(({ replicas: after }, index) => {
     const current = partitions[index] as Partition;
     const { topic, partition, replicas: before, leader, sizeBytes } = current;
     if (String(before) === String(after) && (onlyDisplaced || leader === after[0])) return current;
@@ -221,6 +182,10 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
   });
   const [before, after] = [loads(partitions), loads(planned)];
   const ids = [...new Set([...live.map(({ id }) => id), ...drain])].sort((a, b) => a - b);
+  const racks = await racksOf(client, live, drain);
+  // Without the permission to read the brokers' configs, a throttled plan cannot be executed either.
+  const throttled = moves.length === 0 ? [] : await findThrottled(client, 'brokers').catch(() => []);
+  const throttledIds = throttled.map(({ name }) => Number(name));
   const isExact = moves.every(({ copyBytes }) => copyBytes !== null);
   return {
     version: BALANCE_PLAN_VERSION,
@@ -228,10 +193,10 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
     copyBytes: isExact ? moves.reduce((sum, { copyBytes }) => sum + (copyBytes ?? 0), 0) : null,
     brokers: ids.map((id) => ({
       id,
-      rack: live.find((broker) => broker.id === id)?.rack ?? null,
+      rack: racks.get(id) ?? null,
       before: before.get(id) ?? NO_LOAD,
       after: after.get(id) ?? NO_LOAD,
     })),
-    warnings: warningsOf({ partitions, moves, live, directories, drain }),
+    warnings: balanceWarnings({ all, partitions, moves, live, racks, directories, drain, throttledIds }),
   };
 }

@@ -1,30 +1,27 @@
 /**
- * Executes a balance plan in batches, and follows it to its end: the planned leaders are elected, and the throttles are
- * removed whether the plan completes, fails or is cancelled.
+ * Executes a balance plan in batches, and follows it to its end. However the run ends, its unfinished moves are cancelled
+ * and its throttle is removed. The reassignments of other clients are left alone.
  */
-import type { TopicPartition } from '../../client/offsets.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import { alterReassignments } from '../../client/admin/partitions.ts';
 import { checkFields } from '../../client/options/check-options.ts';
 import { callable, custom, type OptionTable, whole } from '../../client/options/option.ts';
-import { isUnreachable } from '../../client/unreachable-error.ts';
+import { isRetriable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { runLeaderElection } from '../topics/elections.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import { type BalanceMove, type BalancePlan, balanceRejection, copyCount, rejectOngoing } from './balance-plan.ts';
-import { cancelReassignment } from './cancel.ts';
+import { BalanceThrottle } from './balance-throttle.ts';
 import { findTopics, liveBrokers, ongoingReassignments } from './cluster-state.ts';
-import type { ReassignmentPlan } from './plan.ts';
-import { reassignmentProgress } from './progress.ts';
-import { reassignPartitions } from './reassign.ts';
-import { clearThrottles } from './throttles.ts';
 
 export const DEFAULT_BALANCE_THROTTLE = 50 * 2 ** 20;
 /** Keeps a request within the controller's record limit, and a topic's throttled replicas within a config's length. */
 const BATCH_PARTITIONS = 500;
 const POLL_MS = 500;
 /** How long brokers may take to learn of a reassignment's end, and a new leader to join the ISR. */
-const SETTLE_MS = 5_000;
+const SETTLE_MS = 10_000;
 
 /** The options of `executeBalance`. */
 export interface BalanceRunOptions {
@@ -32,8 +29,11 @@ export interface BalanceRunOptions {
   readonly throttle?: number | undefined;
   /** Cancels the moves in progress. Partitions that have finished moving stay where they are. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with the number of finished partitions, first when the cluster has accepted the first moves. */
-  readonly onProgress?: ((finished: number) => void) | undefined;
+  /**
+   * Called with the number of finished partitions and the offline brokers that the moves wait for, first when the
+   * cluster has accepted the first moves.
+   */
+  readonly onProgress?: ((finished: number, offline: readonly number[]) => void) | undefined;
 }
 
 /** The result of `executeBalance`. */
@@ -44,7 +44,7 @@ export interface BalanceResult {
   readonly finished: number;
   /** The finished partitions, as `topic-partition`, whose planned leader could not be elected. */
   readonly notElected: readonly string[];
-  /** The brokers that keep their throttle, because they are offline or another reassignment may depend on it. */
+  /** The brokers that keep the rate, because they are offline or another throttled reassignment is in progress. */
   readonly stillThrottled: readonly number[];
 }
 
@@ -54,116 +54,170 @@ const OPTIONS: OptionTable<BalanceRunOptions> = {
   onProgress: callable('(finished) => console.log(finished)'),
 };
 
-function toReassignment(moves: readonly BalanceMove[]): ReassignmentPlan {
-  return { partitions: moves.map(({ topic, partition, after }) => ({ topic, partition, replicas: after })), moves: [] };
-}
-
-/** Rejects moves that were planned for another placement. Returns those whose topic still exists. */
-async function currentMoves(client: AdminClient, moves: readonly BalanceMove[]): Promise<BalanceMove[]> {
-  const { topics } = await findTopics(
-    client,
-    moves.map(({ topic }) => topic),
-  );
-  const replicas = new Map(
-    [...topics.values()].flatMap(({ name: topic, partitions }) =>
+/** Returns the replicas of the moves' partitions as text. The partitions of a deleted topic are missing. */
+async function currentReplicas(client: AdminClient, moves: readonly BalanceMove[]): Promise<Map<string, string>> {
+  const names = moves.map(({ topic }) => topic);
+  const topics = names.length === 0 ? [] : [...(await findTopics(client, names)).topics.values()];
+  return new Map(
+    topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas }) => [partitionText({ topic, partition }), String(replicas)] as const),
     ),
   );
-  const existing = moves.filter(({ topic }) => topics.has(topic));
+}
+
+async function offlineOf(client: AdminClient, moves: readonly BalanceMove[]): Promise<number[]> {
+  const online = new Set((await liveBrokers(client)).map(({ id }) => id));
+  const needed = moves.flatMap(({ before, after }) =>
+    before.some((id) => online.has(id)) ? after : [...before, ...after],
+  );
+  return [...new Set(needed)].filter((id) => !online.has(id)).sort((a, b) => a - b);
+}
+
+/** Rejects moves that were planned for another state of the cluster. Returns those whose partition still exists. */
+async function checkedMoves(client: AdminClient, moves: readonly BalanceMove[]): Promise<BalanceMove[]> {
+  const replicas = await currentReplicas(client, moves);
+  const existing = moves.filter((move) => replicas.has(partitionText(move)));
   const stale = existing.find((move) => replicas.get(partitionText(move)) !== String(move.before));
-  if (stale === undefined) return existing;
-  throw balanceRejection(`the replicas of ${partitionText(stale)} have changed since the plan was made`, 'plan again');
+  if (stale !== undefined) {
+    throw balanceRejection(
+      `the replicas of ${partitionText(stale)} have changed since the plan was made`,
+      'plan again',
+    );
+  }
+  const [offline] = await offlineOf(client, existing);
+  if (offline !== undefined) throw balanceRejection(`broker ${offline} is offline`, 'start it, or plan again');
+  return existing;
+}
+
+/** Returns the moves that are in progress, without those whose target another client has replaced. */
+async function ownOngoing(client: AdminClient, moves: readonly BalanceMove[]): Promise<BalanceMove[]> {
+  const targets = new Map(
+    (await ongoingReassignments(client)).map((one) => [
+      partitionText(one),
+      String(one.replicas.filter((id) => !one.removing.includes(id)).sort()),
+    ]),
+  );
+  return moves.filter((move) => targets.get(partitionText(move)) === String(move.after.toSorted()));
 }
 
 class BalanceRun {
   readonly #client: AdminClient;
   readonly #options: BalanceRunOptions;
-  readonly #throttled: BalanceMove[] = [];
+  readonly #throttle: BalanceThrottle;
+  /** The moves that may be in progress. */
+  #started: readonly BalanceMove[] = [];
   readonly notElected: string[] = [];
   finished = 0;
 
   constructor(client: AdminClient, options: BalanceRunOptions) {
     this.#client = client;
     this.#options = options;
+    this.#throttle = new BalanceThrottle(client, options.throttle ?? DEFAULT_BALANCE_THROTTLE);
+  }
+
+  get #isAborted(): boolean {
+    return this.#options.signal?.aborted === true;
   }
 
   /** Returns whether every move of the batch has finished. */
   async runBatch(batch: readonly BalanceMove[]): Promise<boolean> {
-    const moves = await currentMoves(this.#client, batch);
-    if (this.#options.signal?.aborted) return false;
+    if (this.#isAborted) return false;
+    const moves = await checkedMoves(this.#client, batch);
+    await this.#throttle.apply(moves.filter((move) => copyCount([move]) > 0));
+    if (this.#isAborted) return false;
     await this.#start(moves.filter(({ before, after }) => String(before) !== String(after)));
-    this.#options.onProgress?.(this.finished);
-    const { complete, isCancelled } = await this.#follow(toReassignment(moves));
+    this.#options.onProgress?.(this.finished, []);
+    const { complete, isCancelled } = await this.#follow(moves);
     this.finished += complete.length;
     await this.#elect(complete);
     return !isCancelled;
   }
 
-  async #start(moves: readonly BalanceMove[]): Promise<void> {
-    if (moves.length === 0) return;
-    const { throttle = DEFAULT_BALANCE_THROTTLE } = this.#options;
-    const isThrottled = throttle > 0 && copyCount(moves) > 0;
-    if (isThrottled) this.#throttled.push(...moves);
-    const plan = toReassignment(moves);
-    const options = { additional: true, ...(isThrottled && { throttle }) };
-    const result = await reassignPartitions(this.#client, plan, options);
-    if (result.outcome === 'started') return;
-    if (result.outcome !== 'refused') throw balanceRejection(`the plan cannot start: ${result.outcome}`, 'plan again');
-    // The controller has accepted the other partitions.
-    await cancelReassignment(this.#client, plan);
-    throw result.partitions[0]?.error;
+  /** Returns the brokers that keep the throttle's rate. */
+  async cleanUp(): Promise<readonly number[]> {
+    await this.#cancel();
+    return this.#throttle.remove();
   }
 
-  async #follow(plan: ReassignmentPlan) {
+  /** Returns the error of each move, or null. */
+  async #assign(moves: readonly BalanceMove[], replicasOf: (move: BalanceMove) => readonly number[] | null) {
+    if (moves.length === 0) return [];
+    const wanted = moves.map((move) => ({ topic: move.topic, partition: move.partition, replicas: replicasOf(move) }));
+    const outcomes = await alterReassignments(this.#client.cluster, wanted);
+    return moves.map((move) => outcomes.get(partitionText(move)) ?? null);
+  }
+
+  async #start(moves: readonly BalanceMove[]): Promise<void> {
+    this.#started = moves;
+    const errors = await this.#assign(moves, ({ after }) => after);
+    const failure = errors.find((error) => error !== null && error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (failure) throw failure;
+  }
+
+  async #inspect(moves: readonly BalanceMove[]) {
+    const moving = await ownOngoing(this.#client, moves);
+    const others = moves.filter((move) => !moving.includes(move));
+    const replicas = await currentReplicas(this.#client, others);
+    const existing = others.filter((move) => replicas.has(partitionText(move)));
+    const complete = existing.filter((move) => replicas.get(partitionText(move)) === String(move.after));
+    this.#options.onProgress?.(this.finished + complete.length, await offlineOf(this.#client, moving));
+    return {
+      complete,
+      isMoving: moving.length > 0,
+      isDone: moving.length === 0 && complete.length === existing.length,
+    };
+  }
+
+  /** Brokers report replicas later than the controller, so a move counts as cancelled only if they differ for a while. */
+  async #follow(moves: readonly BalanceMove[]) {
     const { cluster } = this.#client;
-    const { signal, onProgress } = this.#options;
     let settled = cluster.deadline(SETTLE_MS);
     for (;;) {
-      const isAborted = signal?.aborted === true;
-      if (isAborted) await this.#cancel(plan);
-      const progress = await reassignmentProgress(this.#client, plan).catch((error: unknown) => {
+      const isAborted = this.#isAborted;
+      if (isAborted) await this.#cancel();
+      const state = await this.#inspect(moves).catch((error: unknown) => {
         // The moves continue while the controller fails over.
-        if (!isUnreachable(error) || isAborted || cluster.isClosed) throw error;
+        if (!isRetriable(error) || isAborted || cluster.isClosed) throw error;
       });
-      // A deleted topic has no replicas.
-      const partitions = progress?.partitions.filter(({ replicas }) => replicas.length > 0);
-      const complete = partitions?.filter(({ state }) => state === 'complete') ?? [];
-      if (partitions !== undefined) onProgress?.(this.finished + complete.length);
-      if (complete.length === partitions?.length) return { complete, isCancelled: false };
-      if (partitions?.some(({ state }) => state === 'in progress') ?? true) settled = cluster.deadline(SETTLE_MS);
-      if (isAborted || settled.passed) return { complete, isCancelled: true };
+      if (state?.isMoving ?? true) settled = cluster.deadline(SETTLE_MS);
+      if (state && (state.isDone || isAborted || settled.passed)) {
+        return { complete: state.complete, isCancelled: !state.isDone };
+      }
       await pause(cluster.runtime, POLL_MS);
     }
   }
 
-  async #cancel(plan: ReassignmentPlan): Promise<void> {
-    const result = await cancelReassignment(this.#client, plan);
-    if (result.outcome !== 'refused') return;
-    const failed = result.partitions.find(({ error }) => error.code !== ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
-    if (failed !== undefined) throw failed.error;
+  async #cancel(): Promise<void> {
+    if (this.#started.length === 0) return;
+    const moving = await ownOngoing(this.#client, this.#started);
+    const errors = await this.#assign(moving, () => null);
+    // The controller keeps the order of the cancelled target, which can make another replica the preferred leader.
+    const cancelled = moving.filter((_, index) => errors[index] === null);
+    await this.#assign(cancelled, ({ before }) => before);
+    const ended: readonly number[] = [ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
+    const failure = errors.find((error) => error !== null && !ended.includes(error.code));
+    if (failure) throw failure;
+    this.#started = [];
   }
 
-  async #elect(moved: readonly TopicPartition[]): Promise<void> {
+  async #elect(moved: readonly BalanceMove[]): Promise<void> {
     const { cluster } = this.#client;
     const deadline = cluster.deadline(SETTLE_MS);
     let partitions = moved.map(({ topic, partition }) => ({ topic, partition }));
     while (partitions.length > 0) {
       const { failed } = await runLeaderElection(this.#client, { kind: 'preferred', partitions });
       partitions = failed.map(({ topic, partition }) => ({ topic, partition }));
-      if (partitions.length === 0 || deadline.passed) break;
+      if (partitions.length === 0 || deadline.passed || this.#isAborted) break;
       await pause(cluster.runtime, POLL_MS);
     }
     this.notElected.push(...partitions.map(partitionText));
   }
+}
 
-  /** Returns the brokers that keep their throttle. */
-  async removeThrottles(): Promise<readonly number[]> {
-    if (this.#throttled.length === 0) return [];
-    if ((await ongoingReassignments(this.#client)).length === 0) {
-      return clearThrottles(this.#client, toReassignment(this.#throttled));
-    }
-    return [...new Set(this.#throttled.flatMap(({ before, after }) => [...before, ...after]))].sort((a, b) => a - b);
-  }
+function leftBehindError(cause: unknown): KtsError {
+  const hint = 'moves and throttles may remain; kts balance --cancel removes them';
+  const exitCode = cause instanceof KtsError ? { exitCode: cause.exitCode } : {};
+  return new KtsError((cause as Error).message, { hint, cause, ...exitCode });
 }
 
 export async function executeBalance(
@@ -172,10 +226,15 @@ export async function executeBalance(
   options: BalanceRunOptions = {},
 ): Promise<BalanceResult> {
   checkFields('executeBalance()', OPTIONS, options);
+  const resized = moves.find(({ before, after }) => before.length !== after.length);
+  if (resized !== undefined) {
+    const problem = `the plan changes the replication factor of ${partitionText(resized)}`;
+    throw balanceRejection(problem, 'use kts reassign-partitions for that');
+  }
   await rejectOngoing(client);
-  const online = new Set((await liveBrokers(client)).map(({ id }) => id));
-  const offline = (await currentMoves(client, moves)).flatMap(({ after }) => after).find((id) => !online.has(id));
-  if (offline !== undefined) throw balanceRejection(`broker ${offline} is offline`, 'start it, or plan again');
+  if ((await checkedMoves(client, moves)).length === 0 && moves.length > 0) {
+    throw balanceRejection('none of the planned partitions exists', 'plan again');
+  }
   const run = new BalanceRun(client, options);
   let isComplete = true;
   try {
@@ -183,11 +242,13 @@ export async function executeBalance(
       isComplete = await run.runBatch(moves.slice(start, start + BATCH_PARTITIONS));
     }
   } catch (error) {
-    // The first error explains the failure, and probably also why the throttles cannot be removed.
-    await run.removeThrottles().catch(() => {});
-    throw error;
+    // The first error explains the failure, and probably also why the clean-up fails.
+    const stillThrottled = await run.cleanUp().catch(() => undefined);
+    throw stillThrottled?.length === 0 ? error : leftBehindError(error);
   }
+  const stillThrottled = await run.cleanUp().catch((error: unknown) => {
+    throw leftBehindError(error);
+  });
   const { finished, notElected } = run;
-  const stillThrottled = await run.removeThrottles();
   return { outcome: isComplete ? 'balanced' : 'cancelled', finished, notElected, stillThrottled };
 }

@@ -53,7 +53,7 @@ function findChain(handovers: Handovers, counts: LeaderCounts, start: LayoutBrok
 }
 
 /** Reorders the replicas of the `changeable` partitions, which copies no data. */
-export function reorderLeaders(all: readonly LayoutPartition[], changeable = all): boolean {
+export function reorderLeaders(all: readonly LayoutPartition[], changeable: readonly LayoutPartition[]): boolean {
   const counts = new LeaderCounts(all);
   const handovers: Handovers = new Map();
   for (const partition of changeable) record(handovers, partition, 'add');

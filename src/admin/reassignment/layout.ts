@@ -2,7 +2,7 @@
 import type { LiveBroker } from './cluster-state.ts';
 
 export interface TargetBroker extends LiveBroker {
-  /** A cordoned broker keeps its replicas and receives no new ones. */
+  /** A cordoned broker receives no new replicas. */
   readonly isCordoned?: boolean;
 }
 
@@ -16,6 +16,11 @@ export interface LayoutPartition {
   readonly sizeBytes: number;
   /** The preferred leader first. */
   readonly replicas: LayoutBroker[];
+}
+
+/** The controller rejects every assignment that includes a cordoned broker, even one that only keeps its replica. */
+export function isChangeable({ replicas }: LayoutPartition): boolean {
+  return replicas.every(({ isCordoned }) => !isCordoned);
 }
 
 export function rackCount(replicas: readonly LayoutBroker[]): number {
@@ -50,7 +55,7 @@ export function movable(from: LayoutBroker, to: LayoutBroker): LayoutPartition[]
     replicas.every(({ rack }) => rack !== to.rack) ||
     replicas.some((other) => other !== from && other.rack === from.rack);
   return [...from.partitions]
-    .filter((partition) => !partition.replicas.includes(to) && keepsRacks(partition))
+    .filter((partition) => !partition.replicas.includes(to) && keepsRacks(partition) && isChangeable(partition))
     .sort((a, b) => a.sizeBytes - b.sizeBytes || a.partition - b.partition);
 }
 

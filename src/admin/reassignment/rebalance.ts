@@ -5,11 +5,12 @@
  * Its goals are, in this order: racks, replica counts, bytes and preferred leaders. No step undoes an earlier goal, so
  * planning ends. It ends only when no step applies, so a second plan is empty.
  */
-import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { KtsError } from '../../base/kts-error.ts';
 import { exchangeLeaders, reorderLeaders } from './even-leaders.ts';
 import { ByteTarget, evenBytes, evenCounts } from './even-replicas.ts';
 import {
   addReplica,
+  isChangeable,
   type LayoutBroker,
   type LayoutPartition,
   moveReplica,
@@ -48,18 +49,14 @@ function spareFollower({ replicas }: LayoutPartition): LayoutBroker {
 
 function resize(partition: LayoutPartition & { topic: string; factor: number }, open: readonly LayoutBroker[]): void {
   const { topic, factor, replicas } = partition;
+  for (const cordoned of replicas.filter(({ isCordoned }) => isCordoned)) removeReplica(partition, cordoned);
   while (replicas.length > factor) removeReplica(partition, spareFollower(partition));
   while (replicas.length < factor) {
     const unused = lightestFirst(open.filter((broker) => !replicas.includes(broker)));
     const added = inOtherRacks(unused, partition)[0] ?? unused[0];
     if (added === undefined) {
-      throw new KtsError(
-        `topic '${topic}' needs ${factor} brokers, but only ${replicas.length} can hold its replicas`,
-        {
-          hint: 'use more brokers or lower the replication factor',
-          exitCode: EXIT.refused,
-        },
-      );
+      const problem = `topic '${topic}' needs ${factor} brokers, but only ${replicas.length} can hold its replicas`;
+      throw new KtsError(problem, { hint: 'use more brokers or lower the replication factor' });
     }
     addReplica(partition, added);
   }
@@ -73,7 +70,10 @@ function spreadOverRacks(partition: LayoutPartition, open: readonly LayoutBroker
   }
 }
 
-/** Returns the partitions in the same order, placed on `targets` only. */
+/**
+ * Returns the partitions in the same order, placed on `targets` only. A partition on a cordoned broker is not changed
+ * unless it must be, and then it leaves that broker too.
+ */
 export function planRebalance(
   current: readonly SizedPartition[],
   targets: readonly TargetBroker[],
@@ -94,13 +94,14 @@ export function planRebalance(
   for (const partition of displaced.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) resize(partition, open);
   if (onlyDisplaced) reorderLeaders(partitions, displaced);
   else {
+    const changeable = partitions.filter(isChangeable);
     // If only some brokers have a rack, this would put a replica of every partition on them.
-    if (targets.every(({ rack }) => rack !== null)) for (const one of partitions) spreadOverRacks(one, open);
+    if (targets.every(({ rack }) => rack !== null)) for (const one of changeable) spreadOverRacks(one, open);
     const target = new ByteTarget(open);
     while (
       evenCounts(open) ||
       evenBytes(open, target) ||
-      reorderLeaders(partitions) ||
+      reorderLeaders(partitions, changeable) ||
       exchangeLeaders(partitions, open, target)
     );
   }

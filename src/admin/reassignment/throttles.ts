@@ -8,17 +8,18 @@ import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
+import { describeEntityConfigs, entityNames } from '../configs/configs.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import { type LiveBroker, liveBrokers } from './cluster-state.ts';
 import type { PlacedPartition, ReassignmentPlan } from './plan.ts';
 import type { StepOptions } from './steps.ts';
 import { checkStepOptions } from './steps.ts';
 
-const LEADER_RATE = 'leader.replication.throttled.rate';
-const FOLLOWER_RATE = 'follower.replication.throttled.rate';
+export const LEADER_RATE = 'leader.replication.throttled.rate';
+export const FOLLOWER_RATE = 'follower.replication.throttled.rate';
 const DIRECTORIES_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
-const LEADERS = 'leader.replication.throttled.replicas';
-const FOLLOWERS = 'follower.replication.throttled.replicas';
+export const LEADERS = 'leader.replication.throttled.replicas';
+export const FOLLOWERS = 'follower.replication.throttled.replicas';
 const SET = 0;
 const DELETE = 1;
 /** The timeout for changing the config of one broker. */
@@ -67,7 +68,7 @@ function changesOf(resource: Resource, values: Values): ConfigChange[] {
 }
 
 /** Changes each broker separately, so that an unresponsive broker does not block the others. Null removes a value. */
-async function changeBrokers(
+export async function changeBrokers(
   { cluster, ofControllers = false }: AdminClient,
   ids: readonly number[],
   values: Values,
@@ -85,7 +86,7 @@ async function changeBrokers(
  * Batches topics into few requests: each request costs the controller tens of milliseconds, and a plan may have
  * thousands of topics.
  */
-function changeTopics(
+export function changeTopics(
   { cluster, ofControllers = false }: AdminClient,
   names: readonly string[],
   valuesOf: (topic: string) => Values,
@@ -94,7 +95,7 @@ function changeTopics(
   return alterEach(cluster, changes, { anyNode: ofControllers });
 }
 
-function throwFirst(failures: readonly unknown[]): void {
+export function throwFirst(failures: readonly unknown[]): void {
   if (failures.length > 0) throw failures[0];
 }
 
@@ -138,8 +139,33 @@ export async function throttleDirectories(
   onStep?.({ step: 'directories throttled', rate });
 }
 
+/** Returns the online brokers or the topics that have replication throttle configs, each with only those configs. */
+export async function findThrottled(client: AdminClient, type: 'brokers' | 'topics') {
+  const keys = [LEADER_RATE, FOLLOWER_RATE, LEADERS, FOLLOWERS];
+  const names = await entityNames(client, type);
+  // A cluster lists its brokers in no particular order.
+  if (type === 'brokers') names.sort((a, b) => Number(a) - Number(b));
+  return (names.length === 0 ? [] : await describeEntityConfigs(client, type, names))
+    .map(({ name, entries }) => ({ type, name, entries: entries.filter((entry) => keys.includes(entry.name)) }))
+    .filter(({ entries }) => entries.length > 0);
+}
+
+/** Removes the replication throttles that `findThrottled` has found. */
+export async function removeThrottles(
+  { cluster }: AdminClient,
+  throttled: Awaited<ReturnType<typeof findThrottled>>,
+): Promise<void> {
+  const changes = throttled.flatMap(({ type, name, entries }) =>
+    changesOf(
+      { type: type === 'topics' ? ResourceType.topic : ResourceType.broker, name },
+      entries.map((entry) => [entry.name, null]),
+    ),
+  );
+  throwFirst((await alterEach(cluster, changes)).filter((error) => !isDeletedTopic(error)));
+}
+
 /** A deleted topic has no throttles left to remove. */
-function isDeletedTopic(error: unknown): boolean {
+export function isDeletedTopic(error: unknown): boolean {
   return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 

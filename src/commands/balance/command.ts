@@ -1,8 +1,11 @@
 /** `kts balance`: previews or executes a plan that balances the cluster or drains brokers. */
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { expandUnit } from '../../admin/configs/config-units.ts';
-import { type BalanceMove, type BalancePlan, copyCount, planBalance } from '../../admin/reassignment/balance-plan.ts';
+import { type BalancePlan, copyCount, planBalance } from '../../admin/reassignment/balance-plan.ts';
 import { type BalanceResult, DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../admin/reassignment/balance-run.ts';
+import { cancelReassignment } from '../../admin/reassignment/cancel.ts';
+import { ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
+import { findThrottled, removeThrottles } from '../../admin/reassignment/throttles.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
@@ -17,7 +20,17 @@ import type { Shown } from '../../console/show/shown.ts';
 import { balanceTable } from './options.ts';
 import { readMoves } from './read-plan.ts';
 
-type Outcome = Partial<BalancePlan> & Pick<BalancePlan, 'moves'> & { readonly result?: BalanceResult };
+type Planned = Partial<BalancePlan> & Pick<BalancePlan, 'moves'> & { readonly result?: BalanceResult };
+
+interface Cancelled {
+  readonly cancelledPartitions: number;
+  readonly unthrottledBrokers: number;
+  readonly unthrottledTopics: number;
+}
+
+type Outcome = Planned | Cancelled;
+
+const SIGNAL_EXIT_CODES: Readonly<Record<string, number>> = { SIGHUP: 129, SIGTERM: 143 };
 
 const bytesText = (bytes: number | null) => (bytes === null ? 'unknown' : sizeText(bytes));
 
@@ -45,6 +58,7 @@ export default class Balance extends Command<Outcome> {
 
   async run(): Promise<Outcome> {
     const { context, options } = this;
+    if (options.has('cancel')) return this.#cancelAll();
     const [drain, throttle, path] = [this.#drained(), this.#throttle(), options.value('plan')];
     const executes = options.has('execute');
     if (path !== undefined && !executes) throw usageError('--plan requires --execute');
@@ -54,8 +68,32 @@ export default class Balance extends Command<Outcome> {
     try {
       const plan = saved ?? (await this.#preview(client, drain));
       if (!executes || plan.moves.length === 0) return plan;
-      if (saved === undefined) await this.#confirm(plan.moves);
+      if (saved === undefined) await this.#confirm(`Change ${counted(plan.moves.length, 'partition')}?`);
       return { ...plan, result: await this.#execute(client, plan, throttle) };
+    } finally {
+      client.cluster.close();
+    }
+  }
+
+  async #cancelAll(): Promise<Cancelled> {
+    const other = ['execute', 'drain', 'throttle', 'plan'].find((name) => this.options.has(name));
+    if (other !== undefined) throw usageError(`--cancel cannot be combined with --${other}`);
+    const client = { cluster: await connectAdmin(this.context, this.options, '') };
+    try {
+      const partitions = await ongoingReassignments(client);
+      const [brokers, topics] = [await findThrottled(client, 'brokers'), await findThrottled(client, 'topics')];
+      const throttled = `${counted(brokers.length, 'broker')} and ${counted(topics.length, 'topic')}`;
+      if (partitions.length + brokers.length + topics.length > 0) {
+        await this.#confirm(`Cancel ${counted(partitions.length, 'move')}, and remove the throttles of ${throttled}?`);
+      }
+      const result = await cancelReassignment(client, { partitions, moves: [] });
+      if (result.outcome === 'refused') throw result.partitions[0]?.error;
+      await removeThrottles(client, [...topics, ...brokers]);
+      return {
+        cancelledPartitions: partitions.length,
+        unthrottledBrokers: brokers.length,
+        unthrottledTopics: topics.length,
+      };
     } finally {
       client.cluster.close();
     }
@@ -92,26 +130,33 @@ export default class Balance extends Command<Outcome> {
     return plan;
   }
 
-  async #confirm(moves: readonly BalanceMove[]): Promise<void> {
+  async #confirm(question: string): Promise<void> {
     const { context } = this;
     if (this.options.has('force') || !canPrompt(context)) return;
-    context.output.err(`Change ${counted(moves.length, 'partition')}? [y/N] `);
+    context.output.err(`${question} [y/N] `);
     if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
     const hint = 'pass --force to skip the confirmation';
     throw new CommandError('cancelled; nothing was changed', { stage: 'run', hint });
   }
 
-  async #execute(client: AdminClient, plan: Outcome, throttle: number): Promise<BalanceResult> {
+  async #execute(client: AdminClient, plan: Planned, throttle: number): Promise<BalanceResult> {
     const abort = new AbortController();
     const release = this.context.onStop((reason) => {
       if (reason === 'EPIPE') return;
-      this.exitCode = reason === 'SIGTERM' ? 143 : 130;
-      this.#report('cancelling the unfinished moves and removing the throttle');
+      this.exitCode = SIGNAL_EXIT_CODES[reason] ?? 130;
       abort.abort();
+      // After SIGHUP, a write to the terminal fails and would end the process before the throttle is removed.
+      if (reason !== 'SIGHUP') this.#report('cancelling the unfinished moves and removing the throttle');
     });
     let finished = 0;
-    const onProgress = (count: number) => {
+    let reported: readonly number[] = [];
+    const onProgress = (count: number, offline: readonly number[]) => {
       finished = count;
+      if (abort.signal.aborted) return;
+      for (const id of offline.filter((one) => !reported.includes(one))) {
+        this.#report(`broker ${id} is offline, and its moves wait for it; start it, or press Ctrl-C to cancel them`);
+      }
+      reported = offline;
     };
     const total = counted(plan.moves.length, 'partition');
     const spinner = startProgress(this.context, () => `${countText(finished)} of ${total} finished; Ctrl-C cancels`);
@@ -126,15 +171,26 @@ export default class Balance extends Command<Outcome> {
       this.#report(`the planned leader is not in sync in ${partitions}; run kts balance again later`);
     }
     if (stillThrottled.length > 0) {
-      const why = 'it is offline, or another reassignment is in progress';
-      this.#report(`the throttle remains on broker ${stillThrottled.join(', ')}: ${why}`);
+      const why = 'it is offline, or another reassignment uses the throttle';
+      const remedy = 'remove it later with kts balance --cancel';
+      this.#report(`the throttle remains on broker ${stillThrottled.join(', ')}, because ${why}; ${remedy}`);
     }
     const isPartial = outcome === 'cancelled' || notElected.length + stillThrottled.length > 0;
     if (isPartial && this.exitCode === EXIT.ok) this.exitCode = EXIT.partial;
     return result;
   }
 
-  render({ moves, brokers, result }: Outcome): void {
+  render(outcome: Outcome): void {
+    if ('moves' in outcome) this.#renderPlanned(outcome);
+    else this.#renderCancelled(outcome);
+  }
+
+  #renderCancelled(outcome: Cancelled): void {
+    const throttled = `${counted(outcome.unthrottledBrokers, 'broker')} and ${counted(outcome.unthrottledTopics, 'topic')}`;
+    this.print(`Cancelled ${counted(outcome.cancelledPartitions, 'move')}, and removed the throttles of ${throttled}.`);
+  }
+
+  #renderPlanned({ moves, brokers, result }: Planned): void {
     if (result !== undefined) {
       const counts = `${countText(result.finished)} of ${counted(moves.length, 'partition')}`;
       this.print(`${result.outcome === 'cancelled' ? 'Cancelled after changing' : 'Changed'} ${counts}.`);

@@ -8,6 +8,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { checkAccessOptions, requiresSignIn, setUpAccess } from './access/setup.ts';
 import type { AccessOptions } from './access-options.ts';
 import { createApp } from './app.ts';
+import { cancelBalance } from './changes/balance.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { expectedHosts } from './guards.ts';
 import { openStorage, type StorageOptions } from './storage.ts';
@@ -101,6 +102,8 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     url: token === undefined ? base : `${base}/?token=${encodeURIComponent(token)}`,
     port: server.port,
     async close() {
+      // Nothing would finish the plan or remove its throttle.
+      await Promise.all([...clusters.values()].map(cancelBalance));
       for (const cluster of clusters.values()) cluster.close();
       await server.close();
       closeFiles();

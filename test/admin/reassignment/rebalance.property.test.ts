@@ -55,11 +55,16 @@ it('keeps replica counts, respects racks and cordons, and leaves nothing for a s
       for (const [index, { replicas }] of after.entries()) {
         const before = current[index]?.replicas ?? [];
         expect([replicas.length, new Set(replicas).size]).toEqual([before.length, before.length]);
+        if (before.some((id) => brokers[id]?.isCordoned)) {
+          expect(replicas).toEqual(before);
+          continue;
+        }
         const possible = Math.min(before.length, racksOf(open.map(({ id }) => id)));
         expect(racksOf(replicas)).toBeGreaterThanOrEqual(Math.max(possible, racksOf(before)));
       }
       expect(copies(current, after).filter((id) => brokers[id]?.isCordoned)).toEqual([]);
-      for (const inRack of Map.groupBy(open, ({ rack }) => rack).values()) {
+      // The partitions of cordoned brokers can keep the other brokers uneven.
+      for (const inRack of Map.groupBy(open.length < brokers.length ? [] : open, ({ rack }) => rack).values()) {
         expect(spread(totals(after, inRack).replicas)).toBeLessThanOrEqual(1);
       }
       expect(plan(after, brokers)).toEqual(after);
@@ -106,6 +111,16 @@ it('drains a broker without changing other partitions', () => {
 const rackless = (count: number) => range(count).map((id) => ({ id, rack: null }));
 const placed = (count: number, place: (partition: number) => Pick<SizedPartition, 'replicas' | 'sizeBytes'>) =>
   range(count).map((partition) => ({ topic: 't', partition, ...place(partition) }));
+
+it('moves a drained partition off a cordoned broker too', () => {
+  const brokers = rackless(4).map((broker) => ({ ...broker, isCordoned: broker.id === 1 }));
+  const current = placed(2, (at) => ({ replicas: [at === 0 ? 0 : 2, 1] }));
+  const [moved, kept] = plan(current, brokers.slice(1), { onlyDisplaced: true });
+  expect([moved?.replicas.toSorted(), kept?.replicas]).toEqual([
+    [2, 3],
+    [2, 1],
+  ]);
+});
 
 it('exchanges large replicas for small ones, unless a size is unknown', () => {
   const current = placed(8, (at) => ({ replicas: [at % 2], sizeBytes: at % 2 === 0 ? 100 * MIB : 0 }));

@@ -6,6 +6,8 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { type BalancePlan, copyCount, planBalance } from '../../../admin/reassignment/balance-plan.ts';
 import { DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../../admin/reassignment/balance-run.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { defineRoute } from '../route.ts';
@@ -15,6 +17,8 @@ import { brokerIds, topicPartition } from './fields.ts';
 
 const MAX_STORED_PLANS = 16;
 const MAX_LISTED_MOVES = 200;
+/** Shorter than the ten seconds after which Docker kills a stopping container. */
+const CANCEL_WAIT_MS = 8_000;
 
 const loadSchema = z.object({ replicas: z.number(), leaders: z.number(), bytes: figure });
 const runSchema = z.object({
@@ -22,13 +26,18 @@ const runSchema = z.object({
   partitions: z.number(),
   finished: z.number(),
   notElected: z.number().describe('The number of partitions whose planned leader could not be elected'),
+  offline: z.array(z.number()).describe('The offline brokers that the moves wait for'),
+  stillThrottled: z.array(z.number()).describe('The brokers from which the throttle could not be removed'),
   error: z.string().optional(),
 });
 
+type StoredPlan = BalancePlan & { readonly drain: readonly number[] };
+
 interface Balancing {
-  readonly plans: Map<string, BalancePlan>;
+  readonly plans: Map<string, StoredPlan>;
   run?: z.output<typeof runSchema>;
-  abort?: AbortController;
+  /** Resolves when the run has ended. */
+  cancel?: () => Promise<void>;
 }
 
 const balancing = new WeakMap<Cluster, Balancing>();
@@ -39,19 +48,32 @@ function balancingOf(cluster: Cluster): Balancing {
   return state;
 }
 
-/** Returns the function that cancels the plan that the dashboard is executing, if there is one. */
-export function balanceCanceller(cluster: Cluster): (() => void) | undefined {
-  const { run, abort } = balancingOf(cluster);
-  return run?.state === 'running' ? () => abort?.abort() : undefined;
+export function isBalancing(cluster: Cluster): boolean {
+  return balancingOf(cluster).run?.state === 'running';
+}
+
+/** Cancels the plan that the dashboard is executing, if there is one, and waits until its throttle is removed. */
+export async function cancelBalance(cluster: Cluster): Promise<void> {
+  const ended = isBalancing(cluster) ? balancingOf(cluster).cancel?.() : undefined;
+  if (ended !== undefined) await waitAtMost(cluster.client.runtime.timers, CANCEL_WAIT_MS, ended);
+}
+
+/** The state of the cluster prevents the plan. Status 403 would suggest a missing permission. */
+function throwConflict(error: unknown): never {
+  const isConflict = error instanceof KtsError && error.exitCode === EXIT.refused;
+  throw isConflict ? new HttpError(409, error.message, error.hint) : error;
 }
 
 function rejectRunning(cluster: Cluster): void {
-  if (balanceCanceller(cluster) === undefined) return;
+  if (!isBalancing(cluster)) return;
   throw new HttpError(409, 'another reassignment is in progress', 'wait until it has finished, or cancel it');
 }
 
-function store({ plans }: Balancing, plan: BalancePlan): string {
-  const id = createHash('sha256').update(JSON.stringify(plan.moves)).digest('hex').slice(0, 16);
+function store({ plans }: Balancing, plan: StoredPlan): string {
+  const id = createHash('sha256')
+    .update(JSON.stringify([plan.drain, plan.moves]))
+    .digest('hex')
+    .slice(0, 16);
   plans.delete(id);
   plans.set(id, plan);
   for (const oldest of [...plans.keys()].slice(0, -MAX_STORED_PLANS)) plans.delete(oldest);
@@ -66,26 +88,32 @@ function start(cluster: Cluster, plan: BalancePlan, throttle: number): Promise<v
     partitions: plan.moves.length,
     finished: 0,
     notElected: 0,
+    offline: [],
+    stillThrottled: [],
   };
   const abort = new AbortController();
-  Object.assign(balancingOf(cluster), { run, abort });
-  return new Promise((resolve, reject) => {
-    const onProgress = (finished: number) => {
-      run.finished = finished;
-      resolve();
-    };
-    executeBalance({ cluster: cluster.client }, plan, { throttle, signal: abort.signal, onProgress }).then(
-      ({ outcome, finished, notElected }) => {
-        Object.assign(run, { state: outcome, notElected: notElected.length });
-        cluster.invalidate();
-        onProgress(finished);
-      },
-      (error: Error) => {
-        Object.assign(run, { state: 'failed', error: error.message });
-        reject(error);
-      },
-    );
-  });
+  const started = Promise.withResolvers<void>();
+  const onProgress = (finished: number, offline: readonly number[]) => {
+    Object.assign(run, { finished, offline });
+    started.resolve();
+  };
+  const ended = executeBalance({ cluster: cluster.client }, plan, { throttle, signal: abort.signal, onProgress }).then(
+    ({ outcome, finished, notElected, stillThrottled }) => {
+      Object.assign(run, { state: outcome, notElected: notElected.length, stillThrottled });
+      cluster.invalidate();
+      onProgress(finished, []);
+    },
+    (error: Error) => {
+      Object.assign(run, { state: 'failed', offline: [], error: error.message });
+      started.reject(error);
+    },
+  );
+  const cancel = () => {
+    abort.abort();
+    return ended;
+  };
+  Object.assign(balancingOf(cluster), { run, cancel });
+  return started.promise.catch(throwConflict);
 }
 
 export const balanceChanges = [
@@ -123,12 +151,15 @@ export const balanceChanges = [
       const includesTopic = (topic: string) => access.can('view', { topic });
       const plan =
         id === undefined
-          ? await planBalance({ cluster: cluster.client }, { drain, includesTopic })
+          ? {
+              ...(await planBalance({ cluster: cluster.client }, { drain, includesTopic }).catch(throwConflict)),
+              drain,
+            }
           : state.plans.get(id);
       if (plan === undefined) throw new HttpError(409, `plan '${id}' has expired`, 'preview the change again');
       const { moves, copyBytes, brokers, warnings } = plan;
       const largest = moves.toSorted((a, b) => (b.copyBytes ?? 0) - (a.copyBytes ?? 0)).slice(0, MAX_LISTED_MOVES);
-      const drained = drain.flatMap((broker) => option('--drain', broker));
+      const drained = plan.drain.flatMap((broker) => option('--drain', broker));
       return {
         details: {
           plan: store(state, plan),

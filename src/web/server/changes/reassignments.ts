@@ -16,7 +16,7 @@ import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { optional, type Snapshot } from '../snapshot.ts';
 import { figure } from '../summaries.ts';
-import { balanceCanceller } from './balance.ts';
+import { cancelBalance, isBalancing } from './balance.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { brokerIds, MAX_PARTITIONS, replicationFactor, topicName, topicPartition } from './fields.ts';
 
@@ -225,15 +225,14 @@ export const reassignmentChanges = [
       const partitions = inOrder(await ongoingReassignments(admin)).map(({ topic, partition, replicas, removing }) => {
         return { topic, partition, replicas: replicas.filter((id) => !removing.includes(id)) };
       });
-      const cancelBalance = balanceCanceller(cluster);
-      if (partitions.length === 0 && !cancelBalance) throw new HttpError(409, 'no reassignment is in progress');
+      if (partitions.length === 0 && !isBalancing(cluster)) throw new HttpError(409, 'no reassignment is in progress');
       return {
         details: { partitions: partitions.length },
         commands: [planCommand(['--cancel', '--preserve-throttles'], partitions)],
         topics: partitions.map(({ topic }) => topic),
         apply: async () => {
+          await cancelBalance(cluster);
           const result = await cancelReassignment(admin, { partitions, moves: [] });
-          cancelBalance?.();
           if (result.outcome === 'refused') throwFirstError(result.partitions.map(({ error }) => error));
         },
       };

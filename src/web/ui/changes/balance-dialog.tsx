@@ -1,8 +1,9 @@
 /** The dialogs that balance the cluster and drain a broker, and the note that follows their plan. */
 import { useState } from 'preact/hooks';
-import type { BalanceWarning } from '../../../admin/reassignment/balance-plan.ts';
+import type { BalanceWarning } from '../../../admin/reassignment/balance-warnings.ts';
 import type { Output } from '../api.ts';
 import { Note } from '../components/layout.tsx';
+import { serverText } from '../components/loaded.tsx';
 import { formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
@@ -36,7 +37,12 @@ const strings = defineStrings({
     copies: 'Copies',
     warnings: {
       'sizes-unknown': (ids) => `Sizes are unknown on broker ${ids}, so the plan ignores bytes and may miss cordons.`,
-      cordoned: (ids) => `No replica moves to cordoned broker ${ids}.`,
+      'topics-excluded': (ids) => `Replicas of hidden topics stay on broker ${ids} and are not counted.`,
+      cordoned: (ids) =>
+        `No replica moves to cordoned broker ${ids}, and the partitions there cannot change until they are drained.`,
+      'leaves-cordoned': (ids) =>
+        `The moved partitions also leave cordoned broker ${ids}, because no new assignment may include it.`,
+      throttled: (ids) => `A replication throttle is already set on broker ${ids}, and stays set after the plan.`,
       'racks-in-part': (ids) => `broker.rack is not set on broker ${ids}, so the racks may be used unevenly.`,
       'fewer-racks': (ids) => `Without broker ${ids}, some partitions span fewer racks.`,
       'not-cordoned': (ids) =>
@@ -52,6 +58,9 @@ const strings = defineStrings({
     progress: (state: string, { finished, partitions }: Run) =>
       `${state}: ${formatCount(finished)} of ${formatCountOf(partitions, 'partition')} finished.`,
     notElected: (count: number) => `The planned leader of ${formatCountOf(count, 'partition')} could not be elected.`,
+    offline: (ids: string) => `Broker ${ids} is offline, and its moves wait for it. Start it, or cancel them.`,
+    stillThrottled: (ids: string) =>
+      `The throttle could not be removed from broker ${ids}, because the broker was offline or another reassignment used the throttle.`,
   },
   zh: {
     balance: '均衡集群',
@@ -72,7 +81,10 @@ const strings = defineStrings({
     copies: '复制量',
     warnings: {
       'sizes-unknown': (ids) => `Broker ${ids} 上的分区大小未知，因此计划不考虑数据量，也可能遗漏封锁设置。`,
-      cordoned: (ids) => `Broker ${ids} 已封锁，不会有副本迁入。`,
+      'topics-excluded': (ids) => `隐藏主题的副本仍会留在 Broker ${ids} 上，且未计入统计。`,
+      cordoned: (ids) => `Broker ${ids} 已封锁，不会有副本迁入；其上的分区在腾空之前无法更改。`,
+      'leaves-cordoned': (ids) => `新的分配不能包含已封锁的 Broker ${ids}，因此迁移的分区也会从其上迁出。`,
+      throttled: (ids) => `Broker ${ids} 上已设置复制限流，计划结束后仍会保留。`,
       'racks-in-part': (ids) => `Broker ${ids} 未设置 broker.rack，副本在机架间的分布可能不均。`,
       'fewer-racks': (ids) => `移出 Broker ${ids} 后，部分分区跨越的机架会减少。`,
       'not-cordoned': (ids) => `新分区仍可能分配到 Broker ${ids}。在其上设置 cordoned.log.dirs=* 可避免这种情况。`,
@@ -82,6 +94,8 @@ const strings = defineStrings({
     progress: (state, { finished, partitions }) =>
       `${state}：${formatCount(partitions)} 个分区中已完成 ${formatCount(finished)} 个。`,
     notElected: (count) => `${formatCount(count)} 个分区未能选出计划中的 Leader。`,
+    offline: (ids) => `Broker ${ids} 已离线，相关迁移正在等待。请启动它，或取消迁移。`,
+    stillThrottled: (ids) => `未能移除 Broker ${ids} 的限流：该 Broker 当时离线，或另一个重分配正在使用限流。`,
   },
 });
 
@@ -90,14 +104,14 @@ export const drainLabel = strings.drain;
 
 function loadColumn(brokers: readonly Broker[], field: keyof Broker['before']) {
   const format = field === 'bytes' ? formatBytes : formatCount;
-  const most = Math.max(...brokers.flatMap(({ before, after }) => [before[field] ?? 0, after[field] ?? 0]));
+  const most = Math.max(1, ...brokers.flatMap(({ before, after }) => [before[field] ?? 0, after[field] ?? 0]));
   const cell = ({ before, after }: Broker) => (
     <span class="change-load">
       <span>
         {format(before[field])} → <b>{format(after[field])}</b>
       </span>
-      <Bar to={(before[field] ?? 0) / most} tone="plain" />
-      <Bar to={(after[field] ?? 0) / most} />
+      {before[field] !== null && <Bar to={before[field] / most} tone="plain" />}
+      {after[field] !== null && <Bar to={after[field] / most} />}
     </span>
   );
   return { label: strings[field], cell };
@@ -168,10 +182,14 @@ export function DrainDialog({ broker }: { broker: number | string }) {
 
 export function BalanceNote({ run }: { run: Run }) {
   const tones = { running: 'plain', balanced: 'ok', cancelled: 'plain', failed: 'bad' } as const;
+  const problems = [
+    run.offline.length > 0 && strings.offline(run.offline.join(', ')),
+    run.notElected > 0 && strings.notElected(run.notElected),
+    run.stillThrottled.length > 0 && strings.stillThrottled(run.stillThrottled.join(', ')),
+  ].filter(Boolean);
   return (
-    <Note tone={run.notElected > 0 ? 'warn' : tones[run.state]}>
-      {strings.progress(strings.states[run.state], run)} {run.notElected > 0 && strings.notElected(run.notElected)}{' '}
-      {run.error}
+    <Note tone={problems.length > 0 ? 'warn' : tones[run.state]}>
+      {[strings.progress(strings.states[run.state], run), ...problems, serverText(run.error ?? '')].join(' ')}
     </Note>
   );
 }

@@ -2,6 +2,7 @@
  * Maps the server's English error texts to Chinese, as gettext does. In a key, `{}` is an interpolated value. In a
  * translation, `{1}` inserts the first value unchanged, and `{1t}` translates it too; never use that for a name.
  */
+import { BALANCE_ERRORS } from './balance-errors.ts';
 import { HTTP_ERRORS } from './http-errors.ts';
 import { OTHER_ERRORS } from './other-errors.ts';
 
@@ -20,4 +21,9 @@ const ZOD_ERRORS = {
   'Unrecognized key: {}': '未知字段 {1}',
 };
 
-export const CATALOG: Readonly<Record<string, string>> = { ...HTTP_ERRORS, ...OTHER_ERRORS, ...ZOD_ERRORS };
+export const CATALOG: Readonly<Record<string, string>> = {
+  ...HTTP_ERRORS,
+  ...OTHER_ERRORS,
+  ...BALANCE_ERRORS,
+  ...ZOD_ERRORS,
+};

@@ -1,0 +1,150 @@
+/** Finds the limits of a balance plan: what it could not measure, may not change, or makes worse. */
+import { counted } from '../../base/plural.ts';
+import { sizeText } from '../../base/size-text.ts';
+import type { LogDirectory } from '../../client/admin/cluster.ts';
+import type { TargetBroker } from './layout.ts';
+import type { PlacedPartition } from './plan.ts';
+import type { SizedPartition } from './rebalance.ts';
+
+/** A limit of a plan. `brokers` are the brokers that it concerns. */
+export interface BalanceWarning {
+  readonly kind:
+    | 'sizes-unknown'
+    | 'topics-excluded'
+    | 'cordoned'
+    | 'leaves-cordoned'
+    | 'racks-in-part'
+    | 'fewer-racks'
+    | 'not-cordoned'
+    | 'disk-space'
+    | 'throttled';
+  readonly brokers: readonly number[];
+  readonly message: string;
+}
+
+interface Move {
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly copyBytes: number | null;
+}
+
+interface Planned {
+  /** The partitions that the client can see, including those that the plan excludes. */
+  readonly all: readonly PlacedPartition[];
+  readonly partitions: readonly SizedPartition[];
+  readonly moves: readonly Move[];
+  readonly live: readonly TargetBroker[];
+  readonly racks: ReadonlyMap<number, string | null>;
+  readonly directories: readonly LogDirectory[];
+  readonly drain: readonly number[];
+  readonly throttledIds: readonly number[];
+}
+
+const idsOf = (brokers: readonly TargetBroker[]) => brokers.map(({ id }) => id);
+
+function about(kind: BalanceWarning['kind'], ids: readonly number[], text: (names: string) => string) {
+  const brokers = [...new Set(ids)].sort((a, b) => a - b);
+  const message = text(`broker${brokers.length === 1 ? '' : 's'} ${brokers.join(', ')}`);
+  return brokers.length === 0 ? [] : [{ kind, brokers, message }];
+}
+
+function unknownSizes({ partitions, live, directories }: Planned): BalanceWarning[] {
+  const unsized = partitions.filter(({ sizeBytes }) => sizeBytes === undefined);
+  if (unsized.length === 0) return [];
+  const holders = new Set(unsized.flatMap(({ replicas }) => replicas));
+  const silent = idsOf(live).filter((id) => holders.has(id) || directories.every(({ brokerId }) => brokerId !== id));
+  const effect = 'so the plan ignores bytes and may miss cordons';
+  const count = counted(unsized.length, 'partition');
+  return about('sizes-unknown', silent, (names) => `${names} did not report the sizes of ${count}, ${effect}`);
+}
+
+/** Log directories also list the replicas of topics that the client may not describe. */
+function excludedTopics({ all, partitions, directories, drain }: Planned): BalanceWarning[] {
+  const included = new Set(partitions.map(({ topic }) => topic));
+  const isExcluded = ({ topic }: { readonly topic: string }) => !included.has(topic);
+  const holders = [
+    ...all.filter(isExcluded).flatMap(({ replicas }) => replicas),
+    ...directories.filter(({ replicas }) => replicas.some(isExcluded)).map(({ brokerId }) => brokerId),
+  ];
+  return about(
+    'topics-excluded',
+    holders.filter((id) => drain.length === 0 || drain.includes(id)),
+    (names) => `replicas of hidden or excluded topics stay on ${names} and are not counted`,
+  );
+}
+
+function cordons({ live, drain, moves }: Planned): BalanceWarning[] {
+  const cordoned = idsOf(live.filter(({ isCordoned }) => isCordoned));
+  if (drain.length === 0) {
+    const text = (names: string) =>
+      `no replica moves to cordoned ${names}, and the partitions there cannot change until they are drained`;
+    return about('cordoned', cordoned, text);
+  }
+  return [
+    ...about(
+      'leaves-cordoned',
+      cordoned.filter((id) => !drain.includes(id) && moves.some(({ before }) => before.includes(id))),
+      (names) => `the moved partitions also leave cordoned ${names}, because no new assignment may include it`,
+    ),
+    ...about(
+      'not-cordoned',
+      idsOf(live).filter((id) => drain.includes(id) && !cordoned.includes(id)),
+      (names) => `new partitions can still be placed on ${names}; set cordoned.log.dirs=* there to prevent that`,
+    ),
+  ];
+}
+
+function rackUse({ racks, moves, drain }: Planned, targets: readonly TargetBroker[]): BalanceWarning[] {
+  const rackless = idsOf(targets.filter(({ rack }) => rack === null));
+  const rackCount = (ids: readonly number[]) => new Set(ids.flatMap((id) => racks.get(id) ?? [])).size;
+  return [
+    ...about(
+      'racks-in-part',
+      rackless.length < targets.length ? rackless : [],
+      (names) => `broker.rack is not set on ${names}, so the racks may be used unevenly`,
+    ),
+    ...about(
+      'fewer-racks',
+      moves.some(({ before, after }) => rackCount(after) < rackCount(before)) ? drain : [],
+      (names) => `without ${names}, some partitions span fewer racks`,
+    ),
+  ];
+}
+
+/** A replica of unknown size is left out, so the incoming bytes are a lower bound. */
+function diskSpace({ moves, directories }: Planned): BalanceWarning[] {
+  const incoming = new Map<number, number>();
+  for (const { before, after, copyBytes } of moves) {
+    const added = after.filter((id) => !before.includes(id));
+    for (const id of added) incoming.set(id, (incoming.get(id) ?? 0) + (copyBytes ?? 0) / added.length);
+  }
+  return [...incoming].flatMap(([id, bytes]) => {
+    const own = directories.filter(({ brokerId, isCordoned }) => brokerId === id && !isCordoned);
+    const freeBytes = own.reduce((sum, { usableBytes }) => sum + usableBytes, 0);
+    if (own.length === 0 || own.some(({ usableBytes }) => usableBytes < 0) || bytes <= freeBytes) return [];
+    return about(
+      'disk-space',
+      [id],
+      (name) => `${name} receives ${sizeText(bytes)}, but has ${sizeText(freeBytes)} free`,
+    );
+  });
+}
+
+export function balanceWarnings(planned: Planned): BalanceWarning[] {
+  const { live, drain, throttledIds } = planned;
+  return [
+    ...diskSpace(planned),
+    ...unknownSizes(planned),
+    ...excludedTopics(planned),
+    ...rackUse(
+      planned,
+      live.filter(({ id }) => !drain.includes(id)),
+    ),
+    ...cordons(planned),
+    ...about(
+      'throttled',
+      throttledIds,
+      (names) => `a replication throttle is already set on ${names}, and stays set after the plan`,
+    ),
+  ];
+}
