@@ -9,6 +9,7 @@ import {
   describeTransaction,
   type ListedTransaction,
   listTransactions,
+  mayListAllTransactions,
   type ProducerState,
   type TransactionFilter,
   type TransactionToAbort,
@@ -67,12 +68,14 @@ export async function findHangingTransactions(
   for (const { producerId, transactionalId } of listed.found) {
     known.set(producerId, await partitionsOf(client, transactionalId));
   }
+  const hasUnlisted = producerIds.some((producerId) => !known.has(producerId));
+  const mayBeHidden = hasUnlisted && !options.isStrict && !(await mayListAllTransactions(client.cluster));
   const found: OpenTransaction[] = [];
   const gaps = [...old.gaps];
   for (const candidate of old.found) {
     const { topic, partition, producerId } = candidate;
-    if (!known.has(producerId) && listed.gaps.length > 0) {
-      gaps.push({ what: 'transactions', reason: 'no-coordinator', topic, partition });
+    if (!known.has(producerId) && (mayBeHidden || listed.gaps.length > 0)) {
+      gaps.push({ what: 'transactions', reason: mayBeHidden ? 'denied' : 'no-coordinator', topic, partition });
       continue;
     }
     // The coordinator will still complete the transaction in the partitions that it knows about.

@@ -71,6 +71,18 @@ export async function listTransactions(
   }).then((lists) => lists.flat());
 }
 
+/**
+ * Whether the user may describe any transactional id. Brokers silently omit the others from a listing, so this asks for
+ * an id that no ACL is likely to name. Every broker checks the permission before it looks for the transaction.
+ */
+export async function mayListAllTransactions(cluster: ClusterClient): Promise<boolean> {
+  const request = { transactionalIds: ['__kts_permission_check'] };
+  const { transactionStates } = await cluster.call(DESCRIBE_TRANSACTIONS, request, {
+    operation: 'describeTransactions',
+  });
+  return transactionStates[0]?.errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+}
+
 /** The result of `describeTransaction`. */
 export interface TransactionDescription extends ListedTransaction {
   readonly producerEpoch: number;
