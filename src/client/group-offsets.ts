@@ -108,7 +108,8 @@ async function consumerPositions(
     if (typeof members === 'number') return { ...found, errorCode: found.errorCode ?? groupErrorCode(members) };
     if (members === undefined || found.errorCode !== undefined) return found;
     if (members.assigned.length === 0) return { ...found, members };
-    const positions = [...members.assigned.map((one) => ({ ...one, offset: undefined })), ...found.offsets];
+    const held = members.assigned.map(({ topic, partition }) => ({ topic, partition, offset: undefined }));
+    const positions = [...held, ...found.offsets];
     const byPartition = new Map(positions.map((one) => [partitionKey(one.topic, one.partition), one]));
     return { ...found, members, offsets: [...byPartition.values()] };
   });

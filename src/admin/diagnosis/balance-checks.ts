@@ -1,7 +1,7 @@
 /** Checks how evenly leaders, replicas and bytes are spread over the brokers. */
 import type { Examination } from './examination.ts';
 import type { Action } from './finding.ts';
-import { countShares, leaderShares, outlier, replicaShares, sharingBrokers } from './shares.ts';
+import { countShares, isSettled, leaderShares, outlier, replicaShares, sharingBrokers } from './shares.ts';
 
 /** With the default grace period, this outlasts the five minutes after which a controller elects preferred leaders. */
 const ELECTION_PERIODS = 6;
@@ -14,15 +14,17 @@ const BALANCE: Action = { action: 'balance' };
 
 export async function checkBalance(exam: Examination): Promise<void> {
   const { snapshot, trends, graceMs } = exam;
-  if (snapshot.brokers.length < 2 || snapshot.brokers.some(({ isOnline }) => !isOnline)) return;
-  if (exam.viewer.isRestricted) return exam.skip('balance', 'denied');
-  if (trends.durationOf('replicas skewed') >= graceMs) {
-    exam.report(
-      { cause: 'replicas-skewed', shares: replicaShares(snapshot) },
-      { severity: 'warning', link, actions: [BALANCE] },
-    );
+  if (sharingBrokers(snapshot).length < 2) return;
+  // A user who may not describe the cluster probably sees only some topics too, and cannot find out.
+  const isDenied = snapshot.brokers.some(({ gaps }) => gaps.some(({ reason }) => reason === 'denied'));
+  if (exam.viewer.isRestricted || isDenied || trends.hasHiddenTopics) return exam.skip('balance', 'denied');
+  if (!isSettled(snapshot)) return;
+  const replicas = replicaShares(snapshot);
+  if (outlier(replicas) !== undefined) {
+    const severity = trends.durationOf('replicas skewed') >= graceMs ? 'warning' : 'notice';
+    exam.report({ cause: 'replicas-skewed', shares: replicas }, { severity, link, actions: [BALANCE] });
   }
-  if (trends.durationOf('leaders skewed') >= graceMs) await reportLeaders(exam);
+  if (outlier(leaderShares(snapshot)) !== undefined) await reportLeaders(exam);
   checkBytes(exam);
 }
 
@@ -35,12 +37,13 @@ async function reportLeaders(exam: Examination): Promise<void> {
   const statuses = await exam.lookUp(
     'brokerStatus',
     null,
-    snapshot.brokers.map(({ id }) => id),
+    sharingBrokers(snapshot).map(({ id }) => id),
     Number,
   );
   const isAutomatic = [...statuses.values()].every(({ electsPreferred }) => electsPreferred);
-  const waitedMs = isAutomatic ? trends.durationOf('leaders skewed') : snapshot.atMs - trends.brokerDownAtMs;
-  const mayPass = isAssignmentEven && waitedMs < ELECTION_PERIODS * graceMs;
+  const skewedMs = trends.durationOf('leaders skewed');
+  const waitedMs = isAutomatic ? skewedMs : snapshot.atMs - trends.brokerDownAtMs;
+  const mayPass = skewedMs < graceMs || (isAssignmentEven && waitedMs < ELECTION_PERIODS * graceMs);
   exam.report(
     { cause: 'leaders-skewed', shares: leaderShares(snapshot), notPreferred },
     {

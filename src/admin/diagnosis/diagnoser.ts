@@ -7,7 +7,7 @@ import { gapsOf } from '../completeness/measured.ts';
 import { compareNames } from '../topics/partition-list.ts';
 import { checkBalance } from './balance-checks.ts';
 import { Examination, type Viewer } from './examination.ts';
-import type { Diagnosis, Finding, Severity } from './finding.ts';
+import type { Diagnosis, Finding, Severity, SkippedCheck } from './finding.ts';
 import { checkHotPartitions } from './hot-partitions.ts';
 import { LookupCache } from './lookup-cache.ts';
 import { clusterLookups, type Lookups } from './lookups.ts';
@@ -26,6 +26,8 @@ const GRACE_MS = 60_000;
 const LOOKUP_FRESH_MS = 10_000;
 const LOOKUP_WAIT_MS = 1_500;
 
+/** Healthy clusters have gaps for these reasons. */
+const ORDINARY_GAPS: readonly Gap['reason'][] = ['no-committed-offset', 'rebalancing', 'no-timestamp', 'deleted'];
 const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
 /** Within a severity, a cause comes before the causes that it can lead to. */
 const CAUSES: readonly Finding['cause'][] = [
@@ -56,6 +58,12 @@ function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapsho
     for (const gap of gapsOf(lag, behindMs)) if (gap.topic === undefined || mayView(gap.topic)) gaps.push(gap);
   }
   return gaps;
+}
+
+/** A hot partition is reported without its key too, and the balance is no concern of a viewer of some topics. */
+function mayHideProblem({ check, reason }: SkippedCheck, { isRestricted }: Viewer): boolean {
+  if (check === 'hot-key' || (check === 'balance' && isRestricted)) return false;
+  return reason !== 'too-early' && reason !== 'unsupported';
 }
 
 export class Diagnoser {
@@ -89,14 +97,21 @@ export class Diagnoser {
     const troubles = await checkNodes(exam);
     const unavailable = troubles.flatMap(({ topic, state }) => (state === 'under-replicated' ? [] : [topic]));
     await Promise.all([
-      checkProgress(exam, positions, !troubles.some(blocksCommits)),
-      checkRetention(exam, positions),
+      checkProgress(exam, positions, !troubles.some(blocksCommits)).then((caughtUp) =>
+        checkRetention(
+          exam,
+          positions.filter((position) => !caughtUp.has(position)),
+        ),
+      ),
       checkHotPartitions(exam, new Set(unavailable)),
       checkBalance(exam),
     ]);
     const findings = exam.findings.sort(worstFirst).slice(0, MAX_FINDINGS);
     const omitted = exam.findings.length - findings.length;
     const skipped = [...exam.skipped.values()];
-    return { atMs: snapshot.atMs, observedMs, findings, omitted, skipped, gaps: gapsIn(snapshot) };
+    const gaps = gapsIn(snapshot);
+    const isComplete =
+      gaps.every(({ reason }) => ORDINARY_GAPS.includes(reason)) && !skipped.some((one) => mayHideProblem(one, viewer));
+    return { atMs: snapshot.atMs, observedMs, findings, omitted, skipped, gaps, isComplete };
   }
 }

@@ -16,6 +16,7 @@ export const MAX_SUSPECTS: Readonly<Record<keyof Lookups, number>> = {
   voterSilenceMs: 100,
   producers: 2_000,
   transactionOwner: 20,
+  nextRecord: 200,
   topKey: 10,
 };
 

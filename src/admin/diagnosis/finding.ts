@@ -56,7 +56,7 @@ export type Cause =
       readonly path: string;
       readonly totalBytes: number;
       readonly usableBytes: number;
-      /** The largest topic in the directory, or null if it has none. */
+      /** The largest topic in the directory. Null if it has none, or the viewer may not see all topics. */
       readonly largest: { readonly topic: string; readonly sizeBytes: number } | null;
     }
   | { readonly cause: 'disk-slow'; readonly broker: number; readonly path: string }
@@ -163,7 +163,8 @@ export type Action =
   | { readonly action: 'start-nodes'; readonly nodes: readonly number[] }
   | { readonly action: 'check-disk' | 'check-broker'; readonly broker: number }
   | { readonly action: 'check-consumers' | 'remove-members'; readonly group: string }
-  | { readonly action: 'change-key'; readonly topic: string };
+  | { readonly action: 'check-producer'; readonly producerId: number }
+  | { readonly action: 'change-key' | 'check-partitioner'; readonly topic: string };
 
 /** `command` has the arguments of the equivalent kts command, without the connection options. */
 export type Repair = Action & { readonly command: readonly string[] | null };
@@ -181,16 +182,7 @@ export type Finding = Cause & {
 
 /** A check that was skipped, or covered only a part of the cluster. */
 export interface SkippedCheck {
-  readonly check:
-    | 'trends'
-    | 'slow-disk'
-    | 'min-isr'
-    | 'retention'
-    | 'members'
-    | 'transactions'
-    | 'hot-key'
-    | 'voters'
-    | 'balance';
+  readonly check: 'trends' | 'slow-disk' | 'min-isr' | 'retention' | 'transactions' | 'hot-key' | 'voters' | 'balance';
   /**
    * `too-early`: the samples do not cover enough time yet. `unsupported`: the brokers do not report it. `too-many`: there
    * are more suspects than one diagnosis looks up. `failed`: a request failed or is overdue.
@@ -211,4 +203,9 @@ export interface Diagnosis {
   readonly skipped: readonly SkippedCheck[];
   /** The figures that the sample lacks, so that a problem there would go unnoticed. */
   readonly gaps: readonly Gap[];
+  /**
+   * False if a failure, a missing permission or a limit may hide a problem. The skipped checks that are `too-early` or
+   * `unsupported`, and the gaps that healthy clusters have, do not count.
+   */
+  readonly isComplete: boolean;
 }

@@ -48,9 +48,16 @@ export async function checkHotPartitions(exam: Examination, unavailable: Readonl
     const top = keys.get(subject);
     const key = top && top.share >= MIN_KEY_SHARE ? top : null;
     const messagesPerSecond = (1000 * records) / (snapshot.atMs - baseline.atMs);
+    // Without keys, one large batch or a producer that chooses its partition looks the same, and no key can be changed.
+    const isKeyless = top === null;
     exam.report(
       { cause: 'hot-partition', topic, partition, share, partitionCount, messagesPerSecond, key },
-      { subject, severity: 'warning', link: { to: 'topic', topic }, actions: [{ action: 'change-key', topic }] },
+      {
+        subject,
+        severity: isKeyless ? 'notice' : 'warning',
+        link: { to: 'topic', topic },
+        actions: [{ action: isKeyless ? 'check-partitioner' : 'change-key', topic }],
+      },
     );
   }
 }

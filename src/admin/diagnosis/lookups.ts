@@ -1,10 +1,8 @@
 /** The requests that a diagnosis sends in addition to a sample. Each takes many suspects, and none changes anything. */
-import { isUtf8 } from 'node:buffer';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { describeQuorum } from '../../client/admin/cluster.ts';
 import { configValues, ResourceType } from '../../client/admin/configs.ts';
 import { listReassignments } from '../../client/admin/partitions.ts';
-import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
 import { describeProducers, type ProducerState } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
@@ -12,17 +10,13 @@ import { toKafkaError } from '../../client/error-text.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordPlace } from '../../client/record-times.ts';
 import { SLOW_DISKS_KEY } from '../../config/status-keys.ts';
-import { isControlAt, wholeBatchSize } from '../../protocol/batch/batch.ts';
-import { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { gapError } from '../completeness/gap-summary.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
 import { findHangingTransactions, listAllTransactions } from '../transactions.ts';
+import { type NextRecord, nextRecord, type TopKey, topKey } from './record-lookups.ts';
 
 const TOPIC_KEYS = ['min.insync.replicas', 'cleanup.policy', 'retention.ms', 'retention.bytes'];
 const AUTO_ELECTION_KEY = 'auto.leader.rebalance.enable';
-const KEY_FETCH_BYTES = 1 << 20;
-const MAX_KEY_BYTES = 200;
 
 export interface TopicLimits {
   readonly minIsr: number;
@@ -55,44 +49,15 @@ export interface Lookups {
   /** The time since the voter last fetched. Null if it has not fetched from the current leader. */
   readonly voterSilenceMs: Lookup<number, number | null>;
   readonly producers: Lookup<TopicPartition, readonly ProducerState[]>;
-  readonly transactionOwner: Lookup<TopicPartition & { readonly producerId: number }, TransactionOwner>;
-  /** The most frequent key from the offset on. Null if the records have no keys. */
-  readonly topKey: Lookup<RecordPlace, { readonly text: string; readonly share: number } | null>;
+  /** The offset is the start of the transaction. */
+  readonly transactionOwner: Lookup<RecordPlace & { readonly producerId: number }, TransactionOwner>;
+  readonly nextRecord: Lookup<RecordPlace, NextRecord>;
+  readonly topKey: Lookup<RecordPlace, TopKey | null>;
 }
 
 function each<Suspect, Result>(lookUp: (suspect: Suspect) => Promise<Result | Error | undefined>) {
   return (suspects: readonly Suspect[]) =>
     mapConcurrently(suspects, (one) => lookUp(one).catch((error: Error) => error));
-}
-
-async function topKey(cluster: ClusterClient, place: RecordPlace) {
-  const key = partitionKey(place.topic, place.partition);
-  const errors = new Map<string, number>();
-  const node = cluster.metadata.partition(place.topic, place.partition)?.leader ?? -1;
-  const options = { node, maxBytes: KEY_FETCH_BYTES, maxWaitMs: 0, asConsumer: true, errors };
-  const bytes = (await fetchReplicas(cluster, [place], options)).get(key)?.records;
-  if (bytes === undefined) throw toKafkaError(errors.get(key) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-  const records = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const counts = new Map<string, number>();
-  let total = 0;
-  for (let at = 0, size = wholeBatchSize(records, 0, records.length); size > 0; ) {
-    const cursor = isControlAt(records, at) ? undefined : RecordCursor.open(records, at);
-    while (cursor?.next()) {
-      const text = cursor.key?.toString('latin1');
-      if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1);
-      total++;
-    }
-    at += size;
-    size = wholeBatchSize(records, at, records.length);
-  }
-  const [top] = [...counts].sort((a, b) => b[1] - a[1]);
-  return top === undefined ? null : { text: keyText(Buffer.from(top[0], 'latin1')), share: top[1] / total };
-}
-
-function keyText(key: Buffer): string {
-  const isText = isUtf8(key) && !key.some((byte) => byte < 0x20);
-  const shown = key.subarray(0, MAX_KEY_BYTES);
-  return `${isText ? shown.toString() : `0x${shown.toString('hex')}`}${shown.length < key.length ? '…' : ''}`;
 }
 
 export function clusterLookups(cluster: ClusterClient): Lookups {
@@ -135,15 +100,21 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
       const found = await describeProducers(cluster, partitions);
       return partitions.map(({ topic, partition }) => found.get(partitionKey(topic, partition)));
     },
-    transactionOwner: each(async ({ topic, partition, producerId }: TopicPartition & { producerId: number }) => {
+    transactionOwner: each(async ({ topic, partition, offset, producerId }: RecordPlace & { producerId: number }) => {
       const options = { waits: BRIEF_WAITS };
       const filter = { topic, partition, olderThanMs: Number.NEGATIVE_INFINITY };
       const hanging = await findHangingTransactions(transactions, filter, options);
+      const isDenied = hanging.gaps.some(({ reason }) => reason === 'denied');
       const listed = await listAllTransactions(cluster, { producerIds: [producerId] }, options);
       const transactionalId = listed.found[0]?.transactionalId ?? null;
-      if (transactionalId === null && listed.gaps[0] !== undefined) throw gapError(listed.gaps[0]);
-      return { transactionalId, isHanging: hanging.found.some((one) => one.producerId === producerId) };
+      if (transactionalId === null && hanging.gaps.length > 0) {
+        return toKafkaError(
+          isDenied ? ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+        );
+      }
+      return { transactionalId, isHanging: hanging.found.some((one) => one.transactionStartOffset === offset) };
     }),
+    nextRecord: each((place: RecordPlace) => nextRecord(cluster, place)),
     topKey: each((place: RecordPlace) => topKey(cluster, place)),
   };
 }

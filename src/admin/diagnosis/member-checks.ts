@@ -3,7 +3,7 @@ import { lowerBound } from '../completeness/measured.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
 import type { Examination } from './examination.ts';
 import type { Action } from './finding.ts';
-import type { GroupTrend } from './trends.ts';
+import type { GroupTrend } from './group-trends.ts';
 
 const MIN_REBALANCES = 3;
 
@@ -44,12 +44,15 @@ function reportIdle(exam: Examination, { id: group, type, members, behindMs }: G
   if (members === undefined || type === 'Streams') return;
   const topics = [...new Set(members.assigned.map(({ topic }) => topic))];
   if (!topics.every((topic) => exam.snapshot.topics.has(topic))) return;
+  // Consumers notice added partitions only after `metadata.max.age.ms`, so the assignment may have fewer.
+  const partitions = topics.reduce((sum, topic) => sum + (exam.snapshot.topics.get(topic)?.partitions.length ?? 0), 0);
+  if (members.count <= partitions) return;
   const actions: Action[] = [{ action: 'remove-members', group }];
   if (topics.length === 1)
     actions.unshift({ action: 'add-partitions', topic: topics[0] as string, count: members.count });
   const severity = (lowerBound(behindMs) ?? 0) >= exam.graceMs ? 'warning' : 'notice';
   exam.report(
-    { cause: 'idle-members', group, members: members.count, partitions: members.assigned.length, topics },
+    { cause: 'idle-members', group, members: members.count, partitions, topics },
     { subject: group, severity, link: { to: 'group', group }, actions },
   );
 }

@@ -160,7 +160,7 @@ function checkDisks(
   }
   for (const directory of directories.filter((one) => one.errorCode === 0 && isBelow(one, LOW_SPACE))) {
     const { path, totalBytes, usableBytes } = directory;
-    const largest = largestTopic(exam, directory);
+    const largest = exam.viewer.isRestricted ? null : largestTopic(exam, directory);
     const shorten: Action[] =
       largest === null
         ? []

@@ -4,9 +4,14 @@ import type { PartitionSnapshot } from '../cluster/snapshot.ts';
 import { exactValue } from '../completeness/measured.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { Examination } from './examination.ts';
-import { hasMembers, type PositionTrend } from './trends.ts';
+import { hasMembers, type PositionTrend } from './group-trends.ts';
 
-/** A committed offset that is not at the end of its log. */
+/** The longest that a slow group may pause, in grace periods. */
+const SLOW_PERIODS = 10;
+/** A sink connector commits once per `offset.flush.interval.ms`, which is a minute by default. */
+const CONNECT_PAUSE_MS = 60_000;
+
+/** A committed offset that has records after it, or is past the end of its log. */
 export interface OpenPosition extends TopicPartition {
   readonly group: string;
   readonly kind: 'consumer' | 'share' | 'streams';
@@ -18,13 +23,20 @@ export interface OpenPosition extends TopicPartition {
   readonly ageMs: number;
   readonly log: PartitionSnapshot;
   readonly trend: PositionTrend;
+  /** How long the offset may stay the same before the group counts as stalled. */
+  readonly maxStallMs: number;
 }
 
-export function openPositions({ snapshot, trends }: Examination): OpenPosition[] {
+export function openPositions({ snapshot, trends, graceMs }: Examination): OpenPosition[] {
   const positions: OpenPosition[] = [];
   for (const group of snapshot.groups.values()) {
-    const known = trends.group(group.id)?.positions;
+    const { positions: known, pause } = trends.group(group.id) ?? {};
     if (!known?.size) continue;
+    const usualMs = Math.max(
+      graceMs,
+      Math.min(2 * (pause?.ms ?? 0), SLOW_PERIODS * graceMs),
+      group.id.startsWith('connect-') ? 2 * CONNECT_PAUSE_MS : 0,
+    );
     const kind = group.type === 'Share' ? 'share' : group.type === 'Streams' ? 'streams' : 'consumer';
     for (const delay of group.partitions) {
       const { topic, partition, committed: offset, end } = delay;
@@ -32,6 +44,8 @@ export function openPositions({ snapshot, trends }: Examination): OpenPosition[]
       const log = snapshot.topics.get(topic)?.partitions[partition];
       if (trend === undefined || trend.offset !== offset || end === undefined || log === undefined) continue;
       const [lag, ageMs] = [exactValue(delay.lag) ?? 0, exactValue(delay.behindMs) ?? 0];
+      // A member works through a backlog one partition at a time.
+      const isWaitingItsTurn = snapshot.atMs - trend.busyAtMs <= usualMs;
       positions.push({
         group: group.id,
         kind,
@@ -44,6 +58,7 @@ export function openPositions({ snapshot, trends }: Examination): OpenPosition[]
         ageMs,
         log,
         trend,
+        maxStallMs: isWaitingItsTurn ? Math.max(usualMs, SLOW_PERIODS * graceMs) : usualMs,
       });
     }
   }

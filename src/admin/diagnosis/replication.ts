@@ -5,8 +5,8 @@ import { MAX_PLACES } from '../completeness/gap-summary.ts';
 import { inOrder, partitionText } from '../topics/partition-list.ts';
 import { type Examination, heldBack } from './examination.ts';
 import type { Action, AffectedPartitions, Symptom } from './finding.ts';
+import { OFFSETS_TOPIC } from './trends.ts';
 
-const OFFSETS_TOPIC = '__consumer_offsets';
 const STATES = ['offline', 'below-min-isr', 'under-replicated'] as const;
 
 export interface Trouble extends TopicPartition {

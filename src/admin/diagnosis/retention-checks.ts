@@ -8,13 +8,22 @@ import { byGroupAndTopic, type OpenPosition } from './positions.ts';
 /** Unread records are at risk once they have used this share of the retention. */
 const AT_RISK = 0.8;
 
+/** A group without members that has committed within this many grace periods assigns its partitions itself. */
+const ACTIVE_PERIODS = 5;
+
 const startOf = ({ log }: OpenPosition) => numberOf(log.startOffset) ?? 0;
 
-export async function checkRetention(exam: Examination, positions: readonly OpenPosition[]): Promise<void> {
-  const { graceMs } = exam;
+/** Flink and Spark commit offsets without joining the group. */
+function isActive({ snapshot, graceMs }: Examination, { hasMembers, trend }: OpenPosition): boolean {
+  return hasMembers || snapshot.atMs - trend.movedAtMs <= ACTIVE_PERIODS * graceMs;
+}
+
+export async function checkRetention(exam: Examination, open: readonly OpenPosition[]): Promise<void> {
+  // No consumer returns to a group that a console consumer has generated.
+  const positions = open.filter(({ group }) => !/^console-consumer-\d+$/.test(group));
   // A member may be ahead of its last commit, and resets an invalid offset by itself. The offsets of a topic that the
   // members no longer read never count as stalled.
-  const settled = positions.filter(({ hasMembers, trend }) => !hasMembers || trend.stalledMs >= graceMs);
+  const settled = positions.filter(({ hasMembers, trend, maxStallMs }) => !hasMembers || trend.stalledMs >= maxStallMs);
   const reset = ({ all, target }: ReturnType<typeof byGroupAndTopic>[number], to: 'earliest' | 'latest'): Action => {
     return {
       action: 'reset-offsets',
@@ -34,7 +43,8 @@ export async function checkRetention(exam: Examination, positions: readonly Open
       { cause: 'records-lost', ...evidence, startOffset: startOf(worst), records },
       {
         subject,
-        severity: worst.hasMembers ? 'critical' : 'warning',
+        // One offset is most likely the transaction marker after the last record that the group has read.
+        severity: lostOf(worst) === 1 ? 'notice' : worst.hasMembers ? 'critical' : 'warning',
         link: { to: 'group', group: worst.group },
         actions: [reset(entry, 'earliest')],
       },
@@ -75,8 +85,10 @@ function usedShares(position: OpenPosition, { retentionMs, retentionBytes }: Top
 async function checkExpiry(exam: Examination, positions: readonly OpenPosition[]): Promise<void> {
   const { atMs } = exam.snapshot;
   // A group that reads a log from its start is close to the limit too, but gains on it.
-  const suspects = positions.filter(({ hasMembers, kind, trend }) => {
-    return !hasMembers || ((trend.isAssigned || kind === 'share') && atMs - trend.best.atMs >= exam.graceMs);
+  const suspects = positions.filter((position) => {
+    const { hasMembers, kind, trend } = position;
+    if (!isActive(exam, position)) return true;
+    return (trend.isAssigned || !hasMembers || kind === 'share') && atMs - trend.best.atMs >= exam.graceMs;
   });
   const limits = await exam.lookUp(
     'topicLimits',

@@ -7,9 +7,19 @@ const MIN_DEVIATION = 0.5;
 /** Small clusters are uneven by a few partitions without harm. */
 const MIN_PARTITIONS = 5;
 
-/** A broker whose directories are all cordoned is being drained, and is meant to have less. */
+/** A broker is meant to have less if it is being drained, with all directories cordoned, or was drained and stopped. */
 export function sharingBrokers({ brokers }: Snapshot): BrokerSnapshot[] {
-  return brokers.filter(({ directories }) => directories.length === 0 || directories.some((one) => !one.isCordoned));
+  return brokers.filter(
+    ({ isOnline, directories }) => isOnline && (directories.length === 0 || directories.some((one) => !one.isCordoned)),
+  );
+}
+
+/** The shares say nothing while a broker with replicas is down or catching up. */
+export function isSettled({ brokers, topics }: Snapshot): boolean {
+  const down = new Set(brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id));
+  const isWhole = ({ replicas, isr }: PartitionSnapshot) =>
+    isr.length >= replicas.length && !replicas.some((id) => down.has(id));
+  return topics.values().every(({ partitions }) => partitions.every(isWhole));
 }
 
 export function countShares(

@@ -191,17 +191,20 @@ export interface GroupMembers {
   readonly count: number;
   /** Changes when a member joins or leaves. */
   readonly fingerprint: number;
-  /** The partitions that the members hold. */
-  readonly assigned: readonly TopicPartition[];
+  /** The partitions that the members hold. `member` is an index, which is valid only within this list. */
+  readonly assigned: readonly (TopicPartition & { readonly member: number })[];
 }
 
 /** The members of each group, or the error code. */
 export type GroupAssignments = Map<string, GroupMembers | number>;
 
-export function groupMembers(
-  members: readonly { memberId: string }[],
-  assigned: readonly TopicPartition[],
+export function groupMembers<Member extends { readonly memberId: string }>(
+  members: readonly Member[],
+  assignmentOf: (member: Member) => readonly TopicPartition[],
 ): GroupMembers {
+  const assigned = members.flatMap((one, member) =>
+    assignmentOf(one).map(({ topic, partition }) => ({ topic, partition, member })),
+  );
   const fingerprint = members.reduce((sum, { memberId }) => sum + javaHashCode(memberId), 0);
   return { count: members.length, fingerprint, assigned };
 }
@@ -215,10 +218,7 @@ export async function classicAssignments(
   const { groups } = await cluster.call(DESCRIBE_GROUPS, { groups: ids }, options);
   const assigned = ({ members }: (typeof groups)[number]) => {
     try {
-      return groupMembers(
-        members,
-        members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment)),
-      );
+      return groupMembers(members, ({ memberAssignment }) => decodeAssignment(memberAssignment));
     } catch (error) {
       // Clients write these bytes, and one client's mistake must not hide the other groups.
       if (error instanceof ProtocolError || error instanceof RangeError) return ErrorCode.CORRUPT_MESSAGE;
@@ -239,11 +239,7 @@ export async function consumerAssignments(
   return new Map(
     groups.map(({ groupId, errorCode, members }) => [
       groupId,
-      errorCode ||
-        groupMembers(
-          members,
-          members.flatMap(({ assignment }) => flatten(assignment)),
-        ),
+      errorCode || groupMembers(members, ({ assignment }) => flatten(assignment)),
     ]),
   );
 }

@@ -10,8 +10,7 @@ import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import type { GroupAssignments } from './groups.ts';
-import { groupMembers } from './groups.ts';
+import { type GroupAssignments, groupMembers } from './groups.ts';
 
 const DESCRIBE = api(streamsGroupDescribeRequest, streamsGroupDescribeResponse);
 
@@ -65,6 +64,9 @@ export async function streamsAssignments(
 ): Promise<GroupAssignments> {
   const { groups } = await cluster.call(DESCRIBE, { groupIds, includeAuthorizedOperations: false }, options);
   return new Map(
-    groups.map((group) => [group.groupId, group.errorCode || groupMembers(group.members, assignedPartitions(group))]),
+    groups.map((group) => [
+      group.groupId,
+      group.errorCode || groupMembers(group.members, (member) => assignedPartitions({ ...group, members: [member] })),
+    ]),
   );
 }

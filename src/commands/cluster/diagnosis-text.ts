@@ -16,6 +16,8 @@ import { shellQuoted } from '../../console/shell-words.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 
 const NAMED = 3;
+/** By default, a working consumer may take this long for one batch. */
+const MAX_POLL_INTERVAL_MS = 300_000;
 
 const percent = (share: number) => `${Math.round(100 * share)}%`;
 
@@ -92,6 +94,9 @@ function clientCauseText(one: Extract<Finding, { group: string } | { partition: 
       return [
         `group ${one.group} is stuck at offset ${one.offset} of ${placeText(one)}`,
         `A member has held the partition for ${spanText(one.stuckForMs)} without advancing. The lag is ${countText(one.lag)}.`,
+        ...(one.stuckForMs < MAX_POLL_INTERVAL_MS
+          ? ['A consumer that commits less often looks the same; see --duration.']
+          : []),
       ];
     case 'group-rebalancing':
       return [
@@ -182,17 +187,20 @@ function repairText(one: Repair): string {
       return "Check the consumers' logs for errors, restarts and max.poll.interval.ms";
     case 'remove-members':
       return 'Run fewer consumers, unless they are standbys';
+    case 'check-producer':
+      return `Have producer ${one.producerId} commit or abort, or wait for its transaction.timeout.ms`;
+    case 'check-partitioner':
+      return "The records have no keys, so check the producers' partitioner if this lasts";
     case 'change-key':
       return 'Have the producers use a key with more distinct values';
   }
 }
 
 const CHECKS: Readonly<Record<SkippedCheck['check'], string>> = {
-  trends: 'stuck consumers, rebalances, hot partitions and skew',
+  trends: 'stuck consumers, rebalances and hot partitions',
   'slow-disk': 'slow disks',
   'min-isr': 'min.insync.replicas',
   retention: 'retention limits',
-  members: 'the members of groups',
   transactions: 'open transactions',
   'hot-key': 'the keys of hot partitions',
   voters: 'controllers',
@@ -223,7 +231,7 @@ function recordCommand({ link }: Finding): string[] | undefined {
 
 /** `connection` has the arguments that make a command connect to the cluster. */
 export function diagnosisLines(
-  { findings, omitted, skipped, gaps, observedMs }: Diagnosis,
+  { findings, omitted, skipped, isComplete, observedMs }: Diagnosis,
   connection: readonly string[],
 ): string[] {
   const commandLine = (args: readonly string[]) => `    kts ${[...args, ...connection].map(shellQuoted).join(' ')}`;
@@ -246,7 +254,7 @@ export function diagnosisLines(
   if (omitted > 0) lines.push(`${counted(omitted, 'further finding')} not shown`);
   if (findings.length === 0) {
     lines.push(
-      `no problems found in ${observedMs > 0 ? spanText(observedMs) : 'one sample'}${gaps.length > 0 ? ', but some figures are missing' : ''}`,
+      `no problems found in ${observedMs > 0 ? spanText(observedMs) : 'one sample'}${isComplete ? '' : ', but a part of the cluster could not be checked'}`,
     );
   }
   lines.push(...skipped.map(({ check, reason }) => `not checked: ${CHECKS[check]} (${REASONS[reason]})`));

@@ -1,5 +1,4 @@
 /** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
-import type { Gap } from '../../admin/completeness/gap.ts';
 import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
 import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
 import { parsePeriod } from '../../admin/records/time.ts';
@@ -16,8 +15,6 @@ import type { ClusterResult } from './node-commands.ts';
 
 /** A request for the quorum waits this long if no controller is active. */
 const TIMEOUT_MS = 8_000;
-/** Healthy clusters have gaps for these reasons. */
-const ORDINARY: readonly Gap['reason'][] = ['no-committed-offset', 'rebalancing', 'no-timestamp', 'deleted'];
 
 function durationMsOf(options: ParsedOptions): number | undefined {
   const text = options.value('duration');
@@ -34,10 +31,9 @@ function connectionArguments(options: ParsedOptions): string[] {
   );
 }
 
-function exitCodeOf({ findings, skipped, gaps }: Diagnosis): number {
+function exitCodeOf({ findings, isComplete }: Diagnosis): number {
   if (findings.some(({ severity }) => severity !== 'notice')) return EXIT.failed;
-  const hasFailed = skipped.some(({ reason }) => reason !== 'too-early' && reason !== 'unsupported');
-  return hasFailed || gaps.some(({ reason }) => !ORDINARY.includes(reason)) ? EXIT.partial : EXIT.ok;
+  return isComplete ? EXIT.ok : EXIT.partial;
 }
 
 function sheetOf({ findings }: Diagnosis): Sheet {

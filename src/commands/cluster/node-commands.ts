@@ -66,5 +66,10 @@ export async function runNodeCommand(context: CommandContext, options: ParsedOpt
   const fleet = selectFleet(context, options, local);
   if (fleet === undefined && LOCAL_SUBCOMMANDS.has(subcommand)) return runLocally(local, subcommand);
   const { FleetCommand } = await import('./fleet/fleet-command.ts');
-  return new FleetCommand(context, options, fleet ?? localFleet(local.requireNodes())).run();
+  const result = await new FleetCommand(context, options, fleet ?? localFleet(local.requireNodes())).run();
+  if (subcommand !== 'doctor' || !context.output.outIsTerminal) return result;
+  return {
+    ...result,
+    notice: 'only the hosts were checked; add --bootstrap-server to diagnose brokers, topics and groups',
+  };
 }

@@ -1,75 +1,44 @@
-import { describe, expect, it, vi } from 'vitest';
-import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../src/admin/cluster/snapshot.ts';
-import { exact } from '../../../src/admin/completeness/measured.ts';
-import { Diagnoser, type Viewer } from '../../../src/admin/diagnosis/diagnoser.ts';
-import type { Lookups } from '../../../src/admin/diagnosis/lookups.ts';
-import type { GroupDelay } from '../../../src/admin/groups/group-delays.ts';
-import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { describe, expect, it } from 'vitest';
+import type { BrokerSnapshot } from '../../../src/admin/cluster/snapshot.ts';
 import { toKafkaError } from '../../../src/client/error-text.ts';
 import { diagnosisLines } from '../../../src/commands/cluster/diagnosis-text.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { nodeTimers } from '../../../src/runtime/node/node-timers.ts';
-import { broker, type Contents, group, snapshot, topic } from '../../web/server/samples.ts';
+import { broker } from '../../web/server/samples.ts';
+import { always, HOUR_MS, reader, setUp, topicOf, up } from './support.ts';
 
-const STEP_MS = 10_000;
-const HOUR_MS = 3_600_000;
-const quorum = { leaderId: 1, voterIds: [1, 2, 3] };
-const up = (...down: number[]) => [1, 2, 3].map((id) => broker(id, !down.includes(id)));
-const always = <Result>(result: Result) => vi.fn(async (suspects: readonly unknown[]) => suspects.map(() => result));
-
-function topicOf(name: string, ...changes: Partial<PartitionSnapshot>[]): TopicSnapshot {
-  const base = topic(name, {}, { replicas: [1, 2, 3], isr: [1, 2, 3], highWatermark: 100 });
-  const first = base.partitions[0] as PartitionSnapshot;
-  return { ...base, partitions: changes.map((change, partition) => ({ ...first, partition, ...change })) };
+function holding(base: BrokerSnapshot, topic: string): BrokerSnapshot {
+  const replicas = [{ topic, partition: 0, sizeBytes: 1, offsetLag: 0, isFuture: false }];
+  return { ...base, directories: base.directories.map((one) => ({ ...one, replicas })) };
 }
 
-function reader(
-  id: string,
-  committed: number,
-  { members = 1, ageMs = 0, name = 't', fingerprint = 0 } = {},
-): GroupDelay {
-  const place = { topic: name, partition: 0 };
-  const delay = { lag: exact(Math.max(0, 100 - committed)), behindMs: exact(ageMs), growth: 0 };
-  return {
-    ...group(id, 0),
-    ...delay,
-    state: members > 0 ? 'Stable' : 'Empty',
-    partitions: [{ ...place, ...delay, committed, end: 100 }],
-    members: members > 0 ? { count: members, fingerprint, assigned: [place] } : undefined,
-  };
-}
+describe('balance', () => {
+  const topics = [topicOf('t', ...Array.from({ length: 30 }, () => ({})))];
 
-function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
-  let atMs = 0;
-  let latest: Snapshot;
-  const lookups: Lookups = {
-    topicLimits: always({ minIsr: 2, retentionMs: 10 * HOUR_MS, retentionBytes: -1 }),
-    brokerStatus: always({ slowDisks: {}, electsPreferred: true }),
-    addingReplicas: always([]),
-    voterSilenceMs: always(0),
-    producers: always([]),
-    transactionOwner: always({ transactionalId: 'pay', isHanging: false }),
-    topKey: always({ text: 'k', share: 0.9 }),
-    ...overrides,
-  };
-  const client = { runtime: { clock: { monotonicMs: () => atMs }, timers: nodeTimers } } as unknown as ClusterClient;
-  const diagnoser = new Diagnoser(client, { lookups, lookupWaitMs: 5 });
-  const diagnose = (viewer?: Viewer, part: Partial<Snapshot> = {}) =>
-    diagnoser.diagnose({ ...latest, ...part }, viewer);
-  /** Adds samples that are ten seconds apart. Seven of them cover the grace period. */
-  const diagnoseAfter = (count: number, contents: Contents | ((step: number) => Contents)) => {
-    for (let step = 0; step < count; step++) {
-      atMs += stepMs;
-      const given = typeof contents === 'function' ? contents(step) : contents;
-      latest = snapshot(atMs, { quorum, brokers: up(), topics: [topicOf('t', {})], ...given });
-      diagnoser.add(latest);
-    }
-    return diagnose();
-  };
-  const causes = async (...args: Parameters<typeof diagnoseAfter>) =>
-    (await diagnoseAfter(...args)).findings.map(({ severity, cause }) => `${severity} ${cause}`);
-  return { lookups, diagnoseAfter, causes, diagnose };
-}
+  it('mentions a skew in the first sample, and warns of it after the grace period', async () => {
+    const { causes } = setUp();
+    expect(await causes(1, { topics })).toEqual(['notice leaders-skewed']);
+    expect(await causes(6, { topics })).toEqual(['warning leaders-skewed']);
+  });
+
+  it('checks the other brokers after one was drained and stopped', async () => {
+    const brokers = [...up(), broker(4, false)];
+    expect(await setUp().causes(7, { topics, brokers })).toEqual(['warning leaders-skewed', 'notice broker-down']);
+  });
+
+  it('does not judge the balance from the topics that ACLs leave visible', async () => {
+    const brokers = up().with(1, holding(broker(2, true), 'hidden'));
+    const unchecked = { findings: [], skipped: [{ check: 'balance', reason: 'denied' }], isComplete: false };
+    expect(await setUp().diagnoseAfter(7, { topics, brokers })).toMatchObject(unchecked);
+    const blind = up().map((one) => ({ ...one, gaps: [{ what: 'size', reason: 'denied' }] as const }));
+    expect(await setUp().diagnoseAfter(7, { topics, brokers: blind })).toMatchObject(unchecked);
+  });
+
+  it('does not take a topic that was just created for a hidden one', async () => {
+    const { diagnoseAfter } = setUp();
+    await diagnoseAfter(7, {});
+    expect((await diagnoseAfter(1, { brokers: up().with(1, holding(broker(2, true), 'new')) })).skipped).toEqual([]);
+  });
+});
 
 describe('nodes', () => {
   it('finds nothing in a healthy cluster, and looks up no topic', async () => {
@@ -185,6 +154,10 @@ describe('groups', () => {
     const producer = { producerId: 7, producerEpoch: 0, lastSequence: 0, lastTimestamp: 0, coordinatorEpoch: 0 };
     const { diagnoseAfter } = setUp({
       producers: always([{ ...producer, transactionStartOffset: 5 }]),
+      nextRecord: async (places) =>
+        places.map(({ offset }) =>
+          offset < 4 ? { first: 1, firstCommitted: 1, end: 1 } : { first: null, firstCommitted: null, end: 5 },
+        ),
       transactionOwner: always({ transactionalId: null, isHanging: true }),
     });
     const { findings } = await diagnoseAfter(7, { groups: [reader('a', 5), reader('b', 4), reader('c', 1)] });
@@ -235,6 +208,10 @@ describe('hot partitions', () => {
     expect(await setUp().causes(7, growing(20))).toEqual([]);
   });
 
+  it('has only a notice for records without keys, which one large batch explains too', async () => {
+    expect(await setUp({ topKey: always(null) }).causes(7, growing(1000))).toEqual(['notice hot-partition']);
+  });
+
   it('does not give the key to a viewer who may not read it, even from the cache', async () => {
     const { diagnoseAfter, diagnose } = setUp();
     expect((await diagnoseAfter(7, growing(1000))).findings).toMatchObject([
@@ -249,7 +226,7 @@ describe('the diagnosis', () => {
   it('names no topic that the viewer may not see', async () => {
     const { diagnoseAfter, diagnose } = setUp();
     const topics = [topicOf('secret', { startOffset: 50 }, { leader: -1, replicas: [3] })];
-    const groups = [reader('g', 5, { name: 'secret', members: 2 })];
+    const groups = [reader('g', 5, { name: 'secret', members: 3 })];
     expect((await diagnoseAfter(7, { brokers: up(3), topics, groups })).findings).toHaveLength(3);
     const restricted = await diagnose({ isRestricted: true }, { topics: new Map(), mayView: () => false });
     expect(JSON.stringify(restricted)).not.toContain('secret');
@@ -270,6 +247,23 @@ describe('the diagnosis', () => {
       'not checked: retention limits (permission denied)',
       'not checked: slow disks (the brokers do not report this)',
     ]);
+  });
+
+  it('is incomplete if a check or a figure is denied, but not if it is unsupported or hidden by a role', async () => {
+    const { diagnoseAfter, diagnose } = setUp({ brokerStatus: always(undefined) });
+    expect((await diagnoseAfter(1, {})).isComplete).toBe(true);
+    expect((await diagnose({ isRestricted: true })).isComplete).toBe(true);
+    expect((await diagnoseAfter(1, { quorum: { what: 'quorum', reason: 'denied' } })).isComplete).toBe(false);
+    const denied = setUp({ brokerStatus: always(toKafkaError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)) });
+    expect((await denied.diagnoseAfter(1, {})).isComplete).toBe(false);
+  });
+
+  it('does not blame a full disk on the largest topic of a limited role', async () => {
+    const { diagnoseAfter, diagnose } = setUp();
+    expect(
+      (await diagnoseAfter(1, { brokers: up().with(0, holding(broker(1, true, 1), 't')) })).findings,
+    ).toMatchObject([{ largest: { topic: 't' } }]);
+    expect((await diagnose({ isRestricted: true })).findings).toMatchObject([{ largest: null }]);
   });
 
   it('shares lookups between diagnoses until they expire', async () => {

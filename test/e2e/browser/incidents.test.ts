@@ -3,13 +3,12 @@ import process from 'node:process';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { runTool } from '../../support/run-tool.ts';
-import { PRODUCE } from '../cluster/support/apis.ts';
 import { TestCluster } from '../cluster/support/nodes.ts';
+import { DISK_FAULTS, writeHangingTransaction } from '../incidents/stages.ts';
 import { expectAccessible, navigate, type OpenDashboard, openDashboard } from './support.ts';
 
 const MAX_CLICKS = 5;
@@ -69,11 +68,7 @@ async function stageIncidents(): Promise<void> {
   await commit('billing', 'orders', 1);
   await commit('restored', 'orders', 500);
 
-  const batch = { producerId: 4711, producerEpoch: 0, baseSequence: 0, isTransactional: true };
-  const records = buildBatch([{ key: null, value: null, timestamp: Date.now() - HOUR_MS }], batch);
-  const topicData = [{ name: 'ledger', partitionData: [{ index: 0, records }] }];
-  const request = { transactionalId: 'lost', acks: -1, timeoutMs: 30_000, topicData };
-  await cluster.probe.any(PRODUCE, request, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === 0);
+  await writeHangingTransaction(cluster, 'ledger');
   await commit('audit', 'ledger', 0);
 
   await producer.send({ topic: 'clicks', value: 'old', timestamp: Date.now() - 160 * HOUR_MS });
@@ -93,6 +88,7 @@ beforeAll(async () => {
       { id: 1, engine: 'kts' },
       { id: 2, engine: 'kts', roles: 'broker' },
     ],
+    env: DISK_FAULTS,
     properties: {
       'auto.leader.rebalance.enable': 'false',
       'transaction.partition.verification.enable': 'false',

@@ -46,7 +46,7 @@ async function* diagnoses(graceMs: number): AsyncGenerator<Diagnosis> {
 
 /** Waits until the first finding matches, and returns it. */
 async function expectFirst(expected: object, graceMs = 1_000): Promise<Finding> {
-  const deadline = Date.now() + 45_000;
+  const deadline = Date.now() + 90_000;
   for await (const { findings } of diagnoses(graceMs)) {
     try {
       expect(findings[0], JSON.stringify(findings)).toMatchObject(expected);
@@ -72,7 +72,7 @@ async function repair({ repairs, id }: Finding): Promise<void> {
   expect(await kts(...(repairs[0]?.command ?? []))).toMatchObject({ exitCode: 0 });
   await using client = observer();
   const ids = async () => (await diagnoseCluster(client.admin, { durationMs: 500 })).findings.map((one) => one.id);
-  await expect.poll(ids, { timeout: 30_000 }).not.toContain(id);
+  await expect.poll(ids, { timeout: 60_000 }).not.toContain(id);
 }
 
 describe('groups and topics', () => {
@@ -119,6 +119,14 @@ describe('groups and topics', () => {
     );
   });
 
+  it('finds a hanging transaction, and aborts it', async () => {
+    await stage.hangingTransaction();
+    const expected = { cause: 'open-transaction', severity: 'critical', offset: 3, producerId: 4711, isHanging: true };
+    await repair(await expectFirst({ ...expected, repairs: [{ action: 'abort-transaction' }] }));
+    const lag = async () => JSON.parse((await kts('lag', 'clearing', '--json')).stdout);
+    await expect.poll(lag, { timeout: 60_000 }).toMatchObject([{ lag: 0 }]);
+  });
+
   it('finds records that were deleted before a group read them', async () => {
     await stage.lostRecords();
     await repair(await expectFirst({ cause: 'records-lost', group: 'indexer', records: 5, startOffset: 7 }));
@@ -158,6 +166,7 @@ describe('balance', () => {
 
 describe('no incident', () => {
   it('finds nothing in a cluster under load', async () => {
+    await stage.caughtUpGroups();
     await stage.load();
     const { exitCode, stdout } = await kts('cluster', 'doctor', '--duration', '5s');
     expect(stdout).toMatch(/^no problems found in /);

@@ -6,8 +6,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Kafka, logLevel } from 'kafkajs';
 import { type Client, connect } from '../../../src/entry/client.ts';
+import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { PRODUCE } from '../cluster/support/apis.ts';
 import { TestCluster } from '../cluster/support/nodes.ts';
 import { ENGINE, until } from '../degraded/states.ts';
 
@@ -18,11 +21,27 @@ const PROPERTIES = {
   'auto.leader.rebalance.enable': 'false',
   'auto.create.topics.enable': 'false',
   'transaction.state.log.num.partitions': '3',
-  'broker.session.timeout.ms': '4000',
+  'transaction.partition.verification.enable': 'false',
+  'group.consumer.heartbeat.interval.ms': '500',
+  'group.consumer.min.heartbeat.interval.ms': '500',
   'broker.heartbeat.interval.ms': '500',
 };
 
 type ConsumerOptions = NonNullable<Parameters<Client['consumer']>[0]>;
+
+/** The environment of a kts node whose disk is half empty, unless a stage says otherwise. */
+export const DISK_FAULTS = {
+  NODE_OPTIONS: `--require ${JSON.stringify(path.join(import.meta.dirname, 'disk-faults.cjs'))}`,
+};
+
+/** Opens a transaction of producer 4711 in partition 0. The brokers must not verify transactions. */
+export async function writeHangingTransaction({ probe }: TestCluster, topic: string): Promise<void> {
+  const batch = { producerId: 4711, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+  const records = buildBatch([{ key: null, value: null, timestamp: Date.now() - HOUR_MS }], batch);
+  const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
+  const request = { transactionalId: 'lost', acks: -1, timeoutMs: 30_000, topicData };
+  await probe.any(PRODUCE, request, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === 0);
+}
 
 export class Incidents {
   readonly cluster: TestCluster;
@@ -41,8 +60,9 @@ export class Incidents {
   static async start(): Promise<Incidents> {
     process.env['KTS_SOURCE'] = KTS_SOURCE;
     const nodes = EVERYWHERE.map((id) => ({ id, engine: ENGINE }));
-    const env = { NODE_OPTIONS: `--require ${JSON.stringify(path.join(import.meta.dirname, 'disk-faults.cjs'))}` };
-    return new Incidents(await TestCluster.start({ nodes, properties: PROPERTIES, quorum: 'static', env }));
+    return new Incidents(
+      await TestCluster.start({ nodes, properties: PROPERTIES, quorum: 'static', env: DISK_FAULTS }),
+    );
   }
 
   async close(): Promise<void> {
@@ -192,6 +212,16 @@ export class Incidents {
     await this.#consume('shipping', 'orders', { readCommitted: true });
   }
 
+  /** Producer 4711, which no coordinator knows, holds back group `clearing` at offset 3 of `transfers-0`. */
+  async hangingTransaction(): Promise<void> {
+    await this.topic('transfers', [EVERYWHERE]);
+    await this.#send('transfers', 3);
+    await writeHangingTransaction(this.cluster, 'transfers');
+    await this.#send('transfers', 5);
+    await this.#commit('clearing', 'transfers', 3);
+    await this.#consume('clearing', 'transfers', { readCommitted: true });
+  }
+
   /** Offsets 2 to 6 of `logs-0` are deleted before group `indexer` has read them. */
   async lostRecords(): Promise<void> {
     await this.topic('logs', [EVERYWHERE]);
@@ -221,6 +251,34 @@ export class Incidents {
     await this.topic('traffic', Array(8).fill(SPREAD).flat(), { 'min.insync.replicas': '2' });
     await Promise.all([1, 2].map(() => this.#consume('workers', 'traffic')));
     this.#produce('traffic', (at) => `key-${at}`);
+  }
+
+  /**
+   * Adds groups that have read everything, but whose offsets are not at the end of the log: `receipts` ends with an
+   * aborted transaction, and `refunds` with a marker. One group has the consumer protocol, and one is of KafkaJS.
+   */
+  async caughtUpGroups(): Promise<void> {
+    await this.topic('receipts', [EVERYWHERE]);
+    await this.topic('refunds', [[2, 3, 1]], { 'cleanup.policy': 'compact' });
+    const writer = this.client.producer({ transactionalId: 'till' });
+    await writer.initTransactions();
+    for (const [topic, end] of [
+      ['refunds', 'commitTransaction'],
+      ['receipts', 'commitTransaction'],
+      ['receipts', 'abortTransaction'],
+    ] as const) {
+      writer.beginTransaction();
+      await writer.send({ topic, key: 'k', value: 'v' });
+      await writer[end]();
+    }
+    await this.#commit('books', 'receipts', 1);
+    await this.#consume('books', 'receipts', { groupProtocol: 'consumer', readCommitted: true, autoCommit: false });
+    await this.#commit('kafkajs', 'refunds', 1);
+    const kafka = new Kafka({ brokers: this.cluster.bootstrap(), logLevel: logLevel.NOTHING });
+    const consumer = kafka.consumer({ groupId: 'kafkajs', maxWaitTimeInMs: 100 });
+    this.#stops.push(() => consumer.disconnect());
+    await consumer.subscribe({ topics: ['refunds'] });
+    await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
   }
 
   /** Stops a node in a controlled way, starts it, and waits until its replicas are in sync. */
@@ -273,7 +331,8 @@ export class Incidents {
   }
 
   #consumer(groupId: string, topic: string, options: ConsumerOptions = {}) {
-    const consumer = this.client.consumer({ groupId, heartbeatIntervalMs: 200, autoCommitIntervalMs: 200, ...options });
+    const heartbeat = options.groupProtocol === 'consumer' ? {} : { heartbeatIntervalMs: 200 };
+    const consumer = this.client.consumer({ groupId, ...heartbeat, autoCommitIntervalMs: 200, ...options });
     consumer.subscribe([topic]);
     return consumer;
   }

@@ -34,6 +34,7 @@ export const diagnosisRoutes = [
       omitted: z.int().describe('The number of further findings'),
       skipped: z.array(skippedSchema).readonly().describe('The checks that did not cover the whole cluster'),
       gaps: gapsSchema,
+      isComplete: z.boolean().describe('False if a failure, a missing permission or a limit may hide a problem'),
     }),
     async handle(request) {
       const { cluster, access } = request;

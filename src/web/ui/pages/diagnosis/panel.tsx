@@ -39,11 +39,9 @@ export function HealthTag({ diagnosis }: { diagnosis: Diagnosis }) {
   if (severity === 'critical' || severity === 'warning') {
     return <Tag tone={severity === 'critical' ? 'bad' : 'warn'}>{text.needsAttention}</Tag>;
   }
-  return isInconclusive(diagnosis) ? (
-    <Tag tone="warn">{pageText.healthUnknown}</Tag>
-  ) : (
-    <Tag tone="ok">{pageText.healthy}</Tag>
-  );
+  if (isInconclusive(diagnosis)) return <Tag tone="warn">{pageText.healthUnknown}</Tag>;
+  if (findings.some(({ cause }) => cause.endsWith('-skewed'))) return <Tag tone="plain">{text.unbalanced}</Tag>;
+  return diagnosis.isComplete ? <Tag tone="ok">{pageText.healthy}</Tag> : <Tag tone="plain">{text.partlyChecked}</Tag>;
 }
 
 function Unchecked({ skipped, gaps }: { skipped: Diagnosis['skipped']; gaps: readonly Gap[] }) {
@@ -71,11 +69,9 @@ function Status({ resource: { data, gaps, error, loadedAtMs } }: { resource: Res
   }
   if (data === undefined) return <span>{text.checking}</span>;
   if (data.findings.length > 0) return null;
-  return gaps.length > 0 || isInconclusive(data) ? (
-    <b>{text.noneInChecked}</b>
-  ) : (
-    <b class="text-ok">{text.noProblems}</b>
-  );
+  if (gaps.length > 0 || !data.isComplete) return <b>{text.noneInChecked}</b>;
+  const isEarly = data.skipped.some(({ reason }) => reason === 'too-early');
+  return <b class="text-ok">{isEarly ? text.noneYet : text.noProblems}</b>;
 }
 
 interface PanelProps {
@@ -91,7 +87,7 @@ export function DiagnosisPanel({ resource, gaps, isWall, children }: PanelProps)
   const { findings = [], omitted = 0, skipped = [] } = resource.data ?? {};
   const [expanded, setExpanded] = useState<Readonly<Record<string, boolean>>>({});
   const [showsAll, setShowsAll] = useState(false);
-  // The dialog outlives its finding: a stuck group is no longer reported once its consumers have been stopped.
+  // The dialog outlives its finding, which may end while the dialog is open.
   const [change, setChange] = useState<Change>();
   const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
   return (

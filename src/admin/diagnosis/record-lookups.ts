@@ -1,0 +1,86 @@
+/** The lookups of a diagnosis that read records. They need the Read permission on the topic. */
+import { isUtf8 } from 'node:buffer';
+import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { ChunkReader, endOf, type FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
+import { toKafkaError } from '../../client/error-text.ts';
+import { partitionKey } from '../../client/offsets.ts';
+import type { RecordPlace } from '../../client/record-times.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+
+const MAX_KEY_BYTES = 200;
+const FETCH_BYTES = 1 << 20;
+/** The first batch is nearly always the one that is wanted. */
+const FIRST_FETCH_BYTES = 16 << 10;
+/** Limits the search past aborted records. */
+const MAX_FETCHES = 8;
+
+/** What follows a committed offset, up to the last stable offset. */
+export interface NextRecord {
+  /** The first record, which may be aborted. Null if there are only transaction markers. */
+  readonly first: number | null;
+  /** The first record that a read_committed consumer gets, or null. */
+  readonly firstCommitted: number | null;
+  /** Where the search ended. Without a committed record, such a consumer waits here. */
+  readonly end: number;
+}
+
+export interface TopKey {
+  readonly text: string;
+  readonly share: number;
+}
+
+async function fetchChunk(
+  cluster: ClusterClient,
+  { topic, partition, offset }: RecordPlace,
+  options: { readonly maxBytes: number; readonly readCommitted: boolean },
+): Promise<FetchedPartition> {
+  const key = partitionKey(topic, partition);
+  const errors = new Map<string, number>();
+  const node = cluster.metadata.partition(topic, partition)?.leader ?? -1;
+  if (node < 0) throw toKafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
+  const request = { ...options, node, maxWaitMs: 0, asConsumer: true, errors };
+  const found = (await fetchReplicas(cluster, [{ topic, partition, offset }], request)).get(key);
+  if (found === undefined) throw toKafkaError(errors.get(key) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  const { highWatermark, aborted = [] } = found;
+  const records = Buffer.from(found.records.buffer, found.records.byteOffset, found.records.length);
+  const { offset: nextOffset, leaderEpoch } = endOf(records, offset);
+  return { topic, partition, offset, nextOffset, highWatermark, records, leaderEpoch, aborted };
+}
+
+export async function nextRecord(cluster: ClusterClient, place: RecordPlace): Promise<NextRecord> {
+  let first: number | null = null;
+  let end = place.offset;
+  for (let fetches = 0; fetches < MAX_FETCHES; fetches++) {
+    const maxBytes = fetches === 0 ? FIRST_FETCH_BYTES : FETCH_BYTES;
+    const chunk = await fetchChunk(cluster, { ...place, offset: end }, { maxBytes, readCommitted: true });
+    first ??= new ChunkReader({ ...chunk, aborted: [] }, false).next()?.offset ?? null;
+    const firstCommitted = new ChunkReader(chunk, false).next()?.offset ?? null;
+    if (firstCommitted !== null || chunk.nextOffset <= end) return { first, firstCommitted, end };
+    end = chunk.nextOffset;
+  }
+  throw new Error(`too many aborted records follow offset ${place.offset}`);
+}
+
+/** Returns the most frequent key from the offset on, or null if the records have no keys. */
+export async function topKey(cluster: ClusterClient, place: RecordPlace): Promise<TopKey | null> {
+  const reader = new ChunkReader(
+    await fetchChunk(cluster, place, { maxBytes: FETCH_BYTES, readCommitted: false }),
+    false,
+  );
+  const counts = new Map<string, number>();
+  let total = 0;
+  for (let record = reader.next(); record !== undefined; record = reader.next()) {
+    const text = record.key?.toString('latin1');
+    if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1);
+    total++;
+  }
+  const [top] = [...counts].sort((a, b) => b[1] - a[1]);
+  return top === undefined ? null : { text: keyText(Buffer.from(top[0], 'latin1')), share: top[1] / total };
+}
+
+function keyText(key: Buffer): string {
+  const isText = isUtf8(key) && !key.some((byte) => byte < 0x20);
+  const shown = key.subarray(0, MAX_KEY_BYTES);
+  return `${isText ? shown.toString() : `0x${shown.toString('hex')}`}${shown.length < key.length ? '…' : ''}`;
+}

@@ -1,0 +1,75 @@
+/** A diagnoser that is fed with chosen snapshots, and whose lookups send no requests. */
+import { vi } from 'vitest';
+import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../src/admin/cluster/snapshot.ts';
+import { exact } from '../../../src/admin/completeness/measured.ts';
+import { Diagnoser, type Viewer } from '../../../src/admin/diagnosis/diagnoser.ts';
+import type { Lookups } from '../../../src/admin/diagnosis/lookups.ts';
+import type { GroupDelay } from '../../../src/admin/groups/group-delays.ts';
+import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { nodeTimers } from '../../../src/runtime/node/node-timers.ts';
+import { broker, type Contents, group, snapshot, topic } from '../../web/server/samples.ts';
+
+const STEP_MS = 10_000;
+export const HOUR_MS = 3_600_000;
+const quorum = { leaderId: 1, voterIds: [1, 2, 3] };
+export const up = (...down: number[]) => [1, 2, 3].map((id) => broker(id, !down.includes(id)));
+export const always = <Result>(result: Result) =>
+  vi.fn(async (suspects: readonly unknown[]) => suspects.map(() => result));
+
+export function topicOf(name: string, ...changes: Partial<PartitionSnapshot>[]): TopicSnapshot {
+  const base = topic(name, {}, { replicas: [1, 2, 3], isr: [1, 2, 3], highWatermark: 100 });
+  const first = base.partitions[0] as PartitionSnapshot;
+  return { ...base, partitions: changes.map((change, partition) => ({ ...first, partition, ...change })) };
+}
+
+export function reader(
+  id: string,
+  committed: number,
+  { members = 1, ageMs = 0, name = 't', fingerprint = 0 } = {},
+): GroupDelay {
+  const place = { topic: name, partition: 0 };
+  const delay = { lag: exact(Math.max(0, 100 - committed)), behindMs: exact(ageMs), growth: 0 };
+  return {
+    ...group(id, 0),
+    ...delay,
+    state: members > 0 ? 'Stable' : 'Empty',
+    partitions: [{ ...place, ...delay, committed, end: 100 }],
+    members: members > 0 ? { count: members, fingerprint, assigned: [{ ...place, member: 0 }] } : undefined,
+  };
+}
+
+export function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
+  let atMs = 0;
+  let latest: Snapshot;
+  const lookups: Lookups = {
+    topicLimits: always({ minIsr: 2, retentionMs: 10 * HOUR_MS, retentionBytes: -1 }),
+    brokerStatus: always({ slowDisks: {}, electsPreferred: true }),
+    addingReplicas: always([]),
+    voterSilenceMs: always(0),
+    producers: always([]),
+    transactionOwner: always({ transactionalId: 'pay', isHanging: false }),
+    nextRecord: async (places) => places.map(({ offset }) => ({ first: offset, firstCommitted: offset, end: offset })),
+    topKey: always({ text: 'k', share: 0.9 }),
+    ...overrides,
+  };
+  const client = { runtime: { clock: { monotonicMs: () => atMs }, timers: nodeTimers } } as unknown as ClusterClient;
+  const diagnoser = new Diagnoser(client, { lookups, lookupWaitMs: 5 });
+  const diagnose = (viewer?: Viewer, part: Partial<Snapshot> = {}) =>
+    diagnoser.diagnose({ ...latest, ...part }, viewer);
+  /** Adds samples that are ten seconds apart. Seven of them cover the grace period. */
+  const diagnoseAfter = (count: number, contents: Contents | ((step: number) => Contents)) => {
+    for (let step = 0; step < count; step++) {
+      atMs += stepMs;
+      const given = typeof contents === 'function' ? contents(step) : contents;
+      latest = snapshot(atMs, { quorum, brokers: up(), topics: [topicOf('t', {})], ...given });
+      diagnoser.add(latest);
+    }
+    return diagnose();
+  };
+  const causes = async (...args: Parameters<typeof diagnoseAfter>) =>
+    (await diagnoseAfter(...args)).findings.map(({ severity, cause }) => `${severity} ${cause}`);
+  const skipMs = (ms: number) => {
+    atMs += ms;
+  };
+  return { skipMs, lookups, diagnoseAfter, causes, diagnose };
+}
