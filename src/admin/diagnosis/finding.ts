@@ -16,7 +16,7 @@ interface Place {
 export interface AffectedPartitions {
   readonly count: number;
   readonly topicCount: number;
-  /** The first ten. */
+  /** The first ten. Internal topics come last. */
   readonly partitions: readonly Place[];
 }
 

@@ -2,6 +2,7 @@
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { PartitionSnapshot } from '../cluster/snapshot.ts';
 import { exactValue } from '../completeness/measured.ts';
+import { isCopyGroup } from '../records/copy/progress.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { Examination } from './examination.ts';
 import { hasMembers, type PositionTrend } from './group-trends.ts';
@@ -31,7 +32,8 @@ export function openPositions({ snapshot, trends, graceMs }: Examination): OpenP
   const positions: OpenPosition[] = [];
   for (const group of snapshot.groups.values()) {
     const { positions: known, pause } = trends.group(group.id) ?? {};
-    if (!known?.size) continue;
+    // A copy stores the offsets of its source under the name of its target.
+    if (!known?.size || isCopyGroup(group.id)) continue;
     const usualMs = Math.max(
       graceMs,
       Math.min(2 * (pause?.ms ?? 0), SLOW_PERIODS * graceMs),

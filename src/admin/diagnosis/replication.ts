@@ -68,7 +68,10 @@ export async function findTroubles(exam: Examination, isQuorumLost: boolean): Pr
 }
 
 export function affected(list: readonly TopicPartition[]): AffectedPartitions {
-  const first = inOrder(list).slice(0, MAX_PLACES);
+  const { internal = [], user = [] } = Object.groupBy(inOrder(list), ({ topic }) =>
+    topic.startsWith('__') ? 'internal' : 'user',
+  );
+  const first = [...user, ...internal].slice(0, MAX_PLACES);
   const partitions = first.map(({ topic, partition }) => ({ topic, partition }));
   return { count: list.length, topicCount: new Set(list.map(({ topic }) => topic)).size, partitions };
 }

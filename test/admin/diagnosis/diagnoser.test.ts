@@ -88,6 +88,12 @@ describe('nodes', () => {
     expect(symptoms).toEqual(['brokers-down', 'offline', 'below-min-isr', 'groups-held-back']);
   });
 
+  it("names users' partitions before internal ones", async () => {
+    const topics = ['__consumer_offsets', 't'].map((name) => topicOf(name, { isr: [1, 2] }));
+    const { findings } = await setUp().diagnoseAfter(1, { brokers: up(3), topics });
+    expect(findings).toMatchObject([{ symptoms: [{ partitions: [{ topic: 't' }, { topic: '__consumer_offsets' }] }] }]);
+  });
+
   it('finds a dedicated controller that no longer fetches', async () => {
     const { causes } = setUp({ voterSilenceMs: always(90_000) });
     expect(await causes(1, { quorum: { leaderId: 1, voterIds: [1, 2, 9] } })).toEqual(['warning voter-down']);

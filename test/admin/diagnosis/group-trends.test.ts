@@ -96,6 +96,10 @@ describe('a stalled offset', () => {
 });
 
 describe('retention', () => {
+  it('ignores the progress of a copy, which has the offsets of another topic', async () => {
+    expect(await setUp().causes(1, only(reader('kts-copy.source', 500, { members: 0 })))).toEqual([]);
+  });
+
   it('does not threaten a group that keeps up with records that have old timestamps', async () => {
     const keepingUp = (step: number) =>
       only(
