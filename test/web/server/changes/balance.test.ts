@@ -148,7 +148,7 @@ it('reports a broker that stops during the move, and leaves a reassignment of an
   await cluster.node(4).stop();
   await eventually(async () => (await client.admin.cluster.refresh([])).brokers.length).toBe(3);
   // This target differs from the plan's, and waits for the stopped broker too.
-  await alterReassignments(client.admin.cluster, [{ topic: 'orders', partition: 0, replicas: [1, 2, 4] }]);
+  await alterReassignments(client.admin.cluster, [{ topic: 'orders', partition: 0, replicas: [4] }]);
   stop('SIGINT');
   expect((await run).stderr).toContain('the throttle remains on broker 4,');
   expect(await moving()).toMatchObject([{ partition: 0 }]);
