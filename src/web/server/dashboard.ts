@@ -11,6 +11,7 @@ import { createApp } from './app.ts';
 import { cancelBalance } from './changes/balance.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { expectedHosts } from './guards.ts';
+import { cancelReplays } from './messages/replay-jobs.ts';
 import { openStorage, type StorageOptions } from './storage.ts';
 
 export interface DashboardOptions extends StorageOptions, AccessOptions {
@@ -102,8 +103,12 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     url: token === undefined ? base : `${base}/?token=${encodeURIComponent(token)}`,
     port: server.port,
     async close() {
+<<<<<<< ours
       // Nothing would finish the plan or remove its throttle.
       await Promise.all([...clusters.values()].map(cancelBalance));
+=======
+      await Promise.all([...clusters.values()].map(cancelReplays));
+>>>>>>> theirs
       for (const cluster of clusters.values()) cluster.close();
       await server.close();
       closeFiles();
