@@ -12,7 +12,7 @@ import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { ClusterPolicy } from './cluster-policy.ts';
 import { History } from './history.ts';
-import { type Names, type Snapshot, SnapshotBuilder } from './snapshot.ts';
+import { type Names, type Snapshot, SnapshotBuilder } from '../../admin/cluster/snapshot.ts';
 
 const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
 /** A snapshot of this age is served without asking the brokers. */

@@ -103,12 +103,8 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     url: token === undefined ? base : `${base}/?token=${encodeURIComponent(token)}`,
     port: server.port,
     async close() {
-<<<<<<< ours
-      // Nothing would finish the plan or remove its throttle.
-      await Promise.all([...clusters.values()].map(cancelBalance));
-=======
-      await Promise.all([...clusters.values()].map(cancelReplays));
->>>>>>> theirs
+      // Nothing would finish a plan, remove its throttle or end a replay's transaction.
+      await Promise.all([...clusters.values()].flatMap((cluster) => [cancelBalance(cluster), cancelReplays(cluster)]));
       for (const cluster of clusters.values()) cluster.close();
       await server.close();
       closeFiles();

@@ -9,7 +9,7 @@ import { exactValue, lowerBound, type Measured } from '../../../admin/completene
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
-import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../snapshot.ts';
+import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
 import type { RuleSettings } from './schemas.ts';
 

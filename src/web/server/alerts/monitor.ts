@@ -5,7 +5,7 @@
  */
 import type { Database } from '../database.ts';
 import type { Reading } from '../history.ts';
-import type { Names, Snapshot } from '../snapshot.ts';
+import type { Names, Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { Conditions, isBreached } from './conditions.ts';
 import type { Outbox } from './outbox.ts';
 import { type Measurement, RULE_KINDS, type RuleKind } from './rule-kinds.ts';

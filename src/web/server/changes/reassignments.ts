@@ -14,7 +14,7 @@ import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
-import { optional, type Snapshot } from '../snapshot.ts';
+import { optional, type Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { figure } from '../summaries.ts';
 import { cancelBalance, isBalancing } from './balance.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';

@@ -23,7 +23,7 @@ import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
-import { optional } from '../snapshot.ts';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
 

@@ -8,7 +8,7 @@ import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
 import { clusterOutgoing, clusterOutgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { ALL_TOPICS } from '../stored-history.ts';
 import {
   brokerSchema,

@@ -9,7 +9,7 @@ import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import { gapsSchema } from '../gaps.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
-import { optional } from '../snapshot.ts';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { figure } from '../summaries.ts';
 
 const OPEN_STATE = /^(?:Ongoing|Prepare)/;
