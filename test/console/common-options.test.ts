@@ -47,7 +47,7 @@ const RULES: readonly Rule[] = [
     exceptions: {
       ...each('it starts or stops nodes', 'server-start', 'server-stop', 'cluster start', 'cluster stop'),
       ...each('it needs a shell on each host', 'cluster init', 'cluster restart', 'cluster rolling-restart'),
-      ...each('it needs a shell on each host', 'cluster logs', 'cluster exec', 'cluster doctor'),
+      ...each('it needs a shell on each host', 'cluster logs', 'cluster exec'),
       ...each('it works on local files', 'dump-log', 'ui-access', 'shims', 'certificates create', 'certificates show'),
       ...each('it works on local files', 'storage info', 'storage format'),
       ...each('it needs no cluster', 'completion', 'storage random-uuid'),
@@ -92,10 +92,10 @@ const RULES: readonly Rule[] = [
       ...each('it can follow new records', 'tail', 'grep', 'console-consumer', 'console-share-consumer'),
       ...each('it measures one run', 'producer-perf-test', 'consumer-perf-test', 'share-consumer-perf-test'),
       ...each('it measures one run', 'e2e-latency'),
-      ...each('it waits by itself', 'ready'),
+      ...each('it waits by itself', 'ready', 'cluster doctor'),
       ...each('it is interactive', 'metadata-shell'),
       ...each('its result does not change', 'cluster cluster-id', 'schemas check', 'schemas diff'),
-      ...each('it makes a change', 'schemas register'),
+      ...each('it makes a change', 'schemas register', 'schemas compatibility', 'balance'),
     },
   },
 ];

@@ -4,6 +4,8 @@ import * as clusterFile from '../../src/admin/apply/yaml-events.ts';
 import * as yamlTree from '../../src/admin/apply/yaml-tree.ts';
 import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
+import { MAX_FINDINGS } from '../../src/admin/diagnosis/diagnoser.ts';
+import { MAX_SUSPECTS } from '../../src/admin/diagnosis/examination.ts';
 import { MAX_ORIGINAL_TOPICS } from '../../src/admin/records/copy/replay-preview.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
@@ -190,6 +192,16 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 Without the Describe permission on \`__consumer_offsets\` or \`__transaction_state\`, a listing cannot detect a coordinator that is offline.
 Coordinators omit offsets in topics that the user may not describe, so a single run of \`kts lag\` cannot report them as missing.
 The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` do not report an offline coordinator or a lost quorum.
+
+## Diagnosis
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Findings | ${count(MAX_FINDINGS)} | The least severe are left out and counted. |
+| Topics whose configs are read | ${count(MAX_SUSPECTS.topicLimits)} | The check is reported as incomplete. |
+| Stalled partitions that are searched for open transactions | ${count(MAX_SUSPECTS.producers)} | The same. |
+| Open transactions whose transactional ID is looked up | ${count(MAX_SUSPECTS.transactionOwner)} | The same. |
+| Hot partitions whose keys are sampled | ${count(MAX_SUSPECTS.topKey)} | The same. |
 
 ## Schema formats
 

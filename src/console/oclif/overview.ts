@@ -27,7 +27,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     title: 'Operate a cluster',
     lines: [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
-      ['configs --describe orders', 'manage configs; see also kts acls, kts apply'],
+      ['configs --describe orders', 'configs; also kts acls, kts apply, kts balance'],
       ['ui', 'run the dashboard; also kts ui-access, kts top'],
       ['profile set NAME …', "save a cluster's address and credentials"],
     ],

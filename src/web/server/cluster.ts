@@ -2,6 +2,8 @@
  * A cluster that the dashboard shows: its client, and the latest snapshot. All viewers share that snapshot, so the load
  * on the brokers does not grow with the number of open pages.
  */
+
+import { type Names, type Snapshot, SnapshotBuilder } from '../../admin/cluster/snapshot.ts';
 import { Diagnoser, type DiagnoserOptions } from '../../admin/diagnosis/diagnoser.ts';
 import type { SchemaDecoderOptions } from '../../admin/records/schema-decoder.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -12,7 +14,6 @@ import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { ClusterPolicy } from './cluster-policy.ts';
 import { History } from './history.ts';
-import { type Names, type Snapshot, SnapshotBuilder } from '../../admin/cluster/snapshot.ts';
 
 const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
 /** A snapshot of this age is served without asking the brokers. */

@@ -45,7 +45,8 @@ afterAll(async () => {
 describe('the arguments', () => {
   it('select a topic for --alter and --describe', async () => {
     const altered = await kts('configs --alter orders --add-config retention.ms=60000,cleanup.policy=[compact,delete]');
-    expect(altered).toMatchObject({ stdout: 'Completed updating config for topic orders.\n', stderr: '', exitCode: 0 });
+    expect(altered).toMatchObject({ stdout: 'Completed updating config for topic orders.\n', exitCode: 0 });
+    expect(altered.stderr).toMatch(/^kts: compaction will permanently delete .*\n$/);
     const [described] = await json('configs --describe orders');
     expect(described).toMatchObject({ type: 'topic', name: 'orders' });
     const values = described.configs.map(({ name, value }: { name: string; value: string }) => `${name}=${value}`);

@@ -265,8 +265,9 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   'runs a server': ['ui', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
   'manages the processes of a cluster that it has created': [
     ...['cluster start', 'cluster stop', 'cluster init', 'cluster restart'],
-    ...['cluster rolling-restart', 'cluster logs', 'cluster exec', 'cluster doctor'],
+    ...['cluster rolling-restart', 'cluster logs', 'cluster exec'],
   ],
+  'reports failures as findings, which the incident tests check': ['cluster doctor'],
   'works on this machine only': [
     ...['ui-access', 'dump-log', 'certificates', 'storage', 'server-stop', 'zookeeper-server-stop', 'profile'],
     ...['completion', 'shims', 'jps', 'features version-mapping', 'features feature-dependencies'],

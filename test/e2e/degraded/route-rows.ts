@@ -210,7 +210,9 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
 
 /** Reading routes without a row, by reason. */
 export const OTHER_ROUTES: Readonly<Record<string, readonly string[]>> = {
-  "reads the dashboard's data file": ['/alerts', '/alerts/undelivered'],
+  "reads the dashboard's data file": ['/alerts', '/alerts/undelivered', '/brokers/:broker/history'],
+  "reports a job in the dashboard's memory": ['/balance', '/topics/:topic/replays'],
+  'has tests of its own in test/web/server/routes': ['/topics/:topic/access', '/topics/:topic/replay-preview'],
   'reports failures as findings, which the incident tests check': ['/diagnosis'],
   'reads a schema registry': ['/schemas', '/schemas/:subject', '/topics/:topic/schemas'],
 };

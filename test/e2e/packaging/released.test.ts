@@ -12,6 +12,8 @@ const today = await surface();
 function missing(old: unknown, now: unknown, at = ''): readonly string[] {
   if (Array.isArray(old))
     return old.filter((name) => !(now as readonly unknown[])?.includes(name)).map((name) => `${at} ${name}`);
+  // An option may become repeatable, since repeating it was a usage error before.
+  if (typeof now === 'string' && old === now.replace(' many', '')) return [];
   if (typeof old !== 'object' || old === null) return old === now ? [] : [`${at}: ${old} is now ${now}`];
   return Object.entries(old).flatMap(([key, value]) =>
     missing(value, (now as Record<string, unknown>)?.[key], `${at} ${key}`),

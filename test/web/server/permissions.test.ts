@@ -37,7 +37,16 @@ it('has a reviewed permission decision for every route', async () => {
 it('logs every route that is neither a GET nor a known query', () => {
   const unlogged = routes.filter(({ method, auditAs }) => method !== 'get' && auditAs === undefined);
   const names = unlogged.map(({ path }) => path.split('/').at(-1));
-  expect(names.sort()).toEqual(['link', 'reassignment-proposal', 'search', 'sql', 'start', 'tail']);
+  expect(names.sort()).toEqual([
+    'link',
+    'reassignment-proposal',
+    'replay-preview',
+    'search',
+    'sql',
+    'start',
+    'tail',
+    'validate',
+  ]);
 });
 
 it('expects addresses and the name of the machine as Host only beyond loopback', () => {

@@ -1,8 +1,14 @@
 /** Snapshots with chosen figures, for the tests of the history and the alerts. */
+
+import type {
+  BrokerSnapshot,
+  PartitionSnapshot,
+  Snapshot,
+  TopicSnapshot,
+} from '../../../src/admin/cluster/snapshot.ts';
 import type { Gap } from '../../../src/admin/completeness/gap.ts';
 import { exact, type Measured, sumOf, unknown } from '../../../src/admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../src/admin/groups/group-delays.ts';
-import type { BrokerSnapshot, PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../src/admin/cluster/snapshot.ts';
 
 export const OFFLINE: Gap = { what: 'lag', reason: 'no-leader', topic: 't', partition: 1 };
 

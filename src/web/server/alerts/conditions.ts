@@ -4,12 +4,12 @@
  */
 
 import type { QuorumSample } from '../../../admin/cluster/quorum-watch.ts';
+import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
-import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
 import type { RuleSettings } from './schemas.ts';
 

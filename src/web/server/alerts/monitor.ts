@@ -3,9 +3,10 @@
  * rule's duration, and resolves only when a measurement shows that the condition has ended. A change of state and its
  * notifications are stored in one transaction, so a restart neither repeats nor loses a notification.
  */
+
+import type { Names, Snapshot } from '../../../admin/cluster/snapshot.ts';
 import type { Database } from '../database.ts';
 import type { Reading } from '../history.ts';
-import type { Names, Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { Conditions, isBreached } from './conditions.ts';
 import type { Outbox } from './outbox.ts';
 import { type Measurement, RULE_KINDS, type RuleKind } from './rule-kinds.ts';

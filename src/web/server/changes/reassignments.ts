@@ -1,6 +1,7 @@
 /** Proposes, starts, follows and cancels partition reassignments. */
 
 import { z } from 'zod';
+import { optional, type Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { cancelReassignment } from '../../../admin/reassignment/cancel.ts';
@@ -14,7 +15,6 @@ import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
-import { optional, type Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { figure } from '../summaries.ts';
 import { cancelBalance, isBalancing } from './balance.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';

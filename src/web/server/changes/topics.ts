@@ -1,6 +1,7 @@
 /** Creates, extends, empties and deletes topics. */
 
 import { z } from 'zod';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
 import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
@@ -23,7 +24,6 @@ import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
-import { optional } from '../../../admin/cluster/snapshot.ts';
 import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
 

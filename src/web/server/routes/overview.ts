@@ -1,6 +1,7 @@
 /** The routes that look at a whole cluster: its health, which groups read which topics, and the search by name. */
 import { z } from 'zod';
 import { quorumGaps } from '../../../admin/cluster/quorum-watch.ts';
+import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { sumOf } from '../../../admin/completeness/measured.ts';
 import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
@@ -8,7 +9,6 @@ import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
 import { clusterOutgoing, clusterOutgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
-import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { ALL_TOPICS } from '../stored-history.ts';
 import {
   brokerSchema,

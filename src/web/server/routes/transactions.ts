@@ -1,6 +1,7 @@
 /** The route that lists transactional producers. */
 
 import { z } from 'zod';
+import { optional } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { listAllTransactions } from '../../../admin/transactions.ts';
@@ -9,7 +10,6 @@ import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import { gapsSchema } from '../gaps.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { defineRoute } from '../route.ts';
-import { optional } from '../../../admin/cluster/snapshot.ts';
 import { figure } from '../summaries.ts';
 
 const OPEN_STATE = /^(?:Ongoing|Prepare)/;
