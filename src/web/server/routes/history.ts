@@ -20,8 +20,8 @@ export const historyRoutes = [
       messagesPerSecond: seriesSchema,
       bytesPerSecond: seriesSchema,
       sizeBytes: seriesSchema,
-      outgoing: outgoingChartSchema,
       atLeast: z.object({ messagesPerSecond: boundsSchema, bytesPerSecond: boundsSchema, sizeBytes: boundsSchema }),
+      outgoing: outgoingChartSchema,
     }),
     async handle(request) {
       const { topic } = request.input;
@@ -35,8 +35,8 @@ export const historyRoutes = [
         messagesPerSecond: messages.values,
         bytesPerSecond: bytes.values,
         sizeBytes: size.values,
-        outgoing: outgoingSeries(request, topic),
         atLeast: { messagesPerSecond: messages.atLeast, bytesPerSecond: bytes.atLeast, sizeBytes: size.atLeast },
+        outgoing: outgoingSeries(request, topic),
       };
     },
   }),
