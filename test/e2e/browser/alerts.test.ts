@@ -61,7 +61,7 @@ it('sets up a channel and a rule, silences the alert, and deletes both', { timeo
   await open('Overview');
   await page.getByLabel('Time range').selectOption('7d');
   expect(page.url()).toContain('range=7d');
-  await open('Undelivered notifications →');
+  await page.getByRole('link', { name: /notifications? .*deliver/ }).click();
   await page.getByText('HTTP status 410: channel_is_archived').waitFor();
   await expectAccessible(page);
   await click('Clear failed');
