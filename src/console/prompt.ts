@@ -1,5 +1,6 @@
-/** Reads one line from a terminal. */
+/** Reads a line or a confirmation from a terminal. */
 import type { CommandContext } from './command.ts';
+import { CommandError } from './command-error.ts';
 
 const LINE_BYTES = 4096;
 
@@ -20,4 +21,11 @@ export async function readLine(context: CommandContext): Promise<string | undefi
     if (newline >= 0) return line.toString('utf8', 0, newline);
   }
   return line.toString();
+}
+
+/** Throws unless the user agrees. `unchanged` completes the error, for example with `nothing was deleted`. */
+export async function confirm(context: CommandContext, question: string, unchanged: string): Promise<void> {
+  context.output.err(`${question} [y/N] `);
+  if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
+  throw new CommandError(`cancelled; ${unchanged}`, { stage: 'run', hint: 'pass --force to skip the confirmation' });
 }

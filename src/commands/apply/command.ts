@@ -15,11 +15,11 @@ import { printable } from '../../base/printable.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { readStandardInput } from '../../console/files/text-file.ts';
-import { canPrompt, readLine } from '../../console/prompt.ts';
+import { canPrompt, confirm } from '../../console/prompt.ts';
 import { formatOf } from '../../console/show/format.ts';
 import { paints } from '../../console/show/paint.ts';
 import { applyTable } from './options.ts';
@@ -109,12 +109,8 @@ export default class Apply extends Command<void> {
     }
     if (!canPrompt(context)) return;
     // The user has not seen the diff if the output is JSON or is redirected.
-    context.output.err(`Delete ${count} with all records (${printable(topics.join(', '))})? [y/N] `);
-    if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
-    throw new CommandError('cancelled; nothing was changed', {
-      stage: 'run',
-      hint: 'pass --force to skip the confirmation',
-    });
+    const question = `Delete ${count} with all records (${printable(topics.join(', '))})?`;
+    await confirm(context, question, 'nothing was changed');
   }
 
   #printSummary({ changes, kept }: Plan, file: ClusterFile, isDryRun: boolean): void {

@@ -10,10 +10,10 @@ import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { startProgress } from '../../console/progress.ts';
-import { canPrompt, readLine } from '../../console/prompt.ts';
+import { canPrompt, confirm } from '../../console/prompt.ts';
 import { formatOf } from '../../console/show/format.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -133,10 +133,7 @@ export default class Balance extends Command<Outcome> {
   async #confirm(question: string): Promise<void> {
     const { context } = this;
     if (this.options.has('force') || !canPrompt(context)) return;
-    context.output.err(`${question} [y/N] `);
-    if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
-    const hint = 'pass --force to skip the confirmation';
-    throw new CommandError('cancelled; nothing was changed', { stage: 'run', hint });
+    await confirm(context, question, 'nothing was changed');
   }
 
   async #execute(client: AdminClient, plan: Planned, throttle: number): Promise<BalanceResult> {

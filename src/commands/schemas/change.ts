@@ -13,7 +13,7 @@ import { plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
-import { canPrompt, readLine } from '../../console/prompt.ts';
+import { canPrompt, confirm } from '../../console/prompt.ts';
 import { COMPATIBILITY_LEVELS, COMPATIBILITY_POLICIES } from '../../schemas/registry-api.ts';
 import { type Invocation, parseVersion, readSchema, wordsOf } from './arguments.ts';
 import { plainResult, type Result } from './result.ts';
@@ -53,12 +53,8 @@ export async function compatibility(invocation: Invocation): Promise<Result> {
 
 async function confirmDelete({ context, options }: Invocation, what: string): Promise<void> {
   if (options.has('force') || !canPrompt(context)) return;
-  context.output.err(`Permanently delete ${what}? Records with these schemas may become unreadable. [y/N] `);
-  if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
-  throw new CommandError('cancelled; nothing was deleted', {
-    stage: 'run',
-    hint: 'pass --force to skip the confirmation',
-  });
+  const question = `Permanently delete ${what}? Records with these schemas may become unreadable.`;
+  await confirm(context, question, 'nothing was deleted');
 }
 
 export async function remove(invocation: Invocation): Promise<Result> {

@@ -1,7 +1,6 @@
 /** Asks for confirmation on a terminal before a pattern deletes or alters topics that the user did not name. */
 import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { canPrompt, readLine } from '../../console/prompt.ts';
+import { canPrompt, confirm } from '../../console/prompt.ts';
 
 /** Returns without a prompt in strict mode, in scripts, and if `pattern` spells out every name. Throws if the user declines. */
 export async function confirmMatches(
@@ -14,10 +13,6 @@ export async function confirmMatches(
   if (context.mode === 'strict' || names.every((name) => spelledOut.has(name)) || !canPrompt(context)) return;
   const topics = names.length === 1 ? 'this topic' : `these ${names.length} topics`;
   context.output.err(`'${pattern}' matches:\n${names.map((name) => `  ${name}\n`).join('')}`);
-  context.output.err(`${action === 'delete' ? 'Delete' : 'Add partitions to'} ${topics}? [y/N] `);
-  if (/^y(?:es)?$/i.test((await readLine(context))?.trim() ?? '')) return;
-  throw new CommandError(`cancelled; no topic was ${action === 'delete' ? 'deleted' : 'altered'}`, {
-    stage: 'run',
-    hint: 'pass --force to skip the confirmation',
-  });
+  const question = `${action === 'delete' ? 'Delete' : 'Add partitions to'} ${topics}?`;
+  await confirm(context, question, `no topic was ${action === 'delete' ? 'deleted' : 'altered'}`);
 }
