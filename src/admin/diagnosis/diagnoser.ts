@@ -92,6 +92,9 @@ export class Diagnoser {
     const exam = new Examination(snapshot, viewer, sources);
     const { observedMs } = this.#trends;
     if (observedMs < this.#graceMs) exam.skip('trends', 'too-early');
+    // DescribeLogDirs needs Describe on the cluster. Without that permission, ListGroups silently omits groups.
+    const isDenied = snapshot.brokers.some(({ gaps }) => gaps.some(({ reason }) => reason === 'denied'));
+    if (isDenied) exam.skip('hidden-groups', 'denied');
     checkMembers(exam);
     const positions = openPositions(exam);
     const troubles = await checkNodes(exam);

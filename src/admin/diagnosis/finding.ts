@@ -4,6 +4,9 @@
  */
 import type { Gap } from '../completeness/gap.ts';
 
+/** By default, a working consumer may take this long for one batch, so a shorter stall may be harmless. */
+export const MAX_POLL_INTERVAL_MS = 300_000;
+
 /** `critical`: data is unavailable or being lost. `warning`: action is needed. `notice`: may be intended or pass. */
 export type Severity = 'critical' | 'warning' | 'notice';
 
@@ -76,6 +79,8 @@ export type Cause =
       readonly group: string;
       readonly rebalances: number;
       readonly observedMs: number;
+      /** No new member has left again, so the cause may be a rolling deployment or scaling. */
+      readonly mayBeDeployment: boolean;
     }
   | {
       readonly cause: 'idle-members';
@@ -182,7 +187,16 @@ export type Finding = Cause & {
 
 /** A check that was skipped, or covered only a part of the cluster. */
 export interface SkippedCheck {
-  readonly check: 'trends' | 'slow-disk' | 'min-isr' | 'retention' | 'transactions' | 'hot-key' | 'voters' | 'balance';
+  readonly check:
+    | 'trends'
+    | 'slow-disk'
+    | 'min-isr'
+    | 'retention'
+    | 'transactions'
+    | 'hot-key'
+    | 'voters'
+    | 'balance'
+    | 'hidden-groups';
   /**
    * `too-early`: the samples do not cover enough time yet. `unsupported`: the brokers do not report it. `too-many`: there
    * are more suspects than one diagnosis looks up. `failed`: a request failed or is overdue.

@@ -3,9 +3,8 @@ import { exactValue } from '../completeness/measured.ts';
 import type { GroupDelay, PartitionDelay } from '../groups/group-delays.ts';
 import { isRebalancing } from '../groups/partition-lag.ts';
 import { partitionText } from '../topics/partition-list.ts';
+import { hasMembers, type RebalanceTrend, rebalanceTrend } from './rebalance-trends.ts';
 
-/** Rebalances are counted over this many grace periods. */
-const REBALANCE_PERIODS = 5;
 /** A group's longest pause is remembered for this many grace periods. */
 const PAUSE_PERIODS = 60;
 /** Consumers that have started this often at one offset are in a crash loop. */
@@ -37,11 +36,8 @@ export interface GroupTrend {
   readonly positions: ReadonlyMap<string, PositionTrend>;
   /** The longest recent stall that outlasted the grace period, and that a member then ended with a commit. */
   readonly pause: { readonly ms: number; readonly atMs: number } | undefined;
-  /** The times at which recent rebalances were first seen. */
-  readonly rebalancesAtMs: readonly number[];
-  readonly rebalancingSinceMs: number | undefined;
+  readonly rebalances: RebalanceTrend;
   readonly idleSinceMs: number | undefined;
-  readonly fingerprint: number | undefined;
   readonly hasMembers: boolean;
 }
 
@@ -54,36 +50,30 @@ interface Step {
   readonly graceMs: number;
 }
 
-export function hasMembers({ state }: GroupDelay): boolean {
-  return state !== 'Empty' && state !== 'Dead';
-}
-
 export function groupTrend(group: GroupDelay, before: GroupTrend | undefined, step: Step): GroupTrend {
-  const { atMs, graceMs } = step;
+  const { atMs } = step;
   const { members } = group;
-  const fingerprint = members?.count ? members.fingerprint : undefined;
-  // A rebalance usually ends between two samples, and then shows only in the members.
-  const hasChanged =
-    fingerprint !== undefined && before?.fingerprint !== undefined && fingerprint !== before.fingerprint;
-  const isNewRebalance = before?.rebalancingSinceMs === undefined && (isRebalancing(group) || hasChanged);
-  const recent = before?.rebalancesAtMs.filter((ms) => atMs - ms <= REBALANCE_PERIODS * graceMs) ?? [];
+  const rebalances = rebalanceTrend(group, before?.rebalances, step);
   const partitionCount = members?.assigned.length ?? 0;
   const hasIdle = group.state === 'Stable' && partitionCount > 0 && (members?.count ?? 0) > partitionCount;
   return {
     positions: positionTrends(group, before, step),
-    pause: before && longestPause(group, before, step),
-    rebalancesAtMs: isNewRebalance ? [...recent, atMs] : recent,
-    rebalancingSinceMs: isRebalancing(group) ? (before?.rebalancingSinceMs ?? atMs) : undefined,
+    pause: before && longestPause(group, before, rebalances, step),
+    rebalances,
     idleSinceMs: hasIdle ? (before?.idleSinceMs ?? atMs) : undefined,
-    fingerprint,
     hasMembers: hasMembers(group),
   };
 }
 
-function longestPause(group: GroupDelay, before: GroupTrend, { atMs, graceMs, outageMs }: Step): GroupTrend['pause'] {
+function longestPause(
+  group: GroupDelay,
+  before: GroupTrend,
+  { haveMembersChanged }: RebalanceTrend,
+  { atMs, graceMs, outageMs }: Step,
+): GroupTrend['pause'] {
   let pause = before.pause && atMs - before.pause.atMs <= PAUSE_PERIODS * graceMs ? before.pause : undefined;
   // Other members, or a reset, say nothing about the pace of these members.
-  if (before.positions.size === 0 || outageMs > 0 || group.members?.fingerprint !== before.fingerprint) return pause;
+  if (before.positions.size === 0 || outageMs > 0 || haveMembersChanged) return pause;
   for (const delay of group.partitions) {
     const trend = before.positions.get(partitionText(delay));
     const hasResumed = trend?.isAssigned && (delay.committed ?? 0) > trend.offset;

@@ -3,7 +3,7 @@ import { lowerBound } from '../completeness/measured.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
 import type { Examination } from './examination.ts';
 import type { Action } from './finding.ts';
-import type { GroupTrend } from './group-trends.ts';
+import type { RebalanceTrend } from './rebalance-trends.ts';
 
 const MIN_REBALANCES = 3;
 
@@ -11,28 +11,32 @@ export function checkMembers(exam: Examination): void {
   for (const group of exam.snapshot.groups.values()) {
     const trend = exam.trends.group(group.id);
     if (trend === undefined) continue;
-    checkRebalances(exam, group.id, trend);
+    checkRebalances(exam, group.id, trend.rebalances);
     if (exam.snapshot.atMs - (trend.idleSinceMs ?? Number.POSITIVE_INFINITY) >= exam.graceMs) reportIdle(exam, group);
   }
 }
 
-function checkRebalances(exam: Examination, group: string, { rebalancesAtMs, rebalancingSinceMs }: GroupTrend): void {
+function checkRebalances(
+  exam: Examination,
+  group: string,
+  { startsAtMs, sinceMs, recurredAtMs }: RebalanceTrend,
+): void {
   const { graceMs } = exam;
   const { atMs } = exam.snapshot;
-  const [firstMs = atMs, lastMs = atMs] = [rebalancesAtMs[0], rebalancesAtMs.at(-1)];
+  const [firstMs = atMs, lastMs = atMs] = [startsAtMs[0], startsAtMs.at(-1)];
   // Members that start together cause several rebalances within seconds.
-  const repeats =
-    rebalancesAtMs.length >= MIN_REBALANCES && lastMs - firstMs >= graceMs / 2 && atMs - lastMs <= graceMs;
-  const lastsMs = atMs - (rebalancingSinceMs ?? atMs);
+  const repeats = startsAtMs.length >= MIN_REBALANCES && lastMs - firstMs >= graceMs / 2 && atMs - lastMs <= graceMs;
+  const lastsMs = atMs - (sinceMs ?? atMs);
   if (!repeats && lastsMs < graceMs) return;
+  const mayBeDeployment = lastsMs < graceMs && recurredAtMs < firstMs;
   const evidence = repeats
-    ? { rebalances: rebalancesAtMs.length, observedMs: atMs - firstMs }
+    ? { rebalances: startsAtMs.length, observedMs: atMs - firstMs }
     : { rebalances: 1, observedMs: lastsMs };
   exam.report(
-    { cause: 'group-rebalancing', group, ...evidence },
+    { cause: 'group-rebalancing', group, ...evidence, mayBeDeployment },
     {
       subject: group,
-      severity: 'warning',
+      severity: mayBeDeployment ? 'notice' : 'warning',
       link: { to: 'group', group },
       actions: [{ action: 'check-consumers', group }],
     },

@@ -5,7 +5,8 @@ import { exactValue } from '../completeness/measured.ts';
 import { isCopyGroup } from '../records/copy/progress.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { Examination } from './examination.ts';
-import { hasMembers, type PositionTrend } from './group-trends.ts';
+import type { PositionTrend } from './group-trends.ts';
+import { hasMembers } from './rebalance-trends.ts';
 
 /** The longest that a slow group may pause, in grace periods. */
 const SLOW_PERIODS = 10;

@@ -189,8 +189,8 @@ function decodeAssignment(bytes: Buffer): TopicPartition[] {
 
 export interface GroupMembers {
   readonly count: number;
-  /** Changes when a member joins or leaves. */
-  readonly fingerprint: number;
+  /** The hashes of the member IDs. */
+  readonly idHashes: readonly number[];
   /** The partitions that the members hold. `member` is an index, which is valid only within this list. */
   readonly assigned: readonly (TopicPartition & { readonly member: number })[];
 }
@@ -205,8 +205,7 @@ export function groupMembers<Member extends { readonly memberId: string }>(
   const assigned = members.flatMap((one, member) =>
     assignmentOf(one).map(({ topic, partition }) => ({ topic, partition, member })),
   );
-  const fingerprint = members.reduce((sum, { memberId }) => sum + javaHashCode(memberId), 0);
-  return { count: members.length, fingerprint, assigned };
+  return { count: members.length, idHashes: members.map(({ memberId }) => javaHashCode(memberId)), assigned };
 }
 
 /** Returns the assignments of classic groups that one broker coordinates. */

@@ -1,12 +1,13 @@
 /** Words a diagnosis for the terminal. */
-import type {
-  AffectedPartitions,
-  BrokerShare,
-  Diagnosis,
-  Finding,
-  Repair,
-  SkippedCheck,
-  Symptom,
+import {
+  type AffectedPartitions,
+  type BrokerShare,
+  type Diagnosis,
+  type Finding,
+  MAX_POLL_INTERVAL_MS,
+  type Repair,
+  type SkippedCheck,
+  type Symptom,
 } from '../../admin/diagnosis/finding.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { counted, plural } from '../../base/plural.ts';
@@ -16,8 +17,6 @@ import { shellQuoted } from '../../console/shell-words.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 
 const NAMED = 3;
-/** By default, a working consumer may take this long for one batch. */
-const MAX_POLL_INTERVAL_MS = 300_000;
 
 const percent = (share: number) => `${Math.round(100 * share)}%`;
 
@@ -103,6 +102,7 @@ function clientCauseText(one: Extract<Finding, { group: string } | { partition: 
         one.rebalances > 1
           ? `group ${one.group} keeps rebalancing: at least ${one.rebalances} times in ${spanText(one.observedMs)}`
           : `group ${one.group} has been rebalancing for at least ${spanText(one.observedMs)}`,
+        ...(one.mayBeDeployment ? ['No new member has left again, so this may be a rolling deployment.'] : []),
       ];
     case 'idle-members':
       return [`group ${one.group} has ${one.members} members for ${counted(one.partitions, 'partition')}`];
@@ -205,6 +205,7 @@ const CHECKS: Readonly<Record<SkippedCheck['check'], string>> = {
   'hot-key': 'the keys of hot partitions',
   voters: 'controllers',
   balance: 'the balance of the brokers',
+  'hidden-groups': 'any groups that ACLs hide',
 };
 
 const REASONS: Readonly<Record<SkippedCheck['reason'], string>> = {

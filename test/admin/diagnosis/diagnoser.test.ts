@@ -30,7 +30,10 @@ describe('balance', () => {
     const unchecked = { findings: [], skipped: [{ check: 'balance', reason: 'denied' }], isComplete: false };
     expect(await setUp().diagnoseAfter(7, { topics, brokers })).toMatchObject(unchecked);
     const blind = up().map((one) => ({ ...one, gaps: [{ what: 'size', reason: 'denied' }] as const }));
-    expect(await setUp().diagnoseAfter(7, { topics, brokers: blind })).toMatchObject(unchecked);
+    expect(await setUp().diagnoseAfter(7, { topics, brokers: blind })).toMatchObject({
+      ...unchecked,
+      skipped: [{ check: 'hidden-groups', reason: 'denied' }, ...unchecked.skipped],
+    });
   });
 
   it('does not take a topic that was just created for a hidden one', async () => {
@@ -139,7 +142,7 @@ describe('groups', () => {
   });
 
   it('does not call a slow, stopped or unsubscribed group stuck', async () => {
-    const unsubscribed = { ...reader('c', 5), members: { count: 1, fingerprint: 0, assigned: [] } };
+    const unsubscribed = { ...reader('c', 5), members: { count: 1, idHashes: [0], assigned: [] } };
     const groups = (step: number) => [
       reader('a', step),
       reader('b', 5, { members: step === 19 ? 1 : 0 }),
@@ -176,12 +179,40 @@ describe('groups', () => {
 
   it('distinguishes members that start together from members that keep changing', async () => {
     const changing = (last: number) => (step: number) => ({
-      groups: [reader('g', 100, { fingerprint: Math.min(step, last) })],
+      groups: [reader('g', 100, { idHashes: [Math.min(step, last)] })],
     });
     expect(await setUp().causes(7, changing(3))).toEqual([]);
     const { causes } = setUp();
     expect(await causes(7, changing(7))).toEqual(['warning group-rebalancing']);
-    expect(await causes(7, { groups: [reader('g', 100, { fingerprint: 6 })] })).toEqual([]);
+    expect(await causes(7, { groups: [reader('g', 100, { idHashes: [6] })] })).toEqual([]);
+  });
+
+  it('warns of a rolling deployment only when its new members leave again', async () => {
+    const rolling = (first: number) => (step: number) => ({
+      groups: [reader('g', 100, { idHashes: Array.from({ length: 8 }, (_, at) => first + step + at) })],
+    });
+    const { causes, diagnose } = setUp();
+    expect(await causes(9, rolling(0))).toEqual(['notice group-rebalancing']);
+    expect((await diagnose()).findings).toMatchObject([{ mayBeDeployment: true }]);
+    expect(await causes(1, rolling(9))).toEqual(['warning group-rebalancing']);
+  });
+
+  it('allows a cooperative group a second rebalance for each new member, but no third', async () => {
+    const growing = (stepsPerMember: number) => (step: number) => {
+      const idHashes = Array.from({ length: 1 + Math.floor(step / stepsPerMember) }, (_, at) => at);
+      const state = step % stepsPerMember === 0 || step % 2 === 0 ? 'Stable' : 'PreparingRebalance';
+      return { groups: [{ ...reader('g', 100, { idHashes }), state }] };
+    };
+    expect(await setUp().causes(12, growing(3))).toEqual(['notice group-rebalancing']);
+    expect(await setUp().causes(12, growing(5))).toEqual(['warning group-rebalancing']);
+  });
+
+  it('warns of a single consumer that crashes whenever it has joined', async () => {
+    const crashing = (step: number) => {
+      const group = reader('g', 100, { members: step % 2, idHashes: [step] });
+      return { groups: [step % 2 === 0 ? group : { ...group, state: 'CompletingRebalance' }] };
+    };
+    expect(await setUp().causes(8, crashing)).toEqual(['warning group-rebalancing']);
   });
 
   it('finds a rebalance that does not end, and does not call the group stuck', async () => {

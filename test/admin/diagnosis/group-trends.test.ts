@@ -18,7 +18,7 @@ const twoPartitions = (member: number, ageMs: number) => (step: number) => {
   const waiting = reader('g', 5, { ageMs });
   const partitions = [...waiting.partitions, ...changed(reader('g', step, { ageMs }), { partition: 1 }).partitions];
   const assigned = [0, member].map((member, partition) => ({ topic: 't', partition, member }));
-  const group = { ...waiting, partitions, members: { count: member + 1, fingerprint: 0, assigned } };
+  const group = { ...waiting, partitions, members: { count: member + 1, idHashes: [0], assigned } };
   return { topics: [topicOf('t', {}, {})], groups: [group] };
 };
 

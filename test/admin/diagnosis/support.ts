@@ -25,7 +25,7 @@ export function topicOf(name: string, ...changes: Partial<PartitionSnapshot>[]):
 export function reader(
   id: string,
   committed: number,
-  { members = 1, ageMs = 0, name = 't', fingerprint = 0 } = {},
+  { members = 1, ageMs = 0, name = 't', idHashes = [0] } = {},
 ): GroupDelay {
   const place = { topic: name, partition: 0 };
   const delay = { lag: exact(Math.max(0, 100 - committed)), behindMs: exact(ageMs), growth: 0 };
@@ -34,7 +34,7 @@ export function reader(
     ...delay,
     state: members > 0 ? 'Stable' : 'Empty',
     partitions: [{ ...place, ...delay, committed, end: 100 }],
-    members: members > 0 ? { count: members, fingerprint, assigned: [{ ...place, member: 0 }] } : undefined,
+    members: members > 0 ? { count: members, idHashes, assigned: [{ ...place, member: 0 }] } : undefined,
   };
 }
 

@@ -92,7 +92,7 @@ describe('groups and topics', () => {
 
   it('finds a group that keeps rebalancing', async () => {
     await stage.rebalancingGroup();
-    await expectFirst({ cause: 'group-rebalancing', group: 'search' }, 2_000);
+    await expectFirst({ cause: 'group-rebalancing', group: 'search', severity: 'warning' }, 2_000);
   });
 
   it('finds more members than partitions', async () => {

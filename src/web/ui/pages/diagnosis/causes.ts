@@ -1,5 +1,5 @@
 /** The wording of each cause: a title that says what is wrong, and the evidence with its meaning. */
-import type { BrokerShare, Cause } from '../../../../admin/diagnosis/finding.ts';
+import { type BrokerShare, type Cause, MAX_POLL_INTERVAL_MS } from '../../../../admin/diagnosis/finding.ts';
 import { formatBytes, formatCount, formatCountOf, formatDuration, formatRate } from '../../format.ts';
 import { defineStrings, language } from '../../language.ts';
 import { formatShare } from '../brokers.tsx';
@@ -98,15 +98,18 @@ const WORDINGS = defineStrings<Wordings>({
       sentences(
         `Its consumers have not got past offset ${formatCount(stuck.offset)} of ${log(stuck)} for at least ${formatDuration(stuck.stuckForMs)}. The lag is ${formatCountOf(stuck.lag, 'message')}.`,
         alsoIn(stuck),
+        stuck.stuckForMs < MAX_POLL_INTERVAL_MS && 'A consumer that commits less often looks the same.',
       ),
     ],
-    'group-rebalancing': ({ group, rebalances, observedMs }) => [
+    'group-rebalancing': ({ group, rebalances, observedMs, mayBeDeployment }) => [
       rebalances > 1 ? `${group} keeps rebalancing` : `The rebalance of ${group} does not end`,
       sentences(
         rebalances > 1
           ? `It has rebalanced at least ${formatCount(rebalances)} times in ${formatDuration(observedMs)}.`
           : `It has been rebalancing for at least ${formatDuration(observedMs)}.`,
-        'Every rebalance interrupts consumption.',
+        mayBeDeployment
+          ? 'No new member has left again, so this may be a rolling deployment.'
+          : 'Every rebalance interrupts consumption.',
       ),
     ],
     'idle-members': ({ group, members, partitions, topics }) => [
@@ -212,15 +215,16 @@ const WORDINGS = defineStrings<Wordings>({
       sentences(
         `其消费者已至少 ${formatDuration(stuck.stuckForMs)}未能越过 ${log(stuck)} 的位移 ${formatCount(stuck.offset)}，积压 ${formatCount(stuck.lag)} 条消息。`,
         alsoInChinese(stuck),
+        stuck.stuckForMs < MAX_POLL_INTERVAL_MS && '提交间隔比这更长的消费者也会有同样的表现。',
       ),
     ],
-    'group-rebalancing': ({ group, rebalances, observedMs }) => [
+    'group-rebalancing': ({ group, rebalances, observedMs, mayBeDeployment }) => [
       rebalances > 1 ? `${group} 反复再均衡` : `${group} 的再均衡迟迟未结束`,
       sentences(
         rebalances > 1
           ? `它在 ${formatDuration(observedMs)}内至少再均衡了 ${formatCount(rebalances)} 次。`
           : `再均衡已持续至少 ${formatDuration(observedMs)}。`,
-        '每次再均衡都会中断消费。',
+        mayBeDeployment ? '新加入的成员都没有再离开，因此这可能是一次滚动部署。' : '每次再均衡都会中断消费。',
       ),
     ],
     'idle-members': ({ group, members, partitions, topics }) => [

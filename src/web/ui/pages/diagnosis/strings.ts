@@ -80,6 +80,7 @@ export const text = defineStrings({
       'hot-key': 'hot keys',
       voters: 'quorum voters',
       balance: 'balance',
+      'hidden-groups': 'any groups that ACLs hide',
     } satisfies Record<SkippedCheck['check'], string>,
     reasons: {
       'too-early': 'the dashboard has not watched the cluster for long enough yet.',
@@ -158,6 +159,7 @@ export const text = defineStrings({
       'hot-key': '热点键',
       voters: '仲裁投票者',
       balance: '均衡情况',
+      'hidden-groups': '可能被 ACL 隐藏的消费者组',
     },
     reasons: {
       'too-early': '控制台观察该集群的时间还不够长。',

@@ -1,0 +1,63 @@
+/**
+ * The rebalances of one group across snapshots. A rolling deployment replaces each member once, whereas a fault recurs:
+ * the new members leave again, or the group rebalances although its members stay the same.
+ */
+import type { GroupDelay } from '../groups/group-delays.ts';
+import { isRebalancing } from '../groups/partition-lag.ts';
+
+/** Rebalances are counted over this many grace periods. */
+const REBALANCE_PERIODS = 5;
+/** A member is new for this many grace periods. By default, that is twice `max.poll.interval.ms`. */
+const NEW_MEMBER_PERIODS = 10;
+/** With cooperative assignment, one change of the members takes two rebalances. */
+const MAX_FOLLOW_UPS = 1;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export interface RebalanceTrend {
+  /** The times at which recent rebalances were first seen. */
+  readonly startsAtMs: readonly number[];
+  /** When the rebalance in progress was first seen. */
+  readonly sinceMs: number | undefined;
+  /** When each member was first seen to be new. Undefined until the members are known. */
+  readonly joinedAtMs: ReadonlyMap<number, number> | undefined;
+  /** Whether the members differ from those of the previous snapshot. */
+  readonly haveMembersChanged: boolean;
+  /** The number of rebalances since the members last changed. */
+  readonly followUps: number;
+  /** When the group last did something that a deployment does not explain. */
+  readonly recurredAtMs: number;
+}
+
+export function hasMembers({ state }: GroupDelay): boolean {
+  return state !== 'Empty' && state !== 'Dead';
+}
+
+export function rebalanceTrend(
+  group: GroupDelay,
+  before: RebalanceTrend | undefined,
+  { atMs, graceMs }: { readonly atMs: number; readonly graceMs: number },
+): RebalanceTrend {
+  const ids = hasMembers(group) ? group.members?.idHashes : [];
+  const known = before?.joinedAtMs;
+  const isSame = ids === undefined || (ids.length === known?.size && ids.every((id) => known.has(id)));
+  const joinedAtMs = isSame
+    ? known
+    : new Map(ids.map((id) => [id, known === undefined ? NEVER : (known.get(id) ?? atMs)]));
+  const haveMembersChanged = !isSame && known !== undefined;
+  // A rebalance usually ends between two samples, and then shows only in the members.
+  const isReplaced = haveMembersChanged && known.size > 0 && ids.length > 0;
+  const hasStarted = before?.sinceMs === undefined && (isRebalancing(group) || isReplaced);
+  const followUps = haveMembersChanged ? 0 : (before?.followUps ?? 0) + Number(hasStarted);
+  const hasRecurred = haveMembersChanged
+    ? known.entries().some(([id, ms]) => !joinedAtMs?.has(id) && atMs - ms <= NEW_MEMBER_PERIODS * graceMs)
+    : hasStarted && followUps > MAX_FOLLOW_UPS;
+  const recent = before?.startsAtMs.filter((ms) => atMs - ms <= REBALANCE_PERIODS * graceMs) ?? [];
+  return {
+    startsAtMs: hasStarted ? [...recent, atMs] : recent,
+    sinceMs: isRebalancing(group) ? (before?.sinceMs ?? atMs) : undefined,
+    joinedAtMs,
+    haveMembersChanged,
+    followUps,
+    recurredAtMs: hasRecurred ? atMs : (before?.recurredAtMs ?? NEVER),
+  };
+}
