@@ -24,6 +24,7 @@ import { gatherProperties } from '../../console/parser/property-options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { confluentType } from '../../console/schemas/confluent-classes.ts';
 import { recordDecoder } from '../../console/schemas/decoding.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type ConsumePlan, planConsume } from './check-options.ts';
 import { formatterDecoder, withDecoder } from './decoding.ts';
@@ -130,8 +131,7 @@ export default class ConsoleConsumer extends Command<void> {
       progress.stopped = true;
       stopping.resolve('late');
       progress.quiet = reason === 'EPIPE';
-      if (reason === 'SIGINT') this.exitCode = 130;
-      if (reason === 'SIGTERM') this.exitCode = 143;
+      this.exitCode = stopExitCode(reason, this.exitCode);
     });
     // On a terminal, the printed records already show the progress.
     const spinner = context.output.outIsTerminal

@@ -18,6 +18,7 @@ import { singleArgument } from '../../console/parser/single-argument.ts';
 import { awaitTopic } from '../../console/producer/await-topic.ts';
 import { planProducer, producerOptionNames } from '../../console/producer/producer-settings.ts';
 import { confluentType } from '../../console/schemas/confluent-classes.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { linesInBackground } from './background-lines.ts';
@@ -152,7 +153,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
   async #deliver(delivery: LineDelivery, topic: string, maxBlockMs: number): Promise<void> {
     const isSync = this.options.has('sync');
     const release = this.context.onStop((reason: StopReason) => {
-      this.exitCode = reason === 'SIGINT' ? 130 : reason === 'SIGTERM' ? 143 : EXIT.failed;
+      this.exitCode = stopExitCode(reason, EXIT.failed);
       delivery.stop();
     });
     try {

@@ -33,6 +33,7 @@ import { type RecordReader, withRecordReader } from '../../console/records/recor
 import { DECODING_HINT } from '../../console/schemas/decoding.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { copyTable, FILTER_DECODING } from './options.ts';
@@ -254,7 +255,7 @@ export default class Copy extends Command<Summary> {
     const total = copy.remaining;
     const release = this.context.onStop((reason) => {
       copy.isStopped = true;
-      this.exitCode = reason === 'SIGTERM' ? 143 : 130;
+      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT);
     });
     let added: readonly TopicPartition[] = [];
     // New source partitions stop the copy, because the placement of records depends on both partition counts.

@@ -7,6 +7,7 @@ import { systemProperties } from '../../config/sources/java-options.ts';
 import { Command, type StopReason } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { versionText } from '../../console/version-text.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { describeFlow, startAgent } from '../../sources/flume/agent.ts';
@@ -18,8 +19,6 @@ import { flumeNgTable } from './options.ts';
 const EXAMPLE = 'for example: flume-ng agent -n a1 -f agent.conf';
 const RELOAD_CHECK_MS = 30_000;
 const MAX_FILE_BYTES = 16 * 1024 * 1024;
-/** The exit codes of a JVM that a signal has stopped. */
-const SIGNAL_EXIT: Partial<Record<StopReason, number>> = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
 /** Options of Flume's script that locate Java code. Each takes a value. */
 const CLASS_PATH_OPTIONS = ['--classpath', '-C', '--plugins-path'];
 
@@ -150,7 +149,7 @@ export default class FlumeNg extends Command<void> {
       await agent.stop();
       if ('error' in ended) throw ended.error;
       host.log.info('Stopped');
-      if (this.strict) this.exitCode = SIGNAL_EXIT[ended.why] ?? 0;
+      if (this.strict) this.exitCode = stopExitCode(ended.why, 0, { onHangUp: SIGNAL_EXIT.SIGHUP });
     } finally {
       release();
     }

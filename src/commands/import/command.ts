@@ -21,6 +21,7 @@ import { parsePairs } from '../../console/files/properties-file.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { noticeText } from './notice-text.ts';
 import { importTable } from './options.ts';
 import { type Source, sourcesOf } from './sources.ts';
@@ -81,7 +82,7 @@ export default class Import extends Command<Importer> {
     const { context } = this;
     const release = context.onStop((reason) => {
       this.#stop.abort();
-      this.exitCode = reason === 'SIGINT' ? 130 : 143;
+      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGTERM);
       context.input().stop();
     });
     const isDryRun = this.options.has('dry-run');

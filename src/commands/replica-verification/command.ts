@@ -13,6 +13,7 @@ import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { showsTimeZones } from '../../console/show/format.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { patternOf } from '../../console/topics/select.ts';
 import { replicaVerificationTable } from './options.ts';
 
@@ -22,7 +23,6 @@ const NO_TOPICS =
   'ERROR No topics found. [topics-include] if specified, is either filtering out all topics or there is no topic.';
 /** How long a replica may return errors before verification fails. */
 const MAX_FAILING_MS = 30_000;
-const STOPPED = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /** Formats a time as `2026-01-31 12:00:00,123` in the local time zone. */
 function timeText(ms: number): string {
@@ -53,7 +53,7 @@ export default class ReplicaVerificationCommand extends Command {
     let isStopped = false;
     const release = context.onStop((why) => {
       isStopped = true;
-      this.exitCode = why === 'SIGINT' || why === 'SIGTERM' ? STOPPED[why] : 0;
+      this.exitCode = stopExitCode(why, 0);
       // Closing the connections aborts the pending requests.
       cluster.close();
     });

@@ -17,6 +17,7 @@ import { parsePairs, readProperties, readPropertiesFile } from '../../console/fi
 import { NODE_CLASS } from '../../console/java-classes.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import type { ToolTable } from '../../console/options/table.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { LogFile } from '../../runtime/files/log-file.ts';
 import { killIfBlockedAtExit } from '../../runtime/process/blocked-exit.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -321,7 +322,7 @@ export default class ServerStart extends Command<void> {
           cause: why,
         });
       }
-      this.exitCode = why === 'SIGINT' ? 130 : why === 'SIGTERM' ? 143 : EXIT.failed;
+      this.exitCode = stopExitCode(why, EXIT.failed);
     } finally {
       release();
       // A failure to flush the rest of the log must not change the command's result.

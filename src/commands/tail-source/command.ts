@@ -14,6 +14,7 @@ import { gatherProperties } from '../../console/parser/property-options.ts';
 import { producerPlan } from '../../console/producer/producer-settings.ts';
 import { canSpin, startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { nodeFollowedFiles } from '../../runtime/files/followed-files.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Clock } from '../../runtime/runtime.ts';
@@ -161,7 +162,7 @@ export default class TailSource extends Command<Preview> {
     const { context } = this;
     const release = context.onStop((reason) => {
       // Stopping is the normal end of following, but it interrupts --once.
-      if (once) this.exitCode = reason === 'SIGTERM' ? 143 : 130;
+      if (once) this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT);
       collector.stop().catch(() => undefined);
     });
     const spinner = startProgress(context, progressText(collector, context.runtime.clock));

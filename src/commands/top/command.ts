@@ -11,6 +11,7 @@ import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { topTable } from './options.ts';
 import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
@@ -51,7 +52,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
         const { LiveTop } = await import('./live.ts');
         const live = new LiveTop({ context, terminal, watch, everyMs: (seconds ?? LIVE_SECONDS) * 1000 });
         const why = await live.run();
-        if (why !== undefined) this.exitCode = why === 'SIGTERM' ? 143 : 130;
+        if (why !== undefined) this.exitCode = stopExitCode(why, SIGNAL_EXIT.SIGINT);
         return undefined;
       }
       const filter = (group: string) => !isCopyGroup(group);

@@ -2,6 +2,7 @@
 import type { Timers } from '../../runtime/runtime.ts';
 import { Cancellation } from '../cancellation.ts';
 import type { CommandContext, StopReason } from '../command.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../stop-exit-code.ts';
 
 export class StopRequest {
   readonly #timers: Timers;
@@ -25,8 +26,7 @@ export class StopRequest {
 
   /** The shell's exit code for the signal, or 0 if there was no signal. */
   get exitCode(): number {
-    const codes: Partial<Record<StopReason, number>> = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
-    return this.#reason === undefined ? 0 : (codes[this.#reason] ?? 1);
+    return this.#reason === undefined ? 0 : stopExitCode(this.#reason, 1, { onHangUp: SIGNAL_EXIT.SIGHUP });
   }
 
   get requested(): Promise<void> {

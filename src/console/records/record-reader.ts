@@ -23,6 +23,7 @@ import { isClosedPipe } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { startProgress } from '../progress.ts';
 import { DecodingHint, recordDecoder } from '../schemas/decoding.ts';
+import { stopExitCode } from '../stop-exit-code.ts';
 import { noSuchTopic } from '../topics/select.ts';
 import { parseRangeOptions, warnIfBeyondEnd } from './range-options.ts';
 import { isolationOption, keyOption, warnIfKeyMissed } from './selection-options.ts';
@@ -98,8 +99,7 @@ export class RecordReader {
     const release = this.#command.context.onStop((reason) => {
       progress.stopped = true;
       progress.quiet = reason === 'EPIPE';
-      if (reason === 'SIGINT') this.#command.exitCode = 130;
-      if (reason === 'SIGTERM') this.#command.exitCode = 143;
+      this.#command.exitCode = stopExitCode(reason, this.#command.exitCode);
     });
     const flush = () => {
       if (progress.quiet) return;

@@ -12,6 +12,7 @@ import type { CommandClass, CommandContext, StopReason } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { draw, type Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../stop-exit-code.ts';
 import { escapeForTerminal } from '../terminal-output.ts';
 import { printData } from './print.ts';
 import type { Format } from './shown.ts';
@@ -145,7 +146,7 @@ class Watch {
       release();
     }
     if (this.#stoppedBy === 'EPIPE') return EXIT.ok;
-    return this.#stoppedBy === 'SIGTERM' ? 143 : 130;
+    return stopExitCode(this.#stoppedBy, SIGNAL_EXIT.SIGINT);
   }
 
   async #runOnce(first: boolean): Promise<string> {
