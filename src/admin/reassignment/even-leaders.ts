@@ -1,13 +1,18 @@
 /** The planner's steps that even out the preferred leaders. */
 import type { ByteTarget } from './even-replicas.ts';
 import {
+  inTurns,
   type LayoutBroker,
   type LayoutPartition,
   movable,
   moveReplica,
   nearestIndex,
   shiftBetweenPairs,
+  TopicCounts,
 } from './layout.ts';
+
+/** Keeps the time of a handover constant. */
+const MAX_CANDIDATES = 16;
 
 class LeaderCounts {
   readonly #counts = new Map<LayoutBroker | undefined, number>();
@@ -25,18 +30,51 @@ class LeaderCounts {
   }
 }
 
-/** For each leader and follower, the partitions in which they could change places. */
-type Handovers = Map<LayoutBroker, Map<LayoutBroker, Set<LayoutPartition>>>;
+/** The partitions in which a leader and a follower could change places. */
+class Handovers {
+  readonly byLeader = new Map<LayoutBroker, Map<LayoutBroker, Set<LayoutPartition>>>();
+  readonly leaders = new TopicCounts();
 
-function record(handovers: Handovers, partition: LayoutPartition, operation: 'add' | 'delete'): void {
-  const [leader, ...followers] = partition.replicas as [LayoutBroker, ...LayoutBroker[]];
-  const byFollower = handovers.get(leader) ?? new Map<LayoutBroker, Set<LayoutPartition>>();
-  handovers.set(leader, byFollower);
-  for (const follower of followers) {
-    const partitions = byFollower.get(follower) ?? new Set();
-    partitions[operation](partition);
-    if (partitions.size === 0) byFollower.delete(follower);
-    else byFollower.set(follower, partitions);
+  constructor(all: readonly LayoutPartition[], changeable: readonly LayoutPartition[]) {
+    for (const partition of all) this.leaders.add(partition, partition.replicas[0] as LayoutBroker);
+    for (const partition of inTurns(changeable)) this.#record(partition, 'add');
+  }
+
+  /** Returns the candidate whose topic gains the most from a handover. The next call looks at other candidates. */
+  choose(from: LayoutBroker, to: LayoutBroker): LayoutPartition | undefined {
+    const partitions = this.byLeader.get(from)?.get(to) ?? new Set();
+    let best: LayoutPartition | undefined;
+    let bestSurplus = Number.NEGATIVE_INFINITY;
+    let left = Math.min(partitions.size, MAX_CANDIDATES);
+    for (const partition of partitions) {
+      if (left-- === 0 || bestSurplus >= 2) break;
+      const surplus = this.leaders.surplus(partition, from, to);
+      if (surplus > bestSurplus) [best, bestSurplus] = [partition, surplus];
+      partitions.delete(partition);
+      partitions.add(partition);
+    }
+    return best;
+  }
+
+  handOver(partition: LayoutPartition, to: LayoutBroker): void {
+    const from = partition.replicas[0] as LayoutBroker;
+    this.#record(partition, 'delete');
+    partition.replicas[partition.replicas.indexOf(to)] = from;
+    partition.replicas[0] = to;
+    this.#record(partition, 'add');
+    this.leaders.shift(partition, from, to);
+  }
+
+  #record(partition: LayoutPartition, operation: 'add' | 'delete'): void {
+    const [leader, ...followers] = partition.replicas as [LayoutBroker, ...LayoutBroker[]];
+    const byFollower = this.byLeader.get(leader) ?? new Map<LayoutBroker, Set<LayoutPartition>>();
+    this.byLeader.set(leader, byFollower);
+    for (const follower of followers) {
+      const partitions = byFollower.get(follower) ?? new Set();
+      partitions[operation](partition);
+      if (partitions.size === 0) byFollower.delete(follower);
+      else byFollower.set(follower, partitions);
+    }
   }
 }
 
@@ -44,7 +82,7 @@ function record(handovers: Handovers, partition: LayoutPartition, operation: 'ad
 function findChain(handovers: Handovers, counts: LeaderCounts, start: LayoutBroker): LayoutBroker[] | undefined {
   const chains = new Map([[start, [start]]]);
   for (const [broker, chain] of chains) {
-    const next = [...(handovers.get(broker)?.keys() ?? [])].filter((follower) => !chains.has(follower));
+    const next = [...(handovers.byLeader.get(broker)?.keys() ?? [])].filter((follower) => !chains.has(follower));
     const [lightest] = next.sort((a, b) => counts.of(a) - counts.of(b) || a.id - b.id);
     if (lightest && counts.of(start) - counts.of(lightest) >= 2) return [...chain, lightest];
     for (const follower of next) chains.set(follower, [...chain, follower]);
@@ -55,28 +93,46 @@ function findChain(handovers: Handovers, counts: LeaderCounts, start: LayoutBrok
 /** Reorders the replicas of the `changeable` partitions, which copies no data. */
 export function reorderLeaders(all: readonly LayoutPartition[], changeable: readonly LayoutPartition[]): boolean {
   const counts = new LeaderCounts(all);
-  const handovers: Handovers = new Map();
-  for (const partition of changeable) record(handovers, partition, 'add');
+  const holders = new Set<LayoutBroker>();
+  for (const { replicas } of changeable) for (const broker of replicas) holders.add(broker);
+  const leading = [...holders].map((broker) => counts.of(broker));
+  if (Math.max(...leading) - Math.min(...leading) < 2) return false;
+  const handovers = new Handovers(all, changeable);
   const exhausted = new Set<LayoutBroker>();
   let hasChanged = false;
-  while (exhausted.size < handovers.size) {
-    const start = [...handovers.keys()]
+  while (exhausted.size < handovers.byLeader.size) {
+    const start = [...handovers.byLeader.keys()]
       .filter((broker) => !exhausted.has(broker))
       .reduce((a, b) => (counts.of(b) > counts.of(a) ? b : a));
     const chain = findChain(handovers, counts, start) ?? [];
     if (chain.length === 0) exhausted.add(start);
     for (const [index, to] of chain.slice(1).entries()) {
       const from = chain[index] as LayoutBroker;
-      const partition = handovers.get(from)?.get(to)?.values().next().value as LayoutPartition;
-      record(handovers, partition, 'delete');
-      partition.replicas[partition.replicas.indexOf(to)] = from;
-      partition.replicas[0] = to;
-      record(handovers, partition, 'add');
+      handovers.handOver(handovers.choose(from, to) as LayoutPartition, to);
       counts.shift(from, to);
       hasChanged = true;
     }
   }
   return hasChanged;
+}
+
+/** Exchanges leaders between partitions that the plan changes anyway, if that spreads the leaders of their topics. */
+export function spreadLeaders(all: readonly LayoutPartition[]): void {
+  const changed = all.filter(
+    ({ replicas, original }) =>
+      replicas.length !== original.length || replicas.some(({ id }, at) => id !== original[at]),
+  );
+  const handovers = new Handovers(all, changed);
+  const { leaders } = handovers;
+  for (const partition of inTurns(changed)) {
+    const from = partition.replicas[0] as LayoutBroker;
+    const to = partition.replicas.reduce((a, b) => (leaders.surplus(partition, a, b) > 0 ? b : a));
+    const surplus = leaders.surplus(partition, from, to);
+    const partner = surplus < 2 ? undefined : handovers.choose(to, from);
+    if (partner === undefined || surplus + leaders.surplus(partner, to, from) <= 2) continue;
+    handovers.handOver(partition, to);
+    handovers.handOver(partner, from);
+  }
 }
 
 /**

@@ -35,6 +35,12 @@ export class ByteTarget {
     return excess(from.bytes - bytes) + excess(to.bytes + bytes);
   }
 
+  /** The bytes that can shift between two brokers without taking either one out of the tolerance, or further out. */
+  spareBytes(from: LayoutBroker, to: LayoutBroker): number {
+    const room = Math.min(from.bytes - this.meanBytes, this.meanBytes - to.bytes) + this.#toleranceBytes;
+    return Math.max(0, Math.floor(room));
+  }
+
   isWorthwhile(from: LayoutBroker, to: LayoutBroker, sentBytes: number, returnedBytes: number): boolean {
     const bytes = sentBytes - returnedBytes;
     if (bytes < MIN_YIELD * Math.max(sentBytes + returnedBytes, this.#replicaBytes)) return false;

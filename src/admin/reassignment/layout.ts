@@ -7,15 +7,50 @@ export interface TargetBroker extends LiveBroker {
 }
 
 export interface LayoutBroker extends TargetBroker {
+  /** Numbers the brokers from 0. */
+  readonly index: number;
   readonly partitions: Set<LayoutPartition>;
   bytes: number;
 }
 
 export interface LayoutPartition {
+  /** Numbers the topics from 0. */
+  readonly topicIndex: number;
   readonly partition: number;
+  /** The ids of the replicas before the plan. */
+  readonly original: readonly number[];
   readonly sizeBytes: number;
   /** The preferred leader first. */
   readonly replicas: LayoutBroker[];
+}
+
+/** Counts the replicas or the leaders that each topic has on each broker. */
+export class TopicCounts {
+  readonly #counts: number[][] = [];
+
+  of({ topicIndex }: LayoutPartition, { index }: LayoutBroker): number {
+    return this.#counts[topicIndex]?.[index] ?? 0;
+  }
+
+  add(partition: LayoutPartition, broker: LayoutBroker, count = 1): void {
+    this.#counts[partition.topicIndex] ??= [];
+    (this.#counts[partition.topicIndex] as number[])[broker.index] = this.of(partition, broker) + count;
+  }
+
+  shift(partition: LayoutPartition, from: LayoutBroker, to: LayoutBroker): void {
+    this.add(partition, from, -1);
+    this.add(partition, to);
+  }
+
+  /** How many more the partition's topic has on `from` than on `to`. */
+  surplus(partition: LayoutPartition, from: LayoutBroker, to: LayoutBroker): number {
+    return this.of(partition, from) - this.of(partition, to);
+  }
+}
+
+/** Orders partitions so that the topics take turns. */
+export function inTurns(partitions: readonly LayoutPartition[]): LayoutPartition[] {
+  return partitions.toSorted((a, b) => a.partition - b.partition);
 }
 
 /** The controller rejects every assignment that includes a cordoned broker, even one that only keeps its replica. */
@@ -45,21 +80,28 @@ export function moveReplica(partition: LayoutPartition, from: LayoutBroker, to: 
   addReplica(partition, to, index);
 }
 
-/**
- * Returns the partitions whose replica can move without losing a rack, smallest first. Partitions of equal size are
- * ordered by their index, so that consecutive moves take turns among the topics.
- */
-export function movable(from: LayoutBroker, to: LayoutBroker): LayoutPartition[] {
-  const keepsRacks = ({ replicas }: LayoutPartition) =>
+/** Whether the replica on `from` can move without losing a rack. */
+export function canMove(partition: LayoutPartition, from: LayoutBroker, to: LayoutBroker): boolean {
+  const { replicas } = partition;
+  if (replicas.includes(to) || !isChangeable(partition)) return false;
+  return (
     from.rack === to.rack ||
     replicas.every(({ rack }) => rack !== to.rack) ||
-    replicas.some((other) => other !== from && other.rack === from.rack);
+    replicas.some((other) => other !== from && other.rack === from.rack)
+  );
+}
+
+/**
+ * Returns the partitions whose replica can move, smallest first. Partitions of equal size are ordered by their index, so
+ * that consecutive moves take turns among the topics.
+ */
+export function movable(from: LayoutBroker, to: LayoutBroker): LayoutPartition[] {
   return [...from.partitions]
-    .filter((partition) => !partition.replicas.includes(to) && keepsRacks(partition) && isChangeable(partition))
+    .filter((partition) => canMove(partition, from, to))
     .sort((a, b) => a.sizeBytes - b.sizeBytes || a.partition - b.partition);
 }
 
-function firstAtLeast(sorted: readonly LayoutPartition[], sizeBytes: number): number {
+export function firstAtLeast(sorted: readonly LayoutPartition[], sizeBytes: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -24,7 +24,9 @@ function clusters(options: { racks?: boolean; cordons?: boolean; sizes?: boolean
       brokers: fc.constant<TargetBroker[]>(list.map((one, id) => ({ ...one, id }))),
       current: fc
         .array(partition, { maxLength: 60, size: 'max' })
-        .map((all): SizedPartition[] => all.map((one, index) => ({ ...one, topic: 't', partition: index }))),
+        .map((all): SizedPartition[] =>
+          all.map((one, index) => ({ ...one, topic: `t${index % 3}`, partition: index })),
+        ),
     });
   });
 }
@@ -151,4 +153,28 @@ it('balances 30,000 partitions when the brokers double', () => {
   expect(spread(bytes) / Math.max(...bytes)).toBeLessThan(0.1);
   // The replica counts alone need 45,000 copies.
   expect(copies(current, after).length).toBeLessThan(45_000 * 1.1);
+});
+
+it.each([1, 3])('gives a new broker an equal share of each topic with replication factor %i', (factor) => {
+  const topics = range(5).map((index) =>
+    placed(12, (at) => ({
+      replicas: range(factor).map((offset) => (at + offset) % 3),
+      sizeBytes: (100 + index) * MIB,
+    })).map((one) => ({ ...one, topic: `t${index}` })),
+  );
+  const after = plan(topics.flat(), rackless(4));
+  expect(copies(topics.flat(), after)).toHaveLength(15 * factor);
+  for (const partitions of Map.groupBy(after, ({ topic }) => topic).values()) {
+    const { replicas, leaders } = totals(partitions, rackless(4));
+    expect(Math.max(...replicas)).toBeLessThanOrEqual(4 * factor);
+    expect(Math.max(...leaders)).toBeLessThanOrEqual(4);
+  }
+});
+
+it('takes leaders from the skewed topic, not from the even one', () => {
+  const even = placed(8, (at) => ({ replicas: [at % 2, 1 - (at % 2)] }));
+  const skewed = placed(8, () => ({ replicas: [0, 1] })).map((one) => ({ ...one, topic: 'skewed' }));
+  const after = plan([...even, ...skewed], rackless(2));
+  expect(after.slice(0, 8)).toEqual(even);
+  expect(totals(after.slice(8), rackless(2)).leaders).toEqual([4, 4]);
 });
