@@ -1,14 +1,14 @@
 /** Measures the records that a lower retention would delete, and finds the groups that have not read them. */
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
-import { fetchOffsets } from '../../client/admin/groups.ts';
+import { isOfConsumers } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { offsetsOfGroups } from '../../client/group-offsets.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import { logDirectories } from '../cluster/log-directories.ts';
-import { causeOfError, numberOf } from '../completeness/gap.ts';
+import { listFromCoordinators } from '../completeness/coordinator-listing.ts';
+import { numberOf } from '../completeness/gap.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../completeness/offset-lookup.ts';
-import { listAllGroups } from '../groups/all-groups.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import { type ChangeWarning, namesOf, namesText, type RetentionLoss, warning } from './warning.ts';
 
@@ -80,19 +80,14 @@ async function findCuts(cluster: ClusterClient, partitions: readonly LimitedPart
 
 /** Reads the committed offsets of the consumer groups. `isPartial` says that some groups could not be read. */
 export async function readCommits(cluster: ClusterClient, includesGroup: (group: string) => boolean = () => true) {
-  const coordinators = new Coordinators(cluster);
-  const { found, gaps } = await listAllGroups(cluster, { ofConsumers: true }, { waits: BRIEF_WAITS });
-  let isPartial = gaps.length > 0;
-  const groups = await mapConcurrently(
-    found.filter(({ id }) => includesGroup(id)),
-    async ({ id }) => {
-      const offsets = await fetchOffsets(cluster, coordinators, id).catch((error: unknown) => {
-        isPartial ||= causeOfError(error).reason !== 'deleted';
-      });
-      return { id, offsets: [...(offsets ?? [])] };
-    },
+  const { found, gaps } = await listFromCoordinators(cluster, 'groups', { waits: BRIEF_WAITS }, (silence) =>
+    offsetsOfGroups(cluster, (group) => isOfConsumers(group) && includesGroup(group.id), silence),
   );
-  return { groups, isPartial };
+  const hasFailed = ({ errorCode }: { readonly errorCode?: number | undefined }) => errorCode !== undefined;
+  return {
+    groups: found,
+    isPartial: gaps.length > 0 || found.some((one) => hasFailed(one) || one.offsets.some(hasFailed)),
+  };
 }
 
 export type CommitReader = () => ReturnType<typeof readCommits>;
@@ -102,9 +97,9 @@ async function findUnread(cuts: readonly Cut[], commits: CommitReader) {
   const keptOffsets = new Map(cuts.map((cut) => [partitionText(cut), cut.keptOffset]));
   const { groups, isPartial } = await commits();
   const behind = groups.filter(({ offsets }) =>
-    offsets.some(([key, { offset }]) => offset < (keptOffsets.get(key) ?? 0)),
+    offsets.some((one) => one.offset !== undefined && one.offset < (keptOffsets.get(partitionText(one)) ?? 0)),
   );
-  return { unreadBy: namesOf(behind.map(({ id }) => id)), areGroupsPartial: isPartial };
+  return { unreadBy: namesOf(behind.map(({ group }) => group.id)), areGroupsPartial: isPartial };
 }
 
 function lossText({ topics, records, isEstimate, isPartial, unreadBy, areGroupsPartial }: RetentionLoss): string {
