@@ -149,11 +149,14 @@ export async function create(
 ): Promise<string | undefined> {
   const isStrict = context.mode === 'strict';
   const topic = newTopic(name, options, isStrict);
-  const outcomes = await createTopics(cluster, [topic], { validateOnly: options.has('dry-run') });
-  const error = outcomes.get(name) ?? null;
-  if (error === null && !isStrict && options.has('config')) {
-    reportWarnings(context, (await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings(topic));
-  }
+  const submit = async (validateOnly: boolean) =>
+    (await createTopics(cluster, [topic], { validateOnly })).get(name) ?? null;
+  const warnings =
+    isStrict || !options.has('config')
+      ? []
+      : (await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings(topic);
+  if (warnings.length > 0 && (await submit(true)) === null) reportWarnings(context, warnings);
+  const error = await submit(options.has('dry-run'));
   if (error === null) return name;
   if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return undefined;
   throw brokerError(error, {
@@ -175,13 +178,16 @@ export async function alter(
   const count = options.integer('partitions') as number;
   const text = options.value('replica-assignment');
   const assignment = text === undefined ? undefined : parseAssignment(text);
-  const how = { count, assignment, validateOnly: options.has('dry-run') };
+  const submit = (validateOnly: boolean) => addPartitions({ cluster }, names, { count, assignment, validateOnly });
   const hints = { [ErrorCode.INVALID_PARTITIONS]: 'the partition count can only be increased' };
   const warningsOf = async (name: string) =>
     (await import('../../admin/warnings/partition-warnings.ts')).addPartitionsWarnings(cluster, name);
   const warnings = context.mode === 'strict' ? [] : await mapConcurrently(names, warningsOf);
-  const outcomes = await addPartitions({ cluster }, names, how);
-  reportWarnings(context, warnings.filter((_, index) => outcomes.get(names[index] as string) === null).flat());
+  if (warnings.some((list) => list.length > 0)) {
+    const validated = await submit(true);
+    reportWarnings(context, warnings.filter((_, index) => validated.get(names[index] as string) === null).flat());
+  }
+  const outcomes = await submit(options.has('dry-run'));
   checkOutcomes(outcomes, { context, what: 'altered', hints });
 }
 

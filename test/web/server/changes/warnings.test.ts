@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, connect } from '../../../../src/entry/client.ts';
 import { TestCluster } from '../../../e2e/cluster/support/nodes.ts';
 import { KTS_SOURCE } from '../../../support/kts-source.ts';
-import { runTool } from '../../../support/run-tool.ts';
+import { runTool, type ToolOptions } from '../../../support/run-tool.ts';
 import { type ChangeApi, startChangeApi } from './support.ts';
 
 let cluster: TestCluster;
@@ -106,6 +106,44 @@ it('warns about compaction, min.insync.replicas and keys', async () => {
 it('rejects the preview of an ACL if the cluster has no authorizer', async () => {
   const rules = [{ principal: 'User:a', type: 'TOPIC', name: 'orders', operations: ['READ'] }];
   expect((await api.preview('add-acls', { rules })).error).toMatch(/authorizer/i);
+});
+
+it('asks on a terminal before a config change deletes records', async () => {
+  const command = ['configs', '--alter', '--topic', 'asked', '--bootstrap-server', cluster.node(1).brokerAddress];
+  const terminal = { columns: 120, rows: 40 };
+  const alter = (args: string, options: ToolOptions) =>
+    runTool([...command, '--add-config', ...args.split(' ')], options);
+  await api.kts(['topics', '--create', 'asked']);
+  expect(await alter('cleanup.policy=compact', { terminal, stdin: 'n\n' })).toMatchObject({
+    exitCode: 1,
+    stdout: '',
+    stderr: expect.stringMatching(/permanently delete .*\nChange the config of topic asked\? \[y\/N\]/),
+  });
+  expect(await api.kts(['configs', '--describe', 'asked'])).not.toContain('compact');
+  const unasked: [string, ToolOptions, number][] = [
+    ['cleanup.policy=compact,segment.ms=x', { terminal }, 4],
+    ['cleanup.policy=compact --dry-run', { terminal }, 0],
+    ['cleanup.policy=compact --force', { terminal }, 0],
+    ['cleanup.policy=delete', {}, 0],
+    ['cleanup.policy=compact', { terminal, mode: 'strict' }, 0],
+    ['min.insync.replicas=2', { terminal }, 0],
+  ];
+  for (const [args, options, exitCode] of unasked) {
+    expect(await alter(args, options), args).toMatchObject({ exitCode, stderr: expect.not.stringContaining('[y/N]') });
+  }
+  expect(await alter('cleanup.policy=delete', { terminal, stdin: 'y\n' })).toMatchObject({ exitCode: 0 });
+  expect(await api.kts(['configs', '--describe', 'asked'])).toContain('cleanup.policy=delete');
+});
+
+it('warns about the changes of kts topics that the cluster accepts', async () => {
+  const env = { KTS_BOOTSTRAP_SERVER: cluster.node(1).brokerAddress };
+  const topics = (line: string) => runTool(['topics', ...line.split(' ')], { env });
+  const create = '--create brief --config retention.ms=30';
+  expect(await topics(create)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('30 milliseconds') });
+  expect(await topics(create)).toMatchObject({ exitCode: 4, stderr: expect.not.stringContaining('milliseconds') });
+  const alter = '--alter orders --partitions 2';
+  expect(await topics(alter)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('have keys') });
+  expect(await topics(alter)).toMatchObject({ exitCode: 4, stderr: expect.not.stringContaining('have keys') });
 });
 
 it('warns in default mode only, and needs no confirmation in a request', async () => {
