@@ -277,7 +277,10 @@ function run() {
 
   // Hide Node's warnings about experimental and deprecated features, which users cannot act on.
   if (!process.env.KTS_STACK) process.removeAllListeners('warning');
-  process.on('uncaughtException', fail);
+  process.on('uncaughtException', function (error) {
+    // The spinner has written to a closed terminal. The command must still be able to clean up after its SIGHUP.
+    if (!error || error.message !== 'write EIO') fail(error);
+  });
   process.on('unhandledRejection', fail);
   ['SIGINT', 'SIGTERM', 'SIGHUP'].concat(process.platform === 'win32' ? ['SIGBREAK'] : []).forEach(function (signal) {
     process.on(signal, onSignal);

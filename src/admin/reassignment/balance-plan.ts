@@ -68,10 +68,18 @@ export function balanceRejection(message: string, hint: string): KtsError {
   return new KtsError(message, { hint, exitCode: EXIT.refused });
 }
 
+export class OngoingReassignmentError extends KtsError {
+  constructor() {
+    super('another reassignment is in progress', {
+      hint: 'wait until it has finished, or cancel it',
+      exitCode: EXIT.refused,
+    });
+  }
+}
+
 /** The replicas of a moving partition are neither its old nor its new ones, so no plan can start from them. */
 export async function rejectOngoing(client: AdminClient): Promise<void> {
-  if ((await ongoingReassignments(client)).length === 0) return;
-  throw balanceRejection('another reassignment is in progress', 'wait until it has finished, or cancel it');
+  if ((await ongoingReassignments(client)).length > 0) throw new OngoingReassignmentError();
 }
 
 async function currentPartitions(client: AdminClient) {
@@ -184,7 +192,8 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
   const ids = [...new Set([...live.map(({ id }) => id), ...drain])].sort((a, b) => a - b);
   const racks = await racksOf(client, live, drain);
   // Without the permission to read the brokers' configs, a throttled plan cannot be executed either.
-  const throttled = moves.length === 0 ? [] : await findThrottled(client, 'brokers').catch(() => []);
+  // An empty plan warns too, because the moves of a killed run finish and its throttle remains.
+  const throttled = await findThrottled(client, 'brokers').catch(() => []);
   const throttledIds = throttled.map(({ name }) => Number(name));
   const isExact = moves.every(({ copyBytes }) => copyBytes !== null);
   return {

@@ -34,6 +34,8 @@ export interface BalanceRunOptions {
    * cluster has accepted the first moves.
    */
   readonly onProgress?: ((finished: number, offline: readonly number[]) => void) | undefined;
+  /** Called when the progress cannot be read, for example without a controller. The run keeps trying. */
+  readonly onRetry?: ((error: Error) => void) | undefined;
 }
 
 /** The result of `executeBalance`. */
@@ -52,6 +54,7 @@ const OPTIONS: OptionTable<BalanceRunOptions> = {
   throttle: whole(0),
   signal: custom('an AbortSignal', (value) => value instanceof AbortSignal),
   onProgress: callable('(finished) => console.log(finished)'),
+  onRetry: callable('(error) => console.log(error.message)'),
 };
 
 /** Returns the replicas of the moves' partitions as text. The partitions of a deleted topic are missing. */
@@ -178,6 +181,7 @@ class BalanceRun {
       const state = await this.#inspect(moves).catch((error: unknown) => {
         // The moves continue while the controller fails over.
         if (!isRetriable(error) || isAborted || cluster.isClosed) throw error;
+        this.#options.onRetry?.(error as Error);
       });
       if (state?.isMoving ?? true) settled = cluster.deadline(SETTLE_MS);
       if (state && (state.isDone || isAborted || settled.passed)) {
@@ -214,10 +218,11 @@ class BalanceRun {
   }
 }
 
+export const LEFT_BEHIND_HINT = 'moves and throttles may remain; kts balance --cancel removes them';
+
 function leftBehindError(cause: unknown): KtsError {
-  const hint = 'moves and throttles may remain; kts balance --cancel removes them';
   const exitCode = cause instanceof KtsError ? { exitCode: cause.exitCode } : {};
-  return new KtsError((cause as Error).message, { hint, cause, ...exitCode });
+  return new KtsError((cause as Error).message, { hint: LEFT_BEHIND_HINT, cause, ...exitCode });
 }
 
 export async function executeBalance(

@@ -144,7 +144,8 @@ export function balanceWarnings(planned: Planned): BalanceWarning[] {
     ...about(
       'throttled',
       throttledIds,
-      (names) => `a replication throttle is already set on ${names}, and stays set after the plan`,
+      (names) =>
+        `a replication throttle is already set on ${names}, and stays set after the plan; kts balance --cancel removes it`,
     ),
   ];
 }

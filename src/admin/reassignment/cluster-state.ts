@@ -3,7 +3,7 @@
  * replicas.
  */
 import { inSetOrder } from '../../base/java/order.ts';
-import { describeLogDirs } from '../../client/admin/cluster.ts';
+import { describeCluster, describeLogDirs } from '../../client/admin/cluster.ts';
 import { listReassignments, type OngoingReassignment } from '../../client/admin/partitions.ts';
 import { describeTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -30,6 +30,17 @@ export interface LiveBroker {
 export async function liveBrokers(client: AdminClient): Promise<LiveBroker[]> {
   const { nodes } = await clusterNodes(client);
   return nodes.map(({ id, rack }) => ({ id, rack })).sort((a, b) => a.id - b.id);
+}
+
+/** Brokers before Kafka 4.0 do not list fenced brokers, so only those with a replica of `partitions` are found there. */
+export async function offlineBrokerIds(
+  client: AdminClient,
+  partitions: readonly { readonly replicas: readonly number[] }[],
+): Promise<number[]> {
+  const online = new Set((await liveBrokers(client)).map(({ id }) => id));
+  const described = await describeCluster(client.cluster, { includeFenced: true }).catch(() => undefined);
+  const known = [...(described?.nodes ?? []).map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)];
+  return [...new Set(known)].filter((id) => !online.has(id)).sort((a, b) => a - b);
 }
 
 export interface FoundTopics {

@@ -4,21 +4,28 @@ import { expandUnit } from '../../admin/configs/config-units.ts';
 import { type BalancePlan, copyCount, planBalance } from '../../admin/reassignment/balance-plan.ts';
 import { type BalanceResult, DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../admin/reassignment/balance-run.ts';
 import { cancelReassignment } from '../../admin/reassignment/cancel.ts';
-import { ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
+import { offlineBrokerIds, ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
 import { findThrottled, removeThrottles } from '../../admin/reassignment/throttles.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { Command } from '../../console/command.ts';
+import { Command, type CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { lossyOutput } from '../../console/lossy-output.ts';
+import { draw } from '../../console/output.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { canPrompt, confirm } from '../../console/prompt.ts';
 import { formatOf } from '../../console/show/format.ts';
+import { tablesText } from '../../console/show/print.ts';
 import { countText } from '../../console/show/quantity.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import type { Sheet, Shown } from '../../console/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { balanceTable } from './options.ts';
 import { readMoves } from './read-plan.ts';
+import { withRemedy } from './remedy.ts';
+import { RunReporter, report } from './run-reporter.ts';
 
 type Planned = Partial<BalancePlan> & Pick<BalancePlan, 'moves'> & { readonly result?: BalanceResult };
 
@@ -26,39 +33,52 @@ interface Cancelled {
   readonly cancelledPartitions: number;
   readonly unthrottledBrokers: number;
   readonly unthrottledTopics: number;
+  /** Only a running broker reveals and changes its throttle. */
+  readonly offlineBrokers: readonly number[];
 }
 
 type Outcome = Planned | Cancelled;
 
-const SIGNAL_EXIT_CODES: Readonly<Record<string, number>> = { SIGHUP: 129, SIGTERM: 143 };
-
 const bytesText = (bytes: number | null) => (bytes === null ? 'unknown' : sizeText(bytes));
 
-function planText({ brokers, moves, copyBytes }: BalancePlan): string {
+function loadSheet({ brokers }: BalancePlan): Sheet {
   const change = (before: string, after: string) => (before === after ? before : `${before} -> ${after}`);
-  const rows = [
-    ['BROKER', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE'],
-    ...brokers.map(({ id, rack, before, after }) => [
-      String(id),
-      rack ?? '-',
+  return {
+    columns: ['broker', 'rack', 'replicas', 'leaders', 'size'].map((key) => ({ key, head: key.toUpperCase() })),
+    rows: brokers.map(({ id, rack, before, after }) => [
+      id,
+      rack,
       change(countText(before.replicas), countText(after.replicas)),
       change(countText(before.leaders), countText(after.leaders)),
       change(bytesText(before.bytes), bytesText(after.bytes)),
     ]),
-  ];
-  const widthOf = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0));
-  const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widthOf(column))).join('  '));
+  };
+}
+
+function summaryText({ moves, copyBytes }: BalancePlan): string {
+  if (moves.length === 0) return 'Nothing to move.';
   const copies = `${counted(copyCount(moves), 'replica')} (${copyBytes === null ? 'size unknown' : sizeText(copyBytes)})`;
-  const summary = `The plan changes ${counted(moves.length, 'partition')} and copies ${copies}.`;
-  return [...lines.map((line) => line.trimEnd()), '', moves.length === 0 ? 'Nothing to move.' : summary].join('\n');
+  return `The plan changes ${counted(moves.length, 'partition')} and copies ${copies}.`;
 }
 
 export default class Balance extends Command<Outcome> {
   static readonly table = balanceTable;
 
+  /** A failed write must not end a run, because its moves and its throttle would remain. */
+  constructor(context: CommandContext, options: ParsedOptions) {
+    super(options.has('execute') ? { ...context, output: lossyOutput(context.output) } : context, options);
+  }
+
   async run(): Promise<Outcome> {
+    try {
+      return await (this.options.has('cancel') ? this.#cancelAll() : this.#balance());
+    } catch (error) {
+      throw withRemedy(error);
+    }
+  }
+
+  async #balance(): Promise<Planned> {
     const { context, options } = this;
-    if (options.has('cancel')) return this.#cancelAll();
     const [drain, throttle, path] = [this.#drained(), this.#throttle(), options.value('plan')];
     const executes = options.has('execute');
     if (path !== undefined && !executes) throw usageError('--plan requires --execute');
@@ -89,10 +109,19 @@ export default class Balance extends Command<Outcome> {
       const result = await cancelReassignment(client, { partitions, moves: [] });
       if (result.outcome === 'refused') throw result.partitions[0]?.error;
       await removeThrottles(client, [...topics, ...brokers]);
+      const offlineBrokers = await offlineBrokerIds(client, partitions);
+      for (const id of offlineBrokers) {
+        report(
+          this.context,
+          `broker ${id} is offline and may keep a throttle; run kts balance --cancel again when it is back`,
+        );
+        this.exitCode = EXIT.partial;
+      }
       return {
         cancelledPartitions: partitions.length,
         unthrottledBrokers: brokers.length,
         unthrottledTopics: topics.length,
+        offlineBrokers,
       };
     } finally {
       client.cluster.close();
@@ -117,16 +146,20 @@ export default class Balance extends Command<Outcome> {
     throw usageError(`invalid throttle '${text}'`, 'use bytes per second such as 20MiB, or 0 for no limit');
   }
 
-  #report(line: string): void {
-    this.context.output.err(`kts: ${line}\n`);
-  }
-
   /** Prints the plan at once, because executing it can take hours. */
   async #preview(client: AdminClient, drain: readonly number[]): Promise<BalancePlan> {
     const plan = await planBalance(client, { drain });
-    if (!['json', 'yaml'].includes(formatOf(this.context, this.options))) this.print(planText(plan));
-    this.context.output.flush();
-    for (const { message } of plan.warnings) this.#report(message);
+    const { context } = this;
+    if (!['json', 'yaml'].includes(formatOf(context, this.options))) {
+      draw(context.output, await tablesText(context, [loadSheet(plan)]));
+      this.print(`\n${summaryText(plan)}`);
+    }
+    context.output.flush();
+    for (const { message } of plan.warnings) report(context, message);
+    if (drain.length > 0 && plan.warnings.some(({ kind }) => kind === 'topics-excluded')) {
+      report(context, 'the plan does not empty the drained brokers; it needs Describe on every topic for that');
+      this.exitCode = EXIT.partial;
+    }
     return plan;
   }
 
@@ -137,44 +170,53 @@ export default class Balance extends Command<Outcome> {
   }
 
   async #execute(client: AdminClient, plan: Planned, throttle: number): Promise<BalanceResult> {
+    const { context } = this;
     const abort = new AbortController();
-    const release = this.context.onStop((reason) => {
+    const release = context.onStop((reason) => {
       if (reason === 'EPIPE') return;
-      this.exitCode = SIGNAL_EXIT_CODES[reason] ?? 130;
+      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT, { onHangUp: SIGNAL_EXIT.SIGHUP });
       abort.abort();
-      // After SIGHUP, a write to the terminal fails and would end the process before the throttle is removed.
-      if (reason !== 'SIGHUP') this.#report('cancelling the unfinished moves and removing the throttle');
+      report(
+        context,
+        'cancelling the unfinished moves and removing the throttle; if interrupted, run kts balance --cancel',
+      );
     });
-    let finished = 0;
-    let reported: readonly number[] = [];
-    const onProgress = (count: number, offline: readonly number[]) => {
-      finished = count;
-      if (abort.signal.aborted) return;
-      for (const id of offline.filter((one) => !reported.includes(one))) {
-        this.#report(`broker ${id} is offline, and its moves wait for it; start it, or press Ctrl-C to cancel them`);
-      }
-      reported = offline;
-    };
-    const total = counted(plan.moves.length, 'partition');
-    const spinner = startProgress(this.context, () => `${countText(finished)} of ${total} finished; Ctrl-C cancels`);
-    const result = await executeBalance(client, plan, { throttle, signal: abort.signal, onProgress }).finally(() => {
+    const reporter = new RunReporter(context, plan.moves.length);
+    const spinner = startProgress(context, () => `${reporter.text}; Ctrl-C cancels`);
+    try {
+      const result = await executeBalance(client, plan, {
+        throttle,
+        signal: abort.signal,
+        onProgress: (finished, offline) => reporter.onProgress(finished, abort.signal.aborted ? [] : offline),
+        onRetry: (error) => reporter.onRetry(error),
+      });
+      this.#reportRemains(result, plan.moves.length, abort.signal.aborted);
+      return result;
+    } catch (error) {
+      if (reporter.finished > 0) report(context, `${reporter.text} before the failure`);
+      throw error;
+    } finally {
       spinner.stop();
       release();
-    });
-    const { outcome, notElected, stillThrottled } = result;
-    if (outcome === 'cancelled' && !abort.signal.aborted) this.#report('another client has cancelled the moves');
+    }
+  }
+
+  #reportRemains(result: BalanceResult, planned: number, isAborted: boolean): void {
+    const { outcome, finished, notElected, stillThrottled } = result;
+    if (outcome === 'cancelled' && !isAborted) report(this.context, 'another client has cancelled the moves');
+    if (outcome === 'balanced' && finished < planned)
+      report(this.context, `skipped ${counted(planned - finished, 'deleted partition')}`);
     if (notElected.length > 0) {
       const partitions = `${counted(notElected.length, 'partition')}, such as ${notElected[0]}`;
-      this.#report(`the planned leader is not in sync in ${partitions}; run kts balance again later`);
+      report(this.context, `the planned leader is not in sync in ${partitions}; run kts balance again later`);
     }
     if (stillThrottled.length > 0) {
       const why = 'it is offline, or another reassignment uses the throttle';
       const remedy = 'remove it later with kts balance --cancel';
-      this.#report(`the throttle remains on broker ${stillThrottled.join(', ')}, because ${why}; ${remedy}`);
+      report(this.context, `the throttle remains on broker ${stillThrottled.join(', ')}, because ${why}; ${remedy}`);
     }
     const isPartial = outcome === 'cancelled' || notElected.length + stillThrottled.length > 0;
     if (isPartial && this.exitCode === EXIT.ok) this.exitCode = EXIT.partial;
-    return result;
   }
 
   render(outcome: Outcome): void {

@@ -11,7 +11,7 @@ function withPipedHeads(sheet: Sheet): Sheet {
   return { ...sheet, columns: sheet.columns.map((column) => ({ ...column, head: column.pipedHead ?? column.head })) };
 }
 
-async function tablesText(context: CommandContext, sheets: readonly Sheet[]): Promise<string> {
+export async function tablesText(context: CommandContext, sheets: readonly Sheet[]): Promise<string> {
   const { drawTable } = await import('./table.ts');
   const paint = await paints(context.output.colour);
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;

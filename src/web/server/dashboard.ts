@@ -8,7 +8,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { checkAccessOptions, requiresSignIn, setUpAccess } from './access/setup.ts';
 import type { AccessOptions } from './access-options.ts';
 import { createApp } from './app.ts';
-import { cancelBalance } from './changes/balance.ts';
+import { abandonBalance } from './changes/balance.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { expectedHosts } from './guards.ts';
 import { cancelReplays } from './messages/replay-jobs.ts';
@@ -104,7 +104,9 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     port: server.port,
     async close() {
       // Nothing would finish a plan, remove its throttle or end a replay's transaction.
-      await Promise.all([...clusters.values()].flatMap((cluster) => [cancelBalance(cluster), cancelReplays(cluster)]));
+      await Promise.all(
+        [...clusters.values()].flatMap((cluster) => [abandonBalance(cluster, log), cancelReplays(cluster)]),
+      );
       for (const cluster of clusters.values()) cluster.close();
       await server.close();
       closeFiles();

@@ -5,8 +5,9 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { type BalancePlan, copyCount, planBalance } from '../../../admin/reassignment/balance-plan.ts';
-import { DEFAULT_BALANCE_THROTTLE, executeBalance } from '../../../admin/reassignment/balance-run.ts';
+import { DEFAULT_BALANCE_THROTTLE, executeBalance, LEFT_BEHIND_HINT } from '../../../admin/reassignment/balance-run.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { counted } from '../../../base/plural.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -28,7 +29,7 @@ const runSchema = z.object({
   notElected: z.number().describe('The number of partitions whose planned leader could not be elected'),
   offline: z.array(z.number()).describe('The offline brokers that the moves wait for'),
   stillThrottled: z.array(z.number()).describe('The brokers from which the throttle could not be removed'),
-  error: z.string().optional(),
+  error: z.string().optional().describe('Why the run has failed, or why its progress is unknown'),
 });
 
 type StoredPlan = BalancePlan & { readonly drain: readonly number[] };
@@ -56,6 +57,16 @@ export function isBalancing(cluster: Cluster): boolean {
 export async function cancelBalance(cluster: Cluster): Promise<void> {
   const ended = isBalancing(cluster) ? balancingOf(cluster).cancel?.() : undefined;
   if (ended !== undefined) await waitAtMost(cluster.client.runtime.timers, CANCEL_WAIT_MS, ended);
+}
+
+/** Cancels the plan of a dashboard that stops. Nobody can read the run's state afterwards, so its remains are logged. */
+export async function abandonBalance(cluster: Cluster, log: (line: string) => void): Promise<void> {
+  const { run } = balancingOf(cluster);
+  if (run === undefined || !isBalancing(cluster)) return;
+  await cancelBalance(cluster);
+  const isClean = ['cancelled', 'balanced'].includes(run.state) && run.stillThrottled.length === 0;
+  const stopped = `the balance plan of cluster ${cluster.name} stopped after ${run.finished} of ${counted(run.partitions, 'partition')}`;
+  log(isClean ? stopped : `${stopped}; ${LEFT_BEHIND_HINT}`);
 }
 
 /** The state of the cluster prevents the plan. Status 403 would suggest a missing permission. */
@@ -94,17 +105,28 @@ function start(cluster: Cluster, plan: BalancePlan, throttle: number): Promise<v
   const abort = new AbortController();
   const started = Promise.withResolvers<void>();
   const onProgress = (finished: number, offline: readonly number[]) => {
-    Object.assign(run, { finished, offline });
+    Object.assign(run, { finished, offline, error: undefined });
     started.resolve();
   };
-  const ended = executeBalance({ cluster: cluster.client }, plan, { throttle, signal: abort.signal, onProgress }).then(
+  const onRetry = ({ message }: Error) => Object.assign(run, { error: message });
+  const ended = executeBalance({ cluster: cluster.client }, plan, {
+    throttle,
+    signal: abort.signal,
+    onProgress,
+    onRetry,
+  }).then(
     ({ outcome, finished, notElected, stillThrottled }) => {
       Object.assign(run, { state: outcome, notElected: notElected.length, stillThrottled });
       cluster.invalidate();
       onProgress(finished, []);
     },
     (error: Error) => {
-      Object.assign(run, { state: 'failed', offline: [], error: error.message });
+      const hasRemains = error instanceof KtsError && error.hint === LEFT_BEHIND_HINT;
+      Object.assign(run, {
+        state: 'failed',
+        offline: [],
+        error: hasRemains ? `${error.message}; ${error.hint}` : error.message,
+      });
       started.reject(error);
     },
   );

@@ -98,7 +98,7 @@ afterAll(async () => {
 it('previews by default, and applies only a previewed plan', async () => {
   const { stdout, stderr } = await balance([]);
   expect(stdout).toMatch(/1 +a +8 -> 4 +8 -> 2 .*copies 8 replicas.*Add --execute/s);
-  expect(stderr).toBe('kts: a replication throttle is already set on broker 1, and stays set after the plan\n');
+  expect(stderr).toMatch(/^kts: a replication throttle is already set on broker 1, and stays set after the plan;.*\n$/);
   expect(await api.post('changes/balance', {})).toMatchObject({ status: 400 });
   expect(await api.post('changes/balance', { plan: 'other' })).toMatchObject({ status: 409 });
   expect(await balance(['--drain', '9'])).toMatchObject({ exitCode: 3 });
@@ -108,6 +108,8 @@ it('previews by default, and applies only a previewed plan', async () => {
   expect(await api.post('reassignment-proposal', proposal)).toMatchObject({ status: 400 });
   const stdin = JSON.stringify({ version: 1, moves: [{ topic: 'orders', partition: 0, before: [1, 2], after: [1] }] });
   expect((await balance(['--execute', '--plan', '-'], { stdin })).stderr).toContain('changes the replication factor');
+  const declined = await balance(['--execute'], { terminal: { columns: 120, rows: 40 }, stdin: '\n' });
+  expect(declined).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/Change \d+ partitions\? \[y\/N\]/) });
   expect(await moving()).toEqual([]);
 });
 
@@ -120,7 +122,7 @@ it('restores the replica order and the previous throttles on Ctrl-C', async () =
   const before = await placement();
   const { run, stop } = await startInCommand(['--drain', '1', ...SLOW]);
   await eventually(throttles).toContain('1 leader.replication.throttled.rate=1024');
-  expect((await balance([])).stderr).toContain('another reassignment is in progress');
+  expect((await balance([])).stderr).toMatch(/another reassignment is in progress\n.*kts balance --cancel/);
   stop('SIGINT');
   expect(await run).toMatchObject({ exitCode: 130, stdout: expect.stringContaining('Cancelled after changing 0') });
   expect(await moving()).toEqual([]);
@@ -138,6 +140,7 @@ it('cancels in the dashboard, and when the dashboard stops', async () => {
   const other = await startChangeApi(cluster.node(1).brokerAddress);
   await startInDashboard({ drain: [1], throttle: 1024 }, other);
   await other.close();
+  expect(other.log).toContainEqual(expect.stringContaining('balance plan of cluster test stopped after 0 of 8'));
   await eventually(moving).toEqual([]);
   await eventually(throttles).toEqual(OWN_THROTTLES);
   await eventually(placement).toEqual(before);
@@ -185,6 +188,10 @@ it('drains a broker in the dashboard while another one is cordoned', async () =>
 it('rejects balancing while a broker is offline, but drains that broker', async () => {
   await cluster.node(2).stop();
   await eventually(async () => (await balance([])).stderr).toContain('broker 2 is offline');
+  expect(await balance(['--cancel'])).toMatchObject({
+    exitCode: 6,
+    stderr: expect.stringContaining('2 is offline and may keep'),
+  });
   await eventually(async () => (await plan('--drain', '2')).warnings).toEqual([]);
   const drain = await plan('--drain', '2');
   expect(drain.brokers[1]).toMatchObject({ id: 2, rack: 'b' });
