@@ -6,6 +6,7 @@ import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
 import { MAX_FINDINGS } from '../../src/admin/diagnosis/diagnoser.ts';
 import { MAX_SUSPECTS } from '../../src/admin/diagnosis/examination.ts';
+import { MAX_FETCHES } from '../../src/admin/diagnosis/record-lookups.ts';
 import { MAX_ORIGINAL_TOPICS } from '../../src/admin/records/copy/replay-preview.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
@@ -102,8 +103,13 @@ import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/web/server/alerts/store.ts
 import { MAX_HEAP_MB } from '../../src/web/server/dashboard-thread.ts';
 import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/web/server/handle-route.ts';
 import { MAX_REGEX_TIME_MS } from '../../src/web/server/messages/bounded-filter.ts';
-import { MAX_KEPT_REPLAYS, MAX_RUNNING_REPLAYS } from '../../src/web/server/messages/replay-jobs.ts';
+import {
+  MAX_KEPT_REPLAYS,
+  MAX_RUNNING_REPLAYS,
+  STOP_WAIT_MS as REPLAY_STOP_WAIT_MS,
+} from '../../src/web/server/messages/replay-jobs.ts';
 import { MAX_REPLAY_SELECTION } from '../../src/web/server/messages/replay-request.ts';
+import { MAX_SAMPLED_PARTITIONS, SAMPLED_OFFSETS_PER_PARTITION } from '../../src/web/server/messages/schemas-in-use.ts';
 import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
 import { REPLAY_PREVIEW_MS } from '../../src/web/server/routes/replays.ts';
 import {
@@ -202,6 +208,7 @@ The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` d
 | Stalled partitions that are searched for open transactions | ${count(MAX_SUSPECTS.producers)} | The same. |
 | Open transactions whose transactional ID is looked up | ${count(MAX_SUSPECTS.transactionOwner)} | The same. |
 | Hot partitions whose keys are sampled | ${count(MAX_SUSPECTS.topKey)} | The same. |
+| Fetches past aborted records, to find the next record of a stalled group | ${count(MAX_FETCHES)} | The same. |
 
 ## Schema formats
 
@@ -263,6 +270,8 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Messages selected one by one for a replay | ${count(MAX_REPLAY_SELECTION)} | The request is rejected. Use a filter or a range. |
 | Time that the preview of a replay searches | ${seconds(REPLAY_PREVIEW_MS)} | Its counts are lower bounds. The replay searches the whole range. |
 | Original topics that a replay offers | ${count(MAX_ORIGINAL_TOPICS)} | Further topics are not offered. |
+| Time that a stopping dashboard waits for its cancelled replays | ${seconds(REPLAY_STOP_WAIT_MS)} | The dashboard stops. A transaction that is still open holds back the target's \`read_committed\` consumers until it times out. |
+| Records that the produce dialog samples for a schema, if the topic has no subject | The last ${count(SAMPLED_OFFSETS_PER_PARTITION)} offsets of ${count(MAX_SAMPLED_PARTITIONS)} partitions | A schema that only other records use is not offered. |
 | Heap of a dashboard beside a node | ${size(MAX_HEAP_MB * 2 ** 20)} | The dashboard stops, and the node keeps running. |
 
 ## Dashboard access

@@ -13,7 +13,7 @@ const FETCH_BYTES = 1 << 20;
 /** The first batch is nearly always the one that is wanted. */
 const FIRST_FETCH_BYTES = 16 << 10;
 /** Limits the search past aborted records. */
-const MAX_FETCHES = 8;
+export const MAX_FETCHES = 8;
 
 /** What follows a committed offset, up to the last stable offset. */
 export interface NextRecord {

@@ -19,7 +19,7 @@ import { openTopic } from './topic-reader.ts';
 
 export const MAX_RUNNING_REPLAYS = 2;
 export const MAX_KEPT_REPLAYS = 50;
-const STOP_WAIT_MS = 10_000;
+export const STOP_WAIT_MS = 10_000;
 const RUNNING = new Slots(MAX_RUNNING_REPLAYS, 'replays');
 
 export const replaySchema = z.object({

@@ -8,8 +8,8 @@ import { readFrame, type SchemaPart } from '../../../schemas/wire-format.ts';
 import { describeError } from '../http-error.ts';
 import { readTopic } from './topic-reader.ts';
 
-const MAX_PARTITIONS = 8;
-const OFFSETS_PER_PARTITION = 10;
+export const MAX_SAMPLED_PARTITIONS = 8;
+export const SAMPLED_OFFSETS_PER_PARTITION = 10;
 
 /** A part has no `schema` if its schema id could not be resolved. */
 export type SchemasInUse = Partial<Record<SchemaPart, PartDecoding>>;
@@ -26,8 +26,8 @@ export async function schemasInUse(request: Parameters<typeof readTopic>[0], top
   await readTopic(request, { topic }, ({ browser, spans }, progress) => {
     const newest = spans
       .filter(({ start, end }) => start < end)
-      .slice(0, MAX_PARTITIONS)
-      .map((span) => ({ ...span, start: Math.max(span.start, span.end - OFFSETS_PER_PARTITION) }));
+      .slice(0, MAX_SAMPLED_PARTITIONS)
+      .map((span) => ({ ...span, start: Math.max(span.start, span.end - SAMPLED_OFFSETS_PER_PARTITION) }));
     const visit = (record: RecordView, partition: number) => {
       const { decoding } = browser.decoder?.decode(record, partition, topic) ?? {};
       for (const part of ['key', 'value'] as const) {
