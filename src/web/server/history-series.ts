@@ -6,6 +6,7 @@
 import type { Snapshot } from '../../admin/cluster/snapshot.ts';
 import type { Traffic } from '../../admin/cluster/traffic.ts';
 import { exact, type Measured, sumOf, unknown } from '../../admin/completeness/measured.ts';
+import { isAnyHealthUnknown } from './partition-health.ts';
 import { storedBytes } from './summaries.ts';
 
 /** The name of the series that sums all topics. No topic has an empty name. */
@@ -36,13 +37,13 @@ export function placeOf(metric: Metric): { readonly kind: Kind; readonly index: 
 }
 
 /** The figures of the kinds that derive from `traffic` or describe brokers. */
-export function trafficFigures({ topics, groups, brokers }: Snapshot, traffic: Traffic) {
+export function trafficFigures(snapshot: Snapshot, traffic: Traffic) {
+  const { topics, groups, brokers } = snapshot;
   const outgoing = [...topics.values()].map((topic) => ({ topic, rate: traffic.outOfTopic(topic.name) }));
   const total = sumOf(outgoing.flatMap(({ topic, rate }) => (topic.isInternal ? [] : [rate])));
   const counts = new Map(brokers.map(({ id }) => [id, { leaders: 0, replicas: 0 }]));
-  let isOutdated = false;
-  for (const { partitions, isHealthUnknown } of topics.values()) {
-    isOutdated ||= isHealthUnknown;
+  const isOutdated = isAnyHealthUnknown(snapshot);
+  for (const { partitions } of topics.values()) {
     for (const { leader, replicas } of partitions) {
       for (const id of replicas) {
         const count = counts.get(id);

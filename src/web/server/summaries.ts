@@ -1,7 +1,7 @@
 /** The summaries of topics, groups and brokers that several routes return, limited to what the visitor may see. */
 
 import { z } from 'zod';
-import { quorumGaps, quorumLeader } from '../../admin/cluster/quorum-watch.ts';
+import { quorumLeader } from '../../admin/cluster/quorum-watch.ts';
 import type { BrokerSnapshot, Snapshot, TopicSnapshot } from '../../admin/cluster/snapshot.ts';
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
@@ -10,6 +10,7 @@ import { type GroupDelay, type PartitionDelay, totalDelay } from '../../admin/gr
 import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';
+import { controllerGaps, isAnyHealthUnknown, unhealthyCounts } from './partition-health.ts';
 import { WHOLE_CLUSTER } from './permissions.ts';
 
 /** A number, or null if the cluster did not report it. */
@@ -33,6 +34,10 @@ export function mayViewHistory(access: Access, group: GroupDelay | undefined): b
   return (group?.partitions ?? []).every(({ topic }) => access.can('view', { topic }));
 }
 
+export const isHealthUnknownSchema = z
+  .boolean()
+  .describe('The metadata may be outdated, so underReplicated and offline are lower bounds');
+
 export const topicSchema = z.object({
   name: z.string(),
   isInternal: z.boolean(),
@@ -45,10 +50,10 @@ export const topicSchema = z.object({
   messagesPerSecond: figure,
   bytesPerSecond: figure,
   atLeast: atLeastSchema('messages', 'sizeBytes', 'messagesPerSecond', 'bytesPerSecond'),
-  isHealthUnknown: z.boolean().describe('More partitions may be offline or under-replicated than the metadata shows'),
+  isHealthUnknown: isHealthUnknownSchema,
 });
 
-export function topicSummary(topic: TopicSnapshot): z.output<typeof topicSchema> {
+export function topicSummary(snapshot: Snapshot, topic: TopicSnapshot): z.output<typeof topicSchema> {
   const { name, isInternal, isHealthUnknown, partitions, messages, sizeBytes, messagesPerSecond, bytesPerSecond } =
     topic;
   return {
@@ -58,15 +63,13 @@ export function topicSummary(topic: TopicSnapshot): z.output<typeof topicSchema>
     ...figuresOf({ messages, sizeBytes, messagesPerSecond, bytesPerSecond }),
     partitionCount: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
-    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
-    offline: partitions.filter(({ leader }) => leader < 0).length,
+    ...unhealthyCounts(snapshot, topic),
   };
 }
 
 /** Why figures of the topics are missing, or their leaders and ISRs may be outdated. */
-export function topicGaps({ quorum }: Snapshot, topics: readonly TopicSnapshot[]): Gap[] {
-  const noController = quorumGaps(quorum).filter(({ reason }) => reason === 'no-controller');
-  return [...noController, ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes))];
+export function topicGaps(snapshot: Snapshot, topics: readonly TopicSnapshot[]): Gap[] {
+  return [...controllerGaps(snapshot), ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes))];
 }
 
 export const groupSchema = z.object({
@@ -149,6 +152,7 @@ export const brokerSchema = z.object({
   isOnline: z.boolean(),
   role: z.enum(['leader', 'voter', 'observer']).nullable().describe('The role in the metadata quorum'),
   leaders: z.int(),
+  areLeadersUnknown: z.boolean().describe('The metadata may be outdated, so leaders is the last known count'),
   replicas: z.int(),
   sizeBytes: figure,
   atLeast: atLeastSchema('sizeBytes'),
@@ -180,8 +184,10 @@ export function storedBytes(brokers: readonly BrokerSnapshot[]): Measured {
   );
 }
 
-export function brokerSummaries({ brokers, topics, quorum: sample }: Snapshot): z.output<typeof brokerSchema>[] {
-  const quorum = quorumLeader(sample);
+export function brokerSummaries(cluster: Snapshot): z.output<typeof brokerSchema>[] {
+  const { brokers, topics } = cluster;
+  const quorum = quorumLeader(cluster.quorum);
+  const areLeadersUnknown = isAnyHealthUnknown(cluster);
   const partitions = [...topics.values()].flatMap((topic) => topic.partitions);
   return brokers.map((snapshot) => {
     const { id, directories: reported, gaps, ...broker } = snapshot;
@@ -205,6 +211,7 @@ export function brokerSummaries({ brokers, topics, quorum: sample }: Snapshot): 
       ...broker,
       role: quorum === undefined ? null : role,
       leaders: partitions.filter(({ leader }) => leader === id).length,
+      areLeadersUnknown,
       replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
       ...figuresOf({ sizeBytes: storedBytes([snapshot]) }),
       gaps: summarizeGaps(gaps),

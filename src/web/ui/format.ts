@@ -46,6 +46,11 @@ export function formatAtLeast(format: (value: Value) => string, value: Value, at
   return value == null && atLeast != null ? `≥ ${format(atLeast)}` : format(value);
 }
 
+/** Keeps the text on one line. */
+export function unbroken(text: string): string {
+  return text.replaceAll(' ', '\u00a0');
+}
+
 /** The two largest units, such as `4 min 12 s`. */
 export function formatDuration(ms: Value): string {
   if (ms == null) return UNKNOWN;

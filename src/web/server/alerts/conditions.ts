@@ -4,12 +4,13 @@
  */
 
 import type { QuorumSample } from '../../../admin/cluster/quorum-watch.ts';
-import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
+import type { Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
+import { unhealthyCounts } from '../partition-health.ts';
 import { RULE_KINDS } from './rule-kinds.ts';
 import type { RuleSettings } from './schemas.ts';
 
@@ -83,7 +84,8 @@ export class Conditions {
     return RULE_KINDS[kind].selects !== 'group' || snapshot.groupGaps.length === 0;
   }
 
-  #values(rule: RuleSettings, { atMs, topics, groups, brokers, quorum }: Snapshot): Values {
+  #values(rule: RuleSettings, snapshot: Snapshot): Values {
+    const { atMs, topics, groups, brokers, quorum } = snapshot;
     const [baseline] = this.#baselines;
     const elapsedMs = atMs - (baseline?.atMs ?? atMs);
     const perSecond = (now: number | null, before: number | null = null) =>
@@ -99,8 +101,8 @@ export class Conditions {
       if (isExact || bound === null) return bound;
       return isBreached(rule, bound) ? { atLeast: bound } : null;
     };
-    const ofPartitions = (isAffected: (partition: PartitionSnapshot) => boolean) =>
-      ofTopics(({ partitions, isHealthUnknown }) => provable(partitions.filter(isAffected).length, !isHealthUnknown));
+    const ofPartitions = (count: 'underReplicated' | 'offline') =>
+      ofTopics((topic) => provable(unhealthyCounts(snapshot, topic)[count], !topic.isHealthUnknown));
     const ofGroups = (measure: (group: GroupDelay) => Reading): Values =>
       [...groups.values()]
         .filter(({ id }) => matchesPattern(rule.pattern, id))
@@ -122,9 +124,9 @@ export class Conditions {
       case 'lag-unknown':
         return ofGroups(partitionsWithUnknownLag);
       case 'under-replicated':
-        return ofPartitions(({ isr, replicas }) => isr.length < replicas.length);
+        return ofPartitions('underReplicated');
       case 'offline-partitions':
-        return ofPartitions(({ leader }) => leader < 0);
+        return ofPartitions('offline');
       case 'broker-down':
         return [['', 0], ...brokers.map(({ id, isOnline }): Values[number] => [String(id), isOnline ? 0 : 1])];
       case 'controller-missing':

@@ -7,6 +7,7 @@ import { sumOf } from '../../../admin/completeness/measured.ts';
 import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
+import { isAnyHealthUnknown } from '../partition-health.ts';
 import { clusterOutgoing, clusterOutgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
 import { ALL_TOPICS } from '../stored-history.ts';
@@ -18,6 +19,7 @@ import {
   groupSchema,
   groupSummaries,
   groupSummary,
+  isHealthUnknownSchema,
   mayViewHistory,
   positionsOf,
   seriesSchema,
@@ -55,7 +57,7 @@ function flowOf(snapshot: Snapshot, limit: number, text = ''): z.output<typeof f
   const read = new Set(groups.flatMap(({ name, topics }) => (matches(name) ? topics : topics.filter(matches))));
   const candidates = [...snapshot.topics.values()]
     .filter(({ name, isInternal }) => read.has(name) || (!isInternal && matches(name)))
-    .map(topicSummary);
+    .map((topic) => topicSummary(snapshot, topic));
   const busiest = (isRead: boolean) =>
     top(
       candidates.filter(({ name }) => read.has(name) === isRead),
@@ -102,11 +104,12 @@ export const overviewRoutes = [
       ),
       flow: flowSchema,
       gaps: gapsSchema,
+      isHealthUnknown: isHealthUnknownSchema,
     }),
     async handle(request) {
       const snapshot = await visibleSnapshot(request);
       const { history } = request.cluster;
-      const all = [...snapshot.topics.values()].map(topicSummary);
+      const all = [...snapshot.topics.values()].map((topic) => topicSummary(snapshot, topic));
       const topics = all.filter(({ isInternal }) => !isInternal);
       const userTopics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
       const figures = figuresOf({
@@ -154,6 +157,7 @@ export const overviewRoutes = [
           ...topicGaps(snapshot, userTopics),
           ...snapshot.brokers.flatMap(({ gaps }) => gaps),
         ]),
+        isHealthUnknown: isAnyHealthUnknown(snapshot),
       };
     },
   }),

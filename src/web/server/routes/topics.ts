@@ -1,7 +1,12 @@
 /** The routes that describe topics and their partitions. */
 
 import { z } from 'zod';
-import { optional, type PartitionSnapshot, type TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
+import {
+  optional,
+  type PartitionSnapshot,
+  type Snapshot,
+  type TopicSnapshot,
+} from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
@@ -14,6 +19,7 @@ import type { Cluster } from '../cluster.ts';
 import { gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
+import { livePartitions } from '../partition-health.ts';
 import { outgoingRate, outgoingSchema } from '../rates.ts';
 import { defineRoute } from '../route.ts';
 import { figure, topicGaps, topicSchema, topicSummary, visibleSnapshot } from '../summaries.ts';
@@ -25,13 +31,14 @@ const UNKNOWN_OFFSETS: ReplicaOffsets = { startOffset: null, highWatermark: null
 const SORT_FIELDS = ['name', 'partitionCount', 'messages', 'sizeBytes', 'messagesPerSecond'];
 
 /** A topic that was created a moment ago is not in the snapshot yet, so the brokers are asked before giving up. */
-async function findTopic(cluster: Cluster, name: string): Promise<TopicSnapshot> {
-  let topic = (await cluster.snapshot()).topics.get(name);
-  if (topic === undefined && (await cluster.client.refresh([name])).topics[0]?.errorCode === 0) {
+async function findTopic(cluster: Cluster, name: string): Promise<[Snapshot, TopicSnapshot]> {
+  let snapshot = await cluster.snapshot();
+  if (!snapshot.topics.has(name) && (await cluster.client.refresh([name])).topics[0]?.errorCode === 0) {
     cluster.invalidate();
-    topic = (await cluster.snapshot()).topics.get(name);
+    snapshot = await cluster.snapshot();
   }
-  if (topic !== undefined) return topic;
+  const topic = snapshot.topics.get(name);
+  if (topic !== undefined) return [snapshot, topic];
   await rejectHiddenTopic(cluster.client, name);
   throw new HttpError(404, `topic '${name}' does not exist`);
 }
@@ -87,7 +94,7 @@ export const topicRoutes = [
     async handle(request) {
       const { show } = request.input;
       const snapshot = await visibleSnapshot(request);
-      const all = [...snapshot.topics.values()].map(topicSummary);
+      const all = [...snapshot.topics.values()].map((topic) => topicSummary(snapshot, topic));
       const isShown = (topic: (typeof all)[number]) =>
         show === 'unhealthy'
           ? topic.underReplicated + topic.offline > 0 || topic.isHealthUnknown
@@ -105,12 +112,12 @@ export const topicRoutes = [
     input: z.object({ topic: topicName }),
     output: topicSchema.extend({ id: z.string(), outgoing: outgoingSchema, gaps: gapsSchema }),
     async handle({ cluster, access, input }) {
-      const topic = await findTopic(cluster, input.topic);
+      const [snapshot, topic] = await findTopic(cluster, input.topic);
       return {
-        ...topicSummary(topic),
+        ...topicSummary(snapshot, topic),
         id: topic.id,
         outgoing: outgoingRate({ cluster, access }, [topic.name]),
-        gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [topic])),
+        gaps: summarizeGaps(topicGaps(snapshot, [topic])),
       };
     },
   }),
@@ -120,11 +127,14 @@ export const topicRoutes = [
     summary: 'List the partitions of a topic with their offsets and replicas',
     action: 'view',
     input: z.object({ topic: topicName, ...listParameters(['partition', 'sizeBytes'], 'partition') }),
-    output: pageSchema(partitionSchema).extend({ gaps: gapsSchema }),
+    output: pageSchema(partitionSchema).extend({
+      gaps: gapsSchema,
+      isHealthUnknown: z.boolean().describe('The leaders and ISRs may be outdated'),
+    }),
     async handle({ cluster, input }) {
-      const found = await findTopic(cluster, input.topic);
-      const { name: topic, partitions } = found;
-      const plain = partitions.map((one) => ({
+      const [snapshot, found] = await findTopic(cluster, input.topic);
+      const { name: topic, isHealthUnknown } = found;
+      const plain = livePartitions(snapshot, found).map((one) => ({
         ...one,
         name: String(one.partition),
         startOffset: numberOf(one.startOffset) ?? null,
@@ -163,7 +173,7 @@ export const topicRoutes = [
           })),
         };
       });
-      return { ...page, rows, gaps: summarizeGaps(topicGaps(await cluster.snapshot(), [found])) };
+      return { ...page, rows, isHealthUnknown, gaps: summarizeGaps(topicGaps(snapshot, [found])) };
     },
   }),
   topicAccessRoute,

@@ -29,6 +29,10 @@ function diskTone(share: number | null | undefined): Tone {
   return (share ?? 0) >= DISK_WARNING ? 'warn' : 'plain';
 }
 
+function leadersText(broker: Broker | undefined): string {
+  return formatCount(broker?.areLeadersUnknown ? null : broker?.leaders);
+}
+
 function storedText(broker: Broker | undefined): string {
   return formatAtLeast(formatBytes, broker?.sizeBytes, broker?.atLeast.sizeBytes);
 }
@@ -55,7 +59,7 @@ export function BrokerTable({ brokers }: { brokers: readonly Broker[] }) {
           ),
         },
         { label: text.status, cell: (broker) => <Role {...broker} /> },
-        { label: text.leaders, cell: ({ leaders }) => formatCount(leaders), isNumeric: true, isOptional: true },
+        { label: text.leaders, cell: leadersText, isNumeric: true, isOptional: true },
         { label: text.replicas, cell: ({ replicas }) => formatCount(replicas), isNumeric: true, isOptional: true },
         { label: text.stored, cell: storedText, isNumeric: true, isOptional: true },
         {
@@ -115,7 +119,7 @@ export function BrokerPage({ name }: { name: string }) {
       </PageHeader>
       <GapNote gaps={broker?.gaps ?? []} />
       <Stats>
-        <Stat label={text.leaders} value={formatCount(broker?.leaders)} />
+        <Stat label={text.leaders} value={leadersText(broker)} />
         <Stat label={text.replicas} value={formatCount(broker?.replicas)} />
         <Stat label={text.stored} value={storedText(broker)} />
         <Stat label={text.diskUsed} value={formatShare(broker?.diskUsed ?? null)} tone={diskTone(broker?.diskUsed)} />

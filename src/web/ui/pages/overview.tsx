@@ -7,7 +7,15 @@ import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
-import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate, formatTime } from '../format.ts';
+import {
+  formatAtLeast,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatRate,
+  formatTime,
+  unbroken,
+} from '../format.ts';
 import { currentCluster, href } from '../router.ts';
 import { common } from '../strings.ts';
 import { FiringNote } from './alerts/firing-note.tsx';
@@ -15,16 +23,21 @@ import { BrokerTable } from './brokers.tsx';
 import { type Diagnosis, DiagnosisPanel, HealthTag } from './diagnosis/panel.tsx';
 import { FlowMap } from './flow.tsx';
 import { OutgoingStat, ThroughputChart } from './rates.tsx';
-import { formatBehind, type Group, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
+import { formatBehind, formatUnhealthy, type Group, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
 import { FirstTopic } from './topics.tsx';
 
 type Overview = Output<'/clusters/:cluster/overview'>;
 
+function groupsOf(finding: Diagnosis['findings'][number]): string[] {
+  const heldBack = finding.symptoms.flatMap((symptom) => ('groups' in symptom ? symptom.groups : []));
+  return 'group' in finding ? [finding.group, ...heldBack] : heldBack;
+}
+
 /** Lag alone has no known cause, so it is not a finding. It is mentioned unless a finding names the group. */
 function SlowestGroup({ group, diagnosis }: { group: Group | undefined; diagnosis: Diagnosis | undefined }) {
   if (group === undefined || lagTone(group) !== 'warn') return null;
-  if (diagnosis?.findings.some((finding) => 'group' in finding && finding.group === group.name)) return null;
+  if (diagnosis?.findings.some((finding) => groupsOf(finding).includes(group.name))) return null;
   return (
     <a class="text-warn" href={href(['groups', group.name])}>
       <b>{group.name}</b>
@@ -52,14 +65,14 @@ function Figures({ data }: { data: Overview }) {
       />
       <Stat
         label={<Term term={text.underReplicated} />}
-        value={formatCount(underReplicated)}
+        value={formatUnhealthy(underReplicated, data)}
         unit={underReplicated > 0 ? text.includingInternal : ''}
-        tone={underReplicated > 0 ? 'warn' : undefined}
+        tone={underReplicated > 0 || data.isHealthUnknown ? 'warn' : undefined}
       />
       <Stat
         label={text.messagesIn}
         value={formatAtLeast(formatRate, data.messagesPerSecond, atLeast.messagesPerSecond)}
-        unit={data.bytesPerSecond || atLeast.bytesPerSecond ? `/s · ${bytesIn}/s` : '/s'}
+        unit={data.bytesPerSecond || atLeast.bytesPerSecond ? `/s · ${unbroken(bytesIn)}/s` : '/s'}
       />
       <OutgoingStat outgoing={data.outgoing} />
       <Stat label={text.stored} value={formatAtLeast(formatBytes, data.storedBytes, atLeast.storedBytes)} />

@@ -61,9 +61,17 @@ export function GroupState({ state }: { state: string }) {
   return <Tag tone={tone}>{text.groupStates[state] ?? state}</Tag>;
 }
 
+/** Formats a number of unhealthy partitions, which is a lower bound while the metadata may be outdated. */
+export function formatUnhealthy(count: number, { isHealthUnknown }: Pick<Topic, 'isHealthUnknown'>): string {
+  if (!isHealthUnknown) return formatCount(count);
+  return count > 0 ? formatAtLeast(formatCount, null, count) : text.unknown;
+}
+
 export function TopicHealth({ topic }: { topic: Topic }) {
-  if (topic.offline > 0) return <Tag tone="bad">{`${text.offline}: ${topic.offline}`}</Tag>;
-  if (topic.underReplicated > 0) return <Tag tone="warn">{`${text.underReplicated[0]}: ${topic.underReplicated}`}</Tag>;
+  if (topic.offline > 0) return <Tag tone="bad">{`${text.offline}: ${formatUnhealthy(topic.offline, topic)}`}</Tag>;
+  if (topic.underReplicated > 0) {
+    return <Tag tone="warn">{`${text.underReplicated[0]}: ${formatUnhealthy(topic.underReplicated, topic)}`}</Tag>;
+  }
   if (topic.isHealthUnknown) return <Tag tone="warn">{text.healthUnknown}</Tag>;
   return <Tag tone="ok">{text.inSync}</Tag>;
 }

@@ -118,7 +118,10 @@ export const text = defineStrings({
     noMembers: 'No consumer is connected',
     noTransactions: 'No transactional producers',
     firstTransaction: 'A producer appears here when it starts with a transactional.id.',
-    underReplicated: ['Under-replicated', 'Partitions with a replica that is offline or has fallen behind the leader.'],
+    underReplicated: [
+      'Under-replicated',
+      'Partitions with a replica that is offline or has fallen behind the leader. The count includes those that are below min.insync.replicas or have no leader.',
+    ],
     isr: [
       'Replicas and ISR',
       'The brokers that hold a copy. Those that are not marked are in sync (the ISR) and can become the leader.',
@@ -137,7 +140,7 @@ export const text = defineStrings({
   },
   zh: {
     healthy: '集群正常',
-    includingInternal: '含内部主题',
+    includingInternal: '个，含内部主题',
     retention: '保留期限',
     compacted: '日志压缩',
     forever: '不限时间',
@@ -255,7 +258,10 @@ export const text = defineStrings({
     noMembers: '没有已连接的消费者',
     noTransactions: '没有事务生产者',
     firstTransaction: '配置了 transactional.id 的生产者启动后会显示在这里。',
-    underReplicated: ['副本不足', '存在离线或落后于 Leader 的副本的分区。'],
+    underReplicated: [
+      '副本不足',
+      '存在离线或落后于 Leader 的副本的分区，包括低于 min.insync.replicas 或没有 Leader 的分区。',
+    ],
     isr: ['副本与 ISR', '保存该分区的 Broker。未标记的是同步副本（ISR），可以成为 Leader。'],
     inSyncFollower: '同步的 Follower',
     startOffset: ['起始位移', '尚未被保留策略删除的第一个位移。'],

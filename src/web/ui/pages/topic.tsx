@@ -57,11 +57,13 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
   { label: text.size, cell: (row) => formatBytes(row.sizeBytes), sort: '-sizeBytes', isNumeric: true },
 ];
 
-type Replica = Partition['replicas'][number] & Pick<Partition, 'partition' | 'leader'> & { longestLogEnd: number };
+type Replica = Partition['replicas'][number] &
+  Pick<Partition, 'partition' | 'leader'> & { longestLogEnd: number; isHealthUnknown: boolean };
 
-function ReplicaRole({ broker, leader, isInSync }: Replica) {
+function ReplicaRole({ broker, leader, isInSync, isHealthUnknown }: Replica) {
   if (broker === leader) return <span class="strong">{text.leader}</span>;
-  return isInSync ? <span class="dim">{text.inSyncFollower}</span> : <Tag tone="bad">{text.outOfSync}</Tag>;
+  if (!isInSync) return <Tag tone="bad">{text.outOfSync}</Tag>;
+  return <span class="dim">{isHealthUnknown ? text.healthUnknown : text.inSyncFollower}</span>;
 }
 
 /** The marker is the replica's log end offset, and the rest of the bar is what the replica has yet to copy. */
@@ -96,7 +98,13 @@ function ReplicaOffsets({ topic }: TopicProps) {
             columns={REPLICA_COLUMNS}
             rows={list.rows.flatMap(({ partition, leader, replicas }) => {
               const longestLogEnd = Math.max(...replicas.map(({ logEndOffset }) => logEndOffset ?? 0));
-              return replicas.map((replica) => ({ ...replica, partition, leader, longestLogEnd }));
+              return replicas.map((replica) => ({
+                ...replica,
+                partition,
+                leader,
+                longestLogEnd,
+                isHealthUnknown: list.isHealthUnknown,
+              }));
             })}
             rowKey={({ partition, broker }) => `${partition} ${broker}`}
           />

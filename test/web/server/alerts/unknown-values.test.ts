@@ -56,6 +56,15 @@ it('fires when the known part of the lag exceeds the threshold', () => {
   expect(eventsOf('lag-records', [lag(20, true)])).toEqual(['firing 20']);
 });
 
+it.each(['under-replicated', 'offline-partitions'])(
+  'fires a %s alert for a dead broker that frozen metadata still lists',
+  (kind) => {
+    const frozen = { ...isr([1, 2], true), brokers: [broker(1, false), broker(2, true)] };
+    expect(eventsOf(kind, [{ ...frozen, ...quorum('no-controller') }])).toEqual(['firing 1']);
+    expect(eventsOf(kind, [frozen])).toEqual([]);
+  },
+);
+
 it('does not take an outage for a change of the lag', () => {
   expect(eventsOf('lag-growing', [lag(500), lag(500), lag(0, true), lag(500), lag(500)])).toEqual([]);
 });
