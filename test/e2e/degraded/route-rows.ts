@@ -46,10 +46,14 @@ const READ: Row = { right: messages(31), except: { ...withoutBroker2(200, 'order
 export const ROUTE_ROWS: readonly RouteRow[] = [
   {
     path: '/overview',
-    right: /"offline":0,.*"storedBytes":[1-9]/,
+    right: /"offline":0,.*"storedBytes":[1-9].*"isHealthUnknown":false\}$/,
     except: {
-      ...withoutQuorum(200),
-      ...withoutBroker2(200, 'orders-1', /"messagesPerSecond":null,"bytesPerSecond":null,"storedBytes":null/),
+      ...withoutQuorum(200, /"areLeadersUnknown":true,.*"isHealthUnknown":true\}$/),
+      ...withoutBroker2(
+        200,
+        'orders-1',
+        /"underReplicated":\d+,"offline":[1-9]\d*,"messagesPerSecond":null,"bytesPerSecond":null,"storedBytes":null/,
+      ),
       ...denied(200, /"storedBytes":null/),
       ...uncommitted(/"storedBytes":[1-9]/),
     },
@@ -89,7 +93,7 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
       ...withoutBroker2(
         200,
         'orders-1',
-        /"startOffset":null,"highWatermark":null,"sizeBytes":null,"lastStableOffset":null/,
+        /"leader":-1,"startOffset":null,"highWatermark":null,"sizeBytes":null,"lastStableOffset":null/,
       ),
       ...denied(200, /"highWatermark":20,"sizeBytes":null/),
       'open transaction': { right: /"highWatermark":11,"sizeBytes":\d+,"lastStableOffset":5,/ },
@@ -106,6 +110,28 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
     },
   },
   { path: '/topics/:topic/configs', parameters: orders, right: /retention\.ms/, except: denied() },
+  {
+    path: '/topics/:topic/access',
+    parameters: orders,
+    right: /"superUsers":"unset","allowEveryone":"set",.*"hasAuthorizer":true,.*"hasAcls":false/,
+    except: {
+      // The clusters with several controllers have no authorizer.
+      'lost quorum': { right: /"superUsers":"unset",.*"hasAuthorizer":false/ },
+      'lost quorum and broker': { right: /"superUsers":"unknown",.*"hasAuthorizer":false/ },
+      ...denied(),
+    },
+  },
+  {
+    path: '/topics/:topic/replay-preview',
+    parameters: orders,
+    body: { target: 'audit' },
+    right: /"selected":30,/,
+    except: {
+      ...withoutBroker2(200, 'orders-1', /"selected":10,/),
+      'open transaction': { code: 200, says: OPEN, has: /"selected":25,/ },
+      ...denied(),
+    },
+  },
   { path: '/topics/:topic/messages/search', parameters: orders, body: {}, ...READ },
   { path: '/topics/:topic/messages/tail', parameters: orders, body: {}, ...READ },
   {
@@ -212,7 +238,6 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
 export const OTHER_ROUTES: Readonly<Record<string, readonly string[]>> = {
   "reads the dashboard's data file": ['/alerts', '/alerts/undelivered', '/brokers/:broker/history'],
   "reports a job in the dashboard's memory": ['/balance', '/topics/:topic/replays'],
-  'has tests of its own in test/web/server/routes': ['/topics/:topic/access', '/topics/:topic/replay-preview'],
   'reports failures as findings, which the incident tests check': ['/diagnosis'],
   'reads a schema registry': ['/schemas', '/schemas/:subject', '/topics/:topic/schemas'],
 };
