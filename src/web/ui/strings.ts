@@ -85,7 +85,7 @@ export const common = defineStrings({
       elect: '选举首选 Leader',
       reset: '重置位移',
       retention: '修改保留期限',
-      drain: '排空 Broker',
+      drain: '腾空 Broker',
       balance: '均衡集群',
       'add-acl': '添加 ACL',
       'add-user': '添加用户',

@@ -84,6 +84,11 @@ it('drains a broker from its page', async () => {
   await visit('brokers/2');
   await press('Drain broker');
   await shown('New partitions can still be placed on broker 2.');
+  await dashboard.page.setViewportSize({ width: 390, height: 800 });
+  await dashboard.page.getByText('Largest moves').click();
+  const overflows = "[...document.querySelectorAll('dialog .scroll')].map((box) => box.scrollWidth - box.clientWidth)";
+  expect(await dashboard.page.evaluate(overflows)).toEqual([0, 0]);
+  await dashboard.page.setViewportSize({ width: 1280, height: 720 });
   await expectAccessible(dashboard.page);
   await press('Start moving');
   await shown('The plan is complete: 4 of 4 partitions');

@@ -214,7 +214,13 @@ it('says that the quorum is lost when the controller hangs, in Chinese and on a 
   try {
     await page.locator('.finding').first().getByText('控制器仲裁已丢失').waitFor();
     await page.locator('.page-header').getByText('没有活动控制器').waitFor();
+    await page
+      .locator('.stats > div', { hasText: '副本不足' })
+      .getByText(/^≥ [1-9]/)
+      .waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    const chart = await page.locator('.columns > .card').first().boundingBox();
+    expect((chart?.y ?? Infinity) + (chart?.height ?? 0)).toBeLessThan(800);
     await expectAccessible(page);
   } finally {
     cluster.node(1).resume();

@@ -108,7 +108,7 @@ function loadColumn(brokers: readonly Broker[], field: keyof Broker['before']) {
   const cell = ({ before, after }: Broker) => (
     <span class="change-load">
       <span>
-        {format(before[field])} → <b>{format(after[field])}</b>
+        <span>{format(before[field])} →</span> <b>{format(after[field])}</b>
       </span>
       {before[field] !== null && <Bar to={before[field] / most} tone="plain" />}
       {after[field] !== null && <Bar to={after[field] / most} />}

@@ -34,6 +34,16 @@ interface ChartProps {
   readonly minTop?: number;
 }
 
+/** A value between two unknown ones has no line, so it is drawn as a dot. */
+function isolatedPoints({ data }: Plot, seriesIndex: number): number[] {
+  // Joining the series leaves undefined at the times of the other series, and lines continue across those.
+  const own = Array.from(data[seriesIndex] ?? [], (value, index) => ({ value, index })).filter(
+    ({ value }) => value !== undefined,
+  );
+  const isKnown = (at: number) => own[at]?.value != null;
+  return own.flatMap(({ index }, at) => (isKnown(at) && !isKnown(at - 1) && !isKnown(at + 1) ? [index] : []));
+}
+
 function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: ChartProps): Plot.Options {
   const style = getComputedStyle(element);
   const color = (token: string) => () => style.getPropertyValue(token);
@@ -85,7 +95,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
       {},
       ...series.flatMap((_, index) => {
         const stroke = color(COLORS[index] as string);
-        const line = { stroke, width: 1.6, points: { show: false } };
+        const line = { stroke, width: 1.6, points: { show: false, filter: isolatedPoints, size: 4, fill: stroke } };
         return [
           { ...line, fill: () => `${stroke()}16` },
           { ...line, dash: [5, 4] },

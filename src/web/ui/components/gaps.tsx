@@ -77,7 +77,7 @@ const strings = defineStrings({
       denied: '控制台使用的 Kafka 用户没有权限',
       'open-transaction': '未结束的事务阻塞了其后已提交的消息',
       'no-committed-offset': '成员持有该分区，但尚未提交位移',
-      rebalancing: '消费者组正在再平衡，且尚未提交位移',
+      rebalancing: '消费者组正在再均衡，且尚未提交位移',
       'no-timestamp': '消息没有时间戳',
       deleted: '主题已被删除',
       'records-deleted': '这些消息在读取期间已被删除',

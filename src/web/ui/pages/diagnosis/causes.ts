@@ -1,6 +1,6 @@
 /** The wording of each cause: a title that says what is wrong, and the evidence with its meaning. */
 import { type BrokerShare, type Cause, MAX_POLL_INTERVAL_MS } from '../../../../admin/diagnosis/finding.ts';
-import { formatBytes, formatCount, formatCountOf, formatDuration, formatRate } from '../../format.ts';
+import { formatBytes, formatCount, formatCountOf, formatDuration, formatRate, unbroken } from '../../format.ts';
 import { defineStrings, language } from '../../language.ts';
 import { formatShare } from '../brokers.tsx';
 
@@ -18,7 +18,9 @@ const limitOf = ({ config, limit }: { config: string; limit: number }) =>
 /** Such as `97 / 2 / 1`, or the range if there are many brokers. */
 function split(shares: readonly BrokerShare[], format: (value: number) => string = formatCount): string {
   const values = shares.map(({ value }) => value);
-  if (values.length <= MAX_SPLIT_BROKERS) return values.map((value) => format(value)).join(' / ');
+  // Counts are short enough to stay on one line.
+  const separator = format === formatCount ? unbroken(' / ') : ' / ';
+  if (values.length <= MAX_SPLIT_BROKERS) return values.map((value) => unbroken(format(value))).join(separator);
   return `${format(Math.min(...values))} – ${format(Math.max(...values))}`;
 }
 
@@ -241,7 +243,7 @@ const WORDINGS = defineStrings<Wordings>({
     'open-transaction': (open) => [
       `${open.isHanging ? '悬挂事务' : '未结束的事务'}阻塞了 ${log(open)}`,
       sentences(
-        `生产者 ${open.transactionalId === null ? open.producerId : `${open.transactionalId}（ID ${open.producerId}）`} 的事务已持续至少 ${formatDuration(open.openForMs)}，read_committed 消费者只能读到位移 ${formatCount(open.offset)}。`,
+        `生产者 ${open.transactionalId === null ? `${open.producerId} ` : `${open.transactionalId}（ID ${open.producerId}）`}的事务已持续至少 ${formatDuration(open.openForMs)}，read_committed 消费者只能读到位移 ${formatCount(open.offset)}。`,
         open.isHanging && '其协调器并不知晓该事务，永远不会结束它。',
       ),
     ],

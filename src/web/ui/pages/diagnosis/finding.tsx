@@ -79,12 +79,14 @@ function Shares({ shares, format }: { shares: readonly BrokerShare[]; format: (v
 interface FindingProps {
   readonly finding: Finding;
   readonly isExpanded: boolean;
+  /** While collapsed, the row shows its worst symptom or else its evidence, and the advice unless it has a button. */
+  readonly hasSummary: boolean;
   readonly onToggle: () => void;
   /** Undefined on the wall display, which has no buttons. */
   readonly onRepair: ((change: Change) => void) | undefined;
 }
 
-export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingProps) {
+export function FindingRow({ finding, isExpanded, hasSummary, onToggle, onRepair }: FindingProps) {
   const session = useSession();
   const { severity, symptoms, repairs } = finding;
   const [title, evidence] = wordingOf(finding);
@@ -95,6 +97,12 @@ export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingP
   const advice = repairs.flatMap((repair) => adviceOf(repair) ?? []);
   // A fallback such as draining a broker is offered only beside the advice that comes before it.
   const buttons = isExpanded ? allowed : allowed.filter((change) => change === repairs[0]);
+  const adviceLine = advice.length > 0 && (
+    <p>
+      <b>{allowed[0] === repairs[0] ? text.tip : text.whatToDo}</b>
+      {advice.join(' ')}
+    </p>
+  );
   return (
     <li class={`finding ${TONES[severity]}`}>
       <div class="finding-head">
@@ -107,13 +115,25 @@ export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingP
           <button
             key={labelOf(change)}
             type="button"
-            class={isExpanded && change === repairs[0] ? 'button primary' : 'button'}
+            class={(isExpanded || hasSummary) && change === repairs[0] ? 'button primary' : 'button'}
             onClick={() => onRepair?.(change)}
           >
             {labelOf(change)}
           </button>
         ))}
       </div>
+      {hasSummary && !isExpanded && (
+        <div class="finding-body">
+          {symptoms[0] === undefined ? (
+            <p>{evidence}</p>
+          ) : (
+            <ul>
+              <SymptomItem symptom={symptoms[0]} />
+            </ul>
+          )}
+          {buttons.length === 0 && adviceLine}
+        </div>
+      )}
       {isExpanded && (
         <div class="finding-body">
           <p>{evidence}</p>
@@ -127,11 +147,7 @@ export function FindingRow({ finding, isExpanded, onToggle, onRepair }: FindingP
               ))}
             </ul>
           )}
-          {advice.length > 0 && (
-            <p>
-              <b>{allowed[0] === repairs[0] ? text.tip : text.whatToDo}</b> {advice.join(' ')}
-            </p>
-          )}
+          {adviceLine}
           {command && <CommandLine args={command} />}
         </div>
       )}

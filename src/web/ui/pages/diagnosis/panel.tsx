@@ -1,10 +1,11 @@
 /**
  * The one panel of the overview that says what is wrong. It stays compact, so that the charts remain in view: the worst
- * finding is expanded, a few more take one line each, and the rest appear on request.
+ * finding is expanded, a few more take one line each, and the rest appear on request. On a phone, the worst finding
+ * is only summarized.
  */
 import './diagnosis.css';
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { Gap, Output, Resource } from '../../api.ts';
 import { CloseContext } from '../../changes/change-dialog.tsx';
 import { GapNote } from '../../components/gaps.tsx';
@@ -20,6 +21,18 @@ import { text } from './strings.ts';
 export type Diagnosis = Output<'/clusters/:cluster/diagnosis'>;
 
 const FIRST_FINDINGS = 3;
+/** The same width as in the style sheets. */
+const PHONE = matchMedia('(max-width: 760px)');
+
+function useIsPhone(): boolean {
+  const [isPhone, setIsPhone] = useState(PHONE.matches);
+  useEffect(() => {
+    const update = () => setIsPhone(PHONE.matches);
+    PHONE.addEventListener('change', update);
+    return () => PHONE.removeEventListener('change', update);
+  }, []);
+  return isPhone;
+}
 
 /** Whether a problem could have gone unnoticed because a part of the cluster does not respond. */
 function isInconclusive({ gaps, skipped }: Diagnosis): boolean {
@@ -89,18 +102,21 @@ export function DiagnosisPanel({ resource, gaps, isWall, children }: PanelProps)
   const [showsAll, setShowsAll] = useState(false);
   // The dialog outlives its finding, which may end while the dialog is open.
   const [change, setChange] = useState<Change>();
+  const isPhone = useIsPhone();
   const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
   return (
     <section class="card diagnosis" aria-label={text.diagnosis}>
       {shown.length > 0 && (
         <ol>
           {shown.map((finding, index) => {
-            const isExpanded = expanded[finding.id] ?? (index === 0 && finding.severity !== 'notice');
+            const isWorst = index === 0 && finding.severity !== 'notice';
+            const isExpanded = expanded[finding.id] ?? (isWorst && !isPhone);
             return (
               <FindingRow
                 key={finding.id}
                 finding={finding}
                 isExpanded={isExpanded}
+                hasSummary={isWorst && isPhone}
                 onToggle={() => setExpanded({ ...expanded, [finding.id]: !isExpanded })}
                 onRepair={isWall ? undefined : setChange}
               />

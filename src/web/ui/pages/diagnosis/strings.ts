@@ -52,8 +52,8 @@ export const text = defineStrings({
       'add-partitions': 'Add partitions',
     },
     resetTo: { earliest: 'Reset to the beginning', latest: 'Reset to the end' },
-    whatToDo: 'What to do:',
-    tip: 'Tip:',
+    whatToDo: 'What to do: ',
+    tip: 'Tip: ',
     startNodes: (count: number, nodes: string) =>
       count === 0
         ? 'Start the controllers that are down, or restore the network between them.'
@@ -128,7 +128,7 @@ export const text = defineStrings({
       'terminate-transaction': '中止事务',
       'elect-preferred': '选举首选 Leader',
       balance: '均衡集群',
-      drain: '排空 Broker',
+      drain: '腾空 Broker',
       'change-retention': '修改保留期限',
       'change-min-isr': '修改 min.insync.replicas',
       'add-partitions': '增加分区',
