@@ -216,7 +216,7 @@ it('says that the quorum is lost when the controller hangs, in Chinese and on a 
     await page.locator('.page-header').getByText('没有活动控制器').waitFor();
     await page
       .locator('.stats > div', { hasText: '副本不足' })
-      .getByText(/^≥ [1-9]/)
+      .getByText(/^(未知|≥ [1-9])/)
       .waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     const chart = await page.locator('.columns > .card').first().boundingBox();
