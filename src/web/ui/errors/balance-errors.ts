@@ -19,4 +19,6 @@ export const BALANCE_ERRORS = {
   'plan again': '请重新生成计划',
   'moves and throttles may remain; kts balance --cancel removes them':
     '迁移和限流可能仍然存在，可用 kts balance --cancel 清除',
+  '{}; moves and throttles may remain; kts balance --cancel removes them':
+    '{1t}；迁移和限流可能仍然存在，可用 kts balance --cancel 清除',
 };
