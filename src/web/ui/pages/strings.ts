@@ -140,7 +140,7 @@ export const text = defineStrings({
   },
   zh: {
     healthy: '集群正常',
-    includingInternal: '个，含内部主题',
+    includingInternal: '含内部主题',
     retention: '保留期限',
     compacted: '日志压缩',
     forever: '不限时间',
