@@ -16,7 +16,6 @@ import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
-import { canPrompt, confirm } from '../../console/prompt.ts';
 import { redactArguments, redactValue } from '../../console/redact-secrets.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -102,24 +101,16 @@ export default class Configs extends Command<ConfigsResult> {
       const dryRun = !this.strict && options.has('dry-run');
       const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
       const warnings = this.strict ? [] : await (await configChecks()).configWarnings(client, entity, changes);
-      // An invalid change gets its error, without warnings or a question.
+      // An invalid change gets its error, without warnings.
       if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
       reportWarnings(context, warnings);
-      if (!dryRun) {
-        if (warnings.some(({ isDestructive }) => isDestructive)) await this.#confirm(task);
-        await alter(client, task, changes, { validateOnly: false });
-      }
+      if (!dryRun) await alter(client, task, changes, { validateOnly: false });
       return { changed: { task, changes, dryRun } };
     } catch (error) {
       throw this.strict || !(error instanceof KafkaError) ? error : await this.#explained(error, task, changes);
     } finally {
       client.cluster.close();
     }
-  }
-
-  async #confirm({ types, names }: ConfigsTask): Promise<void> {
-    if (this.options.has('force') || !canPrompt(this.context)) return;
-    await confirm(this.context, `Change the config of ${entitiesText(types, names)}?`, 'nothing was changed');
   }
 
   /** In default mode an entity that does not exist is an error. */

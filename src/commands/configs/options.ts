@@ -52,7 +52,6 @@ export const configsTable = tool({
     ),
     value('--entity-name', 'NAME', 'the name of the entity, one for each --entity-type', { many: true }),
     flag('--entity-default', 'the defaults for all brokers, users, clients or ips'),
-    flag('--force', 'do not ask on a terminal before a change that deletes records', { ktsOnly: true }),
     OUTPUT,
     WATCH,
     DRY_RUN,

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, connect } from '../../../../src/entry/client.ts';
 import { TestCluster } from '../../../e2e/cluster/support/nodes.ts';
 import { KTS_SOURCE } from '../../../support/kts-source.ts';
-import { runTool, type ToolOptions } from '../../../support/run-tool.ts';
+import { runTool } from '../../../support/run-tool.ts';
 import { type ChangeApi, startChangeApi } from './support.ts';
 
 let cluster: TestCluster;
@@ -108,31 +108,20 @@ it('rejects the preview of an ACL if the cluster has no authorizer', async () =>
   expect((await api.preview('add-acls', { rules })).error).toMatch(/authorizer/i);
 });
 
-it('asks on a terminal before a config change deletes records', async () => {
-  const command = ['configs', '--alter', '--topic', 'asked', '--bootstrap-server', cluster.node(1).brokerAddress];
-  const terminal = { columns: 120, rows: 40 };
-  const alter = (args: string, options: ToolOptions) =>
-    runTool([...command, '--add-config', ...args.split(' ')], options);
-  await api.kts(['topics', '--create', 'asked']);
-  expect(await alter('cleanup.policy=compact', { terminal, stdin: 'n\n' })).toMatchObject({
-    exitCode: 1,
-    stdout: '',
-    stderr: expect.stringMatching(/permanently delete .*\nChange the config of topic asked\? \[y\/N\]/),
+it('warns about a valid config change, and does not stop a script on a terminal with a question', async () => {
+  const command = ['configs', '--alter', '--topic', 'purged', '--bootstrap-server', cluster.node(1).brokerAddress];
+  const alter = (configs: string) =>
+    runTool([...command, '--add-config', configs], { terminal: { columns: 120, rows: 40 } });
+  await api.kts(['topics', '--create', 'purged']);
+  expect(await alter('cleanup.policy=compact,segment.ms=x')).toMatchObject({
+    exitCode: 4,
+    stderr: expect.not.stringContaining('permanently delete'),
   });
-  expect(await api.kts(['configs', '--describe', 'asked'])).not.toContain('compact');
-  const unasked: [string, ToolOptions, number][] = [
-    ['cleanup.policy=compact,segment.ms=x', { terminal }, 4],
-    ['cleanup.policy=compact --dry-run', { terminal }, 0],
-    ['cleanup.policy=compact --force', { terminal }, 0],
-    ['cleanup.policy=delete', {}, 0],
-    ['cleanup.policy=compact', { terminal, mode: 'strict' }, 0],
-    ['min.insync.replicas=2', { terminal }, 0],
-  ];
-  for (const [args, options, exitCode] of unasked) {
-    expect(await alter(args, options), args).toMatchObject({ exitCode, stderr: expect.not.stringContaining('[y/N]') });
-  }
-  expect(await alter('cleanup.policy=delete', { terminal, stdin: 'y\n' })).toMatchObject({ exitCode: 0 });
-  expect(await api.kts(['configs', '--describe', 'asked'])).toContain('cleanup.policy=delete');
+  expect(await alter('cleanup.policy=compact')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('permanently delete'),
+  });
+  expect(await api.kts(['configs', '--describe', 'purged'])).toContain('cleanup.policy=compact');
 });
 
 it('warns about the changes of kts topics that the cluster accepts', async () => {
