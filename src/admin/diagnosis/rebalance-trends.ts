@@ -7,7 +7,10 @@ import { isRebalancing } from '../groups/partition-lag.ts';
 
 /** Rebalances are counted over this many grace periods. */
 const REBALANCE_PERIODS = 5;
-/** A member is new for this many grace periods. By default, that is twice `max.poll.interval.ms`. */
+/**
+ * A member is new for this many grace periods, which by default is twice `max.poll.interval.ms`, and for as long as the
+ * rebalances continue.
+ */
 const NEW_MEMBER_PERIODS = 10;
 /** With cooperative assignment, one change of the members takes two rebalances. */
 const MAX_FOLLOW_UPS = 1;
@@ -16,6 +19,8 @@ const NEVER = Number.NEGATIVE_INFINITY;
 export interface RebalanceTrend {
   /** The times at which recent rebalances were first seen. */
   readonly startsAtMs: readonly number[];
+  /** The first of the rebalances that have followed each other without a long pause. */
+  readonly seriesSinceMs: number;
   /** When the rebalance in progress was first seen. */
   readonly sinceMs: number | undefined;
   /** When each member was first seen to be new. Undefined until the members are known. */
@@ -48,12 +53,15 @@ export function rebalanceTrend(
   const isReplaced = haveMembersChanged && known.size > 0 && ids.length > 0;
   const hasStarted = before?.sinceMs === undefined && (isRebalancing(group) || isReplaced);
   const followUps = haveMembersChanged ? 0 : (before?.followUps ?? 0) + Number(hasStarted);
-  const hasRecurred = haveMembersChanged
-    ? known.entries().some(([id, ms]) => !joinedAtMs?.has(id) && atMs - ms <= NEW_MEMBER_PERIODS * graceMs)
-    : hasStarted && followUps > MAX_FOLLOW_UPS;
   const recent = before?.startsAtMs.filter((ms) => atMs - ms <= REBALANCE_PERIODS * graceMs) ?? [];
+  const seriesSinceMs = before !== undefined && recent.length > 0 ? before.seriesSinceMs : atMs;
+  const newSinceMs = Math.min(seriesSinceMs, atMs - NEW_MEMBER_PERIODS * graceMs);
+  const hasRecurred = haveMembersChanged
+    ? known.entries().some(([id, ms]) => ms >= newSinceMs && !joinedAtMs?.has(id))
+    : hasStarted && followUps > MAX_FOLLOW_UPS;
   return {
     startsAtMs: hasStarted ? [...recent, atMs] : recent,
+    seriesSinceMs,
     sinceMs: isRebalancing(group) ? (before?.sinceMs ?? atMs) : undefined,
     joinedAtMs,
     haveMembersChanged,

@@ -102,7 +102,9 @@ function clientCauseText(one: Extract<Finding, { group: string } | { partition: 
         one.rebalances > 1
           ? `group ${one.group} keeps rebalancing: at least ${one.rebalances} times in ${spanText(one.observedMs)}`
           : `group ${one.group} has been rebalancing for at least ${spanText(one.observedMs)}`,
-        ...(one.mayBeDeployment ? ['No new member has left again, so this may be a rolling deployment.'] : []),
+        ...(one.mayBeDeployment
+          ? ['No new member has left again, so this may be a rolling deployment; see --duration.']
+          : []),
       ];
     case 'idle-members':
       return [`group ${one.group} has ${one.members} members for ${counted(one.partitions, 'partition')}`];

@@ -197,6 +197,14 @@ describe('groups', () => {
     expect(await causes(1, rolling(9))).toEqual(['warning group-rebalancing']);
   });
 
+  it('warns of a large group whose members crash in turn, however long each of them lives', async () => {
+    const crashing = (step: number) => ({
+      groups: [reader('g', 100, { idHashes: Array.from({ length: 20 }, (_, at) => Math.floor(step / 4) + at) })],
+    });
+    expect(await setUp().causes(80, crashing)).toEqual(['notice group-rebalancing']);
+    expect(await setUp().causes(90, crashing)).toEqual(['warning group-rebalancing']);
+  });
+
   it('allows a cooperative group a second rebalance for each new member, but no third', async () => {
     const growing = (stepsPerMember: number) => (step: number) => {
       const idHashes = Array.from({ length: 1 + Math.floor(step / stepsPerMember) }, (_, at) => at);
