@@ -93,6 +93,7 @@ function clientCauseText(one: Extract<Finding, { group: string } | { partition: 
       return [
         `group ${one.group} is stuck at offset ${one.offset} of ${placeText(one)}`,
         `A member has held the partition for ${spanText(one.stuckForMs)} without advancing. The lag is ${countText(one.lag)}.`,
+        'This is the first uncommitted record. If the consumer commits in batches, a later record may be at fault.',
         ...(one.stuckForMs < MAX_POLL_INTERVAL_MS
           ? ['A consumer that commits less often looks the same; see --duration.']
           : []),

@@ -100,6 +100,7 @@ const WORDINGS = defineStrings<Wordings>({
       sentences(
         `Its consumers have not got past offset ${formatCount(stuck.offset)} of ${log(stuck)} for at least ${formatDuration(stuck.stuckForMs)}. The lag is ${formatCountOf(stuck.lag, 'message')}.`,
         alsoIn(stuck),
+        'If they commit in batches, a later message may be at fault.',
         stuck.stuckForMs < MAX_POLL_INTERVAL_MS && 'A consumer that commits less often looks the same.',
       ),
     ],
@@ -217,6 +218,7 @@ const WORDINGS = defineStrings<Wordings>({
       sentences(
         `其消费者已至少 ${formatDuration(stuck.stuckForMs)}未能越过 ${log(stuck)} 的位移 ${formatCount(stuck.offset)}，积压 ${formatCount(stuck.lag)} 条消息。`,
         alsoInChinese(stuck),
+        '如果它们按批提交，出问题的也可能是之后的消息。',
         stuck.stuckForMs < MAX_POLL_INTERVAL_MS && '提交间隔比这更长的消费者也会有同样的表现。',
       ),
     ],
