@@ -1,6 +1,7 @@
 /** The state of one diagnosis, which the checks share: what they may look at, and what they have found or skipped. */
 import type { Snapshot } from '../cluster/snapshot.ts';
 import { MAX_PLACES } from '../completeness/gap-summary.ts';
+import { isCopyGroup } from '../records/copy/progress.ts';
 import { compareNames } from '../topics/partition-list.ts';
 import type { Action, Cause, Finding, Link, Severity, SkippedCheck, Symptom } from './finding.ts';
 import type { LookupCache } from './lookup-cache.ts';
@@ -103,7 +104,7 @@ export class Examination {
 }
 
 export function heldBack(groups: Iterable<string>): Symptom[] {
-  const names = [...new Set(groups)].sort(compareNames);
+  const names = [...new Set(groups)].filter((group) => !isCopyGroup(group)).sort(compareNames);
   if (names.length === 0) return [];
   return [{ symptom: 'groups-held-back', count: names.length, groups: names.slice(0, MAX_PLACES) }];
 }

@@ -8,6 +8,7 @@ import type { Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, lowerBound, type Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
+import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
 import type { Reading } from '../history.ts';
 import { matchesPattern } from '../name-pattern.ts';
 import { unhealthyCounts } from '../partition-health.ts';
@@ -105,7 +106,7 @@ export class Conditions {
       ofTopics((topic) => provable(unhealthyCounts(snapshot, topic)[count], !topic.isHealthUnknown));
     const ofGroups = (measure: (group: GroupDelay) => Reading): Values =>
       [...groups.values()]
-        .filter(({ id }) => matchesPattern(rule.pattern, id))
+        .filter(({ id }) => matchesPattern(rule.pattern, id) && !isCopyGroup(id))
         .map((group) => [group.id, measure(group)]);
     const inUnits = (quantity: Measured, unit: number) => {
       const bound = lowerBound(quantity);

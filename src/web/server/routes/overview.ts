@@ -4,6 +4,7 @@ import { quorumGaps } from '../../../admin/cluster/quorum-watch.ts';
 import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { sumOf } from '../../../admin/completeness/measured.ts';
+import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
 import { atLeastSchema, boundsSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
 import { nameFilter, pageOf } from '../paging.ts';
@@ -47,10 +48,15 @@ const flowSchema = z.object({
   isComplete: z.boolean().describe('False if the limit has left out topics or groups'),
 });
 
+/** A copy stores the offsets of its source under the name of its target, so its group reads nothing there. */
+function readerSummaries(snapshot: Snapshot) {
+  return groupSummaries(snapshot).filter(({ name }) => !isCopyGroup(name));
+}
+
 /** Selects the groups that are furthest behind and the busiest topics, preferring the topics that those groups read. */
 function flowOf(snapshot: Snapshot, limit: number, text = ''): z.output<typeof flowSchema> {
   const matches = nameFilter(text);
-  const readers = groupSummaries(snapshot).filter(
+  const readers = readerSummaries(snapshot).filter(
     ({ name, topics }) => topics.length > 0 && [name, ...topics].some(matches),
   );
   const groups = top(readers, '-behindMs', limit);
@@ -138,7 +144,7 @@ export const overviewRoutes = [
             ([, value]) => value,
           ),
         })),
-        slowestGroups: top(groupSummaries(snapshot), '-behindMs', CHARTED_GROUPS)
+        slowestGroups: top(readerSummaries(snapshot), '-behindMs', CHARTED_GROUPS)
           .filter(({ lag, isUncertain }) => lag !== null || isUncertain)
           .filter(({ name }) => mayViewHistory(request.access, snapshot.groups.get(name)))
           .map((group) => {
