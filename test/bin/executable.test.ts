@@ -18,6 +18,7 @@ export async function start(argv, io) {
   if (word === 'endless') for (;;) { io.stdout.write('y\\n'.repeat(1000)); await new Promise((r) => setImmediate(r)); }
   if (word === 'known') throw Object.assign(new Error('no such\\n  topic'), { hint: 'create it', exitCode: 3 });
   if (word === 'later') { setImmediate(() => { throw new Error('from a callback'); }); return wait(); }
+  if (word === 'hung-up') { setImmediate(() => { throw new Error('write EIO'); }); await new Promise(setImmediate); return 129; }
   if (word === 'rejected') { Promise.reject(new Error('nobody waited')); return wait(); }
   if (word === 'warn') { process.emitWarning('a note', 'ExperimentalWarning'); return 0; }
   if (word === 'node') { io.stdout.write(argv[1]); return 5; }
@@ -103,6 +104,10 @@ describe('exit codes and errors', () => {
     expect(await run(['later'])).toMatchObject({ code: 1, stderr: 'kts: from a callback\n' });
     expect(await run(['rejected'])).toMatchObject({ code: 1, stderr: 'kts: nobody waited\n' });
     expect((await run(['later'], { KTS_STACK: '1' })).stderr).toMatch(/^Error: from a callback\n\s+at /);
+  });
+
+  it('lets a command finish after a write to its closed terminal has failed', async () => {
+    expect(await run(['hung-up'])).toMatchObject({ code: 129, stderr: '' });
   });
 
   it("hides Node's warnings", async () => {

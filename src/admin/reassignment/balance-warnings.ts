@@ -66,10 +66,14 @@ function excludedTopics({ all, partitions, directories, drain }: Planned): Balan
     ...all.filter(isExcluded).flatMap(({ replicas }) => replicas),
     ...directories.filter(({ replicas }) => replicas.some(isExcluded)).map(({ brokerId }) => brokerId),
   ];
+  // An offline broker lists nothing, so it may hold any topic that is known only from the directories of the others.
+  const visible = new Set(all.map(({ topic }) => topic));
+  const hasHidden = directories.some(({ replicas }) => replicas.some(({ topic }) => !visible.has(topic)));
+  const silent = hasHidden ? drain.filter((id) => directories.every(({ brokerId }) => brokerId !== id)) : [];
   return about(
     'topics-excluded',
-    holders.filter((id) => drain.length === 0 || drain.includes(id)),
-    (names) => `replicas of hidden or excluded topics stay on ${names} and are not counted`,
+    [...holders.filter((id) => drain.length === 0 || drain.includes(id)), ...silent],
+    (names) => `replicas of hidden or excluded topics may stay on ${names} and are not counted`,
   );
 }
 

@@ -32,14 +32,13 @@ export async function liveBrokers(client: AdminClient): Promise<LiveBroker[]> {
   return nodes.map(({ id, rack }) => ({ id, rack })).sort((a, b) => a.id - b.id);
 }
 
-/** Brokers before Kafka 4.0 do not list fenced brokers, so only those with a replica of `partitions` are found there. */
-export async function offlineBrokerIds(
-  client: AdminClient,
-  partitions: readonly { readonly replicas: readonly number[] }[],
-): Promise<number[]> {
+/** Brokers before Kafka 4.0 do not list fenced brokers, so only those with a replica are found there. */
+export async function offlineBrokerIds(client: AdminClient): Promise<number[]> {
   const online = new Set((await liveBrokers(client)).map(({ id }) => id));
   const described = await describeCluster(client.cluster, { includeFenced: true }).catch(() => undefined);
-  const known = [...(described?.nodes ?? []).map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)];
+  const { topics } = await client.cluster.refresh(null);
+  const assigned = topics.flatMap(({ partitions }) => partitions.flatMap(({ replicaNodes }) => replicaNodes));
+  const known = [...(described?.nodes ?? []).map(({ id }) => id), ...assigned];
   return [...new Set(known)].filter((id) => !online.has(id)).sort((a, b) => a - b);
 }
 

@@ -109,11 +109,11 @@ export default class Balance extends Command<Outcome> {
       const result = await cancelReassignment(client, { partitions, moves: [] });
       if (result.outcome === 'refused') throw result.partitions[0]?.error;
       await removeThrottles(client, [...topics, ...brokers]);
-      const offlineBrokers = await offlineBrokerIds(client, partitions);
+      const offlineBrokers = await offlineBrokerIds(client);
       for (const id of offlineBrokers) {
         report(
           this.context,
-          `broker ${id} is offline and may keep a throttle; run kts balance --cancel again when it is back`,
+          `broker ${id} is offline and may keep a throttle; run kts balance --cancel again when it is back, or kts cluster unregister if it is retired`,
         );
         this.exitCode = EXIT.partial;
       }
@@ -157,7 +157,7 @@ export default class Balance extends Command<Outcome> {
     context.output.flush();
     for (const { message } of plan.warnings) report(context, message);
     if (drain.length > 0 && plan.warnings.some(({ kind }) => kind === 'topics-excluded')) {
-      report(context, 'the plan does not empty the drained brokers; it needs Describe on every topic for that');
+      report(context, 'the plan may not empty the drained brokers; it needs Describe on every topic for that');
       this.exitCode = EXIT.partial;
     }
     return plan;

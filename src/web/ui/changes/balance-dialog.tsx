@@ -37,7 +37,7 @@ const strings = defineStrings({
     copies: 'Copies',
     warnings: {
       'sizes-unknown': (ids) => `Sizes are unknown on broker ${ids}, so the plan ignores bytes and may miss cordons.`,
-      'topics-excluded': (ids) => `Replicas of hidden topics stay on broker ${ids} and are not counted.`,
+      'topics-excluded': (ids) => `Replicas of hidden topics may stay on broker ${ids} and are not counted.`,
       cordoned: (ids) =>
         `No replica moves to cordoned broker ${ids}, and the partitions there cannot change until they are drained.`,
       'leaves-cordoned': (ids) =>
@@ -58,6 +58,7 @@ const strings = defineStrings({
     progress: (state: string, { finished, partitions }: Run) =>
       `${state}: ${formatCount(finished)} of ${formatCountOf(partitions, 'partition')} finished.`,
     notElected: (count: number) => `The planned leader of ${formatCountOf(count, 'partition')} could not be elected.`,
+    retrying: 'The progress of the moves is unknown. The dashboard keeps trying to read it.',
     offline: (ids: string) => `Broker ${ids} is offline, and its moves wait for it. Start it, or cancel them.`,
     stillThrottled: (ids: string) =>
       `The throttle could not be removed from broker ${ids}, because the broker was offline or another reassignment used the throttle.`,
@@ -81,7 +82,7 @@ const strings = defineStrings({
     copies: '复制量',
     warnings: {
       'sizes-unknown': (ids) => `Broker ${ids} 上的分区大小未知，因此计划不考虑数据量，也可能遗漏封锁设置。`,
-      'topics-excluded': (ids) => `隐藏主题的副本仍会留在 Broker ${ids} 上，且未计入统计。`,
+      'topics-excluded': (ids) => `隐藏主题的副本可能仍会留在 Broker ${ids} 上，且未计入统计。`,
       cordoned: (ids) => `Broker ${ids} 已封锁，不会有副本迁入；其上的分区在腾空之前无法更改。`,
       'leaves-cordoned': (ids) => `新的分配不能包含已封锁的 Broker ${ids}，因此迁移的分区也会从其上迁出。`,
       throttled: (ids) => `Broker ${ids} 上已设置复制限流，计划结束后仍会保留。`,
@@ -94,6 +95,7 @@ const strings = defineStrings({
     progress: (state, { finished, partitions }) =>
       `${state}：${formatCount(partitions)} 个分区中已完成 ${formatCount(finished)} 个。`,
     notElected: (count) => `${formatCount(count)} 个分区未能选出计划中的 Leader。`,
+    retrying: '迁移进度未知，控制台正在重试读取。',
     offline: (ids) => `Broker ${ids} 已离线，相关迁移正在等待。请启动它，或取消迁移。`,
     stillThrottled: (ids) => `未能移除 Broker ${ids} 的限流：该 Broker 当时离线，或另一个重分配正在使用限流。`,
   },
@@ -186,6 +188,7 @@ export function BalanceNote({ run }: { run: Run }) {
     run.offline.length > 0 && strings.offline(run.offline.join(', ')),
     run.notElected > 0 && strings.notElected(run.notElected),
     run.stillThrottled.length > 0 && strings.stillThrottled(run.stillThrottled.join(', ')),
+    run.state === 'running' && run.error !== undefined && strings.retrying,
   ].filter(Boolean);
   return (
     <Note tone={problems.length > 0 ? 'warn' : tones[run.state]}>

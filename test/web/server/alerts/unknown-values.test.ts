@@ -95,3 +95,7 @@ it('marks a lower bound, and the last value of an alert that cannot be measured'
   }
   expect(open().monitor.alertsOf(id)).toMatchObject([{ isUnknown: true }]);
 });
+
+it('does not take the progress of a copy for lag', () => {
+  expect(eventsOf('lag-records', [{ groups: [group('kts-copy.a.b', 20), group('g', 30)] }])).toEqual(['firing 30']);
+});

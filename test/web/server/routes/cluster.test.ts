@@ -37,6 +37,13 @@ it.each<[string, object]>([
   expect(await api.get(path)).toMatchObject(expected);
 });
 
+it('does not show the progress of a copy as a reader of its target', async () => {
+  await api.apply.api('reset-offsets', { group: 'kts-copy.a.orders', topic: 'orders', to: 'earliest' });
+  await eventually('groups').toMatchObject({ total: 2 });
+  expect(await api.get('overview')).toMatchObject({ slowestGroups: [billing], flow: { groups: [billing] } });
+  await api.apply.api('delete-group', { group: 'kts-copy.a.orders' });
+});
+
 it('changes a config, and deletes the group and the topic', async () => {
   await api.apply.api('alter-configs', { type: 'topics', name: 'orders', set: { 'retention.ms': '1000000' } });
   await eventually('editable-configs?type=topics&name=orders').toContainEqual(
