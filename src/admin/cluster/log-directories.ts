@@ -24,7 +24,7 @@ export interface MissingBrokers {
 }
 
 /** Returns the brokers that hold replicas of the topics, by default of any topic, but are fenced. */
-async function offlineBrokers(cluster: ClusterClient, topics: readonly string[]): Promise<number[]> {
+export async function offlineBrokers(cluster: ClusterClient, topics: readonly string[]): Promise<number[]> {
   const response = await cluster.refresh(topics.length > 0 ? topics : null);
   const assigned = response.topics.flatMap(({ partitions }) => partitions.flatMap(({ replicaNodes }) => replicaNodes));
   return [...new Set(assigned)].filter((id) => cluster.metadata.broker(id) === undefined);

@@ -87,3 +87,8 @@ export function quorumLeader(sample: QuorumSample): QuorumLeader | undefined {
 export function quorumGaps(sample: QuorumSample): Gap[] {
   return sample !== null && 'reason' in sample ? [sample] : [];
 }
+
+/** Not empty if no controller is active. The metadata is then frozen. */
+export function controllerGaps(sample: QuorumSample): Gap[] {
+  return quorumGaps(sample).filter(({ reason }) => reason === 'no-controller');
+}

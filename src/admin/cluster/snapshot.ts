@@ -23,7 +23,7 @@ import {
   sampleOffsets,
 } from './cluster-sampler.ts';
 import { directoryGaps } from './log-directories.ts';
-import { type QuorumSample, quorumGaps } from './quorum-watch.ts';
+import { controllerGaps, type QuorumSample } from './quorum-watch.ts';
 
 /** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
 const SCHEMAS_TOPIC = '_schemas';
@@ -111,7 +111,7 @@ export class SnapshotBuilder {
       optional(describeCluster(client, { includeFenced: true })),
     ]);
     const { quorum } = sample;
-    const hasNoController = quorumGaps(quorum).some(({ reason }) => reason === 'no-controller');
+    const hasNoController = controllerGaps(quorum).length > 0;
     const topics = new Map<string, TopicSnapshot>();
     for (const { name, id, isInternal, partitions: sampled } of sample.topics) {
       const partitions = sampled.map((one) => ({

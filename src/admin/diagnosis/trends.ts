@@ -2,7 +2,7 @@
  * What a diagnosis remembers of earlier snapshots: how long each state has lasted. A state that is missing from a
  * snapshot is forgotten, so the memory does not grow with time.
  */
-import { quorumGaps, quorumLeader } from '../cluster/quorum-watch.ts';
+import { controllerGaps, quorumLeader } from '../cluster/quorum-watch.ts';
 import type { Snapshot } from '../cluster/snapshot.ts';
 import { type GroupTrend, groupTrend } from './group-trends.ts';
 import { isSettled, leaderShares, outlier, replicaShares } from './shares.ts';
@@ -18,7 +18,7 @@ type State =
   | `${'down' | 'behind' | 'quorum leader'} ${number}`;
 
 function mayBlockCommits({ topics, quorum }: Snapshot): boolean {
-  if (quorumGaps(quorum).some(({ reason }) => reason === 'no-controller')) return true;
+  if (controllerGaps(quorum).length > 0) return true;
   const partitions = topics.get(OFFSETS_TOPIC)?.partitions ?? [];
   return partitions.some(({ leader, isr, replicas }) => leader < 0 || isr.length < Math.min(2, replicas.length));
 }

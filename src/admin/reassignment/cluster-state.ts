@@ -11,6 +11,7 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type AdminClient, clusterNodes, requireBrokers } from '../admin-client.ts';
+import { offlineBrokers } from '../cluster/log-directories.ts';
 import { type Replica, replicaText } from './plan.ts';
 
 /** Lists the ongoing reassignments of the given partitions, by default of all. */
@@ -36,9 +37,7 @@ export async function liveBrokers(client: AdminClient): Promise<LiveBroker[]> {
 export async function offlineBrokerIds(client: AdminClient): Promise<number[]> {
   const online = new Set((await liveBrokers(client)).map(({ id }) => id));
   const described = await describeCluster(client.cluster, { includeFenced: true }).catch(() => undefined);
-  const { topics } = await client.cluster.refresh(null);
-  const assigned = topics.flatMap(({ partitions }) => partitions.flatMap(({ replicaNodes }) => replicaNodes));
-  const known = [...(described?.nodes ?? []).map(({ id }) => id), ...assigned];
+  const known = [...(described?.nodes ?? []).map(({ id }) => id), ...(await offlineBrokers(client.cluster, []))];
   return [...new Set(known)].filter((id) => !online.has(id)).sort((a, b) => a - b);
 }
 

@@ -2,20 +2,15 @@
  * The leaders and ISRs from which every figure, list and alert of the dashboard derives. Without an active controller
  * the metadata is frozen, and still lists the brokers that are down as leaders and as in sync.
  */
-import { quorumGaps } from '../../admin/cluster/quorum-watch.ts';
+import { controllerGaps } from '../../admin/cluster/quorum-watch.ts';
 import type { PartitionSnapshot, Snapshot, TopicSnapshot } from '../../admin/cluster/snapshot.ts';
-import type { Gap } from '../../admin/completeness/gap.ts';
-
-export function controllerGaps({ quorum }: Snapshot): Gap[] {
-  return quorumGaps(quorum).filter(({ reason }) => reason === 'no-controller');
-}
 
 /**
  * Removes the brokers that are down from frozen metadata, as the diagnosis does. An active controller's view is kept,
  * because a broker that does not respond to the dashboard may still replicate.
  */
 export function livePartitions(snapshot: Snapshot, { partitions }: TopicSnapshot): readonly PartitionSnapshot[] {
-  if (controllerGaps(snapshot).length === 0) return partitions;
+  if (controllerGaps(snapshot.quorum).length === 0) return partitions;
   const down = snapshot.brokers.flatMap(({ id, isOnline }) => (isOnline ? [] : [id]));
   return partitions.map((partition) => ({
     ...partition,

@@ -1,7 +1,7 @@
 /** The summaries of topics, groups and brokers that several routes return, limited to what the visitor may see. */
 
 import { z } from 'zod';
-import { quorumLeader } from '../../admin/cluster/quorum-watch.ts';
+import { controllerGaps, quorumLeader } from '../../admin/cluster/quorum-watch.ts';
 import type { BrokerSnapshot, Snapshot, TopicSnapshot } from '../../admin/cluster/snapshot.ts';
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
@@ -10,7 +10,7 @@ import { type GroupDelay, type PartitionDelay, totalDelay } from '../../admin/gr
 import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';
-import { controllerGaps, isAnyHealthUnknown, unhealthyCounts } from './partition-health.ts';
+import { isAnyHealthUnknown, unhealthyCounts } from './partition-health.ts';
 import { WHOLE_CLUSTER } from './permissions.ts';
 
 /** A number, or null if the cluster did not report it. */
@@ -69,7 +69,10 @@ export function topicSummary(snapshot: Snapshot, topic: TopicSnapshot): z.output
 
 /** Why figures of the topics are missing, or their leaders and ISRs may be outdated. */
 export function topicGaps(snapshot: Snapshot, topics: readonly TopicSnapshot[]): Gap[] {
-  return [...controllerGaps(snapshot), ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes))];
+  return [
+    ...controllerGaps(snapshot.quorum),
+    ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes)),
+  ];
 }
 
 export const groupSchema = z.object({
