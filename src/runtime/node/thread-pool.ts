@@ -37,12 +37,27 @@ export interface PoolRequest<Input> {
 /** One entry per task. A thread reports that it is ready with an empty response. */
 export type PoolResponse<Output> = readonly { readonly output: Output | null; readonly tookMs: number }[];
 
+/**
+ * Holds a task until it is done or cancelled. The pool's long-lived collections hold only tickets: V8 keeps the discarded
+ * tables of a Map or Set until a full collection, and would promote every request that they refer to.
+ */
+interface Ticket<Task> {
+  task: Task | null;
+}
+
 interface PoolThread<Task> {
   readonly worker: Worker;
   memory: Buffer<SharedArrayBuffer> | null;
   /** Null until the thread is ready. */
-  tasks: readonly Task[] | null;
+  tickets: readonly Ticket<Task>[] | null;
   wasUsed: boolean;
+}
+
+/** Returns the ticket's task the first time, and then null. */
+function redeem<Task>(ticket: Ticket<Task>): Task | null {
+  const { task } = ticket;
+  ticket.task = null;
+  return task;
 }
 
 export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> {
@@ -50,9 +65,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   readonly #options: PoolOptions;
   readonly #threads = new Set<PoolThread<PoolTask<Input, Output>>>();
   /** The tasks that no thread has yet, by owner. The first owner is next. */
-  readonly #waiting = new Map<object, PoolTask<Input, Output>[]>();
-  /** The tasks that are neither done nor cancelled. */
-  readonly #open = new Set<PoolTask<Input, Output>>();
+  readonly #waiting = new Map<object, Ticket<PoolTask<Input, Output>>[]>();
   readonly #timers: Timers;
   /** Zero once the pool is closed. */
   #maxThreads: number;
@@ -72,30 +85,32 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       this.#addThread();
       return null;
     }
-    this.#open.add(task);
-    const tasks = this.#waiting.get(task.owner);
-    if (tasks === undefined) this.#waiting.set(task.owner, [task]);
-    else tasks.push(task);
+    const ticket = { task };
+    const tickets = this.#waiting.get(task.owner);
+    if (tickets === undefined) this.#waiting.set(task.owner, [ticket]);
+    else tickets.push(ticket);
     this.#dispatch();
-    return () => this.#cancel(task);
+    return () => this.#cancel(ticket);
   }
 
   close(): void {
     this.#maxThreads = 0;
     this.#idleTimer?.cancel();
     this.#restartTimer?.cancel();
+    const running = [...this.#threads].flatMap(({ tickets }) => tickets ?? []);
     for (const thread of this.#threads) this.#end(thread);
-    this.#returnAll();
+    this.#returnAll(running);
   }
 
   #hasReadyThread(): boolean {
-    for (const { tasks } of this.#threads) if (tasks !== null) return true;
+    for (const { tickets } of this.#threads) if (tickets !== null) return true;
     return false;
   }
 
-  #cancel(task: PoolTask<Input, Output>): void {
-    this.#open.delete(task);
-    const others = this.#waiting.get(task.owner)?.filter((other) => other !== task) ?? [];
+  #cancel(ticket: Ticket<PoolTask<Input, Output>>): void {
+    const task = redeem(ticket);
+    if (task === null) return;
+    const others = this.#waiting.get(task.owner)?.filter((other) => other !== ticket) ?? [];
     if (others.length === 0) this.#waiting.delete(task.owner);
     else this.#waiting.set(task.owner, others);
   }
@@ -103,19 +118,22 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   #dispatch(): void {
     for (const thread of this.#threads) {
       if (this.#waiting.size === 0) return;
-      if (thread.tasks?.length === 0) this.#send(thread);
+      if (thread.tickets?.length === 0) this.#send(thread);
     }
     if (this.#waiting.size > 0) this.#addThread();
   }
 
   #send(thread: PoolThread<PoolTask<Input, Output>>): void {
     const tasks: PoolTask<Input, Output>[] = [];
+    const tickets: Ticket<PoolTask<Input, Output>>[] = [];
     let bytes = 0;
     // An owner that still has tasks moves to the end of the map, where this loop visits it again.
-    for (const [owner, ownTasks] of this.#waiting) {
-      const task = ownTasks.shift() as PoolTask<Input, Output>;
+    for (const [owner, ownTickets] of this.#waiting) {
+      const ticket = ownTickets.shift() as Ticket<PoolTask<Input, Output>>;
+      const task = ticket.task as PoolTask<Input, Output>;
       this.#waiting.delete(owner);
-      if (ownTasks.length > 0) this.#waiting.set(owner, ownTasks);
+      if (ownTickets.length > 0) this.#waiting.set(owner, ownTickets);
+      tickets.push(ticket);
       tasks.push(task);
       for (const part of task.parts) bytes += part.length;
       if (bytes >= MESSAGE_BYTES) break;
@@ -125,7 +143,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     let at = 0;
     // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
     for (const { parts } of tasks) for (const part of parts) at += part.copy(memory, at);
-    Object.assign(thread, { memory, tasks, wasUsed: true });
+    Object.assign(thread, { memory, tickets, wasUsed: true });
     thread.worker.postMessage({
       memory: kept === null ? memory.buffer : null,
       tasks: tasks.map(({ input, parts }) => ({ input, sizes: parts.map(({ length }) => length) })),
@@ -135,7 +153,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   /** Starts one thread at a time, because a short burst is over before a thread is ready. */
   #addThread(): void {
     if (this.#restartTimer !== null || this.#threads.size >= this.#maxThreads) return;
-    if ([...this.#threads].some(({ tasks }) => tasks === null)) return;
+    if ([...this.#threads].some(({ tickets }) => tickets === null)) return;
     let worker: Worker;
     try {
       worker = startThread(this.#options.worker, null, { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB });
@@ -143,7 +161,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       this.#delayRestart(error);
       return;
     }
-    const thread = { worker, memory: null, tasks: null, wasUsed: true };
+    const thread = { worker, memory: null, tickets: null, wasUsed: true };
     this.#threads.add(thread);
     worker.on('message', (response: PoolResponse<Output>) => this.#receive(thread, response));
     worker.on('error', (error) => this.#fail(thread, error));
@@ -154,12 +172,12 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   }
 
   #receive(thread: PoolThread<PoolTask<Input, Output>>, response: PoolResponse<Output>): void {
-    const tasks = thread.tasks ?? [];
-    thread.tasks = [];
+    const tickets = thread.tickets ?? [];
+    thread.tickets = [];
     if (response.length > 0) this.#restartDelayMs = MIN_RESTART_DELAY_MS;
     this.#dispatch();
-    for (const [index, task] of tasks.entries()) {
-      if (this.#open.delete(task)) task.done(response[index]?.output ?? null, response[index]?.tookMs ?? 0);
+    for (const [index, ticket] of tickets.entries()) {
+      redeem(ticket)?.done(response[index]?.output ?? null, response[index]?.tookMs ?? 0);
     }
   }
 
@@ -167,7 +185,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     if (!this.#threads.delete(thread)) return;
     this.#delayRestart(error);
     if (this.#hasReadyThread()) this.#receive(thread, []);
-    else this.#returnAll();
+    else this.#returnAll(thread.tickets ?? []);
   }
 
   #delayRestart(error: unknown): void {
@@ -179,9 +197,10 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     this.#options.onFailure(error);
   }
 
-  #returnAll(): void {
+  #returnAll(running: readonly Ticket<PoolTask<Input, Output>>[]): void {
+    const tickets = [running, ...this.#waiting.values()].flat();
     this.#waiting.clear();
-    for (const task of [...this.#open]) if (this.#open.delete(task)) task.done(null, 0);
+    for (const ticket of tickets) redeem(ticket)?.done(null, 0);
   }
 
   /** The thread exits by itself, because not every runtime can safely terminate one that is in native code. */
@@ -194,7 +213,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     const check = (): void => {
       this.#idleTimer = null;
       for (const thread of this.#threads) {
-        if (!thread.wasUsed && thread.tasks?.length === 0) this.#end(thread);
+        if (!thread.wasUsed && thread.tickets?.length === 0) this.#end(thread);
         thread.wasUsed = false;
       }
       if (this.#threads.size > 0) this.#exitWhenIdle();
