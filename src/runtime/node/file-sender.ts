@@ -173,8 +173,10 @@ export class FileSender {
     if (this.#sentBytes < range.size) return;
     const { written } = this.#shift();
     range.release();
+    if (written === undefined) return;
     // Node may still hold an earlier buffer of the same write.
-    if (written !== undefined) this.#socket.write(NOTHING, () => written());
+    if (this.#socket.writableLength > 0) this.#socket.write(NOTHING, () => written());
+    else microtask(() => written());
   }
 
   #shift(): Entry {

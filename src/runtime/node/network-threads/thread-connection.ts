@@ -1,12 +1,15 @@
 /** The event loop's side of a connection whose socket belongs to a network thread. */
 import { microtask } from '../../../base/microtask.ts';
 import type { Connection, FileSending } from '../../runtime.ts';
-import { type Ends, MIN_FILE_RANGE_BYTES } from '../node-connection.ts';
+import type { Ends } from '../node-connection.ts';
 import { ownCopy } from './byte-ring.ts';
 import type { Mailbox } from './mailbox.ts';
 import { type Command, type ConnectionReport, errorOf, type Report } from './messages.ts';
 import { ThreadInput } from './thread-input.ts';
 import { ThreadOutput } from './thread-output.ts';
+
+/** Lower than on the event loop's own sockets, because a range also saves the copies to and from the ring. */
+const MIN_FILE_RANGE_BYTES = 32 * 1024;
 
 export interface ConnectionThread {
   readonly mailbox: Mailbox<Command, Report>;
