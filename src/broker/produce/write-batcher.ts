@@ -5,6 +5,9 @@
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { Partition } from '../partition/partition.ts';
 
+/** A producer's burst often begins with one request in a turn of its own, so batching continues for a few such turns. */
+const BUSY_TURNS = 4;
+
 export interface BatchedRequest {
   /** Called at the end of the turn. `busyMs` is this request's share of the time spent writing. */
   turnEnded(busyMs: number): void;
@@ -13,9 +16,10 @@ export interface BatchedRequest {
 export class WriteBatcher {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #end = (): void => this.#endTurn();
-  /** The number of requests in this turn so far. `#isBusy` is set if the previous turn had several. */
+  /** The number of requests in this turn so far. */
   #requests = 0;
-  #isBusy = false;
+  /** The number of turns in which even the first request joins a write batch. */
+  #busyTurns = 0;
   readonly #partitions = new Set<Partition>();
   #waiting: BatchedRequest[] = [];
 
@@ -27,7 +31,7 @@ export class WriteBatcher {
   begin(): boolean {
     this.#requests++;
     if (this.#requests === 1) this.#runtime.timers.soon(this.#end);
-    return this.#isBusy || this.#requests > 1;
+    return this.#busyTurns > 0 || this.#requests > 1;
   }
 
   /** Writes the partitions' pending batches at the end of the turn, and then notifies the request. */
@@ -37,7 +41,7 @@ export class WriteBatcher {
   }
 
   #endTurn(): void {
-    this.#isBusy = this.#requests > 1;
+    this.#busyTurns = this.#requests > 1 ? BUSY_TURNS : Math.max(0, this.#busyTurns - 1);
     this.#requests = 0;
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
