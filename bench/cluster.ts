@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { fetchKafka, KAFKA_VERSION } from '../scripts/foreign-programs.ts';
 import { type Engine, TestCluster } from '../test/e2e/cluster/support/nodes.ts';
 import { CLUSTER_LOADS, type ClusterLoad } from './cluster/loads.ts';
-import { settleDisk, within } from './harness/programs.ts';
+import { settleDisk, touchMemory, within } from './harness/programs.ts';
 import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Runs } from './harness/rows.ts';
 
@@ -64,6 +64,7 @@ async function measure(engine: Engine, names: readonly string[], isQuick: boolea
       for (let round = 1; round <= rounds; round++) {
         say(`${engine}: ${name}, run ${round} of ${rounds}`);
         settleDisk();
+        touchMemory(os.tmpdir());
         const record = (key: string, value: number) => {
           say(`${engine}: ${key} ${value.toFixed(2)}`);
           if (round <= warmUps) return;

@@ -143,7 +143,7 @@ const TOUCHED_BYTES = 1.25 * 1024 ** 3;
  * first write to a reclaimed page costs up to three times as much.
  */
 export function touchMemory(directory: string, scale = 1): void {
-  const file = path.join(directory, 'touched');
+  const file = path.join(directory, `touched-${process.pid}`);
   const handle = fs.openSync(file, 'w');
   try {
     const chunk = Buffer.alloc(1024 * 1024, 1);
