@@ -357,7 +357,7 @@ export function notAMember(isRebalancing: boolean): KafkaError {
  * Whether the error means that the group is rebalancing or the coordinator is unavailable. The next owner then starts
  * at the last successful commit.
  */
-function isHarmless(error: unknown): boolean {
+export function isHarmless(error: unknown): boolean {
   if (isUnreachable(error)) return true;
   if (!(error instanceof KafkaError)) return false;
   return (

@@ -5,7 +5,7 @@
  */
 
 import { KtsError } from '../../base/kts-error.ts';
-import { nextTurn } from '../../runtime/scheduling/deadline.ts';
+import { isCalledByStream } from '../../runtime/modules/stream-caller.ts';
 import type { CommittedOffset } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
@@ -30,20 +30,16 @@ import { Fetcher, NO_RECORD, type StartOffset } from './fetch/fetcher.ts';
 import { GroupSubscription } from './group/group-subscription.ts';
 import { intercept } from './interceptors.ts';
 import { type LoopContext, LoopSteps } from './loop-steps.ts';
-import { PollTimes } from './poll-times.ts';
+import { pipeRecords } from './pipe-records.ts';
+import { CHECK_INTERVAL_MS, Poller } from './poller.ts';
 import type { ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
 import { RecordLoop } from './record-loop.ts';
 import { RecordReader } from './record-reader.ts';
 import { type ConsumerSettings, consumerLabels, DEFAULT_CONSUMER_SETTINGS } from './settings.ts';
-import { Signal } from './signal.ts';
+import { StreamedRecords } from './streamed-records.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 import { ConsumerInTransaction } from './transactional-offsets.ts';
-import { WakeupError } from './wakeup-error.ts';
 
-/** How often a waiting poll checks for pending work, such as commits and rebalances. */
-const CHECK_INTERVAL_MS = 1_000;
-/** Loop iterations within this interval share one check for pending work. */
-const STEP_MS = 10;
 /** How long `close` waits for commits that the application has started. */
 const COMMITS_MS = 2_000;
 const LEAVE_REASON = 'the consumer is being closed';
@@ -59,22 +55,17 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #fetcher: Fetcher;
   readonly #commits: Commits;
   readonly #coordinators: Coordinators;
-  readonly #signal: Signal;
   readonly #reader: RecordReader<K, V>;
   readonly #delivered: DeliveredRecords;
-  readonly #pollTimes: PollTimes;
+  readonly #poller: Poller;
+  readonly #onClose: () => void;
   #subscription: GroupSubscription | undefined;
-  #failure: Error | undefined;
   /** The position that `nextBatches` set last. A seek replaces the object, even with the same offset. */
   #afterBatches: object | null = null;
   /** Whether `subscribe` or `assign` has ever been called. */
   #hasTopics = false;
-  #isPolling = false;
-  #isWoken = false;
-  /** The time of the last check for pending work, or -Infinity if something has happened since. */
-  #checkedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last time the consumer yielded to the event loop. */
-  #yieldedAtMs = 0;
+  /** Set if a stream reads the consumer's iterator. */
+  #streamed: StreamedRecords | undefined;
   #closing: Promise<void> | undefined;
   #closed = false;
 
@@ -83,24 +74,25 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const exclusive = settings.exclusive ?? settings.isAlone ?? DEFAULT_CONSUMER_SETTINGS.exclusive;
     this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings, exclusive, isAlone: exclusive };
     checkDeserializers(this.settings);
-    this.#pollTimes = new PollTimes(cluster.runtime.clock);
-    const { takeIdleRatio } = this.#pollTimes;
+    this.#poller = new Poller({
+      cluster,
+      isClosed: () => this.#closed,
+      subscription: () => this.#subscription,
+      throwFetchFailure: () => this.#fetcher.throwFailure(),
+      commitIfDue: () => this.#commits.auto(),
+    });
+    const { takeIdleRatio } = this.#poller.times;
     const labels = consumerLabels(this.settings);
     const participant = { kind: 'consumer', labels, lags: () => this.#lags(), takeIdleRatio } as const;
     this.#onClose = cluster.telemetry.opened(participant, onClose);
     this.#delivered = new DeliveredRecords(this.settings.groupId !== undefined && !this.settings.autoCommit);
     this.#coordinators = new Coordinators(cluster);
-    this.#signal = new Signal(cluster.runtime.timers);
-    const onFailure = (error: Error) => {
-      this.#failure ??= error;
-      this.#wake();
-    };
     const hasOffsets = this.settings.groupId !== undefined && !this.settings.exclusive;
     this.#fetcher = new Fetcher({
       cluster,
       settings: this.settings,
       fetchCommitted: hasOffsets ? (list) => this.#commits.startOffsets(list) : undefined,
-      wake: this.#wake,
+      wake: this.#poller.wake,
     });
     this.#reader = new RecordReader(this.#fetcher, this.settings);
     this.#commits = new Commits({
@@ -110,9 +102,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       states: () => this.#fetcher.states,
       identity: () => this.#commitIdentity(),
       onLost: (isMemberGone) => this.#subscription?.lost(isMemberGone),
-      onFailure,
+      onFailure: this.#poller.fail,
     });
-    this.#onFailure = onFailure;
     new ConsumerInTransaction({
       settings: this.settings,
       fetcher: this.#fetcher,
@@ -120,15 +111,6 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       identity: () => this.#subscription?.identityInTransaction,
     }).belongTo(this);
   }
-
-  readonly #onFailure: (error: Error) => void;
-  readonly #onClose: () => void;
-
-  /** Wakes waiting polls, and makes the next loop iteration check for pending work. */
-  readonly #wake = (): void => {
-    this.#checkedAtMs = Number.NEGATIVE_INFINITY;
-    this.#signal.set();
-  };
 
   #now(): number {
     return this.cluster.runtime.clock.monotonicMs();
@@ -195,9 +177,9 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       settings: this.settings,
       fetcher: this.#fetcher,
       commits: this.#commits,
-      onFailure: this.#onFailure,
-      wake: this.#wake,
-      isPolled: () => this.#isPolling,
+      onFailure: this.#poller.fail,
+      wake: this.#poller.wake,
+      isPolled: () => this.#poller.isPolling,
     };
     this.#subscription = new GroupSubscription(options, topics, listener);
   }
@@ -258,9 +240,9 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     for (;;) {
       const { position } = this.#fetcher.state({ topic, partition });
       if (position !== undefined) return position.offset;
-      this.#throwFailure();
+      this.#poller.throwFailure();
       if (deadline.passed) throw new KtsError(`the position of ${topic}-${partition} could not be determined in time`);
-      await this.#signal.wait(Math.min(deadline.leftMs, CHECK_INTERVAL_MS));
+      await this.#poller.wait(deadline);
     }
   }
 
@@ -269,6 +251,16 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const { position, highWatermark, lastStableOffset } = this.#fetcher.state({ topic, partition });
     const end = this.settings.readCommitted ? lastStableOffset : highWatermark;
     return position === undefined || end < 0 ? undefined : Math.max(0, end - position.offset);
+  }
+
+  /** @internal */
+  stateOf({ topic, partition }: TopicPartition): TopicPartitionState | undefined {
+    return this.#fetcher.states.get(partitionKey(topic, partition));
+  }
+
+  /** @internal */
+  get groupProblem(): string | undefined {
+    return this.#subscription?.problem;
   }
 
   #lags(): PartitionLag[] {
@@ -288,7 +280,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   /** Skips partitions that a rebalance has revoked in the meantime. */
   #assigned(call: string, given: Iterable<TopicPartition>): TopicPartitionState[] {
     const partitions = checkedPartitions(call, given);
-    return partitions.flatMap((one) => this.#fetcher.states.get(partitionKey(one.topic, one.partition)) ?? []);
+    return partitions.flatMap((one) => this.stateOf(one) ?? []);
   }
 
   /** The currently paused partitions. */
@@ -336,8 +328,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /** Whether a seek or a rebalance has invalidated the latest result of `nextBatches`. */
-  isStale({ topic, partition }: TopicPartition): boolean {
-    return this.#fetcher.states.get(partitionKey(topic, partition))?.position !== this.#afterBatches;
+  isStale(partition: TopicPartition): boolean {
+    return this.stateOf(partition)?.position !== this.#afterBatches;
   }
 
   /** @deprecated Use `nextBatches`. */
@@ -355,7 +347,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     chunk: Pick<FetchedPartition, 'topic' | 'partition' | 'nextOffset' | 'leaderEpoch'>,
     offset: number,
   ): void {
-    const state = this.#fetcher.states.get(partitionKey(chunk.topic, chunk.partition));
+    const state = this.stateOf(chunk);
     state?.consumeTo({ offset, leaderEpoch: offset === chunk.nextOffset ? chunk.leaderEpoch : -1 });
   }
 
@@ -371,64 +363,17 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     return intercept(this.settings.interceptors, records);
   }
 
-  /** The loop shared by all ways of reading: it handles rebalances and due commits, and waits for data. */
-  async #polling<T>(timeoutMs: number, take: () => T | undefined): Promise<T | undefined> {
+  #polling<T>(timeoutMs: number, take: () => T | undefined): Promise<T | undefined> {
     if (this.#closing !== undefined && !this.#fetcher.isClosed) {
       // Throwing now could end the process before the final commit is sent. The caller of `close` gets its error.
-      await this.#closing.catch(() => undefined);
-      return undefined;
+      return this.#closing.catch(() => undefined).then(() => undefined);
     }
-    this.#checkOpen();
-    if (this.#isPolling) throw new KtsError('another poll of this consumer is still running');
-    this.#isPolling = true;
-    this.#pollTimes.begin();
-    try {
-      const deadline = this.cluster.deadline(timeoutMs);
-      await this.#yieldToEventLoop();
-      while (!this.#closed) {
-        this.#checkedAtMs = this.#now();
-        this.#throwFailure();
-        this.#throwWakeup();
-        await this.#subscription?.poll();
-        this.#throwFailure();
-        this.#commits.auto();
-        const taken = this.#closed ? undefined : take();
-        if (taken !== undefined || deadline.passed) return taken;
-        await this.#signal.wait(Math.min(deadline.leftMs, CHECK_INTERVAL_MS));
-      }
-      return undefined;
-    } finally {
-      this.#isPolling = false;
-      this.#pollTimes.end();
-      this.#subscription?.polled();
-    }
-  }
-
-  /**
-   * Yields to the event loop at intervals. Otherwise, while records are available, an application that never awaits I/O
-   * would block heartbeats, commits and responses.
-   */
-  async #yieldToEventLoop(): Promise<void> {
-    if (this.#now() - this.#yieldedAtMs < STEP_MS) return;
-    await nextTurn(this.cluster.runtime.timers);
-    this.#yieldedAtMs = this.#now();
+    if (this.#closed || this.cluster.isClosed) return Promise.reject(consumerClosed());
+    return this.#poller.poll(timeoutMs, take);
   }
 
   #checkOpen(): void {
-    if (this.#closed || this.cluster.isClosed) throw new KtsError('the consumer is closed');
-  }
-
-  #throwFailure(): void {
-    const failure = this.#failure;
-    this.#failure = undefined;
-    if (failure !== undefined) throw failure;
-    this.#fetcher.throwFailure();
-  }
-
-  #throwWakeup(): void {
-    if (!this.#isWoken) return;
-    this.#isWoken = false;
-    throw new WakeupError();
+    if (this.#closed || this.cluster.isClosed) throw consumerClosed();
   }
 
   /** Collects up to `maxPollRecords` records from the fetched data. Returns undefined if there are none. */
@@ -457,9 +402,24 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * A record counts as consumed when the next one is requested. If the loop exits early, the current record and all
    * later ones are delivered again. Each iteration is a poll: it makes due commits, takes part in rebalances, and
    * honours `seek`, `pause` and `close`.
+   *
+   * A stream requests records before it has processed earlier ones. Use `pipeTo`, or call `done` for each record.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<K, V>, void, undefined> {
-    return new RecordLoop(new LoopSteps(this.#loopContext()));
+    const context = this.#loopContext();
+    if (this.settings.groupId === undefined || !isCalledByStream()) return new RecordLoop(new LoopSteps(context));
+    const fallback = { delayMs: this.settings.maxPollIntervalMs, reporter: this.cluster.reporter };
+    const delivered = new StreamedRecords(this.#delivered, context.putBack, fallback);
+    this.#streamed = delivered;
+    return new RecordLoop(new LoopSteps({ ...context, delivered }));
+  }
+
+  /**
+   * Writes the records, or the results of `convert`, to a writable stream, and ends the stream when the consumer closes. A
+   * record counts as consumed when its write has completed. Rejects with the error of the stream or the consumer.
+   */
+  pipeTo(destination: NodeJS.WritableStream, convert?: (record: ConsumerRecord<K, V>) => unknown): Promise<void> {
+    return pipeRecords(this.#loopContext(), this.#delivered, destination, convert);
   }
 
   #loopContext(): LoopContext<K, V> {
@@ -467,7 +427,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       clock: this.cluster.runtime.clock,
       delivered: this.#delivered,
       reader: this.#reader,
-      isQuick: (nowMs) => !this.#isPolling && nowMs - this.#checkedAtMs < STEP_MS,
+      isQuick: this.#poller.isRecent,
       poll: (take) => this.#polling(CHECK_INTERVAL_MS, take),
       checkHasTopics: () => {
         if (!this.#hasTopics) throw new KtsError('a consumer needs subscribe() or assign() before it reads');
@@ -478,7 +438,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
         return this.settings.interceptors.length === 0 ? record : intercept(this.settings.interceptors, [record])[0];
       },
       putBack: (state, offset) => {
-        if (this.#fetcher.states.get(partitionKey(state.topic, state.partition)) !== state) return;
+        if (this.stateOf(state) !== state) return;
         state.position = { offset, leaderEpoch: -1 };
         this.#fetcher.rewind(state);
       },
@@ -497,12 +457,12 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const { position } = state;
     state.consumeTo(position?.offset === offset + 1 ? position : { offset: offset + 1, leaderEpoch });
     this.#delivered.done(state, offset + 1);
+    this.#delivered.isExplicit = true;
   }
 
   /** Makes the running poll, or else the next one, reject with a WakeupError. May be called at any time. */
   wakeup(): void {
-    this.#isWoken = true;
-    this.#wake();
+    this.#poller.interrupt();
   }
 
   // ---- commits ----
@@ -545,7 +505,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#closed = true;
     this.#fetcher.close();
     this.#subscription?.stop();
-    this.#wake();
+    this.#poller.wake();
     this.#onClose();
   }
 
@@ -565,8 +525,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const { timeoutMs = CLOSE_TIMEOUT_MS, leaveGroup = false } = options;
     if (this.#closed) return;
     this.#closed = true;
-    this.#failure = undefined;
-    this.#wake();
+    this.#poller.failure = undefined;
+    this.#poller.wake();
     const late = Promise.withResolvers<void>();
     const timer = this.cluster.runtime.timers.after(timeoutMs, late.resolve);
     const drainMs = drainTimeoutMs(options.timeoutMs, this.#delivered.longestMs);
@@ -577,10 +537,11 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       : this.#leave(leaveGroup);
     const forcedLeave = late.promise.then(() => this.#subscription?.leaveNow(LEAVE_REASON, leaveGroup));
     await Promise.race([left, forcedLeave]).finally(() => timer.cancel());
+    this.#streamed?.warnIfLagging();
     this.#fetcher.close();
     this.#subscription?.stop();
     this.#onClose();
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#poller.failure !== undefined) throw this.#poller.failure;
   }
 
   async #leave(evenStatic: boolean): Promise<void> {
@@ -593,4 +554,8 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+function consumerClosed(): KtsError {
+  return new KtsError('the consumer is closed');
 }

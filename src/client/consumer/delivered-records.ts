@@ -28,8 +28,10 @@ export class DeliveredRecords {
   readonly #cursors: LoopCursor[] = [];
   /** The longest time that a loop has spent on one record. */
   longestMs = 0;
-  /** The number of running transactions that will commit the consumer's offsets. */
-  #transactions = 0;
+  /** Whether the program has ever called `done`. */
+  isExplicit = false;
+  /** The number of running transactions that will commit the consumer's offsets, and of running `pipeTo` calls. */
+  #retained = 0;
   #onEmpty: (() => void) | undefined;
 
   constructor(isTracked: boolean) {
@@ -129,21 +131,21 @@ export class DeliveredRecords {
     return { state, offset };
   }
 
-  /** Makes `close` wait for a transaction until `transactionEnded` is called. */
-  transactionStarted(): void {
-    this.#transactions++;
+  /** Makes `close` wait until `release` is called. */
+  retain(): void {
+    this.#retained++;
   }
 
-  transactionEnded(): void {
-    this.#transactions--;
+  release(): void {
+    this.#retained--;
     if (!this.isProcessing) this.#onEmpty?.();
   }
 
   get isProcessing(): boolean {
-    return this.#cursors.length > 0 || this.#transactions > 0;
+    return this.#cursors.length > 0 || this.#retained > 0;
   }
 
-  /** Resolves when no loop or transaction is processing a record. */
+  /** Resolves when no loop, transaction or stream is processing a record. */
   whenEmpty(): Promise<void> {
     if (!this.isProcessing) return Promise.resolve();
     return new Promise((resolve) => {

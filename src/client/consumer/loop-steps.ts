@@ -9,9 +9,12 @@ import type { RecordSource } from './record-loop.ts';
 import type { RecordReader } from './record-reader.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
+/** Decides when a loop's records count as consumed. */
+export type LoopTracking = Pick<DeliveredRecords, 'startProcessing' | 'consumeFrom' | 'takeBack'>;
+
 export interface LoopContext<K, V> {
   readonly clock: Clock;
-  readonly delivered: DeliveredRecords;
+  readonly delivered: LoopTracking;
   readonly reader: RecordReader<K, V>;
   /** Whether an iteration can skip the full poll, because none is running and the last one was recent. */
   readonly isQuick: (nowMs: number) => boolean;

@@ -3,12 +3,11 @@
  * always points to the next one. A chunk is dropped immediately after a seek.
  */
 
-import type { RecordCursor, RecordHeader } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import { RecordDeserializationError } from './deserialization-error.ts';
 import { ChunkReader } from './fetch/fetched-partition.ts';
 import type { Fetcher } from './fetch/fetcher.ts';
 import type { ConsumerRecord } from './record.ts';
+import { deserialized, RecordCopier } from './record-copier.ts';
 import type { ConsumerSettings } from './settings.ts';
 import type { TopicPartitionState } from './topic-partition-state.ts';
 
@@ -22,7 +21,7 @@ interface Reading {
 export class RecordReader<K, V> {
   readonly #fetcher: Fetcher;
   readonly #settings: ConsumerSettings;
-  readonly #bytes = new ByteCopier();
+  readonly #copier = new RecordCopier();
   #reading: Reading | undefined;
 
   constructor(fetcher: Fetcher, settings: ConsumerSettings) {
@@ -78,7 +77,7 @@ export class RecordReader<K, V> {
   /** Records hold copies of their bytes, so the chunk's memory can be reused. */
   #close(): void {
     if (this.#reading === undefined) return;
-    this.#bytes.forget();
+    this.#copier.forget();
     this.#fetcher.recycle(this.#reading.reader.chunk);
     this.#reading = undefined;
   }
@@ -89,7 +88,7 @@ export class RecordReader<K, V> {
       const cursor = reader.next();
       if (cursor === undefined) return undefined;
       offset = cursor.offset;
-      const record = this.#record(state, cursor, reader.leaderEpoch);
+      const record = deserialized<K, V>(this.#copier.copy(state, cursor, reader.leaderEpoch), this.#settings);
       state.position = { offset: offset + 1, leaderEpoch: reader.leaderEpoch };
       return record;
     } catch (error) {
@@ -97,68 +96,5 @@ export class RecordReader<K, V> {
       this.#fetcher.rewind(state);
       throw error instanceof ProtocolError ? reader.corrupt(error) : error;
     }
-  }
-
-  #record(state: TopicPartitionState, cursor: RecordCursor, leaderEpoch: number): ConsumerRecord<K, V> {
-    const { bytes, offset, keyLength, valueLength } = cursor;
-    const key = keyLength < 0 ? null : this.#bytes.cut(bytes, cursor.keyStart, keyLength);
-    const value = valueLength < 0 ? null : this.#bytes.cut(bytes, cursor.valueStart, valueLength);
-    return {
-      topic: state.topic,
-      partition: state.partition,
-      offset,
-      timestamp: cursor.timestamp,
-      timestampType: cursor.isLogAppendTime ? 'LogAppendTime' : 'CreateTime',
-      leaderEpoch,
-      key: this.#deserialize('key', key, state, offset) as K | null,
-      value: this.#deserialize('value', value, state, offset) as V | null,
-      headers: cursor.hasHeaders ? cursor.headers.map(copyHeader) : cursor.headers,
-    };
-  }
-
-  #deserialize(part: 'key' | 'value', bytes: Buffer | null, { topic, partition }: TopicPartitionState, offset: number) {
-    const { keyDeserializer, valueDeserializer } = this.#settings;
-    const deserialize = part === 'key' ? keyDeserializer : valueDeserializer;
-    if (deserialize === undefined) return bytes;
-    try {
-      return deserialize(topic, bytes);
-    } catch (cause) {
-      throw new RecordDeserializationError({ topic, partition, offset, part, cause });
-    }
-  }
-}
-
-function copyHeader({ key, value }: RecordHeader): RecordHeader {
-  return { key, value: value === null ? null : Buffer.from(value) };
-}
-
-const BLOCK_BYTES = 16 * 1024;
-
-/**
- * Copies keys and values out of the response. A response can exceed a megabyte, and a view would keep all of it in
- * memory for as long as the program keeps the value. Neighbouring small records share one copied block, which is
- * cheaper than copying each.
- */
-class ByteCopier {
-  #source: Uint8Array | undefined;
-  #start = 0;
-  #end = 0;
-  #copy: Buffer = Buffer.alloc(0);
-
-  /** Copies these bytes of `source`, which must be read from front to back. */
-  cut(source: Uint8Array, start: number, length: number): Buffer {
-    if (source !== this.#source || start < this.#start || start + length > this.#end) {
-      this.#source = source;
-      this.#start = start;
-      this.#end = start + Math.max(length, Math.min(BLOCK_BYTES, source.length - start));
-      this.#copy = Buffer.allocUnsafeSlow(this.#end - start);
-      this.#copy.set(source.subarray(start, this.#end));
-    }
-    return Buffer.from(this.#copy.buffer, start - this.#start, length);
-  }
-
-  /** `source` may be overwritten after this call. */
-  forget(): void {
-    this.#source = undefined;
   }
 }

@@ -33,6 +33,8 @@ export class TopicPartitionState implements TopicPartition {
   paused = false;
   /** Incremented on every seek or reset, which invalidates all data fetched before. */
   restarts = 0;
+  /** Incremented when the position is set other than by reading, which also invalidates the delivered records. */
+  moves = 0;
   /** The leader epoch in which `position` was found to be valid. */
   validEpoch = -1;
   isValidating = false;
@@ -60,6 +62,7 @@ export class TopicPartitionState implements TopicPartition {
 
   /** Moves the position, which invalidates unread records. */
   moveTo(place: OffsetAndEpoch): void {
+    this.moves++;
     this.restarts++;
     this.topicId = ZERO_UUID;
     this.position = place;

@@ -65,11 +65,11 @@ export class ConsumerInTransaction {
 
   /** Keeps a closing consumer in its group until `release`, so that the transaction can still commit its offsets. */
   retain(): void {
-    this.#options.delivered.transactionStarted();
+    this.#options.delivered.retain();
   }
 
   release(): void {
-    this.#options.delivered.transactionEnded();
+    this.#options.delivered.release();
   }
 
   /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction. */

@@ -93,6 +93,12 @@ export class Reporter {
     else this.log('error', () => line);
   }
 
+  /** Reports a likely mistake in the program. Without a logger it becomes a process warning. */
+  misused(line: string): void {
+    if (this.#options.logger === undefined) this.#options.warn?.(line);
+    else this.log('warn', () => line);
+  }
+
   /** Reports a problem once per reason, until `resolved` is called. */
   reportProblem(about: string, reason: string, rest = ''): void {
     const reported = this.#problems.get(about) ?? new Set();

@@ -15,7 +15,7 @@ import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { MemberIdentity } from '../../admin/groups.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
-import type { Coordinators } from '../../cluster/coordinator.ts';
+import { type Coordinators, isCoordinatorGone } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';
@@ -62,6 +62,8 @@ export interface Membership {
   readonly isRebalancing: boolean;
   readonly isCooperative: boolean;
   readonly assignedCounts: ReadonlyMap<string, number> | undefined;
+  /** Why the latest heartbeat or join has failed. Undefined if it has succeeded. */
+  readonly problem: Error | undefined;
   poll(): Promise<void>;
   polled(): void;
   rejoin(): void;
@@ -71,6 +73,7 @@ export interface Membership {
 }
 
 export class ClassicMember implements Membership {
+  problem: Error | undefined;
   readonly #options: GroupMemberOptions;
   /**
    * A separate connection, because JoinGroup and SyncGroup wait for the other members and would delay other requests.
@@ -208,6 +211,7 @@ export class ClassicMember implements Membership {
           if (joined === undefined) continue;
         } catch (error) {
           if (this.#stopped || cluster.isClosed) return;
+          this.problem = asError(error);
           this.#needsJoin = true;
           if (!isRetriable(error)) throw error;
         }
@@ -309,6 +313,7 @@ export class ClassicMember implements Membership {
       await this.#handleError(response.errorCode);
       return false;
     }
+    this.problem = undefined;
     this.#joined = { partitions: decodeAssignment(response.assignment), isCooperative: this.isCooperative };
     this.#scheduleHeartbeat(settings.heartbeatIntervalMs);
     return true;
@@ -358,9 +363,11 @@ export class ClassicMember implements Membership {
     let nextMs = settings.heartbeatIntervalMs;
     try {
       const code = await this.#sendHeartbeat(identity);
+      this.problem = isCoordinatorGone(code) ? toKafkaError(code) : undefined;
       // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
       if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#handleHeartbeatError(code);
     } catch (error) {
+      this.problem = asError(error);
       if (!isRetriable(error)) this.#options.onFailure(error as Error);
       nextMs = Math.min(nextMs, cluster.settings.retryBackoffMs);
     } finally {

@@ -96,6 +96,14 @@ export class GroupSubscription {
     return this.#member.identity ?? this.#assignedAs;
   }
 
+  /** Why the consumer is not a working member of its group, or undefined if it is one. */
+  get problem(): string | undefined {
+    const { groupId } = this.#options.settings;
+    const { problem, identity } = this.#member;
+    if (problem !== undefined) return `the coordinator of group ${groupId} is not available: ${problem.message}`;
+    return identity === undefined ? `the consumer has not joined group ${groupId}` : undefined;
+  }
+
   get isRebalancing(): boolean {
     return this.#member.isRebalancing;
   }

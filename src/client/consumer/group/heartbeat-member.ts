@@ -12,6 +12,7 @@ import {
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { MemberIdentity } from '../../admin/groups.ts';
+import { isCoordinatorGone } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';
@@ -50,6 +51,7 @@ export class HeartbeatMember implements Membership {
   readonly isCooperative = true;
   /** Not needed, because the coordinator watches the topics. */
   readonly assignedCounts = undefined;
+  problem: Error | undefined;
   readonly #options: GroupMemberOptions;
   readonly #purpose: string;
   readonly #memberId: string;
@@ -177,6 +179,7 @@ export class HeartbeatMember implements Membership {
     try {
       const changes = await this.#changedFields();
       const response = await this.#send(this.#epoch, changes.fields, cluster.settings.requestTimeoutMs);
+      this.problem = isCoordinatorGone(response.errorCode) ? toKafkaError(response.errorCode) : undefined;
       if (response.errorCode === 0) {
         this.#failures = 0;
         this.#epoch = response.memberEpoch;
@@ -193,6 +196,7 @@ export class HeartbeatMember implements Membership {
         this.#handleError(response);
       }
     } catch (error) {
+      this.problem = error as Error;
       this.#isFull = true;
       if (!isRetriable(error)) {
         // The next poll tries again.

@@ -1,0 +1,45 @@
+/** Writes a consumer's records to a stream. A record is consumed when its write and all earlier ones have completed. */
+import { KtsError } from '../../base/kts-error.ts';
+import { StreamWriter } from '../../runtime/modules/stream-writer.ts';
+import type { DeliveredRecords } from './delivered-records.ts';
+import { type LoopContext, LoopSteps } from './loop-steps.ts';
+import type { ConsumerRecord } from './record.ts';
+import { consumptionOf, StreamedRecords } from './streamed-records.ts';
+import type { TopicPartitionState } from './topic-partition-state.ts';
+
+export async function pipeRecords<K, V>(
+  context: LoopContext<K, V>,
+  delivered: DeliveredRecords,
+  destination: NodeJS.WritableStream,
+  convert: (record: ConsumerRecord<K, V>) => unknown = (record) => record,
+): Promise<void> {
+  checkDestination(destination);
+  const steps = new LoopSteps({ ...context, delivered: new StreamedRecords(delivered, context.putBack) });
+  const writer = new StreamWriter(destination);
+  const hasFailed = (): boolean => writer.hasEnded;
+  delivered.retain();
+  try {
+    while (!writer.hasEnded) {
+      const record = steps.take() ?? (await steps.wait(hasFailed));
+      if (record === undefined) break;
+      const consume = consumptionOf(context.reader.state as TopicPartitionState);
+      if (!writer.write(convert(record), consume)) await writer.drained();
+    }
+  } finally {
+    await writer.end().finally(() => {
+      steps.leave();
+      delivered.release();
+    });
+  }
+}
+
+function checkDestination(destination: NodeJS.WritableStream): void {
+  if (typeof destination?.write !== 'function') throw new TypeError('pipeTo expects a writable stream of node:stream');
+  if (!('_transform' in destination || ('readableObjectMode' in destination && destination.readableObjectMode))) return;
+  throw new KtsError(
+    'pipeTo needs the last stream of a pipeline, because a transform completes a write by buffering it',
+    {
+      hint: 'pass a function that converts each record as the second argument',
+    },
+  );
+}
