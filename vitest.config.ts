@@ -58,6 +58,7 @@ const LONG_TESTS = [
   'test/simulation/canaries.test.ts',
   'test/simulation/collector/collector.test.ts',
   'test/simulation/determinism.test.ts',
+  'test/simulation/worker/worker.test.ts',
   'test/simulation/more-canaries.test.ts',
   'test/simulation/scenario.test.ts',
   'test/simulation/deployment/deployment.test.ts',

@@ -49,9 +49,11 @@ import {
   type ShareConsumerOptions,
   shareConsumerSettingsOf,
 } from '../client/options/share-consumer-options.ts';
+import { type WorkerOptions, workerConfigOf } from '../client/options/worker-options.ts';
 import { Producer } from '../client/producer/producer.ts';
 import type { Data } from '../client/producer/record.ts';
 import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
+import { Worker } from '../client/worker/worker.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
@@ -200,6 +202,7 @@ export type {
   TokenLogin,
 } from '../client/options/security-options.ts';
 export type { ShareConsumerOptions } from '../client/options/share-consumer-options.ts';
+export type { ProcessingOptions, WorkerOptions } from '../client/options/worker-options.ts';
 export { type Partitioner, roundRobin, type TopicPartitions } from '../client/producer/partitioner.ts';
 export type { Producer } from '../client/producer/producer.ts';
 export type {
@@ -222,6 +225,10 @@ export type { ShareConsumerSettings } from '../client/share-consumer/settings.ts
 export type { AcknowledgeOutcomes, ShareConsumer } from '../client/share-consumer/share-consumer.ts';
 export { clientInstanceId } from '../client/telemetry/client-instance-id.ts';
 export { UnreachableError } from '../client/unreachable-error.ts';
+export { HandlerTimeoutError, RecordFailedError } from '../client/worker/errors.ts';
+export type { Health, WorkerHealth } from '../client/worker/health.ts';
+export type { Handler, HandlerContext, HandlerFailure, WorkerSettings } from '../client/worker/settings.ts';
+export type { Worker } from '../client/worker/worker.ts';
 export { ConfigError } from '../config/config-error.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
@@ -370,6 +377,18 @@ export class Client implements AsyncDisposable {
   }
 
   /**
+   * Starts a worker, which calls a handler for each record of a group: concurrently, in order for each key, and with
+   * retries and dead letters.
+   */
+  worker<K = Buffer, V = Buffer>(options: WorkerOptions<K, V>): Worker {
+    const worker: Worker = new Worker(this.#cluster, workerConfigOf(options), () => {
+      this.#open.delete(worker);
+    });
+    this.#open.add(worker);
+    return worker;
+  }
+
+  /**
    * Creates a share group consumer. The members of a share group share the records of a partition. Requires kts or
    * Apache Kafka 4.1 or later.
    */
@@ -383,8 +402,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Closes the client's consumers, then its producers, then its connections. Each consumer and producer may take
-   * `timeoutMs` to finish its current work. Without `timeoutMs`, a slow record is not waited for, and the group
+   * Closes the client's consumers and workers, then its producers, then its connections. Each of them may take
+   * `timeoutMs` to finish its current work. Without `timeoutMs`, a consumer's slow record is not waited for, and the group
    * delivers it again.
    */
   async close(options: Closing = {}): Promise<void> {
@@ -455,10 +474,15 @@ function readProperties(kind: ClientKind, properties: ClientProperties, warn: (l
   return { values, settings };
 }
 
-function fromProperties(kind: ClientKind, properties: ClientProperties, options: FromPropertiesOptions) {
+function fromProperties(
+  kind: ClientKind,
+  properties: ClientProperties,
+  options: FromPropertiesOptions,
+  isShared = false,
+) {
   const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
   const { values, settings } = readProperties(kind, properties, warn);
-  return { values, cluster: newCluster({ settings, logger }) };
+  return { values, cluster: newCluster({ settings, logger }, isShared) };
 }
 
 /** Creates a producer from Java's configuration properties. It has its own connections, which close with it. */
@@ -483,6 +507,16 @@ export function createConsumer<K = Buffer, V = Buffer>(
   const { values, cluster } = fromProperties('consumer', properties, { warn, logger });
   const settings = checkConsumer({ ...consumerSettings(values), ...own });
   return new Consumer<K, V>(cluster, settings, () => cluster.close());
+}
+
+/** Starts a worker from the configuration properties of a Java consumer. It has its own connections, which close with it. */
+export function createWorker<K = Buffer, V = Buffer>(
+  properties: ClientProperties,
+  options: WorkerOptions<K, V> & FromPropertiesOptions,
+): Worker {
+  const { warn, logger, ...rest } = { ...options };
+  const { values, cluster } = fromProperties('consumer', properties, { warn, logger }, true);
+  return new Worker(cluster, workerConfigOf(rest, consumerSettings(values)), () => cluster.close());
 }
 
 /** Creates a share consumer from Java's configuration properties. It has its own connections, which close with it. */

@@ -9,9 +9,11 @@ import {
   PRODUCER_OPTIONS,
   SHARE_CONSUMER_OPTIONS,
 } from '../../src/client/options/option-tables.ts';
+import { WORKER_OPTIONS } from '../../src/client/options/worker-options.ts';
 import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts';
 import { DEFAULT_SETTINGS } from '../../src/client/settings.ts';
 import { DEFAULT_SHARE_CONSUMER_SETTINGS } from '../../src/client/share-consumer/settings.ts';
+import { DEFAULT_WORKER_SETTINGS } from '../../src/client/worker/settings.ts';
 import * as root from '../../src/entry/index.ts';
 import { type Declaration, declarationOf, exportsOf, type Member } from './support/declarations.ts';
 
@@ -21,12 +23,12 @@ const EXPORTS = ['client', 'broker']
   .sort((a, b) => a.name.localeCompare(b.name, 'en'));
 const exported = (name: string) => EXPORTS.find((one) => one.name === name) as Declaration;
 
-const OBJECTS = ['Client', 'Producer', 'Transaction', 'Consumer', 'ShareConsumer', 'Admin', 'Broker'];
+const OBJECTS = ['Client', 'Producer', 'Transaction', 'Consumer', 'Worker', 'ShareConsumer', 'Admin', 'Broker'];
 /** Public only because other parts of kts use them. */
 const INTERNAL = ['cluster', 'coordinators'];
 const OTHER_OPTIONS = [
   ...['TlsSettings', 'PasswordLogin', 'TokenLogin', 'FromPropertiesOptions', 'BrokerOptions', 'NewTopic', 'NewToken'],
-  ...['ElectionOptions', 'ProposalOptions', 'ReassignOptions', 'TransactionFilter'],
+  ...['ElectionOptions', 'ProposalOptions', 'ReassignOptions', 'TransactionFilter', 'HandlerContext'],
 ];
 
 interface OptionGroup {
@@ -62,6 +64,16 @@ const OPTION_GROUPS: readonly OptionGroup[] = [
     rows: CONSUMER_OPTIONS,
     defaults: DEFAULT_CONSUMER_SETTINGS,
     interfaces: [exported('ConsumerSettings')],
+  },
+  {
+    title: 'Worker options',
+    rows: WORKER_OPTIONS,
+    defaults: DEFAULT_WORKER_SETTINGS,
+    interfaces: [
+      declarationOf(source('client/options/worker-options.ts'), 'OwnOptions'),
+      exported('ProcessingOptions'),
+      exported('WorkerSettings'),
+    ],
   },
   {
     title: 'Share consumer options',

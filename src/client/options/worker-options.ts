@@ -1,0 +1,196 @@
+/** Validates the options of `worker()`, and divides them between the worker, its consumer and its producer. */
+import { isObject } from '../../base/is-object.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import type { OffsetToCommit, RebalanceListener } from '../consumer/record.ts';
+import type { ConsumerSettings } from '../consumer/settings.ts';
+import type { Data } from '../producer/record.ts';
+import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../producer/settings.ts';
+import { isTopicName } from '../topic-name.ts';
+import { failureTopicsOf } from '../worker/failure-topics.ts';
+import { DEFAULT_WORKER_SETTINGS, type Handler, type WorkerSettings } from '../worker/settings.ts';
+import { checkFields } from './check-options.ts';
+import { type AnyConsumerOptions, checkConsumer } from './consumer-options.ts';
+import { atLeast, callable, custom, type Options, type OptionTable, text, whole, word } from './option.ts';
+import { CONSUMER_OPTIONS, PRODUCER_OPTIONS } from './option-tables.ts';
+import { type AnyProducerOptions, checkProducer, producerSettingsOf } from './producer-options.ts';
+
+/** The worker polls and commits by itself. */
+const FIXED_FOR_CONSUMER = [
+  ...(['autoCommit', 'autoCommitIntervalMs', 'maxPollRecords', 'maxPollIntervalMs'] as const),
+  ...(['interceptors', 'exclusive', 'isAlone'] as const),
+];
+/** Failed records are copied as bytes, and must not be lost. */
+const FIXED_FOR_PRODUCER = ['acks', 'transactionalId', 'twoPhaseCommit', 'keySerializer', 'valueSerializer'] as const;
+/** A crashed instance's open transaction blocks the group and the readers of its output for this long. */
+const TRANSACTION_TIMEOUT_MS = 10_000;
+const TRANSACTION_INTERVAL_MS = 100;
+/** What a batch adds to its only record. */
+const BATCH_OVERHEAD_BYTES = 128;
+
+/** The options of a worker that `kts/kafkajs` also offers. */
+export interface ProcessingOptions extends Options<WorkerSettings> {
+  /** Options of the producer that writes the handler's output and failed records, except `acks` and serializers. */
+  readonly producer?: Omit<AnyProducerOptions<Data, Data>, (typeof FIXED_FOR_PRODUCER)[number]> | undefined;
+}
+
+interface OwnOptions<K, V> extends ProcessingOptions {
+  /** The topics to read, or a regex for their names. */
+  readonly topics: readonly string[] | RegExp;
+  /** Processes one record. */
+  readonly handler: Handler<K, V>;
+  /** Called with newly assigned partitions, before their records are handled. */
+  readonly onAssigned?: RebalanceListener['onAssigned'] | undefined;
+  /** Called after partitions have been drained and committed, and before another member gets them. */
+  readonly onRevoked?: RebalanceListener['onRevoked'] | undefined;
+  /** Called when partitions already belong to other members. Defaults to `onRevoked`. */
+  readonly onLost?: RebalanceListener['onLost'] | undefined;
+}
+
+/** The options of `client.worker()`: its own, and those of a consumer that do not concern polling and committing. */
+export type WorkerOptions<K = Buffer, V = Buffer> = OwnOptions<K, V> &
+  Omit<AnyConsumerOptions<K, V>, (typeof FIXED_FOR_CONSUMER)[number]>;
+
+export interface WorkerConfig {
+  readonly settings: WorkerSettings;
+  readonly groupId: string;
+  readonly topics: readonly string[] | RegExp;
+  readonly handler: Handler<unknown, unknown>;
+  readonly listener: RebalanceListener;
+  readonly consumer: Partial<ConsumerSettings>;
+  readonly producer: Partial<ProducerSettings>;
+  /** The largest record that a handler may send. */
+  readonly maxOutputBytes: number;
+  readonly onCommitted: ((offsets: readonly OffsetToCommit[]) => void) | undefined;
+}
+
+const areDelays = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((ms, index) => whole(value[index - 1] ?? 1).accepts(ms));
+
+export const PROCESSING_OPTIONS: OptionTable<ProcessingOptions> = {
+  concurrency: whole(1, 'partitionsConsumedConcurrently', 'maxConcurrency'),
+  ordering: word(['key', 'partition', 'none']),
+  maxAttempts: custom(
+    'an integer of at least 1, or Infinity',
+    (value) => value === Number.POSITIVE_INFINITY || whole(1).accepts(value),
+    ...['attempts', 'retries', 'retry'],
+  ),
+  backoffMs: whole(0, 'backoff', 'retryBackoffMs'),
+  maxBackoffMs: whole(0, 'retryBackoffMaxMs'),
+  retryTopicDelaysMs: custom('a list of positive integers in ascending order', areDelays, 'retryTopics'),
+  deadLetterTopic: custom(
+    'true, false or a topic name',
+    (value) => typeof value === 'boolean' || isTopicName(value),
+    ...['deadLetter', 'dlq', 'dlt'],
+  ),
+  isRetriable: callable('(error) => !(error instanceof TypeError)'),
+  onFailure: callable('({ record, error, action }) => …', 'onError'),
+  handlerTimeoutMs: atLeast(1, 'timeoutMs', 'maxPollIntervalMs'),
+  abortTimeoutMs: atLeast(0),
+  drainTimeoutMs: atLeast(0),
+  maxBufferedRecords: whole(1, 'maxPollRecords'),
+  maxBufferedBytes: whole(1),
+  commitIntervalMs: whole(1, 'autoCommitIntervalMs'),
+  transactionalId: text('transactional.id', 'exactlyOnce'),
+  producer: custom("an object such as { compression: 'zstd' }", isObject),
+};
+
+export const WORKER_OPTIONS: OptionTable<OwnOptions<unknown, unknown>> = {
+  topics: custom(
+    'a list of topic names, or a regex',
+    (value) => value instanceof RegExp || (Array.isArray(value) && value.length > 0 && value.every(isTopicName)),
+    'topic',
+  ),
+  handler: callable('async (record, { signal }) => …', 'eachMessage'),
+  ...PROCESSING_OPTIONS,
+  onAssigned: callable('(partitions) => …'),
+  onRevoked: callable('(partitions) => …'),
+  onLost: callable('(partitions) => …'),
+};
+
+function select<T>(fields: Readonly<Record<string, T>>, isKept: (name: string) => boolean): Record<string, T> {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => isKept(name)));
+}
+
+function without<T>(fields: Readonly<Record<string, T>>, names: readonly string[]): Record<string, T> {
+  return select(fields, (name) => !names.includes(name));
+}
+
+/** `defaults` are consumer settings from Java's configuration, which the options override. */
+export function workerConfigOf<K, V>(
+  options: WorkerOptions<K, V>,
+  defaults: Partial<ConsumerSettings> = {},
+): WorkerConfig {
+  const given = checkFields(
+    'a worker',
+    { ...WORKER_OPTIONS, ...without(CONSUMER_OPTIONS, FIXED_FOR_CONSUMER) },
+    options,
+  );
+  const { topics, handler, groupId = defaults.groupId } = given;
+  for (const [name, value] of Object.entries({ groupId, topics, handler })) {
+    if (value === undefined) throw new ConfigError(`a worker needs the option ${name}`);
+  }
+  const fields: Record<string, unknown> = { ...given };
+  const consumer = {
+    assignors: ['cooperative-sticky'],
+    ...defaults,
+    ...select(fields, (name) => name in CONSUMER_OPTIONS),
+  };
+  const config = processingConfigOf(
+    select(fields, (name) => name in PROCESSING_OPTIONS),
+    checkConsumer({ readCommitted: true, ...consumer }),
+  );
+  checkTopics(topics, config.settings);
+  const listener = given as RebalanceListener;
+  return { ...config, topics, handler: handler as Handler<unknown, unknown>, listener, onCommitted: undefined };
+}
+
+export function processingConfigOf(
+  options: ProcessingOptions,
+  consumer: Partial<ConsumerSettings>,
+): Omit<WorkerConfig, 'topics' | 'handler' | 'listener' | 'onCommitted'> {
+  const { producer: producerOptions = {}, ...given } = checkFields('a worker', PROCESSING_OPTIONS, options);
+  const settings = settingsOf(given as Partial<WorkerSettings>);
+  const { transactionalId } = settings;
+  if (transactionalId !== undefined && consumer.readCommitted === false) {
+    throw new ConfigError('transactionalId requires reading only committed records; set readCommitted');
+  }
+  checkFields("a worker's producer", without(PRODUCER_OPTIONS, FIXED_FOR_PRODUCER), producerOptions);
+  const own = { lingerMs: 0, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS, ...producerSettingsOf(producerOptions) };
+  const { maxRequestBytes, bufferBytes } = { ...DEFAULT_PRODUCER_SETTINGS, ...own };
+  return {
+    settings,
+    groupId: consumer.groupId as string,
+    consumer: { ...consumer, autoCommit: false },
+    // Only the topic limits the size of a failed record.
+    producer: checkProducer({ ...own, transactionalId, maxRequestBytes: Math.max(maxRequestBytes, bufferBytes) }),
+    maxOutputBytes: maxRequestBytes - BATCH_OVERHEAD_BYTES,
+  };
+}
+
+function settingsOf(given: Partial<WorkerSettings>): WorkerSettings {
+  const hasRetryTopics = (given.retryTopicDelaysMs?.length ?? 0) > 0;
+  const settings = {
+    ...DEFAULT_WORKER_SETTINGS,
+    maxBackoffMs: Math.max(DEFAULT_WORKER_SETTINGS.maxBackoffMs, given.backoffMs ?? 0),
+    ...(hasRetryTopics && { maxAttempts: 1, deadLetterTopic: true }),
+    ...(given.transactionalId !== undefined && { commitIntervalMs: TRANSACTION_INTERVAL_MS }),
+    ...given,
+  };
+  const { concurrency, maxBufferedRecords, maxAttempts } = settings;
+  if (hasRetryTopics && maxAttempts === Number.POSITIVE_INFINITY) {
+    throw new ConfigError('retryTopicDelaysMs has no effect if maxAttempts is Infinity; remove one of the two options');
+  }
+  if (concurrency > maxBufferedRecords) {
+    throw new ConfigError(`concurrency is ${concurrency}; raise maxBufferedRecords (${maxBufferedRecords}) above it`);
+  }
+  return settings;
+}
+
+function checkTopics(topics: readonly string[] | RegExp, settings: WorkerSettings): void {
+  if (topics instanceof RegExp) {
+    if (settings.retryTopicDelaysMs.length === 0) return;
+    throw new ConfigError('retryTopicDelaysMs cannot be combined with a regex; list the topics');
+  }
+  const own = topics.flatMap((topic) => failureTopicsOf(topic, settings)).find((topic) => topics.includes(topic));
+  if (own !== undefined) throw new ConfigError(`the worker writes failed records to ${own}; remove it from topics`);
+}

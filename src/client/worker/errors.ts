@@ -1,0 +1,35 @@
+/** The errors of a worker. */
+import { KtsError } from '../../base/kts-error.ts';
+import type { ConsumerRecord } from '../consumer/record.ts';
+
+type Position = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset'>;
+
+export function positionText({ topic, partition, offset }: Position): string {
+  return `${topic}-${partition} at offset ${offset}`;
+}
+
+/** A worker's handler has exceeded `handlerTimeoutMs`. This is also the reason of the handler's signal. */
+export class HandlerTimeoutError extends KtsError {
+  /** Whether the handler has also ignored its signal for `abortTimeoutMs`, and may still be running. */
+  readonly isHung: boolean;
+
+  constructor(timeoutMs: number, isHung: boolean) {
+    const rest = isHung ? ', and has ignored its abort signal' : '';
+    super(`the handler did not finish within ${timeoutMs} ms (handlerTimeoutMs)${rest}`);
+    this.isHung = isHung;
+  }
+}
+
+/** A worker has stopped at a record that it could neither process nor move to another topic. The record is not committed. */
+export class RecordFailedError extends KtsError {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+
+  constructor(record: Position, cause: Error, hint: string) {
+    super(`the worker stopped at ${positionText(record)}: ${cause.message.replace(/\.$/, '')}; ${hint}`, { cause });
+    this.topic = record.topic;
+    this.partition = record.partition;
+    this.offset = record.offset;
+  }
+}

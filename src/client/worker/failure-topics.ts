@@ -1,0 +1,145 @@
+/** Names a worker's retry and dead-letter topics as Spring for Apache Kafka does, and creates those that are missing. */
+import { KtsError } from '../../base/kts-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeConfigs, ResourceType } from '../admin/configs.ts';
+import { createTopics } from '../admin/topics.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { waitForTopics } from '../cluster/wait-for-topics.ts';
+import type { ConsumerRecord } from '../consumer/record.ts';
+import { toKafkaError } from '../error-text.ts';
+import { isRetriable } from '../unreachable-error.ts';
+import type { WorkerSettings } from './settings.ts';
+import { MAX_HEADER_BYTES, readRetryHeaders } from './spring-headers.ts';
+
+const DEAD_LETTER_SUFFIX = '-dlt';
+const MAX_MESSAGE_BYTES = 'max.message.bytes';
+
+type Naming = Pick<WorkerSettings, 'retryTopicDelaysMs' | 'deadLetterTopic'>;
+
+/** Returns the topic of each retry. Retries with the same delay share a topic. */
+export function retryTopicsOf(topic: string, { retryTopicDelaysMs: delays }: Naming): string[] {
+  const isFixed = new Set(delays).size === 1;
+  return delays.map((delayMs) => (isFixed ? `${topic}-retry` : `${topic}-retry-${delayMs}`));
+}
+
+export function deadLetterTopicOf(topic: string, { deadLetterTopic }: Naming): string | undefined {
+  return deadLetterTopic === true ? topic + DEAD_LETTER_SUFFIX : deadLetterTopic || undefined;
+}
+
+export function failureTopicsOf(topic: string, naming: Naming): string[] {
+  return [...new Set([retryTopicsOf(topic, naming), deadLetterTopicOf(topic, naming) ?? []].flat())];
+}
+
+/** A record that was read from a retry topic. */
+export interface Retry {
+  /** The record with the topic, partition, offset and timestamp of its first delivery. */
+  readonly original: ConsumerRecord;
+  /** 1 for the first retry through a topic. */
+  readonly number: number;
+  /** The group whose handler failed. All groups that read a topic share its retry topics. */
+  readonly groupId: string | undefined;
+  /** The time until the record is due. */
+  readonly waitMs: number;
+}
+
+export class FailureTopics {
+  readonly #cluster: ClusterClient;
+  readonly #naming: Naming;
+  /** The source of each retry topic. */
+  readonly #sources = new Map<string, string>();
+  readonly #created = new Map<string, Promise<void>>();
+
+  constructor(cluster: ClusterClient, naming: Naming) {
+    this.#cluster = cluster;
+    this.#naming = naming;
+  }
+
+  /** Returns what to subscribe to: the topics with their retry topics, and without their dead-letter topics. */
+  async prepare(topics: readonly string[] | RegExp): Promise<readonly string[] | RegExp> {
+    if (topics instanceof RegExp) return this.#withoutDeadLetters(topics);
+    const derived = new Set(topics.flatMap((topic) => failureTopicsOf(topic, this.#naming)));
+    const sources = topics.filter((topic) => !derived.has(topic));
+    for (const source of sources) {
+      await this.create(source);
+      for (const topic of retryTopicsOf(source, this.#naming)) this.#sources.set(topic, source);
+    }
+    return [...new Set(sources.flatMap((source) => [source, ...retryTopicsOf(source, this.#naming)]))];
+  }
+
+  isRetryTopic(topic: string): boolean {
+    return this.#sources.has(topic);
+  }
+
+  /** Returns undefined if the record is not from a retry topic. */
+  retryOf(record: ConsumerRecord): Retry | undefined {
+    const topic = this.#sources.size === 0 ? undefined : this.#sources.get(record.topic);
+    if (topic === undefined) return undefined;
+    const headers = readRetryHeaders(record);
+    const { partition = record.partition, offset = record.offset, timestamp = record.timestamp } = headers;
+    const timestampType = headers.isLogAppendTime ? 'LogAppendTime' : 'CreateTime';
+    const index = retryTopicsOf(topic, this.#naming).indexOf(record.topic);
+    const delayMs = this.#naming.retryTopicDelaysMs[index] as number;
+    const dueMs = headers.dueMs ?? record.timestamp + delayMs;
+    return {
+      original: { ...record, topic, partition, offset, timestamp, timestampType, leaderEpoch: -1 },
+      number: Math.max(index + 1, (headers.delivery ?? 0) - 1),
+      groupId: headers.groupId,
+      // The writer's clock may be far ahead.
+      waitMs: Math.min(delayMs, dueMs - this.#cluster.runtime.clock.nowMs()),
+    };
+  }
+
+  /** Creates the missing topics of a source once, with its partition count and replication factor. */
+  create(source: string): Promise<void> {
+    let created = this.#created.get(source);
+    if (created === undefined) {
+      created = this.#create(source, failureTopicsOf(source, this.#naming));
+      this.#created.set(source, created);
+      created.catch(() => this.#created.delete(source));
+    }
+    return created;
+  }
+
+  async #create(source: string, names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    const cluster = this.#cluster;
+    await cluster.refresh([source, ...names]);
+    const codeOf = (name: string): number | undefined => cluster.metadata.topic(name)?.errorCode;
+    const denied = names.find((name) => codeOf(name) === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    if (denied !== undefined) {
+      const text = `Not authorized to access topic ${denied}, to which the worker writes failed records`;
+      throw toKafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, text, { topic: denied });
+    }
+    const missing = names.filter((name) => codeOf(name) !== ErrorCode.NONE);
+    if (missing.length === 0) return;
+    const views = cluster.metadata.topic(source)?.partitions ?? [];
+    // A partition has more replicas while it is being reassigned.
+    const replicationFactor = views.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity);
+    const shape = views.length > 0 && { partitions: views.length, replicationFactor };
+    const configs = await sizeLimitFor(cluster, source);
+    const topics = missing.map((name) => ({ name, configs, ...shape }));
+    for (const [name, error] of await createTopics(cluster, topics)) {
+      if (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+      if (isRetriable(error)) throw error;
+      const reason = error.message.replace(/\.$/, '');
+      throw new KtsError(`cannot create topic ${name} for failed records: ${reason}; create it first`, {
+        cause: error,
+      });
+    }
+    await waitForTopics(cluster, missing);
+  }
+
+  #withoutDeadLetters(pattern: RegExp): RegExp {
+    const { deadLetterTopic } = this.#naming;
+    if (deadLetterTopic === false) return pattern;
+    const excluded = deadLetterTopic === true ? `.*${DEAD_LETTER_SUFFIX}` : deadLetterTopic.replaceAll('.', '\\.');
+    return new RegExp(`^(?!${excluded}$).*?(?:${pattern.source})`, pattern.flags);
+  }
+}
+
+/** The source's largest record must fit together with its new headers. The default applies if the limit is not readable. */
+async function sizeLimitFor(cluster: ClusterClient, source: string): Promise<Record<string, string>> {
+  const [described] = await describeConfigs(cluster, [{ type: ResourceType.topic, name: source }]).catch(() => []);
+  const bytes = Number(described?.entries.find(({ name }) => name === MAX_MESSAGE_BYTES)?.value);
+  return bytes > 0 ? { [MAX_MESSAGE_BYTES]: String(Math.min(bytes + MAX_HEADER_BYTES, 0x7fff_ffff)) } : {};
+}

@@ -1,0 +1,83 @@
+/** The settings of a worker, and the types that its callbacks receive. */
+import type { ConsumerRecord } from '../consumer/record.ts';
+import type { ProducerRecord } from '../producer/record.ts';
+
+/** The second argument of a worker's handler. Its fields can be destructured. */
+export interface HandlerContext {
+  /** Aborts at `handlerTimeoutMs`, and when the partition is taken away or the worker closes before the handler returns. */
+  readonly signal: AbortSignal;
+  /** 1 for the first attempt. Attempts in place are counted again after a restart or a rebalance. */
+  readonly attempt: number;
+  /** The retry topic that delivered the record, if any. The record itself shows its original topic and offset. */
+  readonly retryTopic: string | undefined;
+  /** Adds a record to the handler's output, which is written only if the handler succeeds, and before its commit. */
+  readonly send: (record: ProducerRecord) => void;
+}
+
+/** Processes one record. The attempt fails if the handler throws or its promise rejects. */
+export type Handler<K = Buffer, V = Buffer> = (record: ConsumerRecord<K, V>, context: HandlerContext) => unknown;
+
+/** A failed attempt, as passed to a worker's `onFailure`. */
+export interface HandlerFailure {
+  /** The record with its key and value as bytes. */
+  readonly record: ConsumerRecord;
+  readonly error: Error;
+  readonly attempt: number;
+  /** What the worker does next. */
+  readonly action: 'retry' | 'retry-topic' | 'dead-letter' | 'stop';
+}
+
+/** How a worker processes records. See `WorkerOptions` for what callers pass. */
+export interface WorkerSettings {
+  /** The maximum number of handlers that run at once, whatever the number of partitions. */
+  readonly concurrency: number;
+  /** Which records of a partition are handled one after another: those with the same key, all, or none. */
+  readonly ordering: 'key' | 'partition' | 'none';
+  /** The number of attempts in place, including the first. With `retryTopicDelaysMs` it defaults to 1, and applies in each topic. */
+  readonly maxAttempts: number;
+  /** The delay before the second attempt in place. It doubles with each attempt, and varies by 20%. */
+  readonly backoffMs: number;
+  /** The longest delay between attempts in place. */
+  readonly maxBackoffMs: number;
+  /** The delay of each retry through a topic. Later records with the same key do not wait for these retries. */
+  readonly retryTopicDelaysMs: readonly number[];
+  /** Where a record goes after its last attempt: `true` for `TOPIC-dlt` (the default with retry topics), or a topic name. With `false`, the worker stops. */
+  readonly deadLetterTopic: boolean | string;
+  /** Returns false for an error that no retry can fix, so that the record skips its remaining attempts. */
+  readonly isRetriable: ((error: Error) => boolean) | undefined;
+  /** Called after each failed attempt. */
+  readonly onFailure: ((failure: HandlerFailure) => void) | undefined;
+  /** After this long, the handler's signal aborts and its attempt fails. */
+  readonly handlerTimeoutMs: number;
+  /** A handler that has not returned this long after `handlerTimeoutMs` is hung. */
+  readonly abortTimeoutMs: number;
+  /** How long a rebalance or `close` continues with records that later ones have overtaken, so that those are not repeated. */
+  readonly drainTimeoutMs: number;
+  /** The maximum number of unfinished records in memory. One partition can use half of it. */
+  readonly maxBufferedRecords: number;
+  /** The maximum size of those records and their output. */
+  readonly maxBufferedBytes: number;
+  /** The interval between commits. With `transactionalId` it defaults to 100. */
+  readonly commitIntervalMs: number;
+  /** Writes output and offsets in one transaction. Each instance needs its own id, which should survive a restart. */
+  readonly transactionalId: string | undefined;
+}
+
+export const DEFAULT_WORKER_SETTINGS: WorkerSettings = {
+  concurrency: 1,
+  ordering: 'key',
+  maxAttempts: 3,
+  backoffMs: 1_000,
+  maxBackoffMs: 30_000,
+  retryTopicDelaysMs: [],
+  deadLetterTopic: false,
+  isRetriable: undefined,
+  onFailure: undefined,
+  handlerTimeoutMs: 300_000,
+  abortTimeoutMs: 5_000,
+  drainTimeoutMs: 5_000,
+  maxBufferedRecords: 20_000,
+  maxBufferedBytes: 67_108_864,
+  commitIntervalMs: 1_000,
+  transactionalId: undefined,
+};

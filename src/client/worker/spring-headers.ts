@@ -1,0 +1,128 @@
+/**
+ * Writes and reads the headers that Spring for Apache Kafka gives to retried records and dead letters. Spring has two
+ * sets of names: `kafka_dlt-*` from its DeadLetterPublishingRecoverer, and `kafka_*` in retry topics. A dead letter
+ * that has passed through retry topics gets both, so that tools for either find it.
+ */
+import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
+import type { ConsumerRecord } from '../consumer/record.ts';
+import type { Header } from '../producer/record.ts';
+
+const RETRY_PREFIX = 'kafka_';
+const DEAD_LETTER_PREFIX = 'kafka_dlt-';
+const GROUP = 'original-consumer-group';
+const ATTEMPTS = 'retry_topic-attempts';
+const DUE = 'retry_topic-backoff-timestamp';
+const FIRST_TIMESTAMP = 'retry_topic-original-timestamp';
+const OWN_HEADER = /^(?:kafka_(?:dlt-)?(?:original|(?:key-)?exception)-|retry_topic-)/;
+
+const MAX_MESSAGE_CHARACTERS = 1_024;
+const MAX_STACK_CHARACTERS = 8_192;
+const MAX_CAUSES = 5;
+/** More than the headers of both sets can add to a record. */
+export const MAX_HEADER_BYTES = 64 * 1024;
+
+export interface FailureDetails {
+  /** The record as it was in its first topic. */
+  readonly original: ConsumerRecord;
+  readonly groupId: string;
+  readonly error: Error;
+  readonly isDeadLetter: boolean;
+  /** The number of the next delivery, and when it is due. Undefined if the worker has no retry topics. */
+  readonly retry: { readonly delivery: number; readonly dueMs: number } | undefined;
+}
+
+/** Returns the record's own headers, and those of this failure in place of any earlier failure's. */
+export function failureHeaders(details: FailureDetails): Header[] {
+  const { original, isDeadLetter, retry } = details;
+  const fields = Object.entries(failureFields(details));
+  const withPrefix = (prefix: string): Header[] => fields.map(([name, value]) => ({ key: prefix + name, value }));
+  const headers: Header[] = original.headers.filter(({ key }) => !OWN_HEADER.test(key));
+  if (isDeadLetter) headers.push(...withPrefix(DEAD_LETTER_PREFIX));
+  // Spring 4.2 gives the group this name in retry topics too.
+  else headers.push({ key: DEAD_LETTER_PREFIX + GROUP, value: details.groupId });
+  if (retry === undefined) return headers;
+  return [
+    ...headers,
+    ...withPrefix(RETRY_PREFIX),
+    { key: FIRST_TIMESTAMP, value: bigInteger(original.timestamp) },
+    { key: ATTEMPTS, value: int32(retry.delivery) },
+    { key: DUE, value: bigInteger(retry.dueMs) },
+  ];
+}
+
+function failureFields({ original, groupId, error }: FailureDetails): Record<string, Buffer | string> {
+  const exception = error instanceof RecordDeserializationError && error.part === 'key' ? 'key-exception' : 'exception';
+  const chain = [error];
+  for (let { cause } = error; cause instanceof Error && chain.length <= MAX_CAUSES; { cause } = cause)
+    chain.push(cause);
+  const stack = chain.map((one) => one.stack ?? one.message).join('\nCaused by: ');
+  return {
+    'original-topic': original.topic,
+    'original-partition': int32(original.partition),
+    'original-offset': int64(original.offset),
+    'original-timestamp': int64(original.timestamp),
+    'original-timestamp-type': original.timestampType,
+    [GROUP]: groupId,
+    [`${exception}-fqcn`]: classNameOf(error),
+    // Spring wraps a listener's exception, so its users expect the cause to be present.
+    'exception-cause-fqcn': classNameOf(chain[1] ?? error),
+    [`${exception}-message`]: String(error.message).slice(0, MAX_MESSAGE_CHARACTERS),
+    [`${exception}-stacktrace`]: stack.slice(0, MAX_STACK_CHARACTERS),
+  };
+}
+
+/** Most subclasses inherit their `name`. */
+function classNameOf({ name, constructor: type }: Error): string {
+  return String(((name === 'Error' || name === 'KtsError') && type.name) || name);
+}
+
+/** What the headers of a record in a retry topic say. A field is undefined if its header is missing or invalid. */
+export interface RetryHeaders {
+  readonly groupId: string | undefined;
+  readonly delivery: number | undefined;
+  readonly dueMs: number | undefined;
+  readonly partition: number | undefined;
+  readonly offset: number | undefined;
+  readonly timestamp: number | undefined;
+  readonly isLogAppendTime: boolean;
+}
+
+export function readRetryHeaders({ headers }: ConsumerRecord): RetryHeaders {
+  const last = (name: string): Buffer | undefined => {
+    const value = headers.findLast(({ key }) => key === name)?.value;
+    return value ? Buffer.from(value) : undefined;
+  };
+  return {
+    groupId: (last(RETRY_PREFIX + GROUP) ?? last(DEAD_LETTER_PREFIX + GROUP))?.toString(),
+    delivery: integerOf(last(ATTEMPTS)),
+    dueMs: integerOf(last(DUE)),
+    partition: integerOf(last(`${RETRY_PREFIX}original-partition`)),
+    offset: integerOf(last(`${RETRY_PREFIX}original-offset`)),
+    timestamp: integerOf(last(`${RETRY_PREFIX}original-timestamp`)),
+    isLogAppendTime: last(`${RETRY_PREFIX}original-timestamp-type`)?.toString() === 'LogAppendTime',
+  };
+}
+
+function int32(value: number): Buffer {
+  return int64(value).subarray(4);
+}
+
+function int64(value: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(BigInt.asIntN(64, BigInt(Math.trunc(value))));
+  return bytes;
+}
+
+/** Encodes like Java's BigInteger, without leading zeros. */
+function bigInteger(value: number): Buffer {
+  let bytes = int64(value);
+  while (bytes.length > 1 && bytes[0] === 0 && bytes.readInt8(1) >= 0) bytes = bytes.subarray(1);
+  return bytes;
+}
+
+/** Reads a non-negative big-endian integer of any of these lengths. */
+function integerOf(bytes: Buffer | undefined): number | undefined {
+  if (bytes === undefined || bytes.length === 0 || bytes.length > 8 || bytes.readInt8(0) < 0) return undefined;
+  const value = bytes.reduce((sum, byte) => sum * 256 + byte, 0);
+  return Number.isSafeInteger(value) ? value : undefined;
+}

@@ -1,0 +1,265 @@
+/**
+ * The worker: a group member that calls a handler for each record. This file has its life cycle; the README has its
+ * parts. The consumer is polled even while all handlers are busy, so that a rebalance is noticed.
+ */
+import { asError } from '../../base/as-error.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { checkedPartitions } from '../consumer/argument-checks.ts';
+import { CLOSE_TIMEOUT_MS, timeBeforeLeaveMs } from '../consumer/close-timeouts.ts';
+import { Consumer } from '../consumer/consumer.ts';
+import type { RebalanceListener } from '../consumer/record.ts';
+import { ignoreRejection } from '../ignore-rejection.ts';
+import type { TopicPartition } from '../offsets.ts';
+import type { WorkerConfig } from '../options/worker-options.ts';
+import { Producer } from '../producer/producer.ts';
+import { waitAtMost } from '../wait-at-most.ts';
+import { Committer } from './committer.ts';
+import { drain } from './drain.ts';
+import { positionText } from './errors.ts';
+import { FailureTopics } from './failure-topics.ts';
+import { consumerProblems, healthOf, type WorkerHealth } from './health.ts';
+import { Obstacles } from './obstacles.ts';
+import type { PartitionWork } from './partition-work.ts';
+import { Processor } from './processor.ts';
+import { Scheduler } from './scheduler.ts';
+import type { WorkerSettings } from './settings.ts';
+
+const POLL_MS = 1_000;
+/** How often the consumer is polled while all handlers are busy, and while the worker starts. */
+const BUSY_POLL_MS = 50;
+/** How long giving up partitions waits for their last commit. */
+const LAST_COMMIT_MS = 10_000;
+/** How long a worker that has used up its close timeout still tries to leave the group. */
+const MIN_LEAVE_MS = 100;
+
+/** Processes a group's records concurrently, with retries and dead letters. Get one from `client.worker()` or `createWorker`. */
+export class Worker implements AsyncDisposable {
+  /** Resolves when the worker has closed, and rejects with the error that has stopped it. */
+  readonly done: Promise<void>;
+  /** The effective settings, including defaults. */
+  readonly settings: WorkerSettings;
+  /** @internal */
+  readonly consumer: Consumer;
+  readonly #cluster: ClusterClient;
+  readonly #producer: Producer;
+  readonly #topics: FailureTopics;
+  readonly #obstacles: Obstacles;
+  readonly #processor: Processor;
+  readonly #scheduler: Scheduler;
+  readonly #committer: Committer;
+  readonly #listener: RebalanceListener;
+  readonly #onClose: () => void;
+  readonly #started = Promise.withResolvers<void>();
+  readonly #stopped = Promise.withResolvers<void>();
+  #state: WorkerHealth['state'] = 'starting';
+  /** The topics to subscribe to before the next poll. */
+  #wanted: readonly string[] | RegExp | undefined;
+  #hasAssignment = false;
+  #isPaused = false;
+  #failure: Error | undefined;
+
+  constructor(cluster: ClusterClient, config: WorkerConfig, onClose: () => void = () => undefined) {
+    const { settings } = config;
+    const topics = new FailureTopics(cluster, settings);
+    // A record may be written to a retry topic before any member has a position in it.
+    const offsetResetOf = (topic: string) =>
+      topics.isRetryTopic(topic) ? 'earliest' : config.consumer.offsetResetOf?.(topic);
+    const consumer = new Consumer(cluster, { ...config.consumer, offsetResetOf });
+    const producer = new Producer(cluster, config.producer);
+    const obstacles = new Obstacles(cluster);
+    const parts = { ...config, cluster, consumer, producer, topics, obstacles, onFatal: this.#fail };
+    const processor = new Processor({
+      ...parts,
+      deserializers: consumer.settings,
+      wake: (work) => scheduler.wake(work),
+    });
+    const scheduler: Scheduler = new Scheduler({
+      ...parts,
+      hasCapacity: () => processor.attempts.count < settings.concurrency,
+      start: processor.start,
+      onFull: () => this.#committer.hurry(),
+    });
+    this.settings = settings;
+    this.consumer = consumer;
+    this.#cluster = cluster;
+    this.#producer = producer;
+    this.#topics = topics;
+    this.#obstacles = obstacles;
+    this.#processor = processor;
+    this.#scheduler = scheduler;
+    this.#committer = new Committer({ ...parts, scheduler });
+    this.#listener = config.listener;
+    this.#wanted = config.topics;
+    this.#onClose = onClose;
+    this.done = this.#stopped.promise.then(() => this.#failure && Promise.reject(this.#failure));
+    this.#consume().catch(this.#fail);
+  }
+
+  /** The currently assigned partitions, including those of retry topics. */
+  get assignment(): readonly TopicPartition[] {
+    return this.#scheduler.assigned.map(({ topic, partition }) => ({ topic, partition }));
+  }
+
+  /** Resolves when the worker has joined its group and knows where to start, or has closed. Rejects if it fails first. */
+  async ready(): Promise<void> {
+    const hasStarted = await Promise.race([this.#started.promise.then(() => true), this.#stopped.promise]);
+    if (!hasStarted) await this.done;
+  }
+
+  /** Returns the state for liveness and readiness probes, without sending a request. */
+  health(): WorkerHealth {
+    const state = this.#state;
+    const { attempts, counts } = this.#processor;
+    const [hung] = attempts.hung;
+    const fatal = [this.#failure?.message, hung && `the handler for ${positionText(hung.job.record)} is hung`];
+    const waitingFor = this.#isStopping ? [] : [this.#obstacles.first, ...consumerProblems(this.consumer)];
+    const temporary = [state !== 'running' && state !== 'failed' && `the worker is ${state}`, ...waitingFor];
+    const load = { running: attempts.count, buffered: this.#scheduler.bufferedRecords };
+    return { ...healthOf(fatal, temporary), state, ...load, ...counts };
+  }
+
+  /** Starts no more handlers until `resume`. With `partitions`, pauses only those, for as long as they are assigned. */
+  pause(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(partitions && checkedPartitions('pause', partitions), true);
+  }
+
+  /** Resumes the given partitions, by default all. */
+  resume(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(partitions && checkedPartitions('resume', partitions), false);
+  }
+
+  /** @internal */
+  subscribe(topics: readonly string[]): void {
+    this.#wanted = topics;
+  }
+
+  /**
+   * Discards a partition's records. Call it directly after seeking with `consumer`.
+   * @internal
+   */
+  restart(partition: TopicPartition): void {
+    for (const work of this.#scheduler.find([partition])) {
+      work.clear();
+      this.#scheduler.wake(work);
+    }
+  }
+
+  /**
+   * Waits for the running handlers, commits, and leaves the group. Handlers that need more than most of `timeoutMs`
+   * (30 s) are aborted, and the group delivers their records again.
+   */
+  close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    if (!this.#isStopping) void this.#stop(timeoutMs);
+    return this.#stopped.promise;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #isStopping(): boolean {
+    return this.#state !== 'starting' && this.#state !== 'running';
+  }
+
+  #setPaused(partitions: readonly TopicPartition[] | undefined, isPaused: boolean): void {
+    if (partitions === undefined) this.#isPaused = isPaused;
+    const works = partitions === undefined ? this.#scheduler.assigned : this.#scheduler.find(partitions);
+    for (const work of works) work.isPaused = isPaused;
+    for (const work of works) this.#scheduler.wake(work);
+  }
+
+  // ---- polling ----
+
+  async #consume(): Promise<void> {
+    const { consumer } = this;
+    const isClosed = (): boolean => consumer.isClosed;
+    if (this.settings.transactionalId !== undefined) {
+      await this.#obstacles.retry('initializing transactions', () => this.#producer.initTransactions(), isClosed);
+    }
+    // Polling continues while the worker stops, because its last commit may need a rebalance to complete.
+    while (!consumer.isClosed) await this.#obstacles.retry('reading records', () => this.#poll(), isClosed);
+  }
+
+  async #poll(): Promise<void> {
+    const { consumer, settings } = this;
+    const scheduler = this.#scheduler;
+    if (this.#wanted !== undefined) await this.#subscribe(this.#wanted);
+    if (!scheduler.isStarved || this.#isStopping) await scheduler.starved.wait(BUSY_POLL_MS);
+    // Busy handlers also get chunks, so that slow records of one partition do not keep the others waiting.
+    const hasRoom = !this.#isStopping && (scheduler.isStarved || scheduler.fetchedBytes < settings.maxBufferedBytes);
+    const waitMs = this.#state === 'running' ? POLL_MS : BUSY_POLL_MS;
+    const chunk = await consumer.nextBatches(hasRoom ? waitMs : 0, hasRoom);
+    if (this.#state === 'starting') this.#checkStarted(chunk !== undefined);
+    if (chunk !== undefined && !consumer.isStale(chunk)) await scheduler.add(chunk);
+  }
+
+  #checkStarted(hasRecords: boolean): void {
+    const hasPosition = (work: PartitionWork): boolean => this.consumer.stateOf(work)?.position !== undefined;
+    if (!hasRecords && !(this.#hasAssignment && this.#scheduler.assigned.every(hasPosition))) return;
+    this.#state = 'running';
+    void this.#committer.commit().then(this.#started.resolve);
+  }
+
+  async #subscribe(wanted: readonly string[] | RegExp): Promise<void> {
+    const { onAssigned, onRevoked, onLost = onRevoked } = this.#listener;
+    const { rebalanceTimeoutMs, maxPollIntervalMs } = this.consumer.settings;
+    this.consumer.subscribe(await this.#topics.prepare(wanted), {
+      onAssigned: (partitions) => {
+        this.#hasAssignment = true;
+        if (!this.#isStopping) this.#scheduler.assign(partitions, this.#isPaused);
+        return onAssigned?.(partitions);
+      },
+      onRevoked: async (partitions) => {
+        await this.#giveUp(this.#scheduler.find(partitions), rebalanceTimeoutMs ?? maxPollIntervalMs);
+        await onRevoked?.(partitions);
+      },
+      onLost: (partitions) => {
+        this.#discard(this.#scheduler.find(partitions));
+        return onLost?.(partitions);
+      },
+    });
+    if (this.#wanted === wanted) this.#wanted = undefined;
+  }
+
+  // ---- stopping ----
+
+  async #giveUp(works: readonly PartitionWork[], timeoutMs: number): Promise<void> {
+    if (works.length === 0) return;
+    const cluster = this.#cluster;
+    const deadline = cluster.deadline(timeoutMs);
+    const end = cluster.deadline(timeBeforeLeaveMs(timeoutMs));
+    const catchUp = cluster.deadline(Math.min(this.settings.drainTimeoutMs, end.leftMs / 2));
+    await drain(works, this.#scheduler.drained, { catchUp, end });
+    await waitAtMost(cluster.runtime.timers, Math.min(LAST_COMMIT_MS, deadline.leftMs), this.#committer.commit());
+    this.#discard(works);
+  }
+
+  #discard(works: readonly PartitionWork[]): void {
+    this.#scheduler.unassign(works);
+    const reason = this.#isStopping ? 'the worker is closing' : 'the partition is no longer assigned to this worker';
+    this.#processor.attempts.abortDiscarded(new KtsError(reason));
+  }
+
+  readonly #fail = (thrown: unknown): void => {
+    const error = asError(thrown);
+    if (this.#failure !== undefined || this.#state === 'stopped') return;
+    this.#failure = error;
+    this.#cluster.reporter.log('error', () => error.message);
+    for (const work of this.#scheduler.assigned) work.drainOffset = -1;
+    ignoreRejection(this.close());
+  };
+
+  async #stop(timeoutMs: number): Promise<void> {
+    this.#state = 'stopping';
+    const deadline = this.#cluster.deadline(timeoutMs);
+    await this.#giveUp(this.#scheduler.assigned, timeoutMs);
+    this.#committer.close();
+    this.#processor.attempts.close();
+    const rest = { timeoutMs: Math.min(LAST_COMMIT_MS, Math.max(MIN_LEAVE_MS, deadline.leftMs)) };
+    await Promise.all([this.#producer, this.consumer].map((one) => one.close(rest).catch(this.#fail)));
+    this.#state = this.#failure === undefined ? 'stopped' : 'failed';
+    this.#onClose();
+    this.#stopped.resolve();
+  }
+}

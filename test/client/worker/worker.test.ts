@@ -1,0 +1,280 @@
+import { once } from 'node:events';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { setImmediate as turn } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { startBroker } from '../../../src/entry/broker.ts';
+import { type ConsumerRecord, CorruptBatchError, connect, createWorker } from '../../../src/entry/client.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually, keyed, useTopics } from '../support/topics.ts';
+
+const filled = useTopics();
+
+/** A handler that records its calls, and holds the records with the key `s` until `release`. */
+function slowKey() {
+  const { promise, resolve: release } = Promise.withResolvers<void>();
+  const started: number[] = [];
+  const handler = async ({ key, offset }: ConsumerRecord) => {
+    started.push(offset);
+    if (`${key}` === 's') await promise;
+  };
+  return { handler, started, release };
+}
+
+describe('scheduling', () => {
+  it('uses all handlers on one partition, and keeps each key in order', async () => {
+    const { start, committed } = await filled(keyed('abcdefgh'.repeat(50)));
+    const next = new Map([...'abcdefgh'].map((key, index) => [key, index]));
+    let [running, most] = [0, 0];
+    const handler = async ({ key, offset }: ConsumerRecord) => {
+      expect(offset).toBe(next.get(`${key}`));
+      most = Math.max(most, ++running);
+      for (let turns = offset % 7; turns >= 0; turns--) await turn();
+      running--;
+      next.set(`${key}`, offset + 8);
+    };
+    start({ concurrency: 5, maxAttempts: 1, handler });
+    await eventually(committed).toBe(400);
+    expect(most).toBe(5);
+  });
+
+  it.each([
+    ['key', [0, 1, 3, 4]],
+    ['partition', [0, 1]],
+    ['none', [0, 1, 2, 3, 4]],
+  ] as const)('with ordering by %s, commits only below a slow record', async (ordering, expected) => {
+    const { start, committed } = await filled(keyed('assbc'));
+    const { handler, started, release } = slowKey();
+    start({ concurrency: 5, ordering, handler });
+    await eventually(committed).toBe(1);
+    expect(started).toEqual(expected);
+    release();
+    await eventually(committed).toBe(5);
+  });
+
+  it('lets any number of records overtake a slow one without buffering them', async () => {
+    const { start } = await filled(keyed(`s${'abc'.repeat(300)}`));
+    const worker = start({ concurrency: 2, maxBufferedRecords: 8, handler: slowKey().handler });
+    await eventually(() => worker.health()).toMatchObject({ processed: 900, running: 1, buffered: 1 });
+  });
+
+  it.each([{ maxBufferedRecords: 20 }, { maxBufferedBytes: 200_000 }])(
+    'stops fetching a stuck partition at %j, and continues with the others',
+    async (limit) => {
+      const large = keyed('s'.repeat(300)).map((record) => ({ ...record, value: Buffer.alloc(10_000) }));
+      const { start, client, topic, committed } = await filled(large, 2);
+      const { handler, release } = slowKey();
+      const worker = start({ ...limit, concurrency: 2, partitionMaxBytes: 65_536, handler });
+      await eventually(() => worker.consumer.paused.length).toBe(1);
+      await client.producer().sendAll(topic, keyed('ab'.repeat(50), 1));
+      await eventually(() => worker.health()).toMatchObject({ processed: 100, buffered: 10 });
+      expect(client.metrics.bytesRead).toBeLessThan(600_000);
+      release();
+      await eventually(committed).toBe(300);
+      expect(worker.health().processed).toBe(400);
+    },
+  );
+
+  it('starts no handler while it is paused, also in partitions that are assigned later', async () => {
+    const { start, client, committed } = await filled(keyed('ab'));
+    const worker = start({});
+    worker.pause();
+    await eventually(() => client.metrics.recordsRead).toBe(2);
+    await worker.ready();
+    expect(worker.health()).toMatchObject({ processed: 0, isReady: true });
+    worker.resume();
+    await eventually(committed).toBe(2);
+  });
+
+  it('commits its starting point, skips aborted records, and commits past markers', async () => {
+    const { start, client, topic, committed } = await filled(keyed('ab'));
+    const { handler, started } = slowKey();
+    await start({ offsetReset: 'latest', handler }).ready();
+    expect(await committed()).toBe(2);
+    const producer = client.producer({ transactionalId: topic });
+    const aborted = producer.transaction((tx) =>
+      tx.sendAll(topic, keyed('c')).then(() => Promise.reject(new Error('no'))),
+    );
+    await expect(aborted).rejects.toThrow('no');
+    await producer.transaction((tx) => tx.sendAll(topic, keyed('d')));
+    await eventually(committed).toBe(6);
+    expect(started).toEqual([4]);
+  });
+
+  it('reads a recreated topic from its start, after the records of the old one', async () => {
+    const { start, client, topic, committed } = await filled(keyed('abcs'));
+    const { handler, started, release } = slowKey();
+    start({ concurrency: 2, handler, allowAutoCreate: false });
+    await eventually(committed).toBe(3);
+    await client.deleteTopics([topic]);
+    await client.createTopics([{ name: topic, partitions: 1 }]);
+    await client.producer().sendAll(topic, keyed('abcde'));
+    await eventually(() => client.metrics.recordsRead).toBe(9);
+    await eventually(committed).toBe(0);
+    release();
+    await eventually(committed).toBe(5);
+    expect(started).toEqual([0, 1, 2, 3, 0, 1, 2, 3, 4]);
+  });
+});
+
+describe('giving up partitions', () => {
+  it('finishes overtaken records on close, and starts no later ones', async () => {
+    const { start, committed } = await filled(keyed('ssass'));
+    const { handler, started, release } = slowKey();
+    const worker = start({ concurrency: 2, drainTimeoutMs: 60_000, handler });
+    await eventually(() => started).toEqual([0, 2]);
+    const closed = worker.close();
+    expect(worker.health()).toMatchObject({ isLive: true, isReady: false, state: 'stopping' });
+    release();
+    await Promise.all([closed, worker.done]);
+    expect([started, await committed()]).toEqual([[0, 2, 1], 3]);
+  });
+
+  it('aborts a handler at the close timeout, and does not commit its record', async () => {
+    const { start, committed } = await filled(keyed('ab'));
+    const reasons: string[] = [];
+    const worker = start({
+      handler: async ({ offset }, { signal }) =>
+        offset === 1 && (await once(signal, 'abort')) && reasons.push(signal.reason.message),
+    });
+    await eventually(committed).toBe(1);
+    await worker.close({ timeoutMs: 50 });
+    expect([reasons, await committed()]).toEqual([['the worker is closing'], 1]);
+  });
+
+  it.each(['cooperative-sticky', 'range'])('repeats no record in a rebalance with %s', async (assignor) => {
+    const { start, client, topic, committed } = await filled([...keyed('ssas', 0), ...keyed('ssas', 1)], 2);
+    const { handler, started, release } = slowKey();
+    const options = { concurrency: 4, drainTimeoutMs: 60_000, assignors: [assignor], handler };
+    start(options);
+    await eventually(() => started.length).toBe(4);
+    const second = start(options);
+    await eventually(async () => (await client.admin.describeGroup(topic)).members.length).toBe(2);
+    for (const until = client.metrics.requests + 20; client.metrics.requests < until; ) await turn();
+    release();
+    await eventually(() => second.assignment.length).toBe(1);
+    await eventually(() => Promise.all([committed(), committed(topic, 1)])).toEqual([4, 4]);
+    expect(started.toSorted()).toEqual([0, 0, 1, 1, 2, 2, 3, 3]);
+  });
+
+  it('stops before a corrupt batch, even with a dead-letter topic', async () => {
+    const { start, broker, client, topic, committed } = await filled(keyed('ab'));
+    await client.producer().send({ topic, value: 'intact' });
+    const [segment = ''] = fs.globSync(path.join(broker.dataDirectory, '**', `${topic}-0`, '*.log'));
+    fs.writeFileSync(segment, fs.readFileSync(segment, 'latin1').replace('intact', 'broken'), {
+      flag: 'r+',
+      encoding: 'latin1',
+    });
+    await expect(start({ deadLetterTopic: true }).done).rejects.toThrow(CorruptBatchError);
+    expect(await committed()).toBe(2);
+  });
+});
+
+describe('output', () => {
+  it.each([undefined, 'once'])(
+    'is written only for successful attempts (transactionalId: %s)',
+    async (transactionalId) => {
+      const { start, topic, read, committed } = await filled(keyed('aaa'));
+      start({
+        transactionalId,
+        handler: ({ value }, { send, attempt }) => {
+          send({ topic: `${topic}-out`, value: `${value}/${attempt}` });
+          if (attempt === 1) throw new Error('not yet');
+        },
+      });
+      await eventually(committed).toBe(3);
+      expect((await read(`${topic}-out`, 3)).map(({ value }) => `${value}`)).toEqual(['0/2', '1/2', '2/2']);
+    },
+  );
+
+  it('waits for earlier records in a transactional worker', async () => {
+    const { start, topic, read } = await filled(keyed('asbc'));
+    const { handler, release } = slowKey();
+    const out = `${topic}-out`;
+    const worker = start({
+      transactionalId: topic,
+      concurrency: 3,
+      handler: (record, { send }) => handler(record).then(() => send({ topic: out, value: record.key })),
+    });
+    await eventually(() => worker.health()).toMatchObject({ processed: 3, buffered: 3 });
+    expect(await read(out, 1)).toHaveLength(1);
+    release();
+    expect((await read(out, 4)).map(({ value }) => value).join('')).toBe('asbc');
+  });
+
+  it('stops a worker whose transactional id another one has taken', async () => {
+    const { start, client, topic } = await filled([]);
+    const worker = start({ transactionalId: topic });
+    await worker.ready();
+    await client.producer({ transactionalId: topic }).initTransactions();
+    void client.producer().sendAll(topic, keyed('a'));
+    await expect(worker.done).rejects.toThrow(`Another producer has taken over the transactional id ${topic}`);
+  });
+
+  it.each([
+    [{ topic: 'a b', value: '' }, 'must be a topic name'],
+    [{ topic: 'a', value: { id: 1 } }, 'must be a string, bytes or null'],
+    [{ topic: 'a', value: '', partition: -1 }, 'must be an integer'],
+    [{ topic: 'a', value: 'x'.repeat(2_000_000) }, 'producer.maxRequestBytes allows'],
+  ])('fails its own attempt if it is invalid (%#)', async (output, text) => {
+    const { start } = await filled(keyed('a'));
+    await expect(start({ handler: (_, { send }) => send(output as never) }).done).rejects.toThrow(text);
+  });
+});
+
+describe('health', () => {
+  it('is live but not ready while the broker is down, and recovers', async () => {
+    const [port, dataDirectory] = [await freePort(), fs.mkdtempSync(path.join(os.tmpdir(), 'kts-worker-'))];
+    onTestFinished(() => fs.rmSync(dataDirectory, { recursive: true }));
+    const client = connect({ bootstrapServers: `127.0.0.1:${port}`, logger: null, reconnectBackoffMaxMs: 50 });
+    onTestFinished(() => client.close({ timeoutMs: 0 }));
+    const worker = client.worker({ groupId: 'g', topics: ['t'], heartbeatIntervalMs: 20, handler: () => {} });
+    expect(worker.health()).toMatchObject({ isLive: true, isReady: false, state: 'starting' });
+    for (let round = 0; round < 2; round++) {
+      const broker = await startBroker({ port, dataDirectory });
+      await eventually(() => worker.health()).toMatchObject({ isReady: true, problems: [] });
+      await broker.stop();
+      const problems = expect.arrayContaining([expect.stringContaining('the coordinator of group g is not available')]);
+      await eventually(() => worker.health()).toMatchObject({ isLive: true, isReady: false, problems });
+    }
+  });
+
+  it('names a topic that does not exist', async () => {
+    const { start } = await filled([]);
+    const worker = start({ topics: ['typo'], allowAutoCreate: false });
+    await worker.ready();
+    expect(worker.health().problems).toEqual(['topic typo is not available: UNKNOWN_TOPIC_OR_PARTITION']);
+  });
+});
+
+describe('options', () => {
+  it("can come from Java's configuration", async () => {
+    const { broker, topic, committed } = await filled(keyed('ab'));
+    const properties = `bootstrap.servers=${broker.bootstrapServers}\ngroup.id=${topic}\nauto.offset.reset=earliest`;
+    const worker = createWorker(properties, {
+      topics: [topic],
+      handler: ({ offset }) => offset === 1 && void worker.close(),
+    });
+    await worker.done;
+    expect(await committed()).toBe(2);
+  });
+
+  it.each([
+    [{ groupId: undefined }, 'a worker needs the option groupId'],
+    [{ topics: 'orders' }, 'topics must be a list of topic names, or a regex'],
+    [{ concurency: 2 }, 'did you mean concurrency?'],
+    [{ autoCommit: false }, 'autoCommit is not an option of a worker'],
+    [{ producer: { acks: 0 } }, "acks is not an option of a worker's producer"],
+    [{ retryTopicDelaysMs: [2, 1] }, 'in ascending order'],
+    [{ retryTopicDelaysMs: [1], topics: /a/ }, 'cannot be combined with a regex'],
+    [{ deadLetterTopic: 'a' }, 'the worker writes failed records to a; remove it from topics'],
+    [{ transactionalId: 't', readCommitted: false }, 'requires reading only committed records'],
+    [{ concurrency: 9, maxBufferedRecords: 8 }, 'raise maxBufferedRecords'],
+  ])('rejects %j', async (options, text) => {
+    await using client = connect();
+    expect(() => client.worker({ groupId: 'g', topics: ['a'], handler: () => {}, ...(options as object) })).toThrow(
+      text,
+    );
+  });
+});

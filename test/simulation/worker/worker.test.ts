@@ -1,0 +1,42 @@
+/** Fixed seeds of the worker's simulation. `node test/simulation/worker/run.ts 1 500` runs more. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { PartitionWork } from '../../../src/client/worker/partition-work.ts';
+import { outside } from '../../support/sim/outside.ts';
+import { runWorkerSeed, type WorkerSeedOptions } from './scenario.ts';
+
+const SEEDS = ['1', '2', '3', '4', '5'];
+const PROMISES = [true, false].flatMap((isOrdered) =>
+  [true, false].map((isExactlyOnce) => ({ isOrdered, isExactlyOnce })),
+);
+
+describe.each(PROMISES)('with %j', (promises) => {
+  it.each(SEEDS)('every record is processed or dead-lettered with seed %s', (seed) =>
+    outside(() => {
+      const { failure, ...counts } = runWorkerSeed(seed, { promises });
+      expect(failure).toBeNull();
+      expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
+    }),
+  );
+});
+
+describe('the checks detect', () => {
+  const promises = { isOrdered: true, isExactlyOnce: false };
+  const expectFailure = (text: string, options: WorkerSeedOptions) =>
+    outside(() => expect(SEEDS.some((seed) => runWorkerSeed(seed, options).failure?.includes(text))).toBe(true));
+
+  it('keys out of order', () => expectFailure('started', { promises, overrides: { ordering: 'none' } }));
+
+  it('repeated output', () =>
+    expectFailure('two results', {
+      promises: { ...promises, isExactlyOnce: true },
+      overrides: { transactionalId: undefined },
+    }));
+
+  it('a commit past an unfinished record', () => {
+    const spy = vi.spyOn(PartitionWork.prototype, 'progress').mockImplementation(function (this: PartitionWork) {
+      return { position: this.chunks, jobs: [] };
+    });
+    onTestFinished(() => spy.mockRestore());
+    return expectFailure('neither an output nor a dead letter', { promises: { ...promises, isOrdered: false } });
+  });
+});
