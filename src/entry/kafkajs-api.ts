@@ -2,6 +2,7 @@
 export { CompressionCodecs } from '../kafkajs/codecs.ts';
 export { AssignerProtocol } from '../kafkajs/consumer/assigner-protocol.ts';
 export { PartitionAssigners } from '../kafkajs/consumer/assigners.ts';
+export { consumerHealth } from '../kafkajs/consumer/consumer.ts';
 export * from '../kafkajs/enums.ts';
 export * from '../kafkajs/errors.ts';
 export { Kafka } from '../kafkajs/kafka.ts';

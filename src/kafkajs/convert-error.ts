@@ -4,6 +4,7 @@ import { KtsError } from '../base/kts-error.ts';
 import { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 import { errorText } from '../client/error-text.ts';
 import { isUnreachable } from '../client/unreachable-error.ts';
+import { RecordFailedError } from '../client/worker/errors.ts';
 import { LinkError } from '../network/client/link.ts';
 import { AuthenticationError } from '../protocol/authentication-error.ts';
 import { ErrorCode, errorRow } from '../protocol/error-codes.ts';
@@ -90,6 +91,7 @@ export function retriesExceeded(cause: Error, retry: RetryPolicy): KafkaJSNumber
 /** Errors of kafkajs and of the program are returned as they are. */
 export function convertError(thrown: unknown, retry: RetryPolicy, mechanism = ''): Error {
   const error = asError(thrown);
+  if (error instanceof RecordFailedError) return new KafkaJSNonRetriableError(error, { cause: error });
   if (error instanceof AuthenticationError) {
     const isTls = (error.cause as Error | undefined)?.cause !== undefined;
     if (isTls) return connectionError(error);

@@ -24,7 +24,7 @@ function contextOf(bytes: Buffer, at: number) {
   };
 }
 
-function headersOf(list: readonly RecordHeader[]): object {
+export function headersOf(list: readonly RecordHeader[]): object {
   const headers: Record<string, unknown> = {};
   for (const { key, value } of list) {
     const entry = Object.hasOwn(headers, key) ? [headers[key], value].flat() : value;

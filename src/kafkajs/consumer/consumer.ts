@@ -1,6 +1,7 @@
 /** The object that `kafka.consumer()` returns: argument checks and the mapping of options to the client's settings. */
 import type { GroupAssignor } from '../../client/consumer/group/assignors.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
+import type { Health } from '../../client/worker/health.ts';
 import { describeGroup } from '../admin/groups.ts';
 import { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
@@ -38,6 +39,10 @@ function settingsOf(
   ensure(
     groupProtocol === 'classic' || groupProtocol === 'consumer',
     `Invalid groupProtocol ${groupProtocol}, expected classic or consumer`,
+  );
+  ensure(
+    config.maxPollInterval === undefined || config.maxPollInterval > 0,
+    `Invalid maxPollInterval ${config.maxPollInterval}, expected a positive number of milliseconds`,
   );
   const usesAssigners = groupProtocol === 'classic' && !cooperative;
   ensure(
@@ -90,12 +95,23 @@ function setPaused(lifecycle: Lifecycle, topics: Parameters<Consumer['pause']>[0
   for (const { topic, partitions } of topics) running.setPaused(topic, partitions, isPaused);
 }
 
+/** A property instead of a WeakMap, so that it survives the proxies and copies that tracers make. */
+const HEALTH = Symbol('health');
+type WithHealth = Consumer & { readonly [HEALTH]?: () => Health };
+
+/** Returns a consumer's state for liveness and readiness probes, without sending a request. Not in kafkajs. */
+export function consumerHealth(consumer: Consumer): Health {
+  const health = (consumer as WithHealth | undefined)?.[HEALTH];
+  ensure(health, 'consumerHealth expects the result of kafka.consumer()');
+  return health();
+}
+
 export function createConsumer(
   client: KafkaConfig,
   config: ConsumerConfig,
   rootLogger: Logger,
   offsetListeners: Set<OffsetListener>,
-): Consumer {
+): WithHealth {
   const { groupId, partitionAssigners = [PartitionAssigners.roundRobin] } = config;
   const logger = rootLogger.namespace('Consumer');
   const emitter = new Emitter('consumer', CONSUMER_EVENTS, logger);
@@ -108,6 +124,7 @@ export function createConsumer(
   const lifecycle = new Lifecycle({
     connection,
     settings,
+    maxPollIntervalMs: config.maxPollInterval,
     subscriptions,
     emitter,
     logger,
@@ -116,12 +133,13 @@ export function createConsumer(
   });
 
   return {
+    [HEALTH]: () => lifecycle.health(),
     events: CONSUMER_EVENTS,
     on: emitter.on,
     logger: () => logger,
     connect: async () => void (await lifecycle.connect()),
     disconnect: () => lifecycle.disconnect(),
-    run: (options = {}) => lifecycle.run({ ...options }),
+    run: (options: object = {}) => lifecycle.run({ ...options }),
     stop: () => lifecycle.stop(),
     subscribe: async (subscription) => {
       ensure(lifecycle.runner === undefined, 'Cannot subscribe to topic while consumer is running');

@@ -94,9 +94,18 @@ export class HandlerDelivery {
 
   #isTurnOver(): boolean {
     const nowMs = nodeClock.monotonicMs();
+    this.#owned.progressAtMs = nowMs;
     if (nowMs - this.#yieldedAtMs < YIELD_MS) return false;
     this.#yieldedAtMs = nowMs;
     return true;
+  }
+
+  /** A handler that waits for an unavailable coordinator is not stalled. */
+  #whileCommitting(commit: Promise<void>): Promise<void> {
+    this.#owned.progressAtMs = Number.POSITIVE_INFINITY;
+    return commit.finally(() => {
+      this.#owned.progressAtMs = nodeClock.monotonicMs();
+    });
   }
 
   readonly #heartbeat = async (): Promise<void> => {
@@ -116,7 +125,7 @@ export class HandlerDelivery {
       const offset = Number(message.offset);
       await handler({ topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
       this.#resolve(offset);
-      if (committer.isDue) await committer.auto();
+      if (committer.isDue) await this.#whileCommitting(committer.auto());
       if (this.#isTurnOver()) await nextTurn(nodeTimers);
     }
   }
@@ -138,9 +147,9 @@ export class HandlerDelivery {
       },
       commitOffsetsIfNecessary: async (offsets) => {
         if (!offsets && !committer.isDue) return;
-        await committer
-          .commit(offsets ? flattenOffsets(offsets.topics) : undefined)
-          .catch((error) => Promise.reject(convert(error)));
+        await this.#whileCommitting(committer.commit(offsets ? flattenOffsets(offsets.topics) : undefined)).catch(
+          (error) => Promise.reject(convert(error)),
+        );
       },
     });
     if (config.eachBatchAutoResolve ?? true) this.#resolve(this.#endOffset - 1);

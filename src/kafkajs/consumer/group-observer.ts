@@ -16,6 +16,7 @@ export class GroupObserver {
   readonly #groupId: string;
   readonly #connection: Connection;
   readonly #emitter: Emitter;
+  readonly #isLive: () => boolean;
   #memberId = '';
   #generation = -1;
   #leaderId = '';
@@ -23,7 +24,8 @@ export class GroupObserver {
   /** The start of the current rebalance. */
   #joiningSinceMs: number | undefined = nodeClock.monotonicMs();
 
-  constructor(groupId: string, connection: Connection, emitter: Emitter) {
+  constructor(groupId: string, connection: Connection, emitter: Emitter, isLive: () => boolean) {
+    this.#isLive = isLive;
     this.#groupId = groupId;
     this.#connection = connection;
     this.#emitter = emitter;
@@ -39,7 +41,7 @@ export class GroupObserver {
         return this.#fetching(address);
       case ApiKey.Heartbeat:
         return ({ errorCode }: { errorCode: number }) => {
-          if (errorCode === ErrorCode.NONE) this.#emitter.emit('HEARTBEAT', () => this.member);
+          if (errorCode === ErrorCode.NONE) this.#heartbeatSucceeded();
           else if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rebalancing();
         };
       case ApiKey.JoinGroup:
@@ -56,7 +58,7 @@ export class GroupObserver {
           if (errorCode !== ErrorCode.NONE || memberEpoch < 0) return;
           this.#memberId = memberId ?? this.#memberId;
           this.#generation = memberEpoch;
-          this.#emitter.emit('HEARTBEAT', () => this.member);
+          this.#heartbeatSucceeded();
         };
       default:
         return undefined;
@@ -93,11 +95,17 @@ export class GroupObserver {
     if (broker !== undefined) this.#fetching(broker)({ responses: [] });
   }
 
+  /** Probes take this event as a sign of life, so there is none while a handler is stalled. */
+  #heartbeatSucceeded(): void {
+    if (this.#isLive()) this.#emitter.emit('HEARTBEAT', () => this.member);
+  }
+
   #fetching({ host, port }: Address): (response: Pick<FetchResponse, 'responses'>) => void {
     const startedMs = nodeClock.monotonicMs();
     // kafkajs reports the id as a string.
     const nodeId = () =>
       String(this.#connection.cluster?.metadata.brokers.find((one) => one.host === host && one.port === port)?.id);
+    if (!this.#isLive()) return () => {};
     this.#emitter.emit('FETCH_START', () => ({ nodeId: nodeId() }));
     return ({ responses }) =>
       this.#emitter.emit('FETCH', () => ({

@@ -2,6 +2,8 @@
 import { asError } from '../../base/as-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { CorruptBatchError } from '../../client/consumer/corrupt-batch-error.ts';
+import { RecordFailedError } from '../../client/worker/errors.ts';
+import { type Health, healthOf } from '../../client/worker/health.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { causesOf, ensure } from '../convert-error.ts';
@@ -18,6 +20,8 @@ export interface LifecycleOptions extends Omit<RunnerOptions, 'onCrash'> {
 function isRestartable(error: Error): boolean {
   // A restart would fetch the same batch again. kafkajs also stops at a batch that it cannot decode.
   if (error.cause instanceof CorruptBatchError) return false;
+  // A worker has already made all the attempts that the program wants.
+  if (error.cause instanceof RecordFailedError) return false;
   return (
     error.name === 'KafkaJSNumberOfRetriesExceeded' ||
     (causesOf(error).at(-1) as { retriable?: boolean }).retriable === true
@@ -32,6 +36,8 @@ export class Lifecycle {
   /** Counts the program's calls of `stop`, so that work which began earlier can notice one. */
   #stops = 0;
   #isConnected = false;
+  /** The crash after which the consumer was not restarted. */
+  #failure: Error | undefined;
 
   constructor(options: LifecycleOptions) {
     this.#options = options;
@@ -45,6 +51,10 @@ export class Lifecycle {
   get running(): Runner {
     ensure(this.#runner, 'Consumer group was not initialized, consumer#run must be called first');
     return this.#runner;
+  }
+
+  health(): Health {
+    return this.#runner?.health() ?? healthOf([this.#failure?.message], ['the consumer is not running']);
   }
 
   async connect(): Promise<ClusterClient> {
@@ -70,6 +80,7 @@ export class Lifecycle {
       config,
     );
     this.#runner = runner;
+    this.#failure = undefined;
     offsetListeners.add(this.#onTransactionOffsets);
     runner.start(this.connect());
     await runner.joined;
@@ -121,7 +132,7 @@ export class Lifecycle {
     if (restart) {
       logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
       this.#restart = nodeTimers.after(retryTime, () => void this.run(config));
-    }
+    } else this.#failure = error;
     emitter.emit('CRASH', () => ({ error, groupId, restart }));
   }
 

@@ -8,6 +8,12 @@ import type { OffsetToCommit } from '../../client/consumer/record.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 
+/** The client's consumer, or its worker. */
+export type PartitionClient = Pick<
+  Consumer,
+  'settings' | 'pause' | 'resume' | 'seek' | 'seekToBeginning' | 'commit' | 'close'
+>;
+
 export class OwnedPartition implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
@@ -16,6 +22,8 @@ export class OwnedPartition implements TopicPartition {
   /** Resolves when the running handler has finished. */
   work: Promise<void> | undefined;
   startedAtMs = 0;
+  /** When the running handler last started, finished a message or called `heartbeat`. */
+  progressAtMs = 0;
   /** The offset after the last processed message. */
   resolved: number | undefined;
   committed: number | undefined;
@@ -46,7 +54,7 @@ export class Partitions {
   readonly #pauses = new Map<string, Pauses>();
   readonly #seeks = new Map<string, number>();
   /** Set before the first assignment. */
-  client: Consumer | undefined;
+  client: PartitionClient | undefined;
 
   get all(): OwnedPartition[] {
     return [...this.#owned.values()];

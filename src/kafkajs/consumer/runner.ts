@@ -5,10 +5,13 @@
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
+import type { OffsetToCommit, RebalanceListener } from '../../client/consumer/record.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import { Signal } from '../../client/consumer/signal.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
+import { consumerProblems, type Health, healthOf } from '../../client/worker/health.ts';
+import { Worker } from '../../client/worker/worker.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -20,7 +23,9 @@ import { assignmentOf } from './assigners.ts';
 import { Committer } from './committer.ts';
 import { GroupObserver } from './group-observer.ts';
 import { type OwnedPartition, Partitions } from './partitions.ts';
+import { StallWatch } from './stall-watch.ts';
 import type { Subscriptions } from './subscriptions.ts';
+import { partitionClientOf, planWorker, type WorkerPlan } from './worker-run.ts';
 import { Workers } from './workers.ts';
 
 const POLL_MS = 1_000;
@@ -34,6 +39,8 @@ const MATCH_MS = 30_000;
 export interface RunnerOptions {
   readonly connection: Connection;
   readonly settings: Partial<ConsumerSettings> & { readonly groupId: string; readonly rebalanceTimeoutMs: number };
+  /** If set, the consumer leaves its group while a handler has made no progress for this long. */
+  readonly maxPollIntervalMs: number | undefined;
   readonly subscriptions: Subscriptions;
   readonly emitter: Emitter;
   readonly logger: Logger;
@@ -49,23 +56,34 @@ export class Runner {
   readonly #workers: Workers;
   readonly #idle = new Signal(nodeTimers);
   readonly #joined = Promise.withResolvers<void>();
+  readonly #stalls: StallWatch;
+  /** Set if the run has the `worker` option. `#workers` and `committer` then have nothing to do. */
+  readonly #plan: WorkerPlan | undefined;
+  #worker: Worker | undefined;
+  #client: Consumer | undefined;
   #matchTimer: TimerHandle | undefined;
   #isRunning = true;
+  #hasHandedOver = false;
 
   constructor(options: RunnerOptions, config: ConsumerRunConfig) {
     const { connection, emitter, settings, logger } = options;
     this.#options = options;
     this.config = config;
-    this.#group = new GroupObserver(settings.groupId, connection, emitter);
-    this.committer = new Committer(this.partitions, config, (offsets) =>
-      emitter.emit('COMMIT_OFFSETS', () => ({ ...this.#group.member, topics: nestOffsets(offsets) })),
+    const { maxPollIntervalMs = Math.max(settings.sessionTimeoutMs ?? 0, settings.rebalanceTimeoutMs) } = options;
+    this.#plan = planWorker(config, settings, (topic, partitions, isPaused) =>
+      this.setPaused(topic, partitions, isPaused),
     );
+    this.#stalls = new StallWatch(maxPollIntervalMs, logger);
+    const isLive = (): boolean => this.#worker?.health().isLive ?? this.#stalls.check() === undefined;
+    this.#group = new GroupObserver(settings.groupId, connection, emitter, isLive);
+    this.committer = new Committer(this.partitions, this.#plan ? { autoCommit: false } : config, this.#committed);
     this.#workers = new Workers({
       config,
       emitter,
       logger,
       partitions: this.partitions,
       committer: this.committer,
+      stalls: this.#stalls,
       retry: connection.retry,
       isRunning: () => this.#isRunning,
       setPaused: (topic, partitions, isPaused) => this.setPaused(topic, partitions, isPaused),
@@ -78,6 +96,12 @@ export class Runner {
   /** Resolves when the consumer has joined its group or has stopped. */
   get joined(): Promise<void> {
     return this.#joined.promise;
+  }
+
+  health(): Health {
+    if (this.#worker !== undefined) return this.#worker.health();
+    const problems = this.#client === undefined ? ['the consumer is connecting'] : consumerProblems(this.#client);
+    return healthOf([this.#stalls.check()], this.#isRunning ? problems : ['the consumer is stopping']);
   }
 
   start(connecting: Promise<ClusterClient>): void {
@@ -103,6 +127,7 @@ export class Runner {
     const { connection, settings, logger } = this.#options;
     this.#isRunning = false;
     this.#matchTimer?.cancel();
+    if (this.#worker !== undefined) await this.#worker.close({ timeoutMs: settings.rebalanceTimeoutMs });
     await waitAtMost(nodeTimers, settings.rebalanceTimeoutMs, Promise.all(this.partitions.all.map(({ work }) => work)));
     const report = (error: Error) => logger.warn(`The consumer did not stop cleanly: ${error.message}`);
     await waitAtMost(nodeTimers, LEAVE_MS, this.committer.auto().catch(report));
@@ -112,6 +137,9 @@ export class Runner {
     this.#idle.set();
     this.#joined.resolve();
   }
+
+  readonly #committed = (offsets: readonly OffsetToCommit[]): void =>
+    this.#options.emitter.emit('COMMIT_OFFSETS', () => ({ ...this.#group.member, topics: nestOffsets(offsets) }));
 
   readonly #crash = (error: unknown): void => {
     if (!this.#isRunning) return;
@@ -123,14 +151,30 @@ export class Runner {
     const { connection, settings, subscriptions } = this.#options;
     await subscriptions.match(cluster, false);
     if (!this.#isRunning) return;
-    const client = new Consumer(cluster, settings);
-    this.partitions.client = client;
     connection.observer = this.#group.observe;
-    this.#subscribe(client);
-    if (subscriptions.hasPatterns) this.#watchPatterns(client);
+    if (subscriptions.hasPatterns) this.#watchPatterns(cluster);
+    if (this.#plan === undefined) return this.#poll(new Consumer(cluster, settings));
+    const { topics } = subscriptions;
+    this.#worker = new Worker(cluster, {
+      ...this.#plan,
+      topics,
+      listener: this.#listener,
+      onCommitted: this.#committed,
+    });
+    this.#client = this.#worker.consumer;
+    this.partitions.client = partitionClientOf(this.#worker);
+    await this.#worker.done;
+  }
+
+  async #poll(client: Consumer): Promise<void> {
+    const { subscriptions, maxPollIntervalMs } = this.#options;
+    this.#client = client;
+    this.partitions.client = client;
+    client.subscribe(subscriptions.topics, this.#listener);
     // Polling continues while `stop` waits for the handlers, because their commits may need a rebalance to complete.
     while (!client.isClosed) {
-      if (this.#isRunning && this.#workers.hasCapacity) {
+      if (this.#isRunning && maxPollIntervalMs !== undefined && this.#stalls.check()) await this.#handOver(client);
+      else if (this.#isRunning && this.#workers.hasCapacity) {
         const chunk = await client.nextBatches(POLL_MS);
         if (chunk !== undefined) {
           // A running handler may have called `seek` after the client took the chunk.
@@ -143,22 +187,31 @@ export class Runner {
     }
   }
 
-  #subscribe(client: Consumer): void {
-    client.subscribe(this.#options.subscriptions.topics, {
-      onAssigned: (added) => this.#assigned(client, added),
-      onRevoked: (revoked) => this.#revoke(revoked),
-      onLost: (lost) => this.#lose(lost),
-    });
+  /** Leaves the group until the stalled handler has returned. */
+  async #handOver(client: Consumer): Promise<void> {
+    this.#hasHandedOver = true;
+    const owned = this.#mark(this.partitions.all);
+    await waitAtMost(nodeTimers, LEAVE_MS, this.committer.auto());
+    await Promise.all([this.#lose(owned), client.unsubscribe()]);
+    this.#hasHandedOver = false;
+    if (this.#isRunning) client.subscribe(this.#options.subscriptions.topics, this.#listener);
   }
 
-  #watchPatterns(client: Consumer): void {
+  readonly #listener: RebalanceListener = {
+    onAssigned: (added) => this.#assigned(this.#client as Consumer, added),
+    onRevoked: (revoked) => this.#revoke(revoked),
+    onLost: (lost) => this.#lose(lost),
+  };
+
+  #watchPatterns(cluster: ClusterClient): void {
     const { connection, subscriptions } = this.#options;
     const check = async () => {
       // If the cluster is unreachable, the next check tries again.
-      const hasChanged = await subscriptions.match(client.cluster, true).catch(() => false);
+      const hasChanged = await subscriptions.match(cluster, true).catch(() => false);
       if (!this.#isRunning) return;
-      if (hasChanged) this.#subscribe(client);
-      this.#watchPatterns(client);
+      if (hasChanged && this.#worker !== undefined) this.#worker.subscribe(subscriptions.topics);
+      else if (hasChanged && !this.#hasHandedOver) this.#client?.subscribe(subscriptions.topics, this.#listener);
+      this.#watchPatterns(cluster);
     };
     this.#matchTimer = nodeTimers.after(Math.max(100, Math.min(connection.metadataMaxAgeMs, MATCH_MS)), check, {
       unref: true,
@@ -169,7 +222,7 @@ export class Runner {
     const { emitter, logger, subscriptions } = this.#options;
     if (!this.#isRunning) return;
     const topicsSubscribed = subscriptions.topics;
-    const subscribed = new Set(topicsSubscribed);
+    const subscribed = new Set(client.subscription as readonly string[]);
     // A kafkajs leader assigns its own topics to every member.
     const foreign = added.filter(({ topic }) => !subscribed.has(topic));
     if (foreign.length > 0) {

@@ -17,6 +17,7 @@ import { remainderOf } from './batch.ts';
 import { isRebalanceError } from './committer.ts';
 import { type DeliveryContext, HandlerDelivery } from './delivery.ts';
 import type { OwnedPartition } from './partitions.ts';
+import type { StallWatch } from './stall-watch.ts';
 
 /** These errors indicate a bug in the handler, which a retry would only repeat. */
 const BUGS: ReadonlySet<string> = new Set(['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError']);
@@ -30,6 +31,7 @@ const HOLD_DELAY_MS = 100;
 export interface WorkersContext extends DeliveryContext {
   readonly retry: RetryPolicy;
   readonly logger: Logger;
+  readonly stalls: StallWatch;
   readonly onCrash: (error: Error) => void;
   /** Called when a handler has finished. */
   readonly onIdle: () => void;
@@ -96,9 +98,12 @@ export class Workers {
   }
 
   async #process(owned: OwnedPartition, chunk: FetchedPartition): Promise<void> {
-    const { partitions } = this.#context;
+    const { partitions, stalls } = this.#context;
     const delivery = new HandlerDelivery(this.#context, owned, chunk);
+    owned.progressAtMs = owned.startedAtMs;
+    stalls.running.add(owned);
     const failure = await delivery.run().then(() => undefined, asError);
+    stalls.running.delete(owned);
     const { next } = delivery;
     if (next > chunk.offset) owned.failures = 0;
     if (!delivery.isStale && next !== chunk.nextOffset) {

@@ -48,7 +48,7 @@ function timestampOf(given: unknown): number {
   throw new KafkaJSNonRetriableError(`Invalid timestamp "${given}", expected epoch milliseconds`);
 }
 
-export function recordOf({ key, value, headers, timestamp }: Message, partition: number): TopicRecord {
+export function recordOf({ key, value, headers, timestamp }: Message, partition: number | undefined): TopicRecord {
   return {
     partition,
     key: dataOf(key, 'key'),

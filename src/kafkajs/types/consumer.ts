@@ -1,4 +1,5 @@
 /** The consumer's options, handlers and messages. */
+import type { ProcessingOptions } from '../../client/options/worker-options.ts';
 import type { GroupDescription } from './admin.ts';
 import type {
   Offsets,
@@ -10,7 +11,7 @@ import type {
 } from './cluster.ts';
 import type { Logger, RetryOptions } from './config.ts';
 import type { ConsumerEvents, Instrumented } from './events.ts';
-import type { IHeaders } from './producer.ts';
+import type { IHeaders, TopicMessages } from './producer.ts';
 
 /** The options of `kafka.consumer()`. All times are in milliseconds. */
 export interface ConsumerConfig {
@@ -36,6 +37,8 @@ export interface ConsumerConfig {
   groupProtocol?: 'classic' | 'consumer';
   /** Assigns partitions with `cooperative-sticky`, so that a rebalance stops only those that move. Not in kafkajs. */
   cooperative?: boolean;
+  /** While a handler has made no progress for this long, other members get the partitions. Not in kafkajs. */
+  maxPollInterval?: number;
 }
 
 interface MessageFields {
@@ -76,10 +79,22 @@ export interface EachMessagePayload {
   topic: string;
   partition: number;
   message: KafkaMessage;
-  /** Not needed, because heartbeats are sent in the background. */
+  /** Shows that a slow handler is not hung. The heartbeats themselves are sent in the background. */
   heartbeat(): Promise<void>;
   /** Pauses this partition, and returns the function that resumes it. */
   pause(): () => void;
+}
+
+/** The argument of `eachMessage` in a run with the `worker` option. Not in kafkajs. */
+export interface WorkerMessagePayload extends EachMessagePayload {
+  /** Aborts at `handlerTimeoutMs`, and when the partition is taken away before the handler returns. */
+  signal: AbortSignal;
+  /** 1 for the first attempt. */
+  attempt: number;
+  /** The retry topic that delivered the message, if any. The other fields show its original topic and offset. */
+  retryTopic: string | undefined;
+  /** Adds messages to the handler's output, which is written only if the handler succeeds, and before its commit. */
+  send(output: TopicMessages): void;
 }
 
 /** The argument of `eachBatch`. */
@@ -123,6 +138,12 @@ export type ConsumerRunConfig = {
   autoCommitThreshold?: number | null;
 };
 
+/** The argument of `run` for concurrency by key, retry topics, dead letters and deadlines. Not in kafkajs. */
+export type WorkerRunConfig = {
+  eachMessage: (payload: WorkerMessagePayload) => Promise<void>;
+  worker: ProcessingOptions;
+};
+
 /** A subscription to one topic or pattern. */
 export type ConsumerSubscribeTopic = { topic: string | RegExp; fromBeginning?: boolean };
 /** A subscription to several topics or patterns. */
@@ -134,6 +155,9 @@ export interface Consumer extends Instrumented<ConsumerEvents> {
   /** Stops the consumer and closes its connections. */
   disconnect(): Promise<void>;
   subscribe(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void>;
+  // Without the type parameter, kafkajs's own consumers and their mocks would no longer have this type.
+  /** Starts consuming with a worker, and resolves when the consumer has joined its group. Not in kafkajs. */
+  run<Config extends WorkerRunConfig>(config: Config): Promise<void>;
   /** Starts consuming, and resolves when the consumer has joined its group. */
   run(config?: ConsumerRunConfig): Promise<void>;
   /** Waits for the running handlers, commits, and leaves the group. */
