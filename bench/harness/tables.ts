@@ -118,6 +118,14 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Consume 100 B | {client-consume-100.kts} | {client-consume-100.kts-one-by-one} | {client-consume-100.kafkajs} | {client-consume-100.platformatic} |
 | Consume 1 KB | {client-consume-1k.kts} | {client-consume-1k.kts-one-by-one} | {client-consume-1k.kafkajs} | {client-consume-1k.platformatic} |
 `,
+  worker: `
+| Records per second | The handler waits 20 ms | The handler is empty |
+| Worker, \`concurrency: 200\` | {worker-waiting.worker} | {worker-empty.worker} |
+| The same through \`kts/kafkajs\` | {worker-waiting.api} | {worker-empty.api} |
+| Worker, \`concurrency: 1\` | {worker-waiting.serial} | {worker-empty.serial} |
+| \`for await\` loop | {worker-waiting.loop} | {worker-empty.loop} |
+| kafkajs, \`partitionsConsumedConcurrently: 200\` | {worker-waiting.kafkajs} | {worker-empty.kafkajs} |
+`,
   kafkajs: `
 | Load | kts/kafkajs, records/s | kafkajs, records/s | Memory, kts / kafkajs |
 | Produce 100 B | {api-produce-100.kts-kafkajs} | {api-produce-100.kafkajs} | {api-produce-100.kts-kafkajs-memory} / {api-produce-100.kafkajs-memory} MB |
