@@ -4,8 +4,6 @@ import type { ConsumerRecord } from '../consumer/record.ts';
 import type { Data, ProducerRecord, TopicRecord } from '../producer/record.ts';
 import type { PartitionWork } from './partition-work.ts';
 
-/** The lane of records that wait for no other record. */
-export const NO_LANE = -1;
 export const NO_OUTPUT: readonly ProducerRecord[] = [];
 
 export class Job {
@@ -28,6 +26,7 @@ export class Job {
   previous: Job | undefined;
   next: Job | undefined;
   nextInLane: Job | undefined;
+  nextInBucket: Job | undefined;
   nextReady: Job | undefined;
 
   constructor(work: PartitionWork, record: ConsumerRecord, lane: number) {
@@ -37,19 +36,11 @@ export class Job {
     this.bytes = sizeOf(record);
   }
 
-  /** A small key or value shares 16 KB with its neighbours, which a record that has to wait must not keep in memory. */
+  /** A small key or value shares 16 KB with its neighbours, which a record that they have overtaken must not keep in memory. */
   detach(): void {
     const { key, value } = this.record;
     this.record = { ...this.record, key: key && Buffer.from(key), value: value && Buffer.from(value) };
   }
-}
-
-/** Hashes a key (FNV-1a) to a small integer. Keys that collide merely wait for each other. */
-export function laneOf(key: Uint8Array | null): number {
-  if (key === null) return NO_LANE;
-  let hash = 0x811c9dc5 | 0;
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), 0x01000193);
-  return hash & 0x3fff_ffff;
 }
 
 export function sizeOf({ key, value, headers }: TopicRecord): number {

@@ -8,8 +8,12 @@
 import type { OffsetAndEpoch } from '../consumer/topic-partition-state.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { ChunkQueue, type ChunkSource } from './chunk-queue.ts';
-import { Job, laneOf, NO_LANE } from './job.ts';
+import { Job } from './job.ts';
+import { Lanes, laneOf, NO_LANE } from './lanes.ts';
 import type { WorkerSettings } from './settings.ts';
+
+/** Unfinished records keep at most twice this much of finished ones in memory. */
+const DETACH_BYTES = 256 * 1024;
 
 /** The part of `maxBufferedRecords` and `maxBufferedBytes` that no partition is using. */
 export interface FreeBuffer {
@@ -40,8 +44,7 @@ export class PartitionWork implements TopicPartition {
   readonly #source: ChunkSource;
   readonly #ordering: WorkerSettings['ordering'];
   readonly #free: FreeBuffer;
-  /** The last job of each lane that has one. */
-  readonly #lanes = new Map<number, Job>();
+  #lanes = new Lanes();
   #first: Job | undefined;
   #last: Job | undefined;
   #firstReady: Job | undefined;
@@ -49,6 +52,10 @@ export class PartitionWork implements TopicPartition {
   #records = 0;
   #bytes = 0;
   #wasCleared = false;
+  /** The size of the jobs removed since `#detachOvertaken`, and the offsets at its last two calls. */
+  #removedBytes = 0;
+  #overtakenTo = -1;
+  #detachedTo = -1;
 
   constructor(of: TopicPartition, source: ChunkSource, ordering: WorkerSettings['ordering'], free: FreeBuffer) {
     this.topic = of.topic;
@@ -79,7 +86,7 @@ export class PartitionWork implements TopicPartition {
       const lane = this.#ordering === 'key' ? laneOf(record.key) : this.#ordering === 'none' ? NO_LANE : 0;
       const job = new Job(this, record, lane);
       this.#append(job);
-      if (this.#enterLane(job)) return job;
+      if (this.#lanes.enter(job)) return job;
     }
     return undefined;
   }
@@ -93,9 +100,8 @@ export class PartitionWork implements TopicPartition {
 
   /** Lets the next job of a finished job's lane start. */
   leaveLane(job: Job): void {
-    if (job.nextInLane !== undefined) this.makeReady(job.nextInLane);
-    else if (job.lane !== NO_LANE) this.#lanes.delete(job.lane);
-    job.nextInLane = undefined;
+    const next = this.#lanes.leave(job);
+    if (next !== undefined) this.makeReady(next);
   }
 
   /** Counts a job's output against the buffer. */
@@ -114,6 +120,7 @@ export class PartitionWork implements TopicPartition {
     job.previous = undefined;
     job.next = undefined;
     this.#count(-1, -job.bytes);
+    this.#removedBytes += job.bytes;
   }
 
   /**
@@ -133,10 +140,11 @@ export class PartitionWork implements TopicPartition {
     for (let job = this.#first; job !== undefined; job = this.#first) {
       job.isDiscarded = true;
       job.nextInLane = undefined;
+      job.nextInBucket = undefined;
       job.timer?.cancel();
       this.remove(job);
     }
-    this.#lanes.clear();
+    this.#lanes = new Lanes();
     this.#firstReady = undefined;
     this.#lastReady = undefined;
     this.#wasCleared = true;
@@ -151,19 +159,19 @@ export class PartitionWork implements TopicPartition {
     else this.#last.next = job;
     this.#last = job;
     this.#count(1, job.bytes);
+    if (this.#removedBytes > DETACH_BYTES) this.#detachOvertaken();
     // The log has started again at a lower offset.
     if (job.record.offset < this.startedOffset) this.startedOffset = -1;
   }
 
-  /** Returns whether the job is the first of its lane. */
-  #enterLane(job: Job): boolean {
-    if (job.lane === NO_LANE) return true;
-    const last = this.#lanes.get(job.lane);
-    this.#lanes.set(job.lane, job);
-    if (last === undefined) return true;
-    last.nextInLane = job;
-    job.detach();
-    return false;
+  /** Detaches the jobs that were already unfinished at the previous call. */
+  #detachOvertaken(): void {
+    let job = this.#last;
+    while (job !== undefined && job.record.offset > this.#overtakenTo) job = job.previous;
+    for (; job !== undefined && job.record.offset > this.#detachedTo; job = job.previous) job.detach();
+    this.#detachedTo = this.#overtakenTo;
+    this.#overtakenTo = this.chunks.offset;
+    this.#removedBytes = 0;
   }
 
   #shiftReady(): Job | undefined {

@@ -166,7 +166,6 @@ export class Processor {
   }
 
   #startAfter(job: Job, ms: number): void {
-    job.detach();
     job.timer = this.#options.cluster.runtime.timers.after(ms, () => {
       if (job.attempts === 0) job.work.delayed--;
       job.work.makeReady(job);
