@@ -4,39 +4,21 @@
  * With a transactional id, the output of exactly those records goes into the same transaction. Output stays in memory
  * until then, so an aborted transaction is repeated without calling a handler again.
  */
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { isHarmless } from '../consumer/commits.ts';
 import type { Consumer } from '../consumer/consumer.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
 import type { TopicPartitionState } from '../consumer/topic-partition-state.ts';
-import { groupMetadata } from '../consumer/transactional-offsets.ts';
-import { ignoreRejection } from '../ignore-rejection.ts';
-import type { Producer } from '../producer/producer.ts';
-import { TransactionError } from '../producer/transaction/transaction-error.ts';
 import type { Job } from './job.ts';
 import type { Obstacles } from './obstacles.ts';
 import type { PartitionWork } from './partition-work.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { WorkerSettings } from './settings.ts';
-
-/** Besides retriable errors and rebalances, these abort a transaction that can succeed when it is repeated. */
-const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
-  ErrorCode.INVALID_PRODUCER_EPOCH,
-  ErrorCode.PRODUCER_FENCED,
-  ErrorCode.INVALID_TXN_STATE,
-  ErrorCode.TRANSACTION_ABORTABLE,
-  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
-  ErrorCode.UNKNOWN_PRODUCER_ID,
-  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-  ErrorCode.STALE_MEMBER_EPOCH,
-  ErrorCode.GROUP_ID_NOT_FOUND,
-]);
+import { isTemporaryAbort, type Transactions } from './transactions.ts';
 
 export interface CommitterOptions {
   readonly consumer: Consumer;
-  readonly producer: Producer;
+  readonly transactions: Transactions | undefined;
   readonly scheduler: Scheduler;
   readonly settings: WorkerSettings;
   readonly obstacles: Obstacles;
@@ -80,7 +62,7 @@ export class Committer {
 
   /** Starts the next transaction early, because only its commit frees the buffer. */
   hurry(): void {
-    if (this.#isHurried || this.#options.settings.transactionalId === undefined) return;
+    if (this.#isHurried || this.#options.transactions === undefined) return;
     this.#isHurried = true;
     this.#commitIn(0);
   }
@@ -101,16 +83,15 @@ export class Committer {
   }
 
   async #commit(): Promise<void> {
-    const { consumer, scheduler, settings, obstacles, onCommitted } = this.#options;
-    const isTransactional = settings.transactionalId !== undefined;
+    const { consumer, scheduler, transactions, obstacles, onCommitted } = this.#options;
     const commitOnce = async (): Promise<void> => {
       const all = scheduler.assigned.flatMap((work) => this.#progressOf(work) ?? []);
       if (all.length === 0) return;
       const offsets = all.map(({ offset }) => offset);
-      await (isTransactional ? this.#transact(all) : consumer.commit(offsets));
+      await (transactions ? this.#transact(transactions, all) : consumer.commit(offsets));
       onCommitted?.(offsets);
     };
-    if (isTransactional) await obstacles.retry('committing', commitOnce, () => this.#isClosed, isTemporaryAbort);
+    if (transactions) await obstacles.retry('committing', commitOnce, () => this.#isClosed, isTemporaryAbort);
     // The next commit covers the offsets of one that a rebalance or an outage has interrupted.
     else if (!this.#isClosed) await commitOnce().catch((error: unknown) => isHarmless(error) || Promise.reject(error));
     // A partition whose own jobs are stuck may have room again, now that others have finished theirs.
@@ -131,38 +112,13 @@ export class Committer {
     return { state, jobs, offset: { topic: work.topic, partition: work.partition, offset, leaderEpoch } };
   }
 
-  /**
-   * The offsets carry the member's identity from the moment at which they were collected. The coordinator rejects them
-   * if a partition has been given to another member since.
-   */
-  async #transact(all: readonly Progress[]): Promise<void> {
-    const { consumer, producer } = this.#options;
+  async #transact(transactions: Transactions, all: readonly Progress[]): Promise<void> {
     const jobs = all.flatMap((progress) => progress.jobs);
-    const offsets = all.map(({ offset }) => offset);
-    producer.beginTransaction();
-    try {
-      ignoreRejection(producer.sendOffsetsToTransaction(offsets, groupMetadata(consumer)));
-      for (const { output = [] } of jobs) for (const record of output) void producer.send(record);
-      await this.#untilKnown(() => producer.commitTransaction());
-    } catch (error) {
-      if (!hasOutcome(error, 'unknown')) await this.#untilKnown(() => producer.abortTransaction());
-      throw hasOutcome(error, 'mustAbort') ? error.cause : error;
-    }
+    await transactions.commit(
+      all.map(({ offset }) => offset),
+      jobs.flatMap(({ output }) => output ?? []),
+    );
     for (const { state, offset } of all) state.committedOffset = offset.offset;
     for (const job of jobs) if (!job.isDiscarded) job.work.remove(job);
   }
-
-  async #untilKnown(end: () => Promise<void>): Promise<void> {
-    const isUnknown = (error: unknown): boolean => hasOutcome(error, 'unknown') && !this.#isClosed;
-    await this.#options.obstacles.retry('ending a transaction', end, () => false, isUnknown);
-  }
-}
-
-function hasOutcome(error: unknown, outcome: TransactionError['outcome']): error is TransactionError {
-  return error instanceof TransactionError && error.outcome === outcome;
-}
-
-function isTemporaryAbort(error: unknown): boolean {
-  if (hasOutcome(error, 'over')) return false;
-  return isHarmless(error) || (error instanceof KafkaError && TEMPORARY_ABORTS.has(error.code));
 }

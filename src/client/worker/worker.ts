@@ -24,6 +24,7 @@ import type { PartitionWork } from './partition-work.ts';
 import { Processor } from './processor.ts';
 import { Scheduler } from './scheduler.ts';
 import type { WorkerSettings } from './settings.ts';
+import { Transactions } from './transactions.ts';
 
 const POLL_MS = 1_000;
 /** How often the consumer is polled while all handlers are busy, and while the worker starts. */
@@ -43,6 +44,7 @@ export class Worker implements AsyncDisposable {
   readonly consumer: Consumer;
   readonly #cluster: ClusterClient;
   readonly #producer: Producer;
+  readonly #transactions: Transactions | undefined;
   readonly #topics: FailureTopics;
   readonly #obstacles: Obstacles;
   readonly #processor: Processor;
@@ -88,7 +90,8 @@ export class Worker implements AsyncDisposable {
     this.#obstacles = obstacles;
     this.#processor = processor;
     this.#scheduler = scheduler;
-    this.#committer = new Committer({ ...parts, scheduler });
+    if (settings.transactionalId !== undefined) this.#transactions = new Transactions(consumer, producer, obstacles);
+    this.#committer = new Committer({ ...parts, scheduler, transactions: this.#transactions });
     this.#listener = config.listener;
     this.#wanted = config.topics;
     this.#onClose = onClose;
@@ -174,9 +177,7 @@ export class Worker implements AsyncDisposable {
   async #consume(): Promise<void> {
     const { consumer } = this;
     const isClosed = (): boolean => consumer.isClosed;
-    if (this.settings.transactionalId !== undefined) {
-      await this.#obstacles.retry('initializing transactions', () => this.#producer.initTransactions(), isClosed);
-    }
+    await this.#transactions?.initialize();
     // Polling continues while the worker stops, because its last commit may need a rebalance to complete.
     while (!consumer.isClosed) await this.#obstacles.retry('reading records', () => this.#poll(), isClosed);
   }
@@ -257,7 +258,9 @@ export class Worker implements AsyncDisposable {
     this.#committer.close();
     this.#processor.attempts.close();
     const rest = { timeoutMs: Math.min(LAST_COMMIT_MS, Math.max(MIN_LEAVE_MS, deadline.leftMs)) };
-    await Promise.all([this.#producer, this.consumer].map((one) => one.close(rest).catch(this.#fail)));
+    await Promise.all(
+      [this.#transactions ?? this.#producer, this.consumer].map((one) => one.close(rest).catch(this.#fail)),
+    );
     this.#state = this.#failure === undefined ? 'stopped' : 'failed';
     this.#onClose();
     this.#stopped.resolve();

@@ -19,6 +19,10 @@ describe.each(PROMISES)('with %j', (promises) => {
   );
 });
 
+it.each(['96', '101', '161'])('continues after a transaction has timed out in an outage, with seed %s', (seed) =>
+  outside(() => expect(runWorkerSeed(seed).failure).toBeNull()),
+);
+
 describe('the checks detect', () => {
   const promises = { isOrdered: true, isExactlyOnce: false };
   const expectFailure = (text: string, options: WorkerSeedOptions) =>

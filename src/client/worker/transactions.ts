@@ -1,0 +1,124 @@
+/**
+ * Writes a worker's transactions, and always finds out whether one was committed.
+ *
+ * The coordinator aborts a transaction that an outage or a frozen process has kept open for too long, and may then reject
+ * its producer as if another instance had taken over. Only such a slow transaction leads to a new producer. Otherwise two
+ * instances with the same id would fence each other for ever.
+ */
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { isHarmless } from '../consumer/commits.ts';
+import type { Consumer } from '../consumer/consumer.ts';
+import type { OffsetToCommit } from '../consumer/record.ts';
+import { groupMetadata } from '../consumer/transactional-offsets.ts';
+import { toKafkaError } from '../error-text.ts';
+import { ignoreRejection } from '../ignore-rejection.ts';
+import { partitionKey } from '../offsets.ts';
+import { Producer } from '../producer/producer.ts';
+import type { ProducerRecord } from '../producer/record.ts';
+import { TransactionError } from '../producer/transaction/transaction-error.ts';
+import type { Obstacles } from './obstacles.ts';
+
+/** Besides retriable errors and rebalances, these abort a transaction that can succeed when it is repeated. */
+const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.PRODUCER_FENCED,
+  ErrorCode.INVALID_TXN_STATE,
+  ErrorCode.TRANSACTION_ABORTABLE,
+  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+  ErrorCode.UNKNOWN_PRODUCER_ID,
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.STALE_MEMBER_EPOCH,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+]);
+
+export class Transactions {
+  readonly #consumer: Consumer;
+  readonly #obstacles: Obstacles;
+  #producer: Producer;
+  #isClosed = false;
+
+  constructor(consumer: Consumer, producer: Producer, obstacles: Obstacles) {
+    this.#consumer = consumer;
+    this.#producer = producer;
+    this.#obstacles = obstacles;
+  }
+
+  /** Fences the previous producer with this id, and ends its open transaction. */
+  initialize(): Promise<void> {
+    return this.#obstacles.retry(
+      'initializing transactions',
+      () => this.#producer.initTransactions(),
+      () => this.#isClosed,
+    );
+  }
+
+  /**
+   * Rejects if the transaction was not committed. The offsets carry the member's identity at the time of this call, so the
+   * coordinator rejects them if a partition is given to another member first.
+   */
+  async commit(offsets: readonly OffsetToCommit[], output: readonly ProducerRecord[]): Promise<void> {
+    const { cluster, settings } = this.#producer;
+    const timeout = cluster.deadline(settings.transactionTimeoutMs);
+    const states = new Map(offsets.map((one) => [one, this.#consumer.stateOf(one)]));
+    try {
+      await this.#write(offsets, output);
+    } catch (error) {
+      if (!hasOutcome(error, 'over') || !timeout.passed || this.#isClosed) throw error;
+      this.#producer.abort(error);
+      this.#producer = new Producer(cluster, settings);
+      await this.initialize();
+      if (await this.#areCommitted(offsets, (one) => this.#consumer.stateOf(one) === states.get(one))) return;
+      throw toKafkaError(ErrorCode.TRANSACTION_ABORTABLE, 'The transaction has timed out');
+    }
+  }
+
+  close(options: { readonly timeoutMs: number }): Promise<void> {
+    this.#isClosed = true;
+    return this.#producer.close(options);
+  }
+
+  async #write(offsets: readonly OffsetToCommit[], output: readonly ProducerRecord[]): Promise<void> {
+    const producer = this.#producer;
+    producer.beginTransaction();
+    try {
+      ignoreRejection(producer.sendOffsetsToTransaction(offsets, groupMetadata(this.#consumer)));
+      for (const record of output) void producer.send(record);
+      await this.#untilKnown(() => producer.commitTransaction());
+    } catch (error) {
+      if (!hasOutcome(error, 'unknown')) await this.#untilKnown(() => producer.abortTransaction());
+      throw hasOutcome(error, 'mustAbort') ? error.cause : error;
+    }
+  }
+
+  #untilKnown(end: () => Promise<void>): Promise<void> {
+    const isUnknown = (error: unknown): boolean => hasOutcome(error, 'unknown') && !this.#isClosed;
+    return this.#obstacles.retry('ending a transaction', end, () => false, isUnknown);
+  }
+
+  /** A partition that another member has taken meanwhile may show that member's offset, so only the kept ones count. */
+  async #areCommitted(
+    offsets: readonly OffsetToCommit[],
+    isKept: (offset: OffsetToCommit) => boolean,
+  ): Promise<boolean> {
+    let areCommitted = false;
+    const check = async (): Promise<void> => {
+      const found = await this.#consumer.committed(offsets);
+      const kept = offsets.filter(isKept);
+      areCommitted =
+        kept.length > 0 &&
+        kept.every((one) => found.get(partitionKey(one.topic, one.partition))?.offset === one.offset);
+    };
+    await this.#obstacles.retry('reading offsets', check, () => this.#isClosed);
+    return areCommitted;
+  }
+}
+
+function hasOutcome(error: unknown, outcome: TransactionError['outcome']): error is TransactionError {
+  return error instanceof TransactionError && error.outcome === outcome;
+}
+
+export function isTemporaryAbort(error: unknown): boolean {
+  if (hasOutcome(error, 'over')) return false;
+  return isHarmless(error) || (error instanceof KafkaError && TEMPORARY_ABORTS.has(error.code));
+}
