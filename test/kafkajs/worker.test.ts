@@ -68,6 +68,28 @@ describe('a run with the worker option', () => {
     await expect(consumer.commitOffsets([{ topic, partition: 0, offset: '1' }])).rejects.toThrow('commits by itself');
   });
 
+  it('finishes the messages below the offset of a seek', async () => {
+    const { topic, consumer } = await subscribed(4);
+    let hasSought = false;
+    await consumer.run({
+      worker: { transactionalId: topic, backoffMs: 20 },
+      eachMessage: async ({ message: { offset }, attempt, send }) => {
+        if (offset === '1' && attempt === 1) throw new Error('not yet');
+        if (offset === '2' && !hasSought) consumer.seek({ topic, partition: 0, offset });
+        hasSought ||= offset === '2';
+        send({ topic: `${topic}-out`, messages: [{ value: offset }] });
+      },
+    });
+    expect((await clients.read(`${topic}-out`, 4)).map(({ message }) => message.value).join('')).toBe('0123');
+  });
+
+  it('rejects retry topics for a pattern, which could match those of another group', async () => {
+    const { consumer } = await subscribed(1);
+    await consumer.subscribe({ topics: [/^orders/] });
+    const run = consumer.run({ worker: { retryTopicDelaysMs: [1] }, eachMessage: async () => {} });
+    await expect(run).rejects.toThrow('cannot be combined with a regex');
+  });
+
   it('crashes without a restart at a record that has no attempt left', async () => {
     const { consumer } = await subscribed(1);
     const crashed = new Promise((resolve) => consumer.on(consumer.events.CRASH, ({ payload }) => resolve(payload)));
@@ -111,6 +133,14 @@ describe('a handler that makes no progress', () => {
     expect(consumerHealth(consumer).isLive).toBe(true);
     hang.resolve();
     await events.until((all) => all.includes('event'));
+  });
+
+  it('hands its partitions over if a rebalance is already waiting for it', async () => {
+    const { topic, consumer, seen } = await subscribed(1, { maxPollInterval: 1_000, rebalanceTimeout: 600_000 });
+    await consumer.run({ eachMessage: () => new Promise(() => seen.add('hung')) });
+    await seen.atLeast(1);
+    await (await clients.consumer(topic)).run({ eachMessage: async () => seen.add('taken') });
+    expect(await seen.atLeast(2)).toEqual(['hung', 'taken']);
   });
 
   it('hands its partitions over after maxPollInterval, and rejoins when it returns', async () => {

@@ -471,6 +471,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Commits the consumed records, or the given offsets. Retries until the coordinator accepts or rejects the commit.
    */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
+    if (offsets === undefined) this.#streamed?.warnIfLagging();
     return this.#commits.commit(offsets, undefined);
   }
 

@@ -30,6 +30,8 @@ export class DeliveredRecords {
   longestMs = 0;
   /** Whether the program has ever called `done`. */
   isExplicit = false;
+  /** Whether a stream is reading, so that delivered records may only be buffered. */
+  isStreamed = false;
   /** The number of running transactions that will commit the consumer's offsets, and of running `pipeTo` calls. */
   #retained = 0;
   #onEmpty: (() => void) | undefined;

@@ -17,13 +17,20 @@ export async function pipeRecords<K, V>(
   const steps = new LoopSteps({ ...context, delivered: new StreamedRecords(delivered, context.putBack) });
   const writer = new StreamWriter(destination);
   const hasFailed = (): boolean => writer.hasEnded;
+  const latest = new WeakMap<TopicPartitionState, ConsumerRecord<K, V>>();
+  // A close without a timeout waits as long as it may, because the stream can have many writes to complete.
+  delivered.longestMs = Number.POSITIVE_INFINITY;
   delivered.retain();
   try {
     while (!writer.hasEnded) {
       const record = steps.take() ?? (await steps.wait(hasFailed));
       if (record === undefined) break;
-      const consume = consumptionOf(context.reader.state as TopicPartitionState);
-      if (!writer.write(convert(record), consume)) await writer.drained();
+      const state = context.reader.state as TopicPartitionState;
+      const consume = consumptionOf(state);
+      latest.set(state, record);
+      // After the partition's latest record, the position may have passed transaction markers.
+      const written = (): void => (latest.get(state) === record && !writer.hasEnded ? consumptionOf(state) : consume)();
+      if (!writer.write(convert(record), written)) await writer.drained();
     }
   } finally {
     await writer.end().finally(() => {

@@ -13,6 +13,8 @@ import type { TopicPartitionState } from './topic-partition-state.ts';
 /** A stream in object mode buffers 16 records by default. */
 const TRAILING_RECORDS = 1_000;
 
+/** A program that calls `done` has usually done so by then. */
+const WARN_AFTER_MS = 5_000;
 const WARNING =
   'a consumer is being read by a stream, which buffers records, so its commits lag far behind; ' +
   'use consumer.pipeTo(writable), or call consumer.done(record) when a record has been processed';
@@ -34,12 +36,14 @@ export class StreamedRecords implements LoopTracking {
   #checkpoint: readonly (() => void)[] = [];
   #checkpointMs = Number.NEGATIVE_INFINITY;
   #sinceCheckpoint = 0;
+  #firstMs: number | undefined;
   #hasWarned = false;
 
   constructor(delivered: DeliveredRecords, putBack: PutBack, fallback?: Fallback) {
     this.#delivered = delivered;
     this.#putBack = putBack;
     this.#fallback = fallback;
+    delivered.isStreamed = true;
   }
 
   startProcessing(cursor: LoopCursor, state: TopicPartitionState, offset: number, nowMs: number): void {
@@ -48,6 +52,8 @@ export class StreamedRecords implements LoopTracking {
     this.#delivered.takeBack(cursor);
     if (!this.#states.has(state)) this.#add(state);
     this.#sinceCheckpoint++;
+    this.#firstMs ??= nowMs;
+    if (nowMs - this.#firstMs > WARN_AFTER_MS) this.warnIfLagging();
   }
 
   consumeFrom(_cursor: LoopCursor, nowMs: number): void {
@@ -62,6 +68,7 @@ export class StreamedRecords implements LoopTracking {
 
   /** Called when the stream has ended early. Whoever reads next gets the records that were not consumed. */
   takeBack(): undefined {
+    this.#delivered.isStreamed = false;
     for (const state of this.#states) {
       if (state.consumed !== undefined) this.#putBack(state, state.consumed.offset);
     }

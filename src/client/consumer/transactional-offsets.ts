@@ -72,8 +72,13 @@ export class ConsumerInTransaction {
     this.#options.delivered.release();
   }
 
-  /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction. */
+  /** Throws if the consumer has `autoCommit` on, which would commit outside the transaction, or is read by a stream. */
   checkManual(): void {
+    if (this.#options.delivered.isStreamed) {
+      throw new KtsError('the transaction would also commit the records that a stream has only buffered', {
+        hint: 'pass the offsets as the second argument of sendOffsets',
+      });
+    }
     if (!this.#options.settings.autoCommit) return;
     throw new KtsError('the consumer auto-commits its offsets outside the transaction', {
       hint: 'create it with autoCommit: false',

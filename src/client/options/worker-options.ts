@@ -139,7 +139,7 @@ export function workerConfigOf<K, V>(
     select(fields, (name) => name in PROCESSING_OPTIONS),
     checkConsumer({ readCommitted: true, ...consumer }),
   );
-  checkTopics(topics, config.settings);
+  checkWorkerTopics(topics, config.settings);
   const listener = given as RebalanceListener;
   return { ...config, topics, handler: handler as Handler<unknown, unknown>, listener, onCommitted: undefined };
 }
@@ -180,14 +180,16 @@ function settingsOf(given: Partial<WorkerSettings>): WorkerSettings {
   if (hasRetryTopics && maxAttempts === Number.POSITIVE_INFINITY) {
     throw new ConfigError('retryTopicDelaysMs has no effect if maxAttempts is Infinity; remove one of the two options');
   }
-  if (concurrency > maxBufferedRecords) {
-    throw new ConfigError(`concurrency is ${concurrency}; raise maxBufferedRecords (${maxBufferedRecords}) above it`);
+  if (2 * concurrency > maxBufferedRecords) {
+    throw new ConfigError(
+      `concurrency is ${concurrency}; raise maxBufferedRecords (${maxBufferedRecords}) to twice that`,
+    );
   }
   return settings;
 }
 
-function checkTopics(topics: readonly string[] | RegExp, settings: WorkerSettings): void {
-  if (topics instanceof RegExp) {
+export function checkWorkerTopics(topics: readonly string[] | RegExp, settings: WorkerSettings): void {
+  if (!Array.isArray(topics)) {
     if (settings.retryTopicDelaysMs.length === 0) return;
     throw new ConfigError('retryTopicDelaysMs cannot be combined with a regex; list the topics');
   }

@@ -2,7 +2,7 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { describeValue } from '../describe-value.ts';
 import { encodeHeaders } from '../producer/headers.ts';
-import type { ProducerRecord } from '../producer/record.ts';
+import type { Data, ProducerRecord } from '../producer/record.ts';
 import { isTopicName } from '../topic-name.ts';
 import type { Retry } from './failure-topics.ts';
 import { type Job, sizeOf } from './job.ts';
@@ -62,9 +62,16 @@ export class AttemptContext implements HandlerContext {
       if (call.index < 0) throw new KtsError('send was called after the handler had ended; await all of its work');
       checkOutput(record, this.#maxOutputBytes);
       call.output ??= [];
-      call.output.push({ ...record });
+      call.output.push(copyOf(record));
     };
   }
+}
+
+/** The record is encoded later, and the handler may reuse its buffers before that. */
+function copyOf(record: ProducerRecord): ProducerRecord {
+  const copy = (data: Data = null): Data => (ArrayBuffer.isView(data) ? Buffer.copyBytesFrom(data) : data);
+  const headers = record.headers?.map(({ key, value }) => ({ key, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
 }
 
 /** An invalid record must fail its own attempt. Later it would fail a transaction that other records share. */

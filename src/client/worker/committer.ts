@@ -38,7 +38,7 @@ export class Committer {
   /** The commit that starts when the running one has ended. */
   #queued: Promise<void> | undefined;
   #timer: TimerHandle | undefined;
-  #isHurried = false;
+  #isEarly = false;
   #isClosed = false;
 
   constructor(options: CommitterOptions) {
@@ -60,10 +60,16 @@ export class Committer {
     return this.#queued;
   }
 
+  /** Commits all that these partitions have finished, which can take several transactions. */
+  async flush(works: readonly PartitionWork[]): Promise<void> {
+    do await this.commit();
+    while (!this.#isClosed && works.some(this.#hasFinishedJobs));
+  }
+
   /** Starts the next transaction early, because only its commit frees the buffer. */
-  hurry(): void {
-    if (this.#isHurried || this.#options.transactions === undefined) return;
-    this.#isHurried = true;
+  commitEarly(): void {
+    if (this.#isEarly || this.#options.transactions === undefined) return;
+    this.#isEarly = true;
     this.#commitIn(0);
   }
 
@@ -84,8 +90,12 @@ export class Committer {
 
   async #commit(): Promise<void> {
     const { consumer, scheduler, transactions, obstacles, onCommitted } = this.#options;
+    let isLimited = false;
     const commitOnce = async (): Promise<void> => {
-      const all = scheduler.assigned.flatMap((work) => this.#progressOf(work) ?? []);
+      const { assigned } = scheduler;
+      const maxBytes = transactions && transactions.maxBytes / assigned.filter(this.#hasFinishedJobs).length;
+      const all = assigned.flatMap((work) => this.#progressOf(work, maxBytes) ?? []);
+      isLimited = all.some(({ jobs }) => jobs.at(-1)?.next?.output !== undefined);
       if (all.length === 0) return;
       const offsets = all.map(({ offset }) => offset);
       await (transactions ? this.#transact(transactions, all) : consumer.commit(offsets));
@@ -96,14 +106,21 @@ export class Committer {
     else if (!this.#isClosed) await commitOnce().catch((error: unknown) => isHarmless(error) || Promise.reject(error));
     // A partition whose own jobs are stuck may have room again, now that others have finished theirs.
     for (const work of scheduler.assigned) scheduler.wake(work);
-    this.#isHurried = false;
+    this.#isEarly = false;
+    if (isLimited) this.commitEarly();
   }
 
+  readonly #hasFinishedJobs = (work: PartitionWork): boolean =>
+    work.hasFinishedJobs && this.#progressOf(work, 1) !== undefined;
+
   /** Returns undefined if the partition has nothing to commit. */
-  #progressOf(work: PartitionWork): Progress | undefined {
-    const state = this.#options.consumer.stateOf(work);
+  #progressOf(work: PartitionWork, maxBytes: number | undefined): Progress | undefined {
+    const { consumer } = this.#options;
+    // The coordinator would reject the offset of a deleted topic, and with it the whole transaction.
+    if (consumer.cluster.metadata.partition(work.topic, work.partition) === undefined) return undefined;
+    const state = consumer.stateOf(work);
     if (state?.position === undefined || state.consumed === undefined) return undefined;
-    const { position, jobs } = work.progress();
+    const { position, jobs } = work.progress(maxBytes);
     // The starting point is committed too. With `latest`, the next owner would otherwise skip to a later end.
     const reached = position.offset < 0 ? state.consumed : position;
     const limit = Math.min(state.position.offset, work.chunks.restartOffset);

@@ -1,4 +1,6 @@
 /** The errors of a worker. */
+import { inspect, types } from 'node:util';
+import { isObject } from '../../base/is-object.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { ConsumerRecord } from '../consumer/record.ts';
 
@@ -6,6 +8,13 @@ type Position = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset'>;
 
 export function positionText({ topic, partition, offset }: Position): string {
   return `${topic}-${partition} at offset ${offset}`;
+}
+
+/** A handler can throw anything. An object that is not an Error keeps its fields, which `isRetriable` may look for. */
+export function handlerErrorOf(thrown: unknown): Error {
+  if (thrown instanceof Error || types.isNativeError(thrown)) return thrown;
+  const { message = thrown, stack: _, ...fields } = isObject(thrown) ? thrown : {};
+  return Object.assign(new Error(typeof message === 'string' ? message : inspect(message), { cause: thrown }), fields);
 }
 
 /** A worker's handler has exceeded `handlerTimeoutMs`. This is also the reason of the handler's signal. */

@@ -4,7 +4,7 @@ import type { Consumer } from '../consumer/consumer.ts';
 
 /** The state of a consumer, for liveness and readiness probes. */
 export interface Health {
-  /** False if the process should be restarted. An outage of the brokers does not make it false. */
+  /** False if the process should be restarted. An outage of the brokers matters only if it stalls the handler's own calls. */
   readonly isLive: boolean;
   /** Whether the consumer is live, is a member of its group, and knows of nothing that keeps it from processing. */
   readonly isReady: boolean;

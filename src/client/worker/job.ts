@@ -11,8 +11,10 @@ export class Job {
   /** Jobs with the same lane run one after another. */
   readonly lane: number;
   record: ConsumerRecord;
-  /** The size of the record and its output. */
-  bytes: number;
+  readonly bytes: number;
+  outputBytes = 0;
+  /** Whether the job is queued for a handler. */
+  isReady = false;
   /** The attempts since the record was fetched. */
   attempts = 0;
   /** Whether the record has already waited for the delay of its retry topic. */

@@ -10,16 +10,11 @@ import type { TopicPartition } from '../offsets.ts';
 import { ChunkQueue, type ChunkSource } from './chunk-queue.ts';
 import { Job } from './job.ts';
 import { Lanes, laneOf, NO_LANE } from './lanes.ts';
+import type { RecordBuffer } from './record-buffer.ts';
 import type { WorkerSettings } from './settings.ts';
 
 /** Unfinished records keep at most twice this much of finished ones in memory. */
 const DETACH_BYTES = 256 * 1024;
-
-/** The part of `maxBufferedRecords` and `maxBufferedBytes` that no partition is using. */
-export interface FreeBuffer {
-  records: number;
-  bytes: number;
-}
 
 export class PartitionWork implements TopicPartition {
   readonly topic: string;
@@ -30,7 +25,7 @@ export class PartitionWork implements TopicPartition {
   /** Whether fetching is paused, because enough chunks are queued. */
   isHeld = false;
   /** When a chunk last arrived that did not fill the queue. */
-  keptUpAtMs = 0;
+  caughtUpAtMs = 0;
   /** Whether the partition is in the scheduler's rotation. */
   isScheduled = false;
   /** The jobs whose handler is running or whose output is being sent, including discarded ones. */
@@ -43,7 +38,7 @@ export class PartitionWork implements TopicPartition {
   drainOffset: number | undefined;
   readonly #source: ChunkSource;
   readonly #ordering: WorkerSettings['ordering'];
-  readonly #free: FreeBuffer;
+  readonly #buffer: RecordBuffer;
   #lanes = new Lanes();
   #first: Job | undefined;
   #last: Job | undefined;
@@ -51,32 +46,42 @@ export class PartitionWork implements TopicPartition {
   #lastReady: Job | undefined;
   #records = 0;
   #bytes = 0;
+  #outputBytes = 0;
   #wasCleared = false;
   /** The size of the jobs removed since `#detachOvertaken`, and the offsets at its last two calls. */
   #removedBytes = 0;
   #overtakenTo = -1;
   #detachedTo = -1;
 
-  constructor(of: TopicPartition, source: ChunkSource, ordering: WorkerSettings['ordering'], free: FreeBuffer) {
+  constructor(of: TopicPartition, source: ChunkSource, ordering: WorkerSettings['ordering'], buffer: RecordBuffer) {
     this.topic = of.topic;
     this.partition = of.partition;
     this.chunks = new ChunkQueue(source);
     this.#source = source;
     this.#ordering = ordering;
-    this.#free = free;
+    this.#buffer = buffer;
   }
 
-  /** A partition may use as much of the buffer as remains free, so one that is stuck always leaves room for the others. */
   get isFull(): boolean {
-    return this.#records > 0 && (this.#records >= this.#free.records || this.#bytes >= this.#free.bytes);
+    return this.#buffer.isFull(this.#records, this.#bytes);
+  }
+
+  /** Whether a transaction could commit more now. */
+  get hasFinishedJobs(): boolean {
+    return this.#first?.output !== undefined;
   }
 
   /** Returns the next job that may start now. */
   take(): Job | undefined {
     this.#wasCleared &&= this.active > 0;
     if (this.isPaused || this.#wasCleared) return undefined;
-    for (let job = this.#shiftReady(); job !== undefined; job = this.#shiftReady()) {
-      if (this.drainOffset === undefined || job.record.offset < this.drainOffset) return job;
+    // Each further job could add output. The first one must still run, because its commit frees the buffer.
+    const hasOutputRoom = this.#outputBytes === 0 || !this.#buffer.isFull(0, this.#outputBytes);
+    for (;;) {
+      const job = hasOutputRoom ? this.#firstReady : this.#first;
+      if (job === undefined || !job.isReady) break;
+      this.#dequeue(job);
+      if (!job.isDiscarded && (this.drainOffset === undefined || job.record.offset < this.drainOffset)) return job;
     }
     if (this.drainOffset !== undefined || this.delayed > 0) return undefined;
     if (this.#ordering === 'partition' && this.#lanes.size > 0) return undefined;
@@ -96,6 +101,7 @@ export class PartitionWork implements TopicPartition {
     if (this.#lastReady === undefined) this.#firstReady = job;
     else this.#lastReady.nextReady = job;
     this.#lastReady = job;
+    job.isReady = true;
   }
 
   /** Lets the next job of a finished job's lane start. */
@@ -105,9 +111,10 @@ export class PartitionWork implements TopicPartition {
   }
 
   /** Counts a job's output against the buffer. */
-  grow(job: Job, bytes: number): void {
-    job.bytes += bytes;
-    this.#count(0, bytes);
+  setOutputBytes(job: Job, bytes: number): void {
+    this.#outputBytes += bytes - job.outputBytes;
+    this.#count(0, bytes - job.outputBytes);
+    job.outputBytes = bytes;
   }
 
   remove(job: Job): void {
@@ -119,38 +126,45 @@ export class PartitionWork implements TopicPartition {
     // A job in V8's old space would otherwise keep every later job alive.
     job.previous = undefined;
     job.next = undefined;
+    if (job.outputBytes > 0) this.setOutputBytes(job, 0);
     this.#count(-1, -job.bytes);
     this.#removedBytes += job.bytes;
   }
 
   /**
    * Returns the position below which every job has finished, and those of these jobs that wait for their transaction.
-   * The offset is -1 if nothing was fetched yet.
+   * It ends with the job whose output reaches `maxBytes`. The offset is -1 if nothing was fetched yet.
    */
-  progress(): { readonly position: OffsetAndEpoch; readonly jobs: readonly Job[] } {
+  progress(maxBytes = Number.POSITIVE_INFINITY): { readonly position: OffsetAndEpoch; readonly jobs: readonly Job[] } {
     const jobs: Job[] = [];
     let job = this.#first;
-    for (; job?.output !== undefined; job = job.next) jobs.push(job);
+    for (let bytes = 0; job?.output !== undefined && bytes < maxBytes; job = job.next) {
+      jobs.push(job);
+      bytes += job.outputBytes;
+    }
     const { offset, leaderEpoch } = job?.record ?? this.chunks;
     return { position: { offset, leaderEpoch }, jobs };
   }
 
-  /** Discards all jobs and chunks. */
-  clear(): void {
-    for (let job = this.#first; job !== undefined; job = this.#first) {
+  /** Discards all chunks, and the jobs from an offset on. */
+  clear(fromOffset = 0): void {
+    for (let job = this.#last; job !== undefined && job.record.offset >= fromOffset; job = this.#last) {
+      if (job.timer !== undefined && job.attempts === 0) this.delayed--;
+      job.timer?.cancel();
       job.isDiscarded = true;
       job.nextInLane = undefined;
       job.nextInBucket = undefined;
-      job.timer?.cancel();
       this.remove(job);
     }
+    while (this.#firstReady?.isDiscarded) this.#dequeue(this.#firstReady);
     this.#lanes = new Lanes();
-    this.#firstReady = undefined;
-    this.#lastReady = undefined;
+    for (let job = this.#first; job !== undefined; job = job.next) {
+      job.nextInLane = undefined;
+      if (job.output === undefined) this.#lanes.enter(job);
+    }
     this.#wasCleared = true;
     this.chunks = new ChunkQueue(this.#source);
-    this.delayed = 0;
-    this.startedOffset = -1;
+    this.startedOffset = Math.min(this.startedOffset, fromOffset - 1);
   }
 
   #append(job: Job): void {
@@ -174,19 +188,20 @@ export class PartitionWork implements TopicPartition {
     this.#removedBytes = 0;
   }
 
-  #shiftReady(): Job | undefined {
-    const job = this.#firstReady;
-    if (job === undefined) return undefined;
-    this.#firstReady = job.nextReady;
-    if (job.nextReady === undefined) this.#lastReady = undefined;
+  #dequeue(job: Job): void {
+    let previous: Job | undefined;
+    for (let other = this.#firstReady; other !== job; other = other?.nextReady) previous = other;
+    if (previous === undefined) this.#firstReady = job.nextReady;
+    else previous.nextReady = job.nextReady;
+    if (job.nextReady === undefined) this.#lastReady = previous;
     job.nextReady = undefined;
-    return job;
+    job.isReady = false;
   }
 
   #count(records: number, bytes: number): void {
     this.#records += records;
     this.#bytes += bytes;
-    this.#free.records -= records;
-    this.#free.bytes -= bytes;
+    this.#buffer.records += records;
+    this.#buffer.bytes += bytes;
   }
 }

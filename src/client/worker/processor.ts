@@ -18,6 +18,7 @@ import { type Forwarding, planFailure, planText } from './failure-plan.ts';
 import type { FailureTopics, Retry } from './failure-topics.ts';
 import { type Job, NO_OUTPUT, sizeOf } from './job.ts';
 import type { Obstacles } from './obstacles.ts';
+import { checkTargets } from './output-targets.ts';
 import type { PartitionWork } from './partition-work.ts';
 import { RunningAttempts } from './running-attempts.ts';
 import type { Handler, WorkerSettings } from './settings.ts';
@@ -67,7 +68,8 @@ export class Processor {
     const { handler, deserializers, maxOutputBytes } = this.#options;
     const { job, retry } = attempt;
     const context = new AttemptContext(attempt, this.#numberOf(attempt), retry && job.record.topic, maxOutputBytes);
-    return handler(deserialized(retry?.original ?? job.record, deserializers), context);
+    // The handler gets a copy, because it may assign to the fields.
+    return handler(deserialized({ ...(retry?.original ?? job.record) }, deserializers), context);
   };
 
   #numberOf({ job, retry }: Attempt): number {
@@ -115,11 +117,19 @@ export class Processor {
   async #write(job: Job, output: readonly ProducerRecord[]): Promise<boolean> {
     if (job.isDiscarded) return false;
     const { producer, obstacles } = this.#options;
-    for (const record of output) job.work.grow(job, sizeOf(record));
-    if (!this.#isTransactional) {
-      const send = (): Promise<unknown> => Promise.all(output.map((record) => producer.send(record)));
-      await obstacles.retry('writing records', send, () => job.isDiscarded);
-    }
+    job.work.setOutputBytes(
+      job,
+      output.reduce((sum, record) => sum + sizeOf(record), 0),
+    );
+    const unsent = new Set(output);
+    const send = async (): Promise<void> => {
+      await checkTargets(producer, output);
+      if (this.#isTransactional || job.isDiscarded) return;
+      const sends = [...unsent].map((record) => producer.send(record).then(() => unsent.delete(record)));
+      await Promise.allSettled(sends);
+      await Promise.all(sends);
+    };
+    await obstacles.retry('writing records', send, () => job.isDiscarded);
     if (!job.isDiscarded) this.#finish(job, output);
     return !job.isDiscarded;
   }
@@ -167,6 +177,7 @@ export class Processor {
 
   #startAfter(job: Job, ms: number): void {
     job.timer = this.#options.cluster.runtime.timers.after(ms, () => {
+      job.timer = undefined;
       if (job.attempts === 0) job.work.delayed--;
       job.work.makeReady(job);
       this.#options.wake(job.work);

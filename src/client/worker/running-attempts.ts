@@ -4,10 +4,9 @@
  * Invariant: each attempt ends once. An attempt whose signal has aborted fails even if its handler returns normally,
  * because the handler may have returned early.
  */
-import { asError } from '../../base/as-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import type { Attempt } from './attempt.ts';
-import { HandlerTimeoutError } from './errors.ts';
+import { HandlerTimeoutError, handlerErrorOf } from './errors.ts';
 import type { WorkerSettings } from './settings.ts';
 
 type Ended = (attempt: Attempt, error: Error | undefined) => void;
@@ -43,7 +42,7 @@ export class RunningAttempts {
     }
     result.then(
       () => this.#end(attempt, attempt.abortReason),
-      (error: unknown) => this.#end(attempt, attempt.abortReason ?? asError(error)),
+      (error: unknown) => this.#end(attempt, attempt.abortReason ?? handlerErrorOf(error)),
     );
   }
 

@@ -9,7 +9,8 @@ import { Signal } from '../consumer/signal.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import type { ChunkQueue } from './chunk-queue.ts';
 import type { Job } from './job.ts';
-import { type FreeBuffer, PartitionWork } from './partition-work.ts';
+import { PartitionWork } from './partition-work.ts';
+import { RecordBuffer } from './record-buffer.ts';
 import type { WorkerSettings } from './settings.ts';
 
 /** Handlers that never await I/O would block heartbeats and commits, so the event loop gets a turn at this interval. */
@@ -38,7 +39,7 @@ export class Scheduler {
   /** Set when a job of a draining partition has made progress. */
   readonly drained: Signal;
   readonly #options: SchedulerOptions;
-  readonly #free: FreeBuffer;
+  readonly #buffer: RecordBuffer;
   /** Also has unassigned partitions, as long as their handlers are running. */
   readonly #partitions = new Map<string, PartitionWork>();
   /** The partitions that may have a job to start. */
@@ -55,7 +56,7 @@ export class Scheduler {
   constructor(options: SchedulerOptions) {
     const { timers } = options.consumer.cluster.runtime;
     this.#options = options;
-    this.#free = { records: options.settings.maxBufferedRecords, bytes: options.settings.maxBufferedBytes };
+    this.#buffer = new RecordBuffer(options.settings);
     this.starved = new Signal(timers);
     this.drained = new Signal(timers);
     this.#caughtUp = new Signal(timers);
@@ -66,7 +67,7 @@ export class Scheduler {
   }
 
   get bufferedRecords(): number {
-    return this.#options.settings.maxBufferedRecords - this.#free.records;
+    return this.#buffer.records;
   }
 
   /** The size of the fetched batches that are not decoded yet. */
@@ -85,9 +86,10 @@ export class Scheduler {
     for (const [key, work] of this.#partitions) if (!work.isAssigned && work.active === 0) this.#partitions.delete(key);
     for (const one of partitions) {
       const key = partitionKey(one.topic, one.partition);
-      const work = this.#partitions.get(key) ?? new PartitionWork(one, consumer, settings.ordering, this.#free);
+      const work = this.#partitions.get(key) ?? new PartitionWork(one, consumer, settings.ordering, this.#buffer);
       this.#partitions.set(key, Object.assign(work, { isAssigned: true, isPaused, drainOffset: undefined }));
     }
+    this.#buffer.partitions = this.assigned.length;
   }
 
   unassign(works: readonly PartitionWork[]): void {
@@ -108,7 +110,7 @@ export class Scheduler {
     this.#latestChunks = work.chunks;
     work.chunks.add(chunk);
     this.wake(work);
-    const leftMs = work.keptUpAtMs + HOLD_DELAY_MS - this.#nowMs();
+    const leftMs = work.caughtUpAtMs + HOLD_DELAY_MS - this.#nowMs();
     if (this.#isBehind(work) && leftMs > 0) {
       this.#behind = work;
       await this.#caughtUp.wait(leftMs);
@@ -116,7 +118,7 @@ export class Scheduler {
     }
     work.isHeld = this.#isBehind(work);
     if (work.isHeld) consumer.pause([work]);
-    else work.keptUpAtMs = this.#nowMs();
+    else work.caughtUpAtMs = this.#nowMs();
   }
 
   /** Called when a handler has become free, or a job of the partition may have become able to start. */
@@ -191,6 +193,6 @@ export class Scheduler {
     else this.#caughtUp.set();
     if (work === this.#behind) this.#behind = undefined;
     work.isHeld = false;
-    work.keptUpAtMs = this.#nowMs();
+    work.caughtUpAtMs = this.#nowMs();
   }
 }

@@ -7,6 +7,7 @@
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { isHarmless } from '../consumer/commits.ts';
 import type { Consumer } from '../consumer/consumer.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
@@ -17,7 +18,9 @@ import { partitionKey } from '../offsets.ts';
 import { Producer } from '../producer/producer.ts';
 import type { ProducerRecord } from '../producer/record.ts';
 import { TransactionError } from '../producer/transaction/transaction-error.ts';
+import { sizeOf } from './job.ts';
 import type { Obstacles } from './obstacles.ts';
+import { checkTargets } from './output-targets.ts';
 
 /** Besides retriable errors and rebalances, these abort a transaction that can succeed when it is repeated. */
 const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
@@ -32,7 +35,11 @@ const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
+const FIRST_TRANSACTION_BYTES = 256 * 1024;
+
 export class Transactions {
+  /** The most output for the next transaction. It adapts, so that a quota or a slow network does not cause timeouts. */
+  maxBytes = FIRST_TRANSACTION_BYTES;
   readonly #consumer: Consumer;
   readonly #obstacles: Obstacles;
   #producer: Producer;
@@ -62,8 +69,9 @@ export class Transactions {
     const timeout = cluster.deadline(settings.transactionTimeoutMs);
     const states = new Map(offsets.map((one) => [one, this.#consumer.stateOf(one)]));
     try {
-      await this.#write(offsets, output);
+      await this.#write(offsets, output).finally(() => this.#adapt(output, timeout));
     } catch (error) {
+      if (!hasOutcome(error, 'over') && !this.#isClosed) await checkTargets(this.#producer, output);
       if (!hasOutcome(error, 'over') || !timeout.passed || this.#isClosed) throw error;
       this.#producer.abort(error);
       this.#producer = new Producer(cluster, settings);
@@ -78,20 +86,27 @@ export class Transactions {
     return this.#producer.close(options);
   }
 
+  #adapt(output: readonly ProducerRecord[], timeout: Deadline): void {
+    const bytes = output.reduce((sum, record) => sum + sizeOf(record), 0);
+    const usedShare = 1 - timeout.leftMs / this.#producer.settings.transactionTimeoutMs;
+    if (usedShare > 1 / 4) this.maxBytes = Math.max(1, Math.min(this.maxBytes, bytes) / 2);
+    else if (usedShare < 1 / 8) this.maxBytes = Math.max(this.maxBytes, 2 * bytes);
+  }
+
   async #write(offsets: readonly OffsetToCommit[], output: readonly ProducerRecord[]): Promise<void> {
     const producer = this.#producer;
     producer.beginTransaction();
     try {
       ignoreRejection(producer.sendOffsetsToTransaction(offsets, groupMetadata(this.#consumer)));
       for (const record of output) void producer.send(record);
-      await this.#untilKnown(() => producer.commitTransaction());
+      await this.#retryWhileUnknown(() => producer.commitTransaction());
     } catch (error) {
-      if (!hasOutcome(error, 'unknown')) await this.#untilKnown(() => producer.abortTransaction());
+      if (!hasOutcome(error, 'unknown')) await this.#retryWhileUnknown(() => producer.abortTransaction());
       throw hasOutcome(error, 'mustAbort') ? error.cause : error;
     }
   }
 
-  #untilKnown(end: () => Promise<void>): Promise<void> {
+  #retryWhileUnknown(end: () => Promise<void>): Promise<void> {
     const isUnknown = (error: unknown): boolean => hasOutcome(error, 'unknown') && !this.#isClosed;
     return this.#obstacles.retry('ending a transaction', end, () => false, isUnknown);
   }

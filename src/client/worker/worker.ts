@@ -10,7 +10,7 @@ import { CLOSE_TIMEOUT_MS, timeBeforeLeaveMs } from '../consumer/close-timeouts.
 import { Consumer } from '../consumer/consumer.ts';
 import type { RebalanceListener } from '../consumer/record.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
-import type { TopicPartition } from '../offsets.ts';
+import { OffsetSpec, type TopicPartition } from '../offsets.ts';
 import type { WorkerConfig } from '../options/worker-options.ts';
 import { Producer } from '../producer/producer.ts';
 import { waitAtMost } from '../wait-at-most.ts';
@@ -59,6 +59,8 @@ export class Worker implements AsyncDisposable {
   #wanted: readonly string[] | RegExp | undefined;
   #hasAssignment = false;
   #isPaused = false;
+  /** Whether the last chunk was for a partition that had none although all handlers were busy. Others may have none either. */
+  #isFilling = false;
   #failure: Error | undefined;
 
   constructor(cluster: ClusterClient, config: WorkerConfig, onClose: () => void = () => undefined) {
@@ -80,7 +82,7 @@ export class Worker implements AsyncDisposable {
       ...parts,
       hasCapacity: () => processor.attempts.count < settings.concurrency,
       start: processor.start,
-      onFull: () => this.#committer.hurry(),
+      onFull: () => this.#committer.commitEarly(),
     });
     this.settings = settings;
     this.consumer = consumer;
@@ -138,14 +140,21 @@ export class Worker implements AsyncDisposable {
   }
 
   /**
-   * Discards a partition's records. Call it directly after seeking with `consumer`.
+   * Continues at an offset, or at the earliest or latest one. Records below it that were already read still finish.
    * @internal
    */
-  restart(partition: TopicPartition): void {
+  seek(partition: TopicPartition, offset: number): void {
     for (const work of this.#scheduler.find([partition])) {
-      work.clear();
+      if (offset === OffsetSpec.earliest) this.consumer.seekToBeginning([work]);
+      else this.consumer.seek(work.topic, work.partition, offset);
+      work.clear(offset === OffsetSpec.latest ? Number.POSITIVE_INFINITY : Math.max(0, offset));
       this.#scheduler.wake(work);
     }
+  }
+
+  /** @internal */
+  get isLive(): boolean {
+    return this.#failure === undefined && this.#processor.attempts.hung.size === 0;
   }
 
   /**
@@ -186,12 +195,13 @@ export class Worker implements AsyncDisposable {
     const { consumer, settings } = this;
     const scheduler = this.#scheduler;
     if (this.#wanted !== undefined) await this.#subscribe(this.#wanted);
-    if (!scheduler.isStarved || this.#isStopping) await scheduler.starved.wait(BUSY_POLL_MS);
+    if (!(scheduler.isStarved || this.#isFilling) || this.#isStopping) await scheduler.starved.wait(BUSY_POLL_MS);
     // Busy handlers also get chunks, so that slow records of one partition do not keep the others waiting.
     const hasRoom = !this.#isStopping && (scheduler.isStarved || scheduler.fetchedBytes < settings.maxBufferedBytes);
     const waitMs = this.#state === 'running' ? POLL_MS : BUSY_POLL_MS;
     const chunk = await consumer.nextBatches(hasRoom ? waitMs : 0, hasRoom);
     if (this.#state === 'starting') this.#checkStarted(chunk !== undefined);
+    this.#isFilling = chunk !== undefined && scheduler.find([chunk])[0]?.chunks.bytes === 0 && !scheduler.isStarved;
     if (chunk !== undefined && !consumer.isStale(chunk)) await scheduler.add(chunk);
   }
 
@@ -232,7 +242,7 @@ export class Worker implements AsyncDisposable {
     const end = cluster.deadline(timeBeforeLeaveMs(timeoutMs));
     const catchUp = cluster.deadline(Math.min(this.settings.drainTimeoutMs, end.leftMs / 2));
     await drain(works, this.#scheduler.drained, { catchUp, end });
-    await waitAtMost(cluster.runtime.timers, Math.min(LAST_COMMIT_MS, deadline.leftMs), this.#committer.commit());
+    await waitAtMost(cluster.runtime.timers, Math.min(LAST_COMMIT_MS, deadline.leftMs), this.#committer.flush(works));
     this.#discard(works);
   }
 

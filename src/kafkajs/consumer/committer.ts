@@ -1,4 +1,5 @@
 /** Commits a running consumer's offsets: after each batch, by interval or threshold, and on request. */
+import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { OffsetToCommit } from '../../client/consumer/record.ts';
 import { isRetriable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -23,6 +24,8 @@ export function isRebalanceError(error: unknown): boolean {
 export class Committer {
   /** The number of messages that were resolved since the last commit. */
   resolvedCount = 0;
+  /** Set before the first assignment. */
+  client: Consumer | undefined;
   readonly #partitions: Partitions;
   readonly #config: ConsumerRunConfig;
   readonly #onCommitted: (offsets: readonly OffsetToCommit[]) => void;
@@ -54,7 +57,7 @@ export class Committer {
     this.resolvedCount = 0;
     this.#committedAtMs = nodeClock.monotonicMs();
     if (offsets.length === 0) return;
-    await this.#partitions.client?.commit(offsets);
+    await this.client?.commit(offsets);
     this.#partitions.markCommitted(offsets);
     this.#onCommitted(offsets);
   }

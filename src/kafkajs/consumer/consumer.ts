@@ -163,7 +163,7 @@ export function createConsumer(
       });
       const { running } = lifecycle;
       await running.joined;
-      await running.committer.commit(offsets).catch((error) => Promise.reject(connection.convert(error)));
+      await running.mode.commit(offsets).catch((error) => Promise.reject(connection.convert(error)));
     },
     seek: (target) => {
       const position = positionOf(target, OffsetSpec.earliest);

@@ -11,6 +11,7 @@ import type { Batch, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } f
 import { decodeBatch } from './batch.ts';
 import type { Committer } from './committer.ts';
 import type { OwnedPartition, Partitions } from './partitions.ts';
+import { whileCommitting } from './stall-watch.ts';
 
 /** A handler that never awaits I/O would block heartbeats, so the event loop gets a turn at this interval. */
 const YIELD_MS = 20;
@@ -100,14 +101,6 @@ export class HandlerDelivery {
     return true;
   }
 
-  /** A handler that waits for an unavailable coordinator is not stalled. */
-  #whileCommitting(commit: Promise<void>): Promise<void> {
-    this.#owned.progressAtMs = Number.POSITIVE_INFINITY;
-    return commit.finally(() => {
-      this.#owned.progressAtMs = nodeClock.monotonicMs();
-    });
-  }
-
   readonly #heartbeat = async (): Promise<void> => {
     if (this.#isTurnOver()) await nextTurn(nodeTimers);
   };
@@ -125,7 +118,7 @@ export class HandlerDelivery {
       const offset = Number(message.offset);
       await handler({ topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
       this.#resolve(offset);
-      if (committer.isDue) await this.#whileCommitting(committer.auto());
+      if (committer.isDue) await whileCommitting([this.#owned], committer.auto());
       if (this.#isTurnOver()) await nextTurn(nodeTimers);
     }
   }
@@ -147,9 +140,10 @@ export class HandlerDelivery {
       },
       commitOffsetsIfNecessary: async (offsets) => {
         if (!offsets && !committer.isDue) return;
-        await this.#whileCommitting(committer.commit(offsets ? flattenOffsets(offsets.topics) : undefined)).catch(
-          (error) => Promise.reject(convert(error)),
-        );
+        await whileCommitting(
+          [this.#owned],
+          committer.commit(offsets ? flattenOffsets(offsets.topics) : undefined),
+        ).catch((error) => Promise.reject(convert(error)));
       },
     });
     if (config.eachBatchAutoResolve ?? true) this.#resolve(this.#endOffset - 1);

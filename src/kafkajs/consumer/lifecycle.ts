@@ -10,9 +10,10 @@ import { causesOf, ensure } from '../convert-error.ts';
 import type { OffsetListener } from '../producer/transaction.ts';
 import type { RetryOptions } from '../types/config.ts';
 import type { ConsumerRunConfig } from '../types/consumer.ts';
-import { Runner, type RunnerOptions } from './runner.ts';
+import type { ConsumerContext } from './run-mode.ts';
+import { Runner } from './runner.ts';
 
-export interface LifecycleOptions extends Omit<RunnerOptions, 'onCrash'> {
+export interface LifecycleOptions extends ConsumerContext {
   readonly restartOnFailure: RetryOptions['restartOnFailure'];
   readonly offsetListeners: Set<OffsetListener>;
 }
@@ -54,7 +55,7 @@ export class Lifecycle {
   }
 
   health(): Health {
-    return this.#runner?.health() ?? healthOf([this.#failure?.message], ['the consumer is not running']);
+    return this.#runner?.mode.health() ?? healthOf([this.#failure?.message], ['the consumer is not running']);
   }
 
   async connect(): Promise<ClusterClient> {

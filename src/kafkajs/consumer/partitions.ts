@@ -9,10 +9,7 @@ import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offs
 import type { TimerHandle } from '../../runtime/runtime.ts';
 
 /** The client's consumer, or its worker. */
-export type PartitionClient = Pick<
-  Consumer,
-  'settings' | 'pause' | 'resume' | 'seek' | 'seekToBeginning' | 'commit' | 'close'
->;
+export type PartitionClient = Pick<Consumer, 'settings' | 'pause' | 'resume' | 'seek' | 'seekToBeginning'>;
 
 export class OwnedPartition implements TopicPartition {
   readonly topic: string;
@@ -24,6 +21,8 @@ export class OwnedPartition implements TopicPartition {
   startedAtMs = 0;
   /** When the running handler last started, finished a message or called `heartbeat`. */
   progressAtMs = 0;
+  /** The commits in flight for which the handler may be waiting. */
+  awaitedCommits = 0;
   /** The offset after the last processed message. */
   resolved: number | undefined;
   committed: number | undefined;

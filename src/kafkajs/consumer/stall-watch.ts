@@ -21,7 +21,9 @@ export class StallWatch {
   /** Describes a handler that has stalled, and logs that once. Returns undefined if there is none. */
   check(): string | undefined {
     const nowMs = nodeClock.monotonicMs();
-    const stalled = this.running.values().find(({ progressAtMs }) => nowMs - progressAtMs > this.#limitMs);
+    const stalled = this.running
+      .values()
+      .find((owned) => owned.awaitedCommits === 0 && nowMs - owned.progressAtMs > this.#limitMs);
     const text =
       stalled &&
       `the handler for ${stalled.topic}-${stalled.partition} has neither returned nor called heartbeat() for ${this.#limitMs} ms`;
@@ -29,4 +31,17 @@ export class StallWatch {
     this.#isLogged = text !== undefined;
     return text;
   }
+}
+
+/** The time that a handler waits for an unavailable coordinator does not count towards a stall. */
+export function whileCommitting(partitions: readonly OwnedPartition[], commit: Promise<void>): Promise<void> {
+  const startedMs = nodeClock.monotonicMs();
+  for (const owned of partitions) owned.awaitedCommits++;
+  return commit.finally(() => {
+    const nowMs = nodeClock.monotonicMs();
+    for (const owned of partitions) {
+      owned.awaitedCommits--;
+      owned.progressAtMs = Math.min(nowMs, owned.progressAtMs + nowMs - startedMs);
+    }
+  });
 }

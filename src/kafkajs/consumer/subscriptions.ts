@@ -15,6 +15,11 @@ export class Subscriptions {
     return [...new Set([...this.#names.keys(), ...this.#matched.keys()])];
   }
 
+  /** The list of names, and each pattern. */
+  get asGiven(): (string[] | RegExp)[] {
+    return [[...this.#names.keys()], ...this.#patterns.keys()];
+  }
+
   get hasPatterns(): boolean {
     return this.#patterns.size > 0;
   }

@@ -1,16 +1,19 @@
 /** Adapts a run with the `worker` option to the client's worker, which then schedules, retries and commits. */
 import { asError } from '../../base/as-error.ts';
-import type { ConsumerRecord } from '../../client/consumer/record.ts';
-import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import { processingConfigOf } from '../../client/options/worker-options.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { ConsumerRecord, RebalanceListener } from '../../client/consumer/record.ts';
+import { OffsetSpec } from '../../client/offsets.ts';
+import { checkWorkerTopics, processingConfigOf } from '../../client/options/worker-options.ts';
+import type { Health } from '../../client/worker/health.ts';
 import type { Handler, HandlerContext } from '../../client/worker/settings.ts';
-import type { Worker } from '../../client/worker/worker.ts';
+import { Worker } from '../../client/worker/worker.ts';
 import { ensure } from '../convert-error.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { checkMessages, recordOf } from '../producer/records.ts';
-import type { ConsumerRunConfig, KafkaMessage, WorkerMessagePayload, WorkerRunConfig } from '../types/consumer.ts';
+import type { KafkaMessage, WorkerMessagePayload, WorkerRunConfig } from '../types/consumer.ts';
 import { headersOf } from './batch.ts';
 import type { PartitionClient } from './partitions.ts';
+import type { RunContext, RunMode } from './run-mode.ts';
 
 /** The options of `run` that have no meaning for a worker, and what to use instead. */
 const REPLACED = {
@@ -20,17 +23,61 @@ const REPLACED = {
   autoCommitThreshold: 'worker.commitIntervalMs',
 } as const;
 
-type SetPaused = (topic: string, partitions: number[], isPaused: boolean) => void;
-export type WorkerPlan = ReturnType<typeof processingConfigOf> & { readonly handler: Handler<unknown, unknown> };
+type WorkerPlan = ReturnType<typeof processingConfigOf> & { readonly handler: Handler<unknown, unknown> };
 
-/** Returns undefined if the run does not have the option. Throws if it is invalid. */
-export function planWorker(
-  config: ConsumerRunConfig,
-  settings: Partial<ConsumerSettings>,
-  setPaused: SetPaused,
-): WorkerPlan | undefined {
-  const { worker, eachMessage } = config as Partial<WorkerRunConfig>;
-  if (worker == null) return undefined;
+export class WorkerRun implements RunMode {
+  readonly #context: RunContext;
+  readonly #plan: WorkerPlan;
+  #worker: Worker | undefined;
+
+  /** Throws if the options are invalid. */
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#plan = planWorker(context);
+  }
+
+  get isLive(): boolean {
+    return this.#worker?.isLive ?? true;
+  }
+
+  health(): Health | undefined {
+    return this.#worker?.health();
+  }
+
+  consume(cluster: ClusterClient): Promise<void> {
+    const { subscriptions, partitions, onAssigned, startRevoking, onCommitted } = this.#context;
+    const listener: RebalanceListener = {
+      onAssigned: (added) => onAssigned(worker.consumer, added),
+      onRevoked: (revoked) => {
+        for (const owned of this.#context.isRunning() ? startRevoking(revoked) : partitions.all)
+          partitions.remove(owned);
+      },
+    };
+    const worker = new Worker(cluster, { ...this.#plan, topics: subscriptions.topics, listener, onCommitted });
+    this.#worker = worker;
+    partitions.client = partitionClientOf(worker);
+    return worker.done;
+  }
+
+  resubscribe(): void {
+    this.#worker?.subscribe(this.#context.subscriptions.topics);
+  }
+
+  commit(): Promise<void> {
+    return Promise.reject(new KafkaJSNonRetriableError('A run with worker commits by itself; remove commitOffsets'));
+  }
+
+  async stop(): Promise<void> {
+    await this.#worker?.close({ timeoutMs: this.#context.settings.rebalanceTimeoutMs });
+  }
+}
+
+function planWorker({ config, settings, subscriptions, maxPollIntervalMs, setPaused }: RunContext): WorkerPlan {
+  const { worker, eachMessage } = config as object as WorkerRunConfig;
+  ensure(
+    maxPollIntervalMs === undefined,
+    'maxPollInterval cannot be combined with worker; use worker.handlerTimeoutMs',
+  );
   for (const [name, instead] of Object.entries(REPLACED)) {
     ensure(config[name as keyof typeof REPLACED] == null, `${name} cannot be combined with worker; use ${instead}`);
   }
@@ -39,6 +86,7 @@ export function planWorker(
   const handler: Handler = (record, context) => eachMessage(payloadOf(record, context, setPaused));
   try {
     const plan = processingConfigOf(worker, settings);
+    for (const topics of subscriptions.asGiven) checkWorkerTopics(topics, plan.settings);
     const { isRetriable = (error: Error & { retriable?: boolean }) => error.retriable !== false } = plan.settings;
     return { ...plan, settings: { ...plan.settings, isRetriable }, handler: handler as WorkerPlan['handler'] };
   } catch (error) {
@@ -49,7 +97,11 @@ export function planWorker(
 const heartbeat = async (): Promise<void> => {};
 
 /** All fields are the object's own, because frameworks and tracers copy the payload. */
-function payloadOf(record: ConsumerRecord, context: HandlerContext, setPaused: SetPaused): WorkerMessagePayload {
+function payloadOf(
+  record: ConsumerRecord,
+  context: HandlerContext,
+  setPaused: RunContext['setPaused'],
+): WorkerMessagePayload {
   const { topic, partition, key, value } = record;
   const [offset, timestamp, headers] = [String(record.offset), String(record.timestamp), headersOf(record.headers)];
   return {
@@ -75,22 +127,14 @@ function payloadOf(record: ConsumerRecord, context: HandlerContext, setPaused: S
   };
 }
 
-export function partitionClientOf(worker: Worker): PartitionClient {
-  const { consumer } = worker;
+function partitionClientOf(worker: Worker): PartitionClient {
   return {
-    settings: consumer.settings,
+    settings: worker.consumer.settings,
     pause: (partitions) => worker.pause(partitions),
     resume: (partitions) => worker.resume(partitions),
-    close: (options) => worker.close(options),
-    seek: (topic, partition, offset) => {
-      consumer.seek(topic, partition, offset);
-      worker.restart({ topic, partition });
-    },
+    seek: (topic, partition, offset) => worker.seek({ topic, partition }, offset),
     seekToBeginning: (partitions = []) => {
-      consumer.seekToBeginning(partitions);
-      for (const partition of partitions) worker.restart(partition);
+      for (const partition of partitions) worker.seek(partition, OffsetSpec.earliest);
     },
-    commit: () =>
-      Promise.reject(new KafkaJSNonRetriableError('A run with worker commits by itself; remove commitOffsets')),
   };
 }

@@ -8,7 +8,7 @@ import { sendfileObstacle } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const LINGER_MS = 250;
-/** Below this size, a file range's extra system calls and packets cost more than copying it: half as much again at 32 KiB. */
+/** Below this size, a file range's extra system calls and packets cost more than copying it: 50% more at 32 KiB. */
 const MIN_FILE_RANGE_BYTES = 128 * 1024;
 /**
  * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more

@@ -54,7 +54,7 @@ interface PoolThread<Task> {
 }
 
 /** Returns the ticket's task the first time, and then null. */
-function redeem<Task>(ticket: Ticket<Task>): Task | null {
+function takeTask<Task>(ticket: Ticket<Task>): Task | null {
   const { task } = ticket;
   ticket.task = null;
   return task;
@@ -108,7 +108,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   }
 
   #cancel(ticket: Ticket<PoolTask<Input, Output>>): void {
-    const task = redeem(ticket);
+    const task = takeTask(ticket);
     if (task === null) return;
     const others = this.#waiting.get(task.owner)?.filter((other) => other !== ticket) ?? [];
     if (others.length === 0) this.#waiting.delete(task.owner);
@@ -177,7 +177,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     if (response.length > 0) this.#restartDelayMs = MIN_RESTART_DELAY_MS;
     this.#dispatch();
     for (const [index, ticket] of tickets.entries()) {
-      redeem(ticket)?.done(response[index]?.output ?? null, response[index]?.tookMs ?? 0);
+      takeTask(ticket)?.done(response[index]?.output ?? null, response[index]?.tookMs ?? 0);
     }
   }
 
@@ -200,7 +200,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   #returnAll(running: readonly Ticket<PoolTask<Input, Output>>[]): void {
     const tickets = [running, ...this.#waiting.values()].flat();
     this.#waiting.clear();
-    for (const ticket of tickets) redeem(ticket)?.done(null, 0);
+    for (const ticket of tickets) takeTask(ticket)?.done(null, 0);
   }
 
   /** The thread exits by itself, because not every runtime can safely terminate one that is in native code. */

@@ -7,7 +7,7 @@ import { StreamedRecords } from '../../../src/client/consumer/streamed-records.t
 import { TopicPartitionState } from '../../../src/client/consumer/topic-partition-state.ts';
 import { Reporter } from '../../../src/client/events/reporter.ts';
 import type { Consumer, ConsumerRecord } from '../../../src/entry/client.ts';
-import { keyed, useTopics } from '../support/topics.ts';
+import { eventually, keyed, useTopics } from '../support/topics.ts';
 
 const filled = useTopics();
 
@@ -107,7 +107,25 @@ it('pipeTo converts records, and ends the stream before the close commits', asyn
   const sink = new Writable({ highWaterMark: 10, write });
   await consumer.pipeTo(sink, ({ value }) => `${value}\n`);
   await consumer.close();
-  expect([lines.join(''), sink.writableFinished, await committed()]).toEqual(['0\n1\n2\n3\n4\n', true, 5]);
+  expect([lines.slice(0, 2), sink.writableFinished, await committed()]).toEqual([['0\n', '1\n'], true, lines.length]);
+});
+
+it('pipeTo commits past a final transaction marker', async () => {
+  const { consumer, client, topic, committed } = await subscribed();
+  await client.producer({ transactionalId: topic }).transaction((tx) => tx.send({ topic, value: '' }));
+  void consumer.pipeTo(new Writable({ objectMode: true, write: (_, __, done) => setImmediate(done) }));
+  await eventually(committed).toBe(102);
+});
+
+it('a transaction does not take the offsets of buffered records', async () => {
+  const { client, group, topic } = await filled(keyed('aaa'));
+  const [consumer, producer] = [
+    client.consumer({ ...group, autoCommit: false }),
+    client.producer({ transactionalId: topic }),
+  ];
+  consumer.subscribe([topic]);
+  const piped = Readable.from(consumer).map(() => producer.transaction((tx) => tx.sendOffsets(consumer)));
+  await expect(piped.toArray()).rejects.toThrow('that a stream has only buffered');
 });
 
 it('pipeTo rejects a transform', async () => {

@@ -86,6 +86,20 @@ describe('dead letters', () => {
     expect(seen).toEqual(['1 dead-letter', '1 dead-letter']);
   });
 
+  it.each([
+    [{ message: 'bad request', status: 400 }, 'bad request'],
+    [Object.create(null), '[Object: null prototype] {}'],
+    [undefined, 'undefined'],
+  ])('describe a thrown %j, and ignore assignments to the record', async (thrown, message) => {
+    const { start, topic, read } = await filled(keyed('x'));
+    start({
+      deadLetterTopic: true,
+      handler: (record) => Object.assign(record, { value: {} }) && Promise.reject(thrown),
+    });
+    const [letter] = (await read(`${topic}-dlt`, 1)) as [ConsumerRecord];
+    expect(`${letter.value} ${headersOf(letter)['kafka_dlt-exception-message']}`).toBe(`0 ${message}`);
+  });
+
   it('fit even if the record had the largest size', async () => {
     const { start, committed } = await filled([{ value: Buffer.alloc(1_048_400) }]);
     start({ handler: () => Promise.reject('€'.repeat(1e6)), retryTopicDelaysMs: [1], isRetriable: () => false });

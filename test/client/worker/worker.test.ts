@@ -76,6 +76,16 @@ describe('scheduling', () => {
     },
   );
 
+  it('keeps a share of the buffer for each partition', async () => {
+    const stuck = Array.from({ length: 9 }, (_, index) => keyed('s'.repeat(120), index + 1)).flat();
+    const { start, client, topic } = await filled(stuck, 10);
+    const worker = start({ concurrency: 50, maxBufferedRecords: 200, handler: () => new Promise(() => {}) });
+    await eventually(() => worker.health().running).toBe(9);
+    await client.producer().sendAll(topic, keyed('abcdefghijklmnop'));
+    await eventually(() => worker.health().running).toBe(19);
+    expect(worker.health().buffered).toBeLessThanOrEqual(200);
+  });
+
   it('starts no handler while it is paused, also in partitions that are assigned later', async () => {
     const { start, client, committed } = await filled(keyed('ab'));
     const worker = start({});
@@ -202,6 +212,46 @@ describe('output', () => {
     release();
     expect((await read(out, 4)).map(({ value }) => value).join('')).toBe('asbc');
   });
+
+  it('counts against the buffer, and is divided between transactions', async () => {
+    const { start, topic, read, committed } = await filled(keyed(`s${'a'.repeat(39)}`));
+    const { handler, release } = slowKey();
+    const [out, scratch] = [`${topic}-out`, Buffer.alloc(100_000)];
+    const worker = start({
+      transactionalId: topic,
+      concurrency: 3,
+      maxBufferedBytes: 2_000_000,
+      handler: (record, { send }) =>
+        handler(record).then(() => send({ topic: out, value: scratch.fill(record.offset) })),
+    });
+    await eventually(() => worker.health()).toMatchObject({ processed: 10, running: 1 });
+    release();
+    await eventually(committed).toBe(40);
+    const records = await read(out, 40);
+    expect(records.map(({ value }) => value?.[0])).toEqual([...records.keys()]);
+    // A marker follows the first three records.
+    expect(records[3]?.offset).toBe(4);
+  });
+
+  it.each([undefined, 'missing'])(
+    'fails its attempt if its target is missing (transactionalId: %s)',
+    async (transactionalId) => {
+      const { start, topic, committed } = await filled(keyed('aa'));
+      const errors: string[] = [];
+      start({
+        ...{
+          transactionalId,
+          maxAttempts: 1,
+          deadLetterTopic: true,
+          producer: { allowAutoCreate: false, maxBlockMs: 300 },
+        },
+        handler: ({ offset }, { send }) => send({ topic: offset === 0 ? 'nowhere' : topic, partition: 7, value: '' }),
+        onFailure: ({ error }) => errors.push(error.message),
+      });
+      await eventually(committed).toBe(2);
+      expect(errors).toEqual(['topic nowhere does not exist; create it', `topic ${topic} has no partition 7`]);
+    },
+  );
 
   it('stops a worker whose transactional id another one has taken', async () => {
     const { start, client, topic } = await filled([]);

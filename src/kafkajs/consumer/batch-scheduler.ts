@@ -28,7 +28,7 @@ const BUGS: ReadonlySet<string> = new Set(['RangeError', 'ReferenceError', 'Synt
  */
 const HOLD_DELAY_MS = 100;
 
-export interface WorkersContext extends DeliveryContext {
+export interface SchedulerContext extends DeliveryContext {
   readonly retry: RetryPolicy;
   readonly logger: Logger;
   readonly stalls: StallWatch;
@@ -37,14 +37,14 @@ export interface WorkersContext extends DeliveryContext {
   readonly onIdle: () => void;
 }
 
-export class Workers {
-  readonly #context: WorkersContext;
+export class BatchScheduler {
+  readonly #context: SchedulerContext;
   /** The partitions with queued records, the longest waiting first. */
   readonly #waiting = new Set<OwnedPartition>();
   #free: number;
   #lastCommit: Promise<void> = Promise.resolve();
 
-  constructor(context: WorkersContext) {
+  constructor(context: SchedulerContext) {
     this.#context = context;
     this.#free = Math.max(1, Number(context.config.partitionsConsumedConcurrently) || 1);
   }
