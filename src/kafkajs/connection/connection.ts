@@ -2,6 +2,7 @@
  * The connections of one producer, consumer or admin client. A ClusterClient cannot be reopened, so each `open` after a
  * `close` creates a new one.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
@@ -11,6 +12,7 @@ import { convertError, ensure, protocolError } from '../convert-error.ts';
 import { KafkaJSConnectionError } from '../errors.ts';
 import type { Emitter } from '../events.ts';
 import { FOREVER_MS, RetryPolicy } from '../retry.ts';
+import type { TracerHooks } from '../tracer-hooks.ts';
 import type { PartitionMetadata } from '../types/cluster.ts';
 import type { KafkaConfig, Logger, RetryOptions } from '../types/config.ts';
 import { type Observer, openObservedLink } from './observed-link.ts';
@@ -59,6 +61,10 @@ export class Connection {
   readonly callTimeoutMs: number;
   readonly metadataMaxAgeMs: number;
   readonly allowAutoCreate: boolean;
+  readonly tracerHooks: TracerHooks = {
+    clusterId: () => this.#cluster?.metadata.clusterId ?? undefined,
+    isInstrumented: () => false,
+  };
   observer: Observer | undefined;
   readonly #config: KafkaConfig;
   readonly #maxInFlight: number | undefined;

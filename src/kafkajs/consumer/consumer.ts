@@ -1,4 +1,5 @@
 /** The object that `kafka.consumer()` returns: argument checks and the mapping of options to the client's settings. */
+
 import type { GroupAssignor } from '../../client/consumer/group/assignors.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import type { Health } from '../../client/worker/health.ts';
@@ -9,6 +10,7 @@ import { CONSUMER_EVENTS, Emitter } from '../events.ts';
 import { parseOffset } from '../offset-text.ts';
 import type { OffsetListener } from '../producer/transaction.ts';
 import { FOREVER_MS } from '../retry.ts';
+import { TRACER_HOOKS, type WithTracerHooks } from '../tracer-hooks.ts';
 import type { TopicPartitionOffset } from '../types/cluster.ts';
 import type { KafkaConfig, Logger } from '../types/config.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
@@ -111,7 +113,7 @@ export function createConsumer(
   config: ConsumerConfig,
   rootLogger: Logger,
   offsetListeners: Set<OffsetListener>,
-): WithHealth {
+): WithTracerHooks<WithHealth> {
   const { groupId, partitionAssigners = [PartitionAssigners.roundRobin] } = config;
   const logger = rootLogger.namespace('Consumer');
   const emitter = new Emitter('consumer', CONSUMER_EVENTS, logger);
@@ -134,6 +136,7 @@ export function createConsumer(
 
   return {
     [HEALTH]: () => lifecycle.health(),
+    [TRACER_HOOKS]: connection.tracerHooks,
     events: CONSUMER_EVENTS,
     on: emitter.on,
     logger: () => logger,

@@ -1,8 +1,10 @@
 /** The object that `kafka.producer()` returns. Its methods do not use `this`, so programs may detach and wrap them. */
+
 import { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { KafkaJSError } from '../errors.ts';
 import { Emitter, PRODUCER_EVENTS } from '../events.ts';
+import { TRACER_HOOKS, type WithTracerHooks } from '../tracer-hooks.ts';
 import type { KafkaConfig, Logger } from '../types/config.ts';
 import type { Producer, ProducerBatch, ProducerConfig, Transaction } from '../types/producer.ts';
 import { Partitioners } from './partitioners.ts';
@@ -27,7 +29,7 @@ export function createProducer(
   config: ProducerConfig,
   rootLogger: Logger,
   onOffsets: OffsetListener,
-): Producer {
+): WithTracerHooks<Producer> {
   const { idempotent = false, transactionalId } = config;
   const logger = rootLogger.namespace('Producer');
   const emitter = new Emitter('producer', PRODUCER_EVENTS, logger);
@@ -72,6 +74,7 @@ export function createProducer(
   };
 
   return {
+    [TRACER_HOOKS]: connection.tracerHooks,
     events: PRODUCER_EVENTS,
     on: emitter.on,
     logger: () => logger,

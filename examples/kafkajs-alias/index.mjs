@@ -1,2 +1,0 @@
-export * from 'kts/kafkajs';
-export { default } from 'kts/kafkajs';
