@@ -53,6 +53,7 @@ import { type WorkerOptions, workerConfigOf } from '../client/options/worker-opt
 import { Producer } from '../client/producer/producer.ts';
 import type { Data } from '../client/producer/record.ts';
 import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
+import { enableTracing } from '../client/tracing/tracing.ts';
 import { Worker } from '../client/worker/worker.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
@@ -224,6 +225,7 @@ export type { ShareRecord } from '../client/share-consumer/record.ts';
 export type { ShareConsumerSettings } from '../client/share-consumer/settings.ts';
 export type { AcknowledgeOutcomes, ShareConsumer } from '../client/share-consumer/share-consumer.ts';
 export { clientInstanceId } from '../client/telemetry/client-instance-id.ts';
+export type { TracingOptions } from '../client/tracing/tracing.ts';
 export { UnreachableError } from '../client/unreachable-error.ts';
 export { HandlerTimeoutError, RecordFailedError } from '../client/worker/errors.ts';
 export type { Health, WorkerHealth } from '../client/worker/health.ts';
@@ -268,9 +270,11 @@ function throwFirst(outcomes: ReadonlyMap<string, KafkaError | null>): void {
   for (const error of outcomes.values()) if (error !== null) throw error;
 }
 
-function newCluster({ settings, logger }: ConnectConfig, isShared = false): ClusterClient {
+function newCluster({ settings, logger, tracing }: ConnectConfig, isShared = false): ClusterClient {
   const reporting = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
-  return new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...reporting });
+  const cluster = new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...reporting });
+  enableTracing(cluster, tracing);
+  return cluster;
 }
 
 interface Closing {
@@ -290,9 +294,9 @@ export class Client implements AsyncDisposable {
   /** @internal For `kts/plugin`: Java's properties, which override the options. */
   constructor(options: ConnectOptions, java: { properties: ClientProperties; warn: (line: string) => void });
   constructor(options: ConnectOptions = {}, java?: { properties: ClientProperties; warn: (line: string) => void }) {
-    const { settings, logger } = connectConfigOf(options);
+    const { settings, logger, tracing } = connectConfigOf(options);
     const overrides = java && readProperties('admin', java.properties, java.warn).settings;
-    this.#cluster = newCluster({ settings: { ...settings, ...overrides }, logger }, true);
+    this.#cluster = newCluster({ settings: { ...settings, ...overrides }, logger, tracing }, true);
     this.#admin = new Admin(this.#cluster);
   }
 
@@ -450,6 +454,8 @@ export interface FromPropertiesOptions {
   readonly warn?: (line: string) => void;
   /** The same as the `logger` option of `connect`. */
   readonly logger?: Logger | null;
+  /** The same as the `tracing` option of `connect`. */
+  readonly tracing?: ConnectOptions['tracing'];
 }
 
 function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
@@ -480,9 +486,9 @@ function fromProperties(
   options: FromPropertiesOptions,
   isShared = false,
 ) {
-  const { warn = emitWarning, logger } = checkOptions('createAdmin()', options);
+  const { warn = emitWarning, logger, tracing } = checkOptions('createAdmin()', options);
   const { values, settings } = readProperties(kind, properties, warn);
-  return { values, cluster: newCluster({ settings, logger }, isShared) };
+  return { values, cluster: newCluster({ settings, logger, tracing }, isShared) };
 }
 
 /** Creates a producer from Java's configuration properties. It has its own connections, which close with it. */
@@ -490,9 +496,9 @@ export function createProducer<K = Data, V = Data>(
   properties: ClientProperties,
   options: AnyProducerOptions<K, V> & FromPropertiesOptions = {},
 ): Producer<K, V> {
-  const { warn, logger, ...rest } = { ...options };
+  const { warn, logger, tracing, ...rest } = { ...options };
   const own = producerSettingsOf(rest);
-  const { values, cluster } = fromProperties('producer', properties, { warn, logger });
+  const { values, cluster } = fromProperties('producer', properties, { warn, logger, tracing });
   const settings = checkProducer({ batchBytes: JAVA_BATCH_BYTES, ...producerSettings(values), ...own });
   return new Producer<K, V>(cluster, settings, () => cluster.close());
 }
@@ -502,9 +508,9 @@ export function createConsumer<K = Buffer, V = Buffer>(
   properties: ClientProperties,
   options: AnyConsumerOptions<K, V> & FromPropertiesOptions = {},
 ): Consumer<K, V> {
-  const { warn, logger, ...rest } = { ...options };
+  const { warn, logger, tracing, ...rest } = { ...options };
   const own = consumerSettingsOf(rest);
-  const { values, cluster } = fromProperties('consumer', properties, { warn, logger });
+  const { values, cluster } = fromProperties('consumer', properties, { warn, logger, tracing });
   const settings = checkConsumer({ ...consumerSettings(values), ...own });
   return new Consumer<K, V>(cluster, settings, () => cluster.close());
 }
@@ -514,8 +520,8 @@ export function createWorker<K = Buffer, V = Buffer>(
   properties: ClientProperties,
   options: WorkerOptions<K, V> & FromPropertiesOptions,
 ): Worker {
-  const { warn, logger, ...rest } = { ...options };
-  const { values, cluster } = fromProperties('consumer', properties, { warn, logger }, true);
+  const { warn, logger, tracing, ...rest } = { ...options };
+  const { values, cluster } = fromProperties('consumer', properties, { warn, logger, tracing }, true);
   return new Worker(cluster, workerConfigOf(rest, consumerSettings(values)), () => cluster.close());
 }
 
@@ -524,9 +530,9 @@ export function createShareConsumer<K = Buffer, V = Buffer>(
   properties: ClientProperties,
   options: AnyShareConsumerOptions<K, V> & FromPropertiesOptions = {},
 ): ShareConsumer<K, V> {
-  const { warn, logger, ...rest } = { ...options };
+  const { warn, logger, tracing, ...rest } = { ...options };
   const own = shareConsumerSettingsOf(rest);
-  const { values, cluster } = fromProperties('share consumer', properties, { warn, logger });
+  const { values, cluster } = fromProperties('share consumer', properties, { warn, logger, tracing });
   const settings = checkShareConsumer({ ...shareConsumerSettings(values), ...own });
   return new ShareConsumer<K, V>(cluster, settings, () => cluster.close());
 }

@@ -2,6 +2,7 @@
  * Sends requests to the brokers of one cluster. A request is retried after connection failures until a response arrives
  * or its deadline passes, so every call completes. `metadata` caches what the responses report about the cluster.
  */
+
 import { type Address, addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
 import { type Link, LinkError, type OpenLink } from '../../network/client/link.ts';
@@ -16,6 +17,7 @@ import { toKafkaError } from '../error-text.ts';
 import { Reporter, type ReporterOptions } from '../events/reporter.ts';
 import { type ClientSettings, DEFAULT_SETTINGS } from '../settings.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
+import type { Tracing } from '../tracing/tracing.ts';
 import {
   ControllerListenerError,
   isUnreachable,
@@ -83,6 +85,8 @@ export class ClusterClient {
   readonly metadata = new Metadata();
   readonly telemetry: Telemetry;
   readonly memberCheckMs: number | undefined;
+  /** @internal Set only for the clients of the library's users. */
+  tracing: Tracing | undefined;
   readonly #connections: ClusterConnections;
   readonly #isShared: boolean;
   readonly #onResponse: ClusterClientOptions['onResponse'];

@@ -20,6 +20,7 @@ import {
 } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
 import { checkDeserializers } from '../serde-checks.ts';
+import type { ConsumerTracing } from '../tracing/consumer-tracing.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { checkedPartitions, checkOffset, checkTopics } from './argument-checks.ts';
 import { CLOSE_TIMEOUT_MS, drainTimeoutMs } from './close-timeouts.ts';
@@ -58,6 +59,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly #reader: RecordReader<K, V>;
   readonly #delivered: DeliveredRecords;
   readonly #poller: Poller;
+  readonly #tracing: ConsumerTracing | undefined;
   readonly #onClose: () => void;
   #subscription: GroupSubscription | undefined;
   /** The position that `nextBatches` set last. A seek replaces the object, even with the same offset. */
@@ -74,6 +76,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     const exclusive = settings.exclusive ?? settings.isAlone ?? DEFAULT_CONSUMER_SETTINGS.exclusive;
     this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings, exclusive, isAlone: exclusive };
     checkDeserializers(this.settings);
+    this.#tracing = cluster.tracing?.consumer(this.settings.groupId);
     this.#poller = new Poller({
       cluster,
       isClosed: () => this.#closed,
@@ -357,7 +360,20 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * The records count as consumed with the next poll, or when `done` is called. Records that are not consumed when the
    * consumer closes are delivered to the group again.
    */
-  async poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
+  poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
+    const polling = this.#poll(timeoutMs);
+    return this.#tracing?.isActive ? this.#tracing.poll(polling) : polling;
+  }
+
+  /**
+   * Calls `work` with the record's `process` span active, so that its spans and sends continue the record's trace.
+   * Without OpenTelemetry, it only calls `work`.
+   */
+  async trace<T>(record: ConsumerRecord<K, V>, work: () => PromiseLike<T> | T): Promise<T> {
+    return this.#tracing?.isActive ? this.#tracing.trace(record, work) : work();
+  }
+
+  async #poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
     this.#delivered.consume(this.#now());
     const records = (await this.#polling(timeoutMs, () => this.#collect())) ?? [];
     return intercept(this.settings.interceptors, records);
@@ -427,6 +443,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       clock: this.cluster.runtime.clock,
       delivered: this.#delivered,
       reader: this.#reader,
+      tracing: this.#tracing,
       isQuick: this.#poller.isRecent,
       poll: (take) => this.#polling(CHECK_INTERVAL_MS, take),
       checkHasTopics: () => {

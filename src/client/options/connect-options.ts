@@ -1,7 +1,9 @@
 /** Converts the options of `connect` to settings. */
+
 import { ConfigError } from '../../config/config-error.ts';
 import type { Logger } from '../events/logger.ts';
 import type { ClientSettings } from '../settings.ts';
+import type { TracingOptions } from '../tracing/tracing.ts';
 import { checkOptions } from './check-options.ts';
 import type { Options } from './option.ts';
 import { type SecurityOptions, securityOf } from './security-options.ts';
@@ -17,22 +19,25 @@ export interface ConnectOptions
    * emitted when no broker is reachable. Null disables all messages.
    */
   readonly logger?: Logger | null | undefined;
+  /** By default, the client emits spans and metrics while an OpenTelemetry SDK is registered. False turns that off. */
+  readonly tracing?: boolean | TracingOptions | undefined;
 }
 
 export interface ConnectConfig {
   readonly settings: Partial<ClientSettings>;
   readonly logger: Logger | null | undefined;
+  readonly tracing: ConnectOptions['tracing'];
 }
 
 export function connectConfigOf(options: ConnectOptions): ConnectConfig {
-  const { logger, bootstrapServers, tls, sasl, ...rest } = checkOptions('connect()', options);
+  const { logger, tracing, bootstrapServers, tls, sasl, ...rest } = checkOptions('connect()', options);
   const settings = { ...rest, security: securityOf({ ...(tls && { tls }), ...(sasl && { sasl }) }) };
   if (bootstrapServers !== undefined) {
-    return { logger, settings: { ...settings, bootstrapServers: [bootstrapServers].flat().join(',') } };
+    return { logger, tracing, settings: { ...settings, bootstrapServers: [bootstrapServers].flat().join(',') } };
   }
   // An undefined value usually comes from an unset environment variable, and must not select the default cluster.
   if ('bootstrapServers' in options) {
     throw new ConfigError('bootstrapServers is undefined; set it, or omit the option to use localhost:9092');
   }
-  return { logger, settings };
+  return { logger, tracing, settings };
 }

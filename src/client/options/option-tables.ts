@@ -23,6 +23,11 @@ const isLogger = (value: unknown) =>
   value === null ||
   (isObject(value) && ['debug', 'info', 'warn', 'error'].every((level) => typeof value[level] === 'function'));
 
+const isTracing = (value: unknown) =>
+  isObject(value)
+    ? Object.entries(value).every(([name, given]) => name === 'recordKeys' && typeof (given ?? true) === 'boolean')
+    : typeof value === 'boolean';
+
 const isAssignor = (value: unknown) =>
   isText(value)
     ? ASSIGNORS.has(value)
@@ -31,7 +36,8 @@ const isAssignor = (value: unknown) =>
 const isReset = (value: unknown) =>
   isObject(value) ? Number(value['durationMs']) >= 0 : ['earliest', 'latest', 'none'].includes(value as string);
 
-type ConnectRows = Omit<ClientSettings, 'security'> & SecurityOptions & { readonly logger: Logger | null };
+type ConnectRows = Omit<ClientSettings, 'security'> &
+  SecurityOptions & { readonly logger: Logger | null; readonly tracing: unknown };
 
 export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   bootstrapServers: custom(
@@ -78,12 +84,14 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'logCreator',
     'logLevel',
   ),
+  tracing: custom('true, false or { recordKeys: false }', isTracing),
 };
 
 /** The options that createProducer, createConsumer and createAdmin take in addition to Java's configuration. */
 export const PROPERTIES_OPTIONS = {
   warn: callable('console.warn'),
   logger: CONNECT_OPTIONS.logger,
+  tracing: CONNECT_OPTIONS.tracing,
 };
 
 export const PRODUCER_OPTIONS: OptionTable<ProducerSettings> = {

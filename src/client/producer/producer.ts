@@ -168,7 +168,7 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
       const waiter = new SendWaiter(timestamp, resolve, reject);
       const { interceptors } = this.settings;
       const sent = interceptors.length === 0 ? record : this.#intercept(record, waiter);
-      this.#accept(sent.topic, sent, timestamp, waiter);
+      this.#acceptOne(sent, timestamp, waiter, record);
     });
   }
 
@@ -182,17 +182,18 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
         throw new TypeError(`sendAll expects a list of records, not ${describeValue(records)}`);
       const now = this.cluster.runtime.clock.nowMs();
       const group = new RangeWaiter(records.length, resolve, reject);
-      const isPlain = this.settings.interceptors.length === 0;
+      if (this.settings.interceptors.length === 0) {
+        const { tracing } = this.cluster;
+        const [sent, waiter] = tracing?.isActive ? tracing.producer.wrap(topic, records, group) : [records, group];
+        for (const record of sent) this.#accept(topic, record, record.timestamp ?? now, waiter);
+        return;
+      }
       for (const record of records) {
         const timestamp = record.timestamp ?? now;
-        if (isPlain) {
-          this.#accept(topic, record, timestamp, group);
-          continue;
-        }
         const stored = (metadata: RecordMetadata) => group.stored(metadata);
         const waiter = new SendWaiter(timestamp, stored, (error) => group.failed(error));
         const sent = this.#intercept({ ...record, topic }, waiter);
-        this.#accept(sent.topic, sent, timestamp, waiter);
+        this.#acceptOne(sent, timestamp, waiter, record);
       }
     });
   }
@@ -258,6 +259,15 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     }
     waiter.intercepted(this.settings.interceptors, current);
     return current;
+  }
+
+  /** Tracing follows the interceptors, which may change the topic or add a trace context themselves. */
+  #acceptOne(record: AnyRecord, timestamp: number, waiter: Waiter, source: object): void {
+    const { tracing } = this.cluster;
+    if (tracing?.isActive) {
+      const [[copy = record], traced] = tracing.producer.wrap(record.topic, [record], waiter, source);
+      this.#accept(record.topic, copy, timestamp, traced);
+    } else this.#accept(record.topic, record, timestamp, waiter);
   }
 
   /** Encodes the record immediately if possible, and otherwise queues it behind the topic's waiting records. */
@@ -372,10 +382,12 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
    * the function's exception or with a TransactionError.
    */
   transaction<T>(work: (transaction: Transaction<K, V>) => Promise<T> | T): Promise<T> {
-    if (this.#runner === undefined) return Promise.reject(withoutTransactions());
+    const runner = this.#runner;
+    if (runner === undefined) return Promise.reject(withoutTransactions());
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     if (this.#closing !== undefined) return Promise.reject(producerClosed());
-    return this.#runner.run(work);
+    const { tracing } = this.cluster;
+    return tracing?.isActive ? tracing.producer.transaction().run(() => runner.run(work)) : runner.run(work);
   }
 
   /**

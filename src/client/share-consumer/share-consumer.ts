@@ -16,6 +16,7 @@ import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { checkList } from '../options/option.ts';
 import { checkDeserializers } from '../serde-checks.ts';
+import type { ConsumerTracing } from '../tracing/consumer-tracing.ts';
 import { isRetriable, isUnreachable } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import {
@@ -47,6 +48,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   /** The effective settings, including defaults. */
   readonly settings: ShareConsumerSettings;
   readonly #member: ShareMember;
+  readonly #tracing: ConsumerTracing | undefined;
   readonly #onClosed: () => void;
   readonly #signal: Signal;
   readonly #pollTimes: PollTimes;
@@ -84,6 +86,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.cluster = cluster;
     this.settings = { ...DEFAULT_SHARE_CONSUMER_SETTINGS, ...settings };
     checkDeserializers(this.settings);
+    this.#tracing = cluster.tracing?.consumer(this.settings.groupId);
     this.#pollTimes = new PollTimes(cluster.runtime.clock);
     const { takeIdleRatio } = this.#pollTimes;
     const labels = { group_id: settings.groupId, client_rack: this.settings.rack ?? undefined };
@@ -139,7 +142,20 @@ export class ShareConsumer<K = Buffer, V = Buffer> implements AsyncDisposable {
    * Returns the records that this member has acquired, waiting up to `timeoutMs` for the first. Each record stays
    * locked until it is acknowledged, or for the group's `share.record.lock.duration.ms`.
    */
-  async poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
+  poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
+    const polling = this.#poll(timeoutMs);
+    return this.#tracing?.isActive ? this.#tracing.poll(polling) : polling;
+  }
+
+  /**
+   * Calls `work` with the record's `process` span active, so that its spans and sends continue the record's trace.
+   * Without OpenTelemetry, it only calls `work`.
+   */
+  async trace<T>(record: ShareRecord<K, V>, work: () => PromiseLike<T> | T): Promise<T> {
+    return this.#tracing?.isActive ? this.#tracing.trace(record, work) : work();
+  }
+
+  async #poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
     if (this.#closing !== undefined && !this.#isStopped) {
       // Throwing now could end the process before the last acknowledgements are sent.
       this.#drained?.resolve();

@@ -1,9 +1,11 @@
 /** One call of a worker's handler. Its signal and its `send` are created on first use, because most calls need neither. */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { describeValue } from '../describe-value.ts';
 import { encodeHeaders } from '../producer/headers.ts';
 import type { ProducerRecord } from '../producer/record.ts';
 import { isTopicName } from '../topic-name.ts';
+import type { AttemptTrace } from '../tracing/consumer-tracing.ts';
 import type { Retry } from './failure-topics.ts';
 import { type Job, sizeOf } from './job.ts';
 import type { HandlerContext } from './settings.ts';
@@ -18,6 +20,7 @@ export class Attempt {
   output: ProducerRecord[] | undefined;
   abortReason: Error | undefined;
   timedOutAtMs: number | undefined;
+  trace: AttemptTrace | undefined;
   #controller: AbortController | undefined;
 
   constructor(job: Job, retry: Retry | undefined, startedMs: number) {
@@ -61,8 +64,10 @@ export class AttemptContext implements HandlerContext {
       const call = this.#call;
       if (call.index < 0) throw new KtsError('send was called after the handler had ended; await all of its work');
       checkOutput(record, this.#maxOutputBytes);
+      const output = { ...record };
+      call.trace?.addOutput(output);
       call.output ??= [];
-      call.output.push({ ...record });
+      call.output.push(output);
     };
   }
 }

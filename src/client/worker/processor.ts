@@ -15,7 +15,7 @@ import type { ProducerRecord } from '../producer/record.ts';
 import { Attempt, AttemptContext } from './attempt.ts';
 import { HandlerTimeoutError, positionText, RecordFailedError } from './errors.ts';
 import { type Forwarding, planFailure, planText } from './failure-plan.ts';
-import type { FailureTopics, Retry } from './failure-topics.ts';
+import type { FailureTopics } from './failure-topics.ts';
 import { type Job, NO_OUTPUT, sizeOf } from './job.ts';
 import type { Obstacles } from './obstacles.ts';
 import type { PartitionWork } from './partition-work.ts';
@@ -59,7 +59,7 @@ export class Processor {
       job.attempts++;
       work.active++;
       if (record.offset > work.startedOffset) work.startedOffset = record.offset;
-      this.attempts.run(new Attempt(job, retry, nowMs), this.#callHandler);
+      this.attempts.run(new Attempt(job, retry, nowMs), this.#handle);
     }
   };
 
@@ -70,12 +70,27 @@ export class Processor {
     return handler(deserialized(retry?.original ?? job.record, deserializers), context);
   };
 
+  #handle = this.#callHandler;
+
+  /** Called for each fetched chunk, so that starting a record needs no check. */
+  refreshTracing(): void {
+    const { cluster, groupId } = this.#options;
+    this.#handle = this.#callHandler;
+    if (!cluster.tracing?.isActive) return;
+    const tracing = cluster.tracing.consumer(groupId);
+    this.#handle = (attempt) => {
+      attempt.trace = tracing.attempt(attempt.job.record, this.#numberOf(attempt), attempt.job.attempts === 1);
+      return attempt.trace.run(() => this.#callHandler(attempt));
+    };
+  }
+
   #numberOf({ job, retry }: Attempt): number {
     return retry === undefined ? job.attempts : retry.number * this.#options.settings.maxAttempts + job.attempts;
   }
 
   readonly #ended = (attempt: Attempt, error: Error | undefined): void => {
     const { job, output } = attempt;
+    attempt.trace?.end(error);
     job.work.active--;
     if (!job.isDiscarded) {
       if (error !== undefined) this.#failed(attempt, error);
@@ -141,7 +156,7 @@ export class Processor {
     } else if (plan.action === 'retry') {
       this.counts.retried++;
       this.#startAfter(job, jittered(plan.delayMs, cluster.runtime.random));
-    } else this.#whileActive(job, this.#forward(job, retry, error, plan));
+    } else this.#whileActive(job, this.#forward(failed, error, plan));
     const notify = async (): Promise<void> => settings.onFailure?.({ record, error, attempt, action: plan.action });
     notify().catch((thrown: unknown) => cluster.reporter.callbackFailed('onFailure', thrown));
   }
@@ -173,13 +188,15 @@ export class Processor {
     });
   }
 
-  async #forward(job: Job, retry: Retry | undefined, error: Error, plan: Forwarding): Promise<void> {
+  async #forward({ job, retry, trace }: Attempt, error: Error, plan: Forwarding): Promise<void> {
     const { topics, obstacles } = this.#options;
     const original = retry?.original ?? job.record;
     try {
       const create = (): Promise<void> => topics.create(original.topic);
       await obstacles.retry('creating topics', create, () => job.isDiscarded);
-      const isWritten = await this.#write(job, [this.#copyOf(original, retry?.number ?? 0, error, plan)]);
+      const copy = this.#copyOf(original, retry?.number ?? 0, error, plan);
+      trace?.addCopy(copy);
+      const isWritten = await this.#write(job, [copy]);
       if (isWritten) this.counts[plan.action === 'dead-letter' ? 'deadLettered' : 'retried']++;
     } catch (cause) {
       const hint = `the record had failed, so check that it can be written to ${plan.topic}`;

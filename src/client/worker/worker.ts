@@ -190,6 +190,7 @@ export class Worker implements AsyncDisposable {
     const hasRoom = !this.#isStopping && (scheduler.isStarved || scheduler.fetchedBytes < settings.maxBufferedBytes);
     const waitMs = this.#state === 'running' ? POLL_MS : BUSY_POLL_MS;
     const chunk = await consumer.nextBatches(hasRoom ? waitMs : 0, hasRoom);
+    this.#processor.refreshTracing();
     if (this.#state === 'starting') this.#checkStarted(chunk !== undefined);
     if (chunk !== undefined && !consumer.isStale(chunk)) await scheduler.add(chunk);
   }

@@ -6,6 +6,7 @@
 import { asError } from '../../base/as-error.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
+import { enableTracing, type Tracing } from '../../client/tracing/tracing.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
 import { convertError, ensure, protocolError } from '../convert-error.ts';
@@ -93,6 +94,12 @@ export class Connection {
     return this.#cluster;
   }
 
+  /** Undefined unless the program's sends and handlers need the built-in spans now. */
+  get tracing(): Tracing | undefined {
+    const tracing = this.#cluster?.tracing;
+    return tracing?.isActive && !tracing.isInstrumented() ? tracing : undefined;
+  }
+
   /** Connects if necessary, and resolves when a broker has responded. */
   open(): Promise<ClusterClient> {
     const closes = this.#closes;
@@ -168,6 +175,7 @@ export class Connection {
       // The consumer logs its own line for each assignment, which is the client's only frequent `info` message.
       logger: { debug: logger.debug, info: logger.debug, warn: logger.warn, error: logger.error },
     });
+    enableTracing(cluster, config.tracing, () => this.tracerHooks.isInstrumented());
     this.#cluster = cluster;
     await cluster.refresh([], { operation: 'connect' });
     return cluster;

@@ -1,5 +1,7 @@
 /** Passes one batch to `eachMessage` or `eachBatch`, and tracks how far the handler got. */
+
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
+import type { ConsumerTracing } from '../../client/tracing/consumer-tracing.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
@@ -7,6 +9,7 @@ import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { protocolError } from '../convert-error.ts';
 import type { Emitter } from '../events.ts';
 import { flattenOffsets, nestOffsets, parseOffset } from '../offset-text.ts';
+import { tracedEachBatch, tracedEachMessage } from '../tracing.ts';
 import type { Batch, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from '../types/consumer.ts';
 import { decodeBatch } from './batch.ts';
 import type { Committer } from './committer.ts';
@@ -20,6 +23,7 @@ export interface DeliveryContext {
   readonly partitions: Partitions;
   readonly committer: Committer;
   readonly emitter: Emitter;
+  readonly tracing: () => ConsumerTracing | undefined;
   readonly isRunning: () => boolean;
   readonly setPaused: (topic: string, partitions: number[], isPaused: boolean) => void;
   readonly convert: (error: unknown) => Error;
@@ -51,7 +55,7 @@ export class HandlerDelivery {
 
   /** Rejects with the handler's error, or with a `CorruptBatchError`. */
   async run(): Promise<void> {
-    const { config, emitter } = this.#context;
+    const { config, emitter, tracing } = this.#context;
     const batch = await decodeBatch(this.#chunk);
     if (this.#mustStop()) return;
     const { topic, partition, highWatermark, messages } = batch;
@@ -71,8 +75,8 @@ export class HandlerDelivery {
     const startedMs = nodeClock.monotonicMs();
     emitter.emit('START_BATCH_PROCESS', progress);
     if (batchSize === 0) this.#resolve(this.#endOffset - 1);
-    else if (config.eachMessage) await this.#eachMessage(batch, config.eachMessage);
-    else if (config.eachBatch) await this.#eachBatch(batch, config.eachBatch);
+    else if (config.eachMessage) await this.#eachMessage(batch, tracedEachMessage(tracing(), config.eachMessage));
+    else if (config.eachBatch) await this.#eachBatch(batch, tracedEachBatch(tracing(), config.eachBatch));
     emitter.emit('END_BATCH_PROCESS', () => ({
       ...progress(),
       duration: Math.round(nodeClock.monotonicMs() - startedMs),

@@ -85,6 +85,7 @@ export class Runner {
       committer: this.committer,
       stalls: this.#stalls,
       retry: connection.retry,
+      tracing: () => connection.tracing?.consumer(settings.groupId),
       isRunning: () => this.#isRunning,
       setPaused: (topic, partitions, isPaused) => this.setPaused(topic, partitions, isPaused),
       convert: (error) => connection.convert(error),

@@ -5,8 +5,9 @@ import { ensure } from '../convert-error.ts';
 import { KafkaJSError } from '../errors.ts';
 import { Emitter, PRODUCER_EVENTS } from '../events.ts';
 import { TRACER_HOOKS, type WithTracerHooks } from '../tracer-hooks.ts';
+import { tracedSend } from '../tracing.ts';
 import type { KafkaConfig, Logger } from '../types/config.ts';
-import type { Producer, ProducerBatch, ProducerConfig, Transaction } from '../types/producer.ts';
+import type { Producer, ProducerBatch, ProducerConfig, TopicMessages, Transaction } from '../types/producer.ts';
 import { Partitioners } from './partitioners.ts';
 import { checkMessages } from './records.ts';
 import { ProducerSession } from './session.ts';
@@ -64,13 +65,16 @@ export function createProducer(
     closing = undefined;
     emitter.emit('DISCONNECT');
   };
+  const send = (sets: readonly TopicMessages[], batch: ProducerBatch) =>
+    connected()
+      .send(sets, batch)
+      .catch((error: unknown) => Promise.reject(connection.convert(error)));
   const sendBatch = async (batch: ProducerBatch) => {
     const { topicMessages = [] } = batch;
     checkMessages(topicMessages);
     checkAcks(batch.acks);
-    return connected()
-      .send(topicMessages, batch)
-      .catch((error: unknown) => Promise.reject(connection.convert(error)));
+    const { tracing } = connection;
+    return tracing ? tracedSend(tracing, topicMessages, (sets) => send(sets, batch)) : send(topicMessages, batch);
   };
 
   return {

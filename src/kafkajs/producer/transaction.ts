@@ -1,11 +1,13 @@
 /** The object that `producer.transaction()` returns. */
+
 import type { OffsetToCommit } from '../../client/consumer/record.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { TransactionError } from '../../client/producer/transaction/transaction-error.ts';
 import type { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { flattenOffsets } from '../offset-text.ts';
-import type { ProducerBatch, Transaction } from '../types/producer.ts';
+import { tracedSend } from '../tracing.ts';
+import type { ProducerBatch, TopicMessages, Transaction } from '../types/producer.ts';
 import { checkMessages } from './records.ts';
 import type { ProducerSession } from './session.ts';
 
@@ -28,6 +30,8 @@ export function beginTransaction({
   onOffsets,
 }: TransactionOptions): Transaction {
   producer.beginTransaction();
+  const { tracing } = connection;
+  const span = tracing?.producer.transaction();
   const sentOffsets: Parameters<OffsetListener>[] = [];
   let isActive = true;
   /** Set once a failed commit has ended the transaction in the client. The program still has to call `abort`. */
@@ -46,7 +50,8 @@ export function beginTransaction({
       const { topicMessages = [], acks, compression = 0 } = batch;
       checkMessages(topicMessages);
       checkAcks(acks);
-      return session.dispatcher.send(producer, topicMessages, compression);
+      const send = (sets: readonly TopicMessages[]) => session.dispatcher.send(producer, sets, compression);
+      return tracing ? tracedSend(tracing, topicMessages, send, span?.context) : send(topicMessages);
     });
 
   return {
@@ -65,9 +70,11 @@ export function beginTransaction({
         await session.dispatcher.idle();
         await producer.commitTransaction().catch((error: Error) => {
           if (error instanceof TransactionError && error.outcome === 'aborted') commitFailure = error;
+          span?.end(error);
           throw error;
         });
         isActive = false;
+        span?.end();
         for (const sent of sentOffsets) onOffsets(...sent);
       }),
     abort: () =>
@@ -76,11 +83,13 @@ export function beginTransaction({
           await session.dispatcher.idle();
           await producer.abortTransaction();
         } catch (error) {
+          span?.end(error as Error);
           // A fenced producer must stay fenced. After any other failure, a new producer can continue.
           if (!(error instanceof TransactionError && error.outcome === 'over'))
             session.discardTransactional(error as Error);
           throw error;
         } finally {
+          span?.end();
           isActive = false;
         }
       }),

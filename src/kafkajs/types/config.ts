@@ -28,6 +28,8 @@ export interface KafkaConfig {
   retry?: RetryOptions;
   logLevel?: logLevel;
   logCreator?: logCreator;
+  /** False turns off the built-in OpenTelemetry spans and metrics. Not in kafkajs. */
+  tracing?: boolean | { recordKeys?: boolean };
 }
 
 /** Exponential backoff. */

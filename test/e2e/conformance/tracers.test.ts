@@ -51,6 +51,7 @@ beforeAll(async () => {
     write(`${name}/main.cjs`, "require('../services.cjs')(require('kafkajs'));");
     write(`${name}/main.mjs`, "import { Kafka } from 'kafkajs'; import run from '../services.cjs'; run({ Kafka });");
   }
+  for (const name of ['client', 'kafkajs']) write(`${name}.cjs`, `require('./services.cjs')(require('kts/${name}'));`);
   broker = await startBroker({ properties: QUICK_BROKER });
 });
 
@@ -80,7 +81,8 @@ async function traced(tracer: string, main: string, service: string, hasBridge =
     const span = collector.spans.find((one) => one.id === id);
     return span === undefined ? [] : [...pathOf(span.parentId), span.name];
   };
-  const spans = collector.spans.map(({ id, attributes }) => ({
+  const spans = collector.spans.map(({ id, traceId, attributes }) => ({
+    spansInTrace: collector.spans.filter((one) => one.traceId === traceId).length,
     path: pathOf(id).join(' > '),
     ...Object.fromEntries(Object.entries(attributes).filter(([name]) => /^(kafka|messaging)\./.test(name))),
   }));
@@ -90,6 +92,8 @@ async function traced(tracer: string, main: string, service: string, hasBridge =
 
 /** kafkajs knows the cluster id only after its first send. */
 const likeEach = (spans: readonly object[]) => spans.map((span) => expect.objectContaining(span));
+
+const BUILT_IN = 'request > send T > process T';
 
 describe.each([
   ['opentelemetry', 'request > send T > process T'],
@@ -105,5 +109,21 @@ describe.each([
   it('gives the alias the spans of kafkajs for transactions and batches', async () => {
     const expected = await traced(tracer, 'real/main.cjs', 'batch');
     expect(await traced(tracer, 'alias/main.cjs', 'batch')).toEqual(likeEach(expected));
+  });
+
+  it.each([
+    ['alias/main.cjs', 'worker', handler],
+    ['kafkajs.cjs', 'worker', BUILT_IN],
+    ['kafkajs.cjs', 'message', BUILT_IN],
+    ['client.cjs', 'client', BUILT_IN],
+  ])("receives each span once as OpenTelemetry's provider: %s, %s", async (main, service, parent) => {
+    const paths = (await traced(tracer, main, service, true)).map((span) => span.path);
+    const output = service === 'message' ? [] : [`${parent} > send output`];
+    expect(paths.slice(2)).toEqual([parent, `${parent} > query`, ...output]);
+  });
+
+  it('starts a trace for each record without a context', async () => {
+    const expected = ['poll T', 'process T', 'process T'].map((name) => ({ path: name, spansInTrace: 1 }));
+    expect(await traced(tracer, 'client.cjs', 'untraced', true)).toMatchObject(expected);
   });
 });

@@ -9,17 +9,19 @@ import { decode } from '@msgpack/msgpack';
 export interface CollectedSpan {
   readonly name: string;
   readonly id: string;
+  readonly traceId: string;
   readonly parentId: string | undefined;
   readonly attributes: Record<string, unknown>;
 }
 
-type WireSpan = Record<'name' | 'resource' | 'span_id' | 'parent_id' | 'parent_span_id', string> &
+type WireSpan = Record<'name' | 'resource' | 'trace_id' | 'span_id' | 'parent_id' | 'parent_span_id', string> &
   Record<'meta' | 'metrics' | 'attributes', Record<string, unknown>>;
 
 function datadogSpans(body: Buffer): CollectedSpan[] {
   return (decode(body, { useBigInt64: true }) as WireSpan[][]).flat().map((span) => ({
     name: span.meta['component'] === 'kafkajs' ? `${span.name} ${span.resource}` : span.resource,
     id: String(span.span_id),
+    traceId: String(span.trace_id),
     parentId: String(span.parent_id),
     attributes: { ...span.meta, ...span.metrics },
   }));
@@ -29,9 +31,10 @@ function sentrySpans(body: Buffer): CollectedSpan[] {
   const items = String(body)
     .split('\n')
     .flatMap((line): WireSpan[] => JSON.parse(line).items ?? []);
-  return items.map(({ name, span_id: id, parent_span_id: parentId, attributes }) => ({
+  return items.map(({ name, span_id: id, trace_id: traceId, parent_span_id: parentId, attributes }) => ({
     name,
     id,
+    traceId,
     parentId,
     attributes,
   }));

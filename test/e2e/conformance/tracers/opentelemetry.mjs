@@ -21,6 +21,7 @@ globalThis.flushSpans = async () => {
   const spans = exporter.getFinishedSpans().map((span) => ({
     name: span.name,
     id: span.spanContext().spanId,
+    traceId: span.spanContext().traceId,
     parentId: span.parentSpanContext?.spanId,
     attributes: span.attributes,
   }));

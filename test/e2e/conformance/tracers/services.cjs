@@ -32,6 +32,14 @@ const SERVICES = {
         return handle();
       },
     })),
+  async untraced({ connect }) {
+    const [plain, client] = [false, true].map((tracing) => connect({ bootstrapServers: BROKER, tracing }));
+    await plain.producer().sendAll(topic, [{ value: '0' }, { value: '1' }]);
+    const consumer = client.consumer();
+    consumer.assign([{ topic, partition: 0, offset: 0 }]);
+    for (const record of await consumer.poll(30_000)) await consumer.trace(record, () => {});
+    await Promise.all([plain.close(), client.close()]);
+  },
   async client({ connect }) {
     const client = connect({ bootstrapServers: BROKER });
     await inSpan('request', () => client.producer().send({ topic, key: 'k', value: 'v' }));
