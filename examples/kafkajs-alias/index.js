@@ -3,6 +3,8 @@ const { default: _default, __esModule, ...api } = require('kts/kafkajs');
 const Kafka = require('./src/index.js');
 
 module.exports = { ...api, Kafka };
+// For default imports that TypeScript or Babel has compiled to CommonJS.
+Object.defineProperties(module.exports, { __esModule: { value: true }, default: { value: module.exports } });
 
 // Never runs. Node.js reads the names that ES modules can import from this text.
 0 &&
