@@ -13,3 +13,4 @@ export type * from '../kafkajs/types/config.ts';
 export type * from '../kafkajs/types/consumer.ts';
 export type * from '../kafkajs/types/events.ts';
 export type * from '../kafkajs/types/producer.ts';
+export type * from '../kafkajs/types/utilities.ts';

@@ -1,4 +1,5 @@
 // Compares the exports with those of kafkajs. The type checker verifies the assignments in the last test.
+import fs from 'node:fs';
 import type * as Theirs from 'kafkajs';
 import { describe, expect, it, vi } from 'vitest';
 import type * as Ours from '../../src/entry/kafkajs.ts';
@@ -6,6 +7,9 @@ import { KAFKAJS, KTS, type Library } from './support/libraries.ts';
 
 const original: Record<string, unknown> = { ...KAFKAJS.default };
 const exported: Record<string, unknown> = { ...KTS.default };
+
+const read = (file: string): string => fs.readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+const namesIn = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1]!);
 
 function ancestorsOf(type: unknown): string[] {
   return typeof type === 'function' && type.name !== '' ? [type.name, ...ancestorsOf(Object.getPrototypeOf(type))] : [];
@@ -28,6 +32,24 @@ describe('kts/kafkajs', () => {
       else if (/Types$|^logLevel$|^ConfigSource$/.test(name)) expect(exported[name]).toEqual(value);
       else expect(Object.keys(exported[name] as object)).toEqual(Object.keys(value as object));
     }
+  });
+
+  it("exports every type name of kafkajs's declarations", () => {
+    // A declaration file also exports the types that lack the keyword.
+    const theirs = namesIn(
+      read('node_modules/kafkajs/types/index.d.ts'),
+      /^(?:export )?(?:type|interface|class|enum) (\w+)/gm,
+    );
+    const files = namesIn(read('src/entry/kafkajs-api.ts'), /\* from '(.+)'/g);
+    const ours = files.flatMap((file) =>
+      namesIn(read(`src/entry/${file}`), /^export (?:type|interface|class) (\w+)/gm),
+    );
+    expect(theirs.filter((name) => !ours.includes(name))).toEqual([KTS.Kafka.name]);
+  });
+
+  it('lets ES modules import every name through the alias', () => {
+    const listed = namesIn(read('examples/kafkajs-alias/index.js'), /^ +(\w+),$/gm);
+    expect(listed.sort()).toEqual(Object.keys(exported).sort());
   });
 
   it('has the same methods and events', () => {

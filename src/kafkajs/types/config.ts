@@ -68,7 +68,8 @@ export interface OauthbearerProviderResponse {
 
 type Password = { username: string; password: string };
 
-interface Credentials {
+/** The credentials of each built-in SASL mechanism. */
+export interface SASLMechanismOptionsMap {
   plain: Password & { authorizationIdentity?: string };
   'scram-sha-256': Password;
   'scram-sha-512': Password;
@@ -77,14 +78,26 @@ interface Credentials {
 }
 
 /** The built-in SASL mechanisms. */
-export type SASLMechanism = keyof Credentials;
+export type SASLMechanism = keyof SASLMechanismOptionsMap;
+/** The options of the named mechanisms. */
+export type SASLMechanismOptions<Name> = Extract<SASLOptions, { mechanism: Name }>;
 /** A built-in SASL mechanism with its credentials. */
-export type SASLOptions = { [Name in SASLMechanism]: { mechanism: Name } & Credentials[Name] }[SASLMechanism];
+export type SASLOptions = {
+  [Name in SASLMechanism]: { mechanism: Name } & SASLMechanismOptionsMap[Name];
+}[SASLMechanism];
+
+/** Encodes what a custom mechanism sends. */
+export type SaslAuthenticationRequest = { encode: () => Buffer | Promise<Buffer> };
+/** Reads what a custom mechanism receives. */
+export type SaslAuthenticationResponse<Result> = {
+  decode: (bytes: Buffer) => Buffer | Promise<Buffer>;
+  parse: (decoded: Buffer) => Result;
+};
 
 /** One exchange of a custom mechanism. The bytes in both directions start with their length as a 32-bit integer. */
 export type SaslAuthenticateArgs<Result> = {
-  request: { encode: () => Buffer | Promise<Buffer> };
-  response?: { decode: (bytes: Buffer) => Buffer | Promise<Buffer>; parse: (decoded: Buffer) => Result };
+  request: SaslAuthenticationRequest;
+  response?: SaslAuthenticationResponse<Result>;
 };
 
 /** The argument of a custom mechanism's provider. */

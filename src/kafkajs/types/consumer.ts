@@ -50,9 +50,11 @@ interface MessageFields {
 }
 
 /** A consumed record. It always has `headers`; the other variant describes kafkajs's old message format. */
-export type KafkaMessage =
-  | (MessageFields & { headers: IHeaders; size?: never })
-  | (MessageFields & { size: number; headers?: never });
+export type KafkaMessage = RecordBatchEntry | MessageSetEntry;
+/** A message in the current format. */
+export type RecordBatchEntry = MessageFields & { headers: IHeaders; size?: never };
+/** A message in the format before Kafka 0.11. */
+export type MessageSetEntry = MessageFields & { size: number; headers?: never };
 
 /** The messages of one partition from one fetch. */
 export type Batch = {

@@ -39,7 +39,8 @@ interface Member {
   memberId: string;
 }
 
-interface BatchProgress {
+/** The payload of the batch events. */
+export interface IBatchProcessEvent {
   topic: string;
   partition: number;
   batchSize: number;
@@ -86,9 +87,9 @@ export type ConsumerFetchStartEvent = InstrumentationEvent<{ nodeId: number }>;
 /** A fetch got its response. */
 export type ConsumerFetchEvent = InstrumentationEvent<{ nodeId: number; numberOfBatches: number; duration: number }>;
 /** The handler is about to get a batch. */
-export type ConsumerStartBatchProcessEvent = InstrumentationEvent<BatchProgress>;
+export type ConsumerStartBatchProcessEvent = InstrumentationEvent<IBatchProcessEvent>;
 /** The handler has finished a batch. */
-export type ConsumerEndBatchProcessEvent = InstrumentationEvent<BatchProgress & { duration: number }>;
+export type ConsumerEndBatchProcessEvent = InstrumentationEvent<IBatchProcessEvent & { duration: number }>;
 /** An error has stopped the consumer. */
 export type ConsumerCrashEvent = InstrumentationEvent<{ groupId: string; error: Error; restart: boolean }>;
 /** The group has begun to rebalance. */

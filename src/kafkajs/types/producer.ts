@@ -109,3 +109,6 @@ export interface Producer extends Sends, Instrumented<ProducerEvents> {
   isIdempotent(): boolean;
   logger(): Logger;
 }
+
+/** The methods that producers and transactions have in common. */
+export type Sender = Pick<Producer, 'send' | 'sendBatch'>;
