@@ -43,7 +43,7 @@ const OPTION_GROUPS: readonly OptionGroup[] = [
   {
     title: 'Connection options',
     rows: CONNECT_OPTIONS,
-    defaults: { ...DEFAULT_SETTINGS, tls: false },
+    defaults: { ...DEFAULT_SETTINGS, tls: false, tracing: true },
     interfaces: [
       exported('ConnectOptions'),
       declarationOf(source('client/options/security-options.ts'), 'SecurityOptions'),
