@@ -51,6 +51,7 @@ const LONG_TESTS = [
   'test/e2e/tutorials/zk-server.test.ts',
   'test/kafkajs/kafka.test.ts',
   'test/kafkajs/programs.test.ts',
+  'test/kafkajs/retries.test.ts',
   'test/raft/quorum-model.test.ts',
   'test/registry/registry.test.ts',
   'test/security/aws/msk-iam-login.test.ts',

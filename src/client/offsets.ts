@@ -70,6 +70,8 @@ interface AskOptions {
   readonly failFast?: boolean;
   /** Collects the leaders that were unreachable on their last attempt. */
   readonly silent?: Set<number>;
+  /** Collects the last error code that a leader returned for each partition. */
+  readonly lastCodes?: Map<string, number>;
   /** Ends the retries before `deadline`, which still limits each request. There is always one retry. */
   readonly retryUntil?: Deadline;
   /** After this time and one retry, a partition without a leader gets LEADER_NOT_AVAILABLE. */
@@ -159,7 +161,8 @@ export async function requireOffsets(
   options: AskOptions = {},
 ): Promise<Map<string, OffsetResult>> {
   const silent = new Set<number>();
-  const results = await listOffsets(cluster, queries, { ...options, silent });
+  const lastCodes = new Map<string, number>();
+  const results = await listOffsets(cluster, queries, { ...options, silent, lastCodes });
   for (const [key, { topic, partition, errorCode }] of results) {
     if (errorCode === 0) continue;
     const leader = cluster.metadata.partition(topic, partition)?.leader ?? -1;
@@ -169,7 +172,9 @@ export async function requireOffsets(
       throw new KafkaError(errorCode, text, { topic, partition, cause });
     }
     const reason = isLeaderless(cluster, { topic, partition }) ? 'the partition has no leader' : errorText(errorCode);
-    throw new KafkaError(errorCode, `no offset of ${key}: ${reason}`, { topic, partition });
+    const lastCode = errorCode === ErrorCode.REQUEST_TIMED_OUT ? lastCodes.get(key) : undefined;
+    const cause = lastCode ? { cause: new KafkaError(lastCode, errorText(lastCode)) } : {};
+    throw new KafkaError(errorCode, `no offset of ${key}: ${reason}`, { topic, partition, ...cause });
   }
   return results;
 }
@@ -236,6 +241,7 @@ async function askLeader(
     for (const p of topic.partitions) {
       const query = asked.get(partitionKey(topic.name, p.partitionIndex));
       if (query === undefined) continue;
+      if (p.errorCode !== 0) options.lastCodes?.set(partitionKey(query.topic, query.partition), p.errorCode);
       if (p.errorCode !== 0 && errorRow(p.errorCode).retriable) again.push(query);
       else {
         const { errorCode, offset, timestamp, leaderEpoch } = p;

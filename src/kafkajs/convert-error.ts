@@ -1,9 +1,11 @@
 /** Converts the client's errors to those of kafkajs. The original error, which often says more, becomes the `cause`. */
+
 import { asError } from '../base/as-error.ts';
 import { KtsError } from '../base/kts-error.ts';
+import { CoordinatorNotFoundError } from '../client/cluster/coordinator.ts';
 import { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 import { errorText } from '../client/error-text.ts';
-import { isUnreachable } from '../client/unreachable-error.ts';
+import { isUnreachable, NoControllerError } from '../client/unreachable-error.ts';
 import { RecordFailedError } from '../client/worker/errors.ts';
 import { LinkError } from '../network/client/link.ts';
 import { AuthenticationError } from '../protocol/authentication-error.ts';
@@ -11,6 +13,7 @@ import { ErrorCode, errorRow } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import {
   KafkaJSConnectionError,
+  KafkaJSGroupCoordinatorNotFound,
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
@@ -88,6 +91,42 @@ export function retriesExceeded(cause: Error, retry: RetryPolicy): KafkaJSNumber
   });
 }
 
+/**
+ * The error codes that kafkajs retries in a call, or `retriable` for all that can be. It reports these as
+ * KafkaJSNumberOfRetriesExceeded, and other codes as they are.
+ */
+export type RetriedCodes = 'retriable' | readonly number[];
+
+export const CONTROLLER_MOVED = [ErrorCode.NOT_CONTROLLER];
+export const UNKNOWN_TOPIC = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
+
+/** A message names a partition that does not exist. kafkajs drops such a message, so it has no retries to report. */
+export class UnknownPartitionError extends KafkaJSProtocolError {
+  constructor(topic: string, partition: number) {
+    super(protocolError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), {
+      cause: new Error(`${topic} has no partition ${partition}`),
+    });
+  }
+}
+
+export function isRetried(error: unknown, codes: RetriedCodes): boolean {
+  if (!(error instanceof KafkaJSProtocolError) || error instanceof UnknownPartitionError) return false;
+  return codes === 'retriable' ? error.retriable : codes.includes(error.code);
+}
+
+/** The client reports the end of its retries as a timeout, whose cause is the broker's last error. */
+function lastCodeOf(error: KafkaError): number {
+  const { code, cause } = error;
+  return code === ErrorCode.REQUEST_TIMED_OUT && cause instanceof KafkaError && cause.retriable
+    ? lastCodeOf(cause)
+    : code;
+}
+
+/** Whether the error only explains a broker's error code, and no connection has failed. */
+function isExplanation(error: Error): boolean {
+  return error instanceof NoControllerError && error.cause === undefined;
+}
+
 /** Errors of kafkajs and of the program are returned as they are. */
 export function convertError(thrown: unknown, retry: RetryPolicy, mechanism = ''): Error {
   const error = asError(thrown);
@@ -98,10 +137,15 @@ export function convertError(thrown: unknown, retry: RetryPolicy, mechanism = ''
     const name = mechanism.toUpperCase().replace('-SHA-', ' SHA');
     return new KafkaJSSASLAuthenticationError(`SASL ${name} authentication failed: ${error.message}`, { cause: error });
   }
-  const unreachable = causesOf(error).find(isUnreachable);
+  const unreachable = causesOf(error).find((one) => isUnreachable(one) && (one === error || !isExplanation(one)));
   const isOurs = error instanceof KafkaError || error instanceof KtsError || error instanceof LinkError;
   if (isOurs && unreachable !== undefined) return retriesExceeded(connectionError(unreachable), retry);
   if (error instanceof CorruptBatchError) return new KafkaJSNonRetriableError(error, { cause: error });
-  if (error instanceof KafkaError) return protocolError(error.code, error);
+  if (error instanceof CoordinatorNotFoundError) {
+    return new KafkaJSGroupCoordinatorNotFound('Failed to find group coordinator', {
+      cause: protocolError(error.code, error),
+    });
+  }
+  if (error instanceof KafkaError) return protocolError(lastCodeOf(error), error);
   return isOurs ? new KafkaJSNonRetriableError(error, { cause: error }) : error;
 }

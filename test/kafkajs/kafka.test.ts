@@ -243,7 +243,10 @@ describe('the producer', () => {
     const producer = await clients.producer({ allowAutoTopicCreation: false });
     const unknown = { name: 'KafkaJSProtocolError', type: 'UNKNOWN_TOPIC_OR_PARTITION' };
     await expect(producer.send({ topic, messages: numbered(2, 2) })).rejects.toMatchObject(unknown);
-    await expect(producer.send({ topic: 'missing', messages: numbered(1) })).rejects.toMatchObject(unknown);
+    await expect(producer.send({ topic: 'missing', messages: numbered(1) })).rejects.toMatchObject({
+      name: 'KafkaJSNumberOfRetriesExceeded',
+      cause: unknown,
+    });
     expect(await producer.send({ topic, messages: numbered(1) })).toMatchObject([{ baseOffset: '0' }]);
   });
 });

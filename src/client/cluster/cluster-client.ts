@@ -53,6 +53,11 @@ export interface ClusterClientOptions extends Omit<ReporterOptions, 'clientId' |
    * a hung broker waits for the request timeout.
    */
   readonly memberCheckMs?: number;
+  /**
+   * How long a request may take even if its deadline is closer. Otherwise the last retry after an error code usually times
+   * out, which hides the code.
+   */
+  readonly minRequestMs?: number;
   /** Receives every decoded response of `call`. */
   readonly onResponse?: ((response: unknown) => void) | undefined;
 }
@@ -89,6 +94,7 @@ export class ClusterClient {
   tracing: Tracing | undefined;
   readonly #connections: ClusterConnections;
   readonly #isShared: boolean;
+  readonly #minRequestMs: number;
   readonly #onResponse: ClusterClientOptions['onResponse'];
   #wanted = new Map<string, boolean>();
   #updating: Promise<void> = Promise.resolve();
@@ -99,6 +105,7 @@ export class ClusterClient {
     const { runtime, openLink, findFallbackServers, findInitialServers, isShared = false } = options;
     this.runtime = runtime;
     this.#isShared = isShared;
+    this.#minRequestMs = options.minRequestMs ?? 0;
     this.#onResponse = options.onResponse;
     this.memberCheckMs = options.memberCheckMs;
     const bootstrapTimeoutMs = options.settings?.bootstrapPatienceMs ?? DEFAULT_SETTINGS.bootstrapTimeoutMs;
@@ -150,7 +157,9 @@ export class ClusterClient {
    * the deadline.
    */
   async call<In, Out>(which: Api<In, Out>, value: In, options: CallOptions = {}): Promise<Out> {
-    const { node = 'any', deadline = this.deadline() } = options;
+    const { node = 'any', deadline: given = this.deadline() } = options;
+    const deadline =
+      this.#minRequestMs > 0 && given.leftMs < this.#minRequestMs ? this.deadline(this.#minRequestMs) : given;
     const isForwarded = apiOf(which.request.apiKey)?.forwardable === true;
     let sentTo: Address | undefined;
     for (let attempt = 0; ; attempt++) {

@@ -5,6 +5,7 @@
 
 import { type Api, api } from '../../network/api.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../protocol/messages/find-coordinator.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { toKafkaError } from '../error-text.ts';
@@ -13,6 +14,9 @@ import type { ClusterClient } from './cluster-client.ts';
 
 const FIND_COORDINATOR = api(findCoordinatorRequest, findCoordinatorResponse);
 const KEY_TYPES = { group: 0, transaction: 1 } as const;
+
+/** No coordinator became available before the deadline. */
+export class CoordinatorNotFoundError extends KafkaError {}
 
 export class Coordinators {
   readonly #cluster: ClusterClient;
@@ -50,7 +54,9 @@ export class Coordinators {
       }
       const isRetried = errorRow(code).retriable && !once;
       if (isRetried) await this.#cluster.pause(attempt, deadline);
-      if (!isRetried || deadline.passed) throw toKafkaError(code, found?.errorMessage);
+      if (isRetried && !deadline.passed) continue;
+      const error = toKafkaError(code, found?.errorMessage);
+      throw isRetried ? new CoordinatorNotFoundError(code, error.message) : error;
     }
   }
 

@@ -4,7 +4,7 @@ import { createAclsRequest, createAclsResponse } from '../../protocol/messages/c
 import { deleteAclsRequest, deleteAclsResponse } from '../../protocol/messages/delete-acls.ts';
 import { describeAclsRequest, describeAclsResponse } from '../../protocol/messages/describe-acls.ts';
 import type { Connection } from '../connection/connection.ts';
-import { checkCodes, ensure } from '../convert-error.ts';
+import { ensure } from '../convert-error.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../enums.ts';
 import type { AclFilter, Admin, DeleteAclResponse, DescribeAclResponse } from '../types/admin.ts';
 
@@ -76,19 +76,19 @@ export function aclMethods(connection: Connection): Pick<Admin, 'createAcls' | '
   return {
     async createAcls({ acl }) {
       checkList(acl, 'ACL', (value) => typeof value === 'string');
-      const { results } = await connection.use((cluster) =>
-        cluster.call(CREATE_ACLS, { creations: acl }, { operation: 'createAcls' }),
+      await connection.request(
+        (cluster) => cluster.call(CREATE_ACLS, { creations: acl }, { operation: 'createAcls' }),
+        ({ results }) => results,
       );
-      checkCodes(results);
       return true;
     },
 
     async describeAcls(filter) {
       checkFilter(filter);
-      const response = await connection.use((cluster) =>
-        cluster.call(DESCRIBE_ACLS, filterFields(filter), { operation: 'describeAcls' }),
+      const response = await connection.request(
+        (cluster) => cluster.call(DESCRIBE_ACLS, filterFields(filter), { operation: 'describeAcls' }),
+        (result) => [result],
       );
-      checkCodes([response]);
       return {
         throttleTime: response.throttleTimeMs,
         errorCode: 0,
@@ -99,10 +99,10 @@ export function aclMethods(connection: Connection): Pick<Admin, 'createAcls' | '
     async deleteAcls({ filters }) {
       checkList(filters, 'ACL Filter', isOptionalString);
       const request = { filters: filters.map(filterFields) };
-      const { filterResults, throttleTimeMs } = await connection.use((cluster) =>
-        cluster.call(DELETE_ACLS, request, { operation: 'deleteAcls' }),
+      const { filterResults, throttleTimeMs } = await connection.request(
+        (cluster) => cluster.call(DELETE_ACLS, request, { operation: 'deleteAcls' }),
+        ({ filterResults: all }) => [...all, ...all.flatMap(({ matchingAcls }) => matchingAcls)],
       );
-      checkCodes([...filterResults, ...filterResults.flatMap(({ matchingAcls }) => matchingAcls)]);
       const filterResponses = filterResults.map((result) => ({
         ...result,
         matchingAcls: result.matchingAcls.map(withPatternType),

@@ -7,7 +7,7 @@ import {
   describeConfigsResponse,
 } from '../../protocol/messages/describe-configs.ts';
 import type { Connection } from '../connection/connection.ts';
-import { checkCodes, ensure } from '../convert-error.ts';
+import { ensure } from '../convert-error.ts';
 import { ConfigResourceTypes, ConfigSource } from '../enums.ts';
 import type { Admin, ConfigEntries, ResourceConfigQuery } from '../types/admin.ts';
 
@@ -76,16 +76,17 @@ export function configMethods(connection: Connection): Pick<Admin, 'describeConf
           resourceName: name,
           configurationKeys: configNames?.length ? configNames : null,
         }));
-        return connection.use((cluster) =>
-          cluster.call(
-            DESCRIBE_CONFIGS,
-            { resources: wanted, includeSynonyms },
-            { node, operation: 'describeConfigs' },
-          ),
+        return connection.request(
+          (cluster) =>
+            cluster.call(
+              DESCRIBE_CONFIGS,
+              { resources: wanted, includeSynonyms },
+              { node, operation: 'describeConfigs' },
+            ),
+          (response) => response.results,
         );
       });
       const results = (await Promise.all(requests)).flatMap((response) => response.results);
-      checkCodes(results);
       return {
         throttleTime: 0,
         resources: results.map(({ configs, errorMessage, ...resource }) => ({
@@ -115,12 +116,13 @@ export function configMethods(connection: Connection): Pick<Admin, 'describeConf
           resourceName: name,
           configs: configEntries,
         }));
-        return connection.use((cluster) =>
-          cluster.call(ALTER_CONFIGS, { resources: wanted, validateOnly }, { node, operation: 'alterConfigs' }),
+        return connection.request(
+          (cluster) =>
+            cluster.call(ALTER_CONFIGS, { resources: wanted, validateOnly }, { node, operation: 'alterConfigs' }),
+          (response) => response.responses,
         );
       });
       const results = (await Promise.all(requests)).flatMap((response) => response.responses);
-      checkCodes(results);
       return { throttleTime: 0, resources: results };
     },
   };

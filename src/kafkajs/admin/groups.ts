@@ -73,9 +73,12 @@ export function groupMethods(connection: Connection): Pick<Admin, 'listGroups' |
     },
 
     describeGroups: (groupIds) =>
-      connection.use(async (cluster) => ({
-        groups: await Promise.all(groupIds.map((id) => describeGroup(cluster, id))),
-      })),
+      connection.use(
+        async (cluster) => ({
+          groups: await Promise.all(groupIds.map((id) => describeGroup(cluster, id))),
+        }),
+        'retriable',
+      ),
 
     async deleteGroups(groupIds) {
       ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);

@@ -1,4 +1,5 @@
 /** The admin methods for the offsets of topics and of groups. */
+
 import { commitOffsets } from '../../client/admin/groups.ts';
 import { deleteRecords } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -9,7 +10,14 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages/offset-fetch.ts';
 import type { Connection } from '../connection/connection.ts';
-import { checkCodes, ensure, protocolError } from '../convert-error.ts';
+import {
+  checkCodes,
+  ensure,
+  protocolError,
+  type RetriedCodes,
+  retriesExceeded,
+  UNKNOWN_TOPIC,
+} from '../convert-error.ts';
 import {
   KafkaJSBrokerNotFound,
   KafkaJSDeleteTopicRecordsError,
@@ -17,6 +25,7 @@ import {
   KafkaJSOffsetOutOfRange,
 } from '../errors.ts';
 import { flattenOffsets, parseOffset } from '../offset-text.ts';
+import type { RetryPolicy } from '../retry.ts';
 import type { Admin, FetchOffsetsPartition, SeekEntry } from '../types/admin.ts';
 import type { Logger } from '../types/config.ts';
 import { describeGroup } from './groups.ts';
@@ -47,12 +56,17 @@ export async function offsetsAt(
   }));
 }
 
-function withTopic<T>(connection: Connection, topic: string, call: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+function withTopic<T>(
+  connection: Connection,
+  topic: string,
+  call: (cluster: ClusterClient) => Promise<T>,
+  retried?: RetriedCodes,
+): Promise<T> {
   ensure(topic && typeof topic === 'string', `Invalid topic ${topic}`);
   return connection.use(async (cluster) => {
     await connection.loadTopics(cluster, [topic]);
     return call(cluster);
-  });
+  }, retried);
 }
 
 async function deleteTopicRecords(
@@ -60,6 +74,7 @@ async function deleteTopicRecords(
   topic: string,
   partitions: SeekEntry[],
   logger: Logger,
+  retry: RetryPolicy,
 ): Promise<void> {
   const unknown = partitions.filter(({ partition }) => cluster.metadata.partition(topic, partition) === undefined);
   if (unknown.length > 0) {
@@ -90,7 +105,7 @@ async function deleteTopicRecords(
   });
   if (failed.length === 0) return;
   const cause = new KafkaJSDeleteTopicRecordsError({ topic, partitions: failed });
-  throw new KafkaJSNonRetriableError(cause, { cause });
+  throw cause.retriable ? retriesExceeded(cause, retry) : new KafkaJSNonRetriableError(cause, { cause });
 }
 
 type TopicOffsetMethods = Pick<Admin, 'fetchTopicOffsets' | 'fetchTopicOffsetsByTimestamp' | 'deleteTopicRecords'>;
@@ -98,36 +113,48 @@ type TopicOffsetMethods = Pick<Admin, 'fetchTopicOffsets' | 'fetchTopicOffsetsBy
 export function topicOffsetMethods(connection: Connection, logger: Logger): TopicOffsetMethods {
   return {
     fetchTopicOffsets: async (topic) =>
-      withTopic(connection, topic, async (cluster) => {
-        const [highs, lows] = await Promise.all([
-          offsetsAt(cluster, topic, OffsetSpec.latest),
-          offsetsAt(cluster, topic, OffsetSpec.earliest),
-        ]);
-        return highs.map(({ partition, offset }, index) => ({
-          partition,
-          offset,
-          high: offset,
-          low: lows[index]!.offset,
-        }));
-      }),
+      withTopic(
+        connection,
+        topic,
+        async (cluster) => {
+          const [highs, lows] = await Promise.all([
+            offsetsAt(cluster, topic, OffsetSpec.latest),
+            offsetsAt(cluster, topic, OffsetSpec.earliest),
+          ]);
+          return highs.map(({ partition, offset }, index) => ({
+            partition,
+            offset,
+            high: offset,
+            low: lows[index]!.offset,
+          }));
+        },
+        UNKNOWN_TOPIC,
+      ),
 
     fetchTopicOffsetsByTimestamp: async (topic, timestamp) =>
-      withTopic(connection, topic, async (cluster) => {
-        // The ends come first, so that no record written between the two requests is skipped.
-        const ends = await offsetsAt(cluster, topic, OffsetSpec.latest);
-        const found = await offsetsAt(
-          cluster,
-          topic,
-          Math.trunc(Number(timestamp ?? OffsetSpec.latest)),
-          ends.map(({ partition }) => partition),
-        );
-        return found.map((entry, index) => (Number(entry.offset) < 0 ? ends[index]! : entry));
-      }),
+      withTopic(
+        connection,
+        topic,
+        async (cluster) => {
+          // The ends come first, so that no record written between the two requests is skipped.
+          const ends = await offsetsAt(cluster, topic, OffsetSpec.latest);
+          const found = await offsetsAt(
+            cluster,
+            topic,
+            Math.trunc(Number(timestamp ?? OffsetSpec.latest)),
+            ends.map(({ partition }) => partition),
+          );
+          return found.map((entry, index) => (Number(entry.offset) < 0 ? ends[index]! : entry));
+        },
+        UNKNOWN_TOPIC,
+      ),
 
     async deleteTopicRecords({ topic, partitions }) {
       ensure(topic && typeof topic === 'string', `Invalid topic "${topic}"`);
       ensure(partitions?.length > 0, 'Invalid partitions');
-      await withTopic(connection, topic, (cluster) => deleteTopicRecords(cluster, topic, partitions, logger));
+      await withTopic(connection, topic, (cluster) =>
+        deleteTopicRecords(cluster, topic, partitions, logger, connection.retry),
+      );
     },
   };
 }
@@ -199,6 +226,8 @@ async function resolve(
 export function groupOffsetMethods(
   connection: Connection,
 ): Pick<Admin, 'fetchOffsets' | 'setOffsets' | 'resetOffsets'> {
+  const change = (groupId: string, topic: string, partitions: SeekEntry[]) =>
+    connection.use((cluster) => setOffsets(cluster, groupId, topic, partitions), 'retriable');
   return {
     async fetchOffsets({ groupId, topics, resolveOffsets = false }) {
       ensure(groupId, `Invalid groupId ${groupId}`);
@@ -209,22 +238,21 @@ export function groupOffsetMethods(
         if (resolveOffsets)
           for (const { topic, partitions } of offsets) await resolve(cluster, groupId, topic, partitions);
         return offsets;
-      });
+      }, UNKNOWN_TOPIC);
     },
 
     async setOffsets({ groupId, topic, partitions }) {
       ensure(groupId, `Invalid groupId ${groupId}`);
       ensure(topic, `Invalid topic ${topic}`);
       ensure(partitions?.length > 0, 'Invalid partitions');
-      await withTopic(connection, topic, (cluster) => setOffsets(cluster, groupId, topic, partitions));
+      await withTopic(connection, topic, () => change(groupId, topic, partitions));
     },
 
     async resetOffsets({ groupId, topic, earliest = false }) {
       ensure(groupId, `Invalid groupId ${groupId}`);
       const offset = String(earliest ? OffsetSpec.earliest : OffsetSpec.latest);
       await withTopic(connection, topic, (cluster) =>
-        setOffsets(
-          cluster,
+        change(
           groupId,
           topic,
           partitionNumbers(cluster, topic).map((partition) => ({ partition, offset })),

@@ -10,7 +10,7 @@ import {
 import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type Connection, partitionsOf } from '../connection/connection.ts';
-import { ensure, protocolError } from '../convert-error.ts';
+import { CONTROLLER_MOVED, ensure, protocolError, UNKNOWN_TOPIC } from '../convert-error.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError } from '../errors.ts';
 import type { Admin, ITopicConfig } from '../types/admin.ts';
 
@@ -96,7 +96,8 @@ export function topicMethods(connection: Connection): TopicMethods {
         topics.every((topic) => typeof topic === 'string'),
         'Invalid topics array, the names must be a valid string',
       );
-      await connection.use(async (cluster) => throwFirst(await deleteTopics(cluster, topics)));
+      const retried = [...CONTROLLER_MOVED, ...UNKNOWN_TOPIC];
+      await connection.use(async (cluster) => throwFirst(await deleteTopics(cluster, topics)), retried);
     },
 
     async createPartitions({ topicPartitions, validateOnly = false }) {

@@ -9,7 +9,16 @@ import type { TopicView } from '../../client/cluster/metadata.ts';
 import { enableTracing, type Tracing } from '../../client/tracing/tracing.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
-import { convertError, ensure, protocolError } from '../convert-error.ts';
+import {
+  CONTROLLER_MOVED,
+  checkCodes,
+  convertError,
+  ensure,
+  isRetried,
+  protocolError,
+  type RetriedCodes,
+  retriesExceeded,
+} from '../convert-error.ts';
 import { KafkaJSConnectionError } from '../errors.ts';
 import type { Emitter } from '../events.ts';
 import { FOREVER_MS, RetryPolicy } from '../retry.ts';
@@ -27,6 +36,8 @@ export interface ConnectionOptions {
 
 /** How long to wait for a topic that may just have been created by another client. */
 const UNKNOWN_TOPIC_MS = 500;
+/** How long the last retry of a call waits for its response. */
+const LAST_RETRY_MS = 1_000;
 
 async function bootstrapOf({ brokers }: KafkaConfig): Promise<string> {
   let list = brokers;
@@ -111,13 +122,33 @@ export class Connection {
   }
 
   /** Runs a call of the public API: connects if necessary, and converts the errors. */
-  async use<T>(call: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+  async use<T>(call: (cluster: ClusterClient) => Promise<T>, retried: RetriedCodes = CONTROLLER_MOVED): Promise<T> {
     const cluster = await this.open();
-    return call(cluster).catch((error: unknown) => Promise.reject(this.convert(error)));
+    return call(cluster).catch((error: unknown) => Promise.reject(this.convert(error, retried)));
   }
 
-  convert(error: unknown): Error {
-    return convertError(error, this.retry, this.#config.sasl?.mechanism);
+  /** Like `use`, for a single request: repeats it while the controller is moving, and throws its first error code. */
+  request<T>(
+    send: (cluster: ClusterClient) => Promise<T>,
+    resultsOf: (response: T) => Parameters<typeof checkCodes>[0],
+  ): Promise<T> {
+    return this.use(async (cluster) => {
+      const deadline = cluster.deadline(this.retry.totalMs);
+      for (let attempt = 0; ; attempt++) {
+        const response = await send(cluster);
+        const results = resultsOf(response);
+        if (deadline.passed || !results.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)) {
+          checkCodes(results);
+          return response;
+        }
+        await cluster.pause(attempt, deadline);
+      }
+    });
+  }
+
+  convert(thrown: unknown, retried: RetriedCodes = []): Error {
+    const error = convertError(thrown, this.retry, this.#config.sasl?.mechanism);
+    return isRetried(error, retried) ? retriesExceeded(error, this.retry) : error;
   }
 
   /**
@@ -135,7 +166,8 @@ export class Connection {
       );
       const code = codes.find((one) => one !== 0);
       if (code === undefined) return;
-      if (!errorRow(code).retriable || deadline.passed) throw protocolError(code);
+      if (!errorRow(code).retriable || deadline.passed)
+        throw this.convert(protocolError(code), [ErrorCode.LEADER_NOT_AVAILABLE]);
       await cluster.pause(attempt, deadline);
     }
   }
@@ -170,6 +202,7 @@ export class Connection {
         metricsPush: false,
         security: channel && (async () => channel),
       },
+      minRequestMs: Math.min(LAST_RETRY_MS, this.requestTimeoutMs),
       findFallbackServers: typeof config.brokers === 'function' ? () => bootstrapOf(config) : undefined,
       openLink: (options) => openObservedLink(options, observation),
       // The consumer logs its own line for each assignment, which is the client's only frequent `info` message.

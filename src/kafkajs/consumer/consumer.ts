@@ -166,7 +166,7 @@ export function createConsumer(
       });
       const { running } = lifecycle;
       await running.joined;
-      await running.committer.commit(offsets).catch((error) => Promise.reject(connection.convert(error)));
+      await running.committer.commit(offsets).catch((error) => Promise.reject(connection.convert(error, 'retriable')));
     },
     seek: (target) => {
       const position = positionOf(target, OffsetSpec.earliest);
@@ -178,6 +178,6 @@ export function createConsumer(
       const paused = lifecycle.runner?.partitions.all.filter(({ isPaused }) => isPaused) ?? [];
       return Object.entries(assignmentOf(paused)).map(([topic, partitions]) => ({ topic, partitions }));
     },
-    describeGroup: () => connection.use((opened) => describeGroup(opened, groupId)),
+    describeGroup: () => connection.use((opened) => describeGroup(opened, groupId), 'retriable'),
   };
 }

@@ -22,10 +22,10 @@ function isRestartable(error: Error): boolean {
   if (error.cause instanceof CorruptBatchError) return false;
   // A worker has already made all the attempts that the program wants.
   if (error.cause instanceof RecordFailedError) return false;
-  return (
-    error.name === 'KafkaJSNumberOfRetriesExceeded' ||
-    (causesOf(error).at(-1) as { retriable?: boolean }).retriable === true
-  );
+  // In kafkajs a protocol error has no cause.
+  const chain = causesOf(error);
+  const origin = chain.find(({ name }) => name === 'KafkaJSProtocolError') ?? chain.at(-1);
+  return error.name === 'KafkaJSNumberOfRetriesExceeded' || (origin as { retriable?: boolean }).retriable === true;
 }
 
 export class Lifecycle {

@@ -6,9 +6,8 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import type { TopicRecord } from '../../client/producer/record.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type Connection, partitionsOf } from '../connection/connection.ts';
-import { protocolError } from '../convert-error.ts';
+import { UnknownPartitionError } from '../convert-error.ts';
 import type { PartitionMetadata } from '../types/cluster.ts';
 import type { PartitionerArgs, RecordMetadata, TopicMessages } from '../types/producer.ts';
 import { compressedBatch, recordOf } from './records.ts';
@@ -88,7 +87,7 @@ export class Dispatcher {
     const records = messages.map((message) => {
       const partition = Number(this.#partitioner({ topic, partitionMetadata, message }));
       if (partitionMetadata[partition] !== undefined) return recordOf(message, partition);
-      throw protocolError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, new Error(`${topic} has no partition ${partition}`));
+      throw new UnknownPartitionError(topic, partition);
     });
     return { topic, records };
   }

@@ -68,7 +68,7 @@ export function createProducer(
   const send = (sets: readonly TopicMessages[], batch: ProducerBatch) =>
     connected()
       .send(sets, batch)
-      .catch((error: unknown) => Promise.reject(connection.convert(error)));
+      .catch((error: unknown) => Promise.reject(connection.convert(error, 'retriable')));
   const sendBatch = async (batch: ProducerBatch) => {
     const { topicMessages = [] } = batch;
     checkMessages(topicMessages);
@@ -102,7 +102,7 @@ export function createProducer(
         return begun;
       } catch (error) {
         transaction = undefined;
-        throw connection.convert(error);
+        throw connection.convert(error, 'retriable');
       }
     },
   };

@@ -4,7 +4,7 @@ import type { OffsetToCommit } from '../../client/consumer/record.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { TransactionError } from '../../client/producer/transaction/transaction-error.ts';
 import type { Connection } from '../connection/connection.ts';
-import { ensure } from '../convert-error.ts';
+import { ensure, type RetriedCodes, UNKNOWN_TOPIC } from '../convert-error.ts';
 import { flattenOffsets } from '../offset-text.ts';
 import { tracedSend } from '../tracing.ts';
 import type { ProducerBatch, TopicMessages, Transaction } from '../types/producer.ts';
@@ -37,12 +37,12 @@ export function beginTransaction({
   /** Set once a failed commit has ended the transaction in the client. The program still has to call `abort`. */
   let commitFailure: Error | undefined;
 
-  const guarded = async <T>(call: () => Promise<T>): Promise<T> => {
+  const guarded = async <T>(call: () => Promise<T>, retried?: RetriedCodes): Promise<T> => {
     ensure(isActive, 'Cannot continue to use transaction once ended');
     try {
       return await call();
     } catch (error) {
-      throw connection.convert(error);
+      throw connection.convert(error, retried);
     }
   };
   const sendBatch = (batch: ProducerBatch) =>
@@ -52,7 +52,7 @@ export function beginTransaction({
       checkAcks(acks);
       const send = (sets: readonly TopicMessages[]) => session.dispatcher.send(producer, sets, compression);
       return tracing ? tracedSend(tracing, topicMessages, send, span?.context) : send(topicMessages);
-    });
+    }, 'retriable');
 
   return {
     sendBatch,
@@ -63,7 +63,7 @@ export function beginTransaction({
         const offsets = flattenOffsets(given.topics);
         await producer.sendOffsetsToTransaction(offsets, { groupId: given.consumerGroupId });
         sentOffsets.push([given.consumerGroupId, offsets]);
-      }),
+      }, UNKNOWN_TOPIC),
     commit: () =>
       guarded(async () => {
         if (commitFailure !== undefined) throw commitFailure;
