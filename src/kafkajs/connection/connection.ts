@@ -2,15 +2,27 @@
  * The connections of one producer, consumer or admin client. A ClusterClient cannot be reopened, so each `open` after a
  * `close` creates a new one.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
+import { enableTracing, type Tracing } from '../../client/tracing/tracing.ts';
 import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
-import { convertError, ensure, protocolError } from '../convert-error.ts';
+import {
+  CONTROLLER_MOVED,
+  checkCodes,
+  convertError,
+  ensure,
+  isRetried,
+  protocolError,
+  type RetriedCodes,
+  retriesExceeded,
+} from '../convert-error.ts';
 import { KafkaJSConnectionError } from '../errors.ts';
 import type { Emitter } from '../events.ts';
 import { FOREVER_MS, RetryPolicy } from '../retry.ts';
+import type { TracerHooks } from '../tracer-hooks.ts';
 import type { PartitionMetadata } from '../types/cluster.ts';
 import type { KafkaConfig, Logger, RetryOptions } from '../types/config.ts';
 import { type Observer, openObservedLink } from './observed-link.ts';
@@ -24,6 +36,8 @@ export interface ConnectionOptions {
 
 /** How long to wait for a topic that may just have been created by another client. */
 const UNKNOWN_TOPIC_MS = 500;
+/** How long the last retry of a call waits for its response. */
+const LAST_RETRY_MS = 1_000;
 
 async function bootstrapOf({ brokers }: KafkaConfig): Promise<string> {
   let list = brokers;
@@ -59,6 +73,10 @@ export class Connection {
   readonly callTimeoutMs: number;
   readonly metadataMaxAgeMs: number;
   readonly allowAutoCreate: boolean;
+  readonly tracerHooks: TracerHooks = {
+    clusterId: () => this.#cluster?.metadata.clusterId ?? undefined,
+    isInstrumented: () => false,
+  };
   observer: Observer | undefined;
   readonly #config: KafkaConfig;
   readonly #maxInFlight: number | undefined;
@@ -87,6 +105,12 @@ export class Connection {
     return this.#cluster;
   }
 
+  /** Undefined unless the program's sends and handlers need the built-in spans now. */
+  get tracing(): Tracing | undefined {
+    const tracing = this.#cluster?.tracing;
+    return tracing?.isActive && !tracing.isInstrumented() ? tracing : undefined;
+  }
+
   /** Connects if necessary, and resolves when a broker has responded. */
   open(): Promise<ClusterClient> {
     const closes = this.#closes;
@@ -98,13 +122,33 @@ export class Connection {
   }
 
   /** Runs a call of the public API: connects if necessary, and converts the errors. */
-  async use<T>(call: (cluster: ClusterClient) => Promise<T>): Promise<T> {
+  async use<T>(call: (cluster: ClusterClient) => Promise<T>, retried: RetriedCodes = CONTROLLER_MOVED): Promise<T> {
     const cluster = await this.open();
-    return call(cluster).catch((error: unknown) => Promise.reject(this.convert(error)));
+    return call(cluster).catch((error: unknown) => Promise.reject(this.convert(error, retried)));
   }
 
-  convert(error: unknown): Error {
-    return convertError(error, this.retry, this.#config.sasl?.mechanism);
+  /** Like `use`, for a single request: repeats it while the controller is moving, and throws its first error code. */
+  request<T>(
+    send: (cluster: ClusterClient) => Promise<T>,
+    resultsOf: (response: T) => Parameters<typeof checkCodes>[0],
+  ): Promise<T> {
+    return this.use(async (cluster) => {
+      const deadline = cluster.deadline(this.retry.totalMs);
+      for (let attempt = 0; ; attempt++) {
+        const response = await send(cluster);
+        const results = resultsOf(response);
+        if (deadline.passed || !results.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)) {
+          checkCodes(results);
+          return response;
+        }
+        await cluster.pause(attempt, deadline);
+      }
+    });
+  }
+
+  convert(thrown: unknown, retried: RetriedCodes = []): Error {
+    const error = convertError(thrown, this.retry, this.#config.sasl?.mechanism);
+    return isRetried(error, retried) ? retriesExceeded(error, this.retry) : error;
   }
 
   /**
@@ -122,7 +166,8 @@ export class Connection {
       );
       const code = codes.find((one) => one !== 0);
       if (code === undefined) return;
-      if (!errorRow(code).retriable || deadline.passed) throw protocolError(code);
+      if (!errorRow(code).retriable || deadline.passed)
+        throw this.convert(protocolError(code), [ErrorCode.LEADER_NOT_AVAILABLE]);
       await cluster.pause(attempt, deadline);
     }
   }
@@ -157,11 +202,13 @@ export class Connection {
         metricsPush: false,
         security: channel && (async () => channel),
       },
+      minRequestMs: Math.min(LAST_RETRY_MS, this.requestTimeoutMs),
       findFallbackServers: typeof config.brokers === 'function' ? () => bootstrapOf(config) : undefined,
       openLink: (options) => openObservedLink(options, observation),
       // The consumer logs its own line for each assignment, which is the client's only frequent `info` message.
       logger: { debug: logger.debug, info: logger.debug, warn: logger.warn, error: logger.error },
     });
+    enableTracing(cluster, config.tracing, () => this.tracerHooks.isInstrumented());
     this.#cluster = cluster;
     await cluster.refresh([], { operation: 'connect' });
     return cluster;

@@ -41,6 +41,7 @@ export class BatchRun implements RunMode {
       committer: this.#committer,
       stalls: this.#stalls,
       retry: connection.retry,
+      tracing: () => connection.tracing?.consumer(settings.groupId),
       convert: (error) => connection.convert(error),
       onIdle: this.#idle.set,
     });

@@ -1,4 +1,5 @@
 /** The object that `kafka.consumer()` returns: argument checks and the mapping of options to the client's settings. */
+
 import type { GroupAssignor } from '../../client/consumer/group/assignors.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
 import type { Health } from '../../client/worker/health.ts';
@@ -9,6 +10,7 @@ import { CONSUMER_EVENTS, Emitter } from '../events.ts';
 import { parseOffset } from '../offset-text.ts';
 import type { OffsetListener } from '../producer/transaction.ts';
 import { FOREVER_MS } from '../retry.ts';
+import { TRACER_HOOKS, type WithTracerHooks } from '../tracer-hooks.ts';
 import type { TopicPartitionOffset } from '../types/cluster.ts';
 import type { KafkaConfig, Logger } from '../types/config.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
@@ -111,7 +113,7 @@ export function createConsumer(
   config: ConsumerConfig,
   rootLogger: Logger,
   offsetListeners: Set<OffsetListener>,
-): WithHealth {
+): WithTracerHooks<WithHealth> {
   const { groupId, partitionAssigners = [PartitionAssigners.roundRobin] } = config;
   const logger = rootLogger.namespace('Consumer');
   const emitter = new Emitter('consumer', CONSUMER_EVENTS, logger);
@@ -134,6 +136,7 @@ export function createConsumer(
 
   return {
     [HEALTH]: () => lifecycle.health(),
+    [TRACER_HOOKS]: connection.tracerHooks,
     events: CONSUMER_EVENTS,
     on: emitter.on,
     logger: () => logger,
@@ -163,7 +166,7 @@ export function createConsumer(
       });
       const { running } = lifecycle;
       await running.joined;
-      await running.mode.commit(offsets).catch((error) => Promise.reject(connection.convert(error)));
+      await running.mode.commit(offsets).catch((error) => Promise.reject(connection.convert(error, 'retriable')));
     },
     seek: (target) => {
       const position = positionOf(target, OffsetSpec.earliest);
@@ -175,6 +178,6 @@ export function createConsumer(
       const paused = lifecycle.runner?.partitions.all.filter(({ isPaused }) => isPaused) ?? [];
       return Object.entries(assignmentOf(paused)).map(([topic, partitions]) => ({ topic, partitions }));
     },
-    describeGroup: () => connection.use((opened) => describeGroup(opened, groupId)),
+    describeGroup: () => connection.use((opened) => describeGroup(opened, groupId), 'retriable'),
   };
 }

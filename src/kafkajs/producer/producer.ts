@@ -1,10 +1,13 @@
 /** The object that `kafka.producer()` returns. Its methods do not use `this`, so programs may detach and wrap them. */
+
 import { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { KafkaJSError } from '../errors.ts';
 import { Emitter, PRODUCER_EVENTS } from '../events.ts';
+import { TRACER_HOOKS, type WithTracerHooks } from '../tracer-hooks.ts';
+import { tracedSend } from '../tracing.ts';
 import type { KafkaConfig, Logger } from '../types/config.ts';
-import type { Producer, ProducerBatch, ProducerConfig, Transaction } from '../types/producer.ts';
+import type { Producer, ProducerBatch, ProducerConfig, TopicMessages, Transaction } from '../types/producer.ts';
 import { Partitioners } from './partitioners.ts';
 import { checkMessages } from './records.ts';
 import { ProducerSession } from './session.ts';
@@ -27,7 +30,7 @@ export function createProducer(
   config: ProducerConfig,
   rootLogger: Logger,
   onOffsets: OffsetListener,
-): Producer {
+): WithTracerHooks<Producer> {
   const { idempotent = false, transactionalId } = config;
   const logger = rootLogger.namespace('Producer');
   const emitter = new Emitter('producer', PRODUCER_EVENTS, logger);
@@ -62,16 +65,20 @@ export function createProducer(
     closing = undefined;
     emitter.emit('DISCONNECT');
   };
+  const send = (sets: readonly TopicMessages[], batch: ProducerBatch) =>
+    connected()
+      .send(sets, batch)
+      .catch((error: unknown) => Promise.reject(connection.convert(error, 'retriable')));
   const sendBatch = async (batch: ProducerBatch) => {
     const { topicMessages = [] } = batch;
     checkMessages(topicMessages);
     checkAcks(batch.acks);
-    return connected()
-      .send(topicMessages, batch)
-      .catch((error: unknown) => Promise.reject(connection.convert(error)));
+    const { tracing } = connection;
+    return tracing ? tracedSend(tracing, topicMessages, (sets) => send(sets, batch)) : send(topicMessages, batch);
   };
 
   return {
+    [TRACER_HOOKS]: connection.tracerHooks,
     events: PRODUCER_EVENTS,
     on: emitter.on,
     logger: () => logger,
@@ -95,7 +102,7 @@ export function createProducer(
         return begun;
       } catch (error) {
         transaction = undefined;
-        throw connection.convert(error);
+        throw connection.convert(error, 'retriable');
       }
     },
   };
