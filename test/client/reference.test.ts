@@ -85,7 +85,8 @@ const OPTION_GROUPS: readonly OptionGroup[] = [
 
 const code = (text: string) => (text === '' ? '' : `\`${text}\``);
 const isDeprecated = ({ doc }: Pick<Member, 'doc'>) => doc.startsWith('@deprecated');
-const membersOf = (name: string) => exported(name).members.filter((member) => !INTERNAL.includes(member.name));
+const membersOf = (name: string) =>
+  exported(name).members.filter((member) => !INTERNAL.includes(member.name) && !member.doc.includes('@internal'));
 const callOf = ({ name, parameters }: Member) => code(parameters ? `${name}(${parameters.join(', ')})` : name);
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

@@ -22,6 +22,7 @@ import {
   MAX_INSTANCES,
 } from '../../src/broker/telemetry/client-metrics-manager.ts';
 import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts';
+import { DEFAULT_WORKER_SETTINGS } from '../../src/client/worker/settings.ts';
 import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
@@ -186,6 +187,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Regex for transactions or client metrics, with repeats expanded | ${count(MAX_EXPANDED_LENGTH)} tokens | The regex is rejected. |
 | Topology description of a streams group | ${size(TOPOLOGY_DESCRIPTIONS_MAX_BYTES)} | The description is not stored. |
 | Topology descriptions on one node | ${size(TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES)} | The oldest are dropped, and requested from the application again when needed. |
+| A worker's unfinished records (\`maxBufferedRecords\`, \`maxBufferedBytes\`) | ${count(DEFAULT_WORKER_SETTINGS.maxBufferedRecords)} and ${size(DEFAULT_WORKER_SETTINGS.maxBufferedBytes)} | A partition that has used its [share](../guides/services.md#process-records-concurrently) waits. |
 
 ## Incomplete results
 
