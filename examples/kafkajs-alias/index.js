@@ -52,5 +52,6 @@ module.exports = { ...api, Kafka };
     Partitioners,
     ResourcePatternTypes,
     consumerHealth,
+    ktsVersion,
     logLevel,
   });

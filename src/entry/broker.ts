@@ -13,6 +13,8 @@ import { ConfigError } from '../config/config-error.ts';
 import { unsyncedFiles } from '../runtime/files/unsynced-files.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
+import { emitWarning } from '../runtime/process/warnings.ts';
+import { canStartThreads, MARK_AS_EXTERNAL } from '../runtime/threads/thread.ts';
 import { type EmbeddedNode, makeTemporaryDataDirectory, startEmbeddedNode } from '../server/embedded-node.ts';
 
 /** The options of `startBroker`. */
@@ -65,6 +67,11 @@ export interface Broker extends AsyncDisposable {
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<Broker> {
   checkNames(options);
+  if (!canStartThreads()) {
+    emitWarning(
+      `a bundled broker cannot start threads, which log compaction and other features need; ${MARK_AS_EXTERNAL}`,
+    );
+  }
   const overrides = overridesOf(options.properties);
   const applyFile = await readApplyFile(options);
   const dataDirectory = options.dataDirectory ?? makeTemporaryDataDirectory(nodeRuntime);

@@ -11,8 +11,16 @@
  * See docs/guides/kafkajs.md.
  */
 import '../runtime/process/check-node-version.ts';
-import * as kafkajs from './kafkajs-api.ts';
+import * as api from './kafkajs-api.ts';
 
 export * from './kafkajs-api.ts';
+
+/** A plain object like kafkajs's exports, because tests cannot stub the properties of a module namespace. */
+const kafkajs: typeof api = { ...api };
+// With these, code that TypeScript or Babel has compiled to CommonJS uses the object itself instead of a copy.
+Object.defineProperties(kafkajs, { __esModule: { value: true }, default: { value: kafkajs } });
+
 // biome-ignore lint/style/noDefaultExport: kafkajs is a CommonJS package, so ES modules may import it as a default
 export default kafkajs;
+/** @internal Node's `require` returns the export of this name. */
+export { kafkajs as 'module.exports' };

@@ -3,8 +3,8 @@
  * so that no pattern can block the event loop. RE2 has no lookaround and no backreferences. The package is loaded on
  * first use.
  */
-import { createRequire } from 'node:module';
 import type * as Re2 from 're2js';
+import { loadRe2 } from './modules/re2.ts';
 
 /** RE2 compiles `x{n}` to n copies of `x`, so a short pattern can take seconds to compile. */
 export const MAX_EXPANDED_LENGTH = 100_000;
@@ -29,7 +29,7 @@ export function compileLinearSearch(pattern: string): (text: string) => boolean 
 
 function compile(pattern: string, maxLength: number): Re2.RE2JS {
   if (expandedLength(pattern) > maxLength) throw new SyntaxError('regular expression is too large');
-  re2 ??= createRequire(import.meta.url)('re2js') as typeof Re2;
+  re2 ??= loadRe2();
   return re2.RE2JS.compile(re2.RE2JS.translateRegExp(pattern));
 }
 

@@ -53,7 +53,7 @@ export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'client.ts': [...SPEAKING, 'client', 'admin', 'sources'],
   'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry'],
   'kafkajs.ts': ['runtime'],
-  'kafkajs-api.ts': ['kafkajs'],
+  'kafkajs-api.ts': ['base', 'kafkajs'],
   'schemas.ts': ['runtime', 'schemas'],
   'plugin.ts': ['runtime', 'console'],
   'deprecated.ts': ['client', 'admin'],
@@ -127,14 +127,13 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Exceptions that allow I/O modules outside src/runtime: the console uses the standard descriptors, and native codecs
- * and cli-table3 are loaded with `require` on first use.
+ * Exceptions that allow I/O modules outside src/runtime: the console uses the standard descriptors, and cli-table3
+ * is loaded with `require` on first use.
  */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
   'src/console/input.ts': ['node:fs'],
   'src/console/consumer/bulk-output.ts': ['node:fs'],
   'src/console/show/grid.ts': ['node:module'],
-  'src/protocol/compression/native.ts': ['node:module'],
 };
 
 export interface Ban {

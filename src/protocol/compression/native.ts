@@ -2,9 +2,9 @@
  * Optional native packages for checksums and codecs. They are loaded on first use and silently skipped if they are
  * missing or fail to load; callers then use an equivalent TypeScript implementation.
  *
- * They are required by name at run time, so the bundle excludes them and resolves them from the installed package.
+ * They are required by name at run time, so that no bundler tries to include their binaries.
  */
-import { createRequire } from 'node:module';
+import { installedPackages } from '../../runtime/modules/installed-files.ts';
 
 export interface NativeCrc {
   crc32c(input: Uint8Array): number;
@@ -22,11 +22,9 @@ export interface NativeLz4 {
   uncompressSync(input: Uint8Array): Buffer;
 }
 
-const require = createRequire(import.meta.url);
-
 function load<T>(name: string): T | null {
   try {
-    return require(name) as T;
+    return installedPackages()(name) as T;
   } catch {
     return null;
   }

@@ -2,8 +2,8 @@
  * Loads AWS's token signer for Amazon MSK. The signer finds credentials in the environment, in files and over the
  * network. It is an optional peer dependency, because it installs much of the AWS SDK.
  */
-import { createRequire } from 'node:module';
 import process from 'node:process';
+import { installedPackages } from '../modules/installed-files.ts';
 
 export const AWS_SIGNER_PACKAGE = 'aws-msk-iam-sasl-signer-js';
 
@@ -33,13 +33,13 @@ export interface AwsSigner {
 
 /** Returns undefined if the package is not installed. */
 export function loadAwsSigner(): AwsSigner | undefined {
-  const require = createRequire(import.meta.url);
+  const load = installedPackages();
   try {
-    require.resolve(AWS_SIGNER_PACKAGE);
+    load.resolve(AWS_SIGNER_PACKAGE);
   } catch {
     return undefined;
   }
-  return require(AWS_SIGNER_PACKAGE) as AwsSigner;
+  return load(AWS_SIGNER_PACKAGE) as AwsSigner;
 }
 
 /** Returns the region that the AWS tools' environment variables select. */

@@ -3,6 +3,9 @@ import { openSync, readSync } from 'node:fs';
 import { cryptoModule } from '../modules/builtin-modules.ts';
 import type { Clock, Random } from '../runtime.ts';
 
+/** Set by the build for short commands. */
+declare const __KTS_QUICK__: boolean | undefined;
+
 /** Taken from its module, because fake timers replace the global `performance` with one that stands still. */
 let realPerformance: { now(): number } | undefined;
 
@@ -10,6 +13,8 @@ let realPerformance: { now(): number } | undefined;
 export const nodeClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => {
+    // A call of `uptime` is slower, but loading perf_hooks would add several percent to a short command.
+    if (typeof __KTS_QUICK__ !== 'undefined') return process.uptime() * 1000;
     realPerformance ??= process.getBuiltinModule('node:perf_hooks').performance;
     return realPerformance.now();
   },

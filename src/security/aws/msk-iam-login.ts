@@ -42,7 +42,7 @@ export function mskIamLogin(identity: AwsIdentity, runtime: Pick<Runtime, 'clock
   const signer = loadAwsSigner();
   if (signer === undefined) {
     throw new ConfigError(`IAM authentication needs the package ${AWS_SIGNER_PACKAGE}, which is not installed`, {
-      hint: `install it next to kts: npm install ${AWS_SIGNER_PACKAGE} (add -g if kts is installed globally)`,
+      hint: `install it next to kts or your bundle: npm install ${AWS_SIGNER_PACKAGE} (add -g if kts is installed globally)`,
     });
   }
   const tokens = new Map<string, () => Promise<string>>();
