@@ -95,8 +95,8 @@ function dependencyFiles({ platform, arch }: Target): [string, string][] {
 
 function writeAssets(target: Target, node: string, directory: string): Record<string, string> {
   const built: string[] = readJson('dist/.files.json').map((file: string) => `dist/${file.replaceAll('\\', '/')}`);
-  // The library is included, because plugins import it.
-  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built];
+  // The library is included, because plugins import it. Node never loads its CommonJS build.
+  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built.filter((file) => !file.startsWith('dist/cjs/'))];
   const files = new Map([...own.map((name) => [name, path.join(ROOT, name)] as const), ...dependencyFiles(target)]);
   const nodeLicense = path.join(node, '../../LICENSE');
   if (fs.existsSync(nodeLicense)) files.set('LICENSE.node', nodeLicense);

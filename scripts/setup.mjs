@@ -64,6 +64,7 @@ function sourcesKey() {
     }
   };
   walk(path.join(root, 'src'));
+  walk(path.join(root, 'scripts', 'build'));
   return hash.digest('hex');
 }
 
