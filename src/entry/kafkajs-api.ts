@@ -15,6 +15,7 @@ export type * from '../kafkajs/types/config.ts';
 export type * from '../kafkajs/types/consumer.ts';
 export type * from '../kafkajs/types/events.ts';
 export type * from '../kafkajs/types/producer.ts';
+export type * from '../kafkajs/types/utilities.ts';
 
 /** The version of kts. kafkajs itself lacks this export, so it shows which library a program has loaded. */
 export const ktsVersion: string = KTS_VERSION;
