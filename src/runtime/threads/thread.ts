@@ -13,7 +13,7 @@ declare const __KTS_BUILT__: boolean | undefined;
 declare const __KTS_LIBRARY__: boolean | undefined;
 
 export const MARK_AS_EXTERNAL =
-  "mark kts as external (esbuild: --external:kts; webpack: externals: /^kts(\\/|$)/ with externalsType: 'commonjs'; " +
+  "mark kts as external (esbuild: --external:kts; webpack: externals: /^kts\\b/ with externalsType: 'commonjs'; " +
   "Vite: ssr.external: ['kts']; Next.js: serverExternalPackages: ['kts'])";
 
 /** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
