@@ -18,7 +18,7 @@ import { buildSingleFiles } from './build/single-files.ts';
 import { buildTypes } from './build/types.ts';
 
 const ENTRIES = ['client', 'kafkajs', 'schemas'];
-/** The workers of `queryRecords` and of file writes. */
+/** The workers of `queryTopics` and of file writes. */
 const WORKERS = ['admin/records/sql/query-worker.ts', 'runtime/node/write-worker.ts'];
 const ALIAS = path.join(ROOT, 'examples', 'kafkajs-alias');
 

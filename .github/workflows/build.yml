@@ -72,6 +72,7 @@ jobs:
         run: |
           mkdir -p release
           npm pack --pack-destination release
+          npm run build:client
           npm run build:image
           docker save --output release/kts-image.tar kts
           helm package deploy/helm/kts --destination release/chart

@@ -1,0 +1,145 @@
+// Installs the main package locally, globally and from git, and uses its command, plugins and embedded broker.
+import fs from 'node:fs';
+import path from 'node:path';
+import process from 'node:process';
+import { ROOT } from '../build/files.ts';
+import { check, env, expectMatch, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
+
+const tarball = tarballOf('kts');
+const app = path.join(work, 'app');
+const home = path.join(work, 'global');
+
+const examples = path.join(ROOT, 'test', 'e2e', 'packaging', 'examples');
+const example = (name, as = name) => fs.copyFileSync(path.join(examples, name), path.join(app, as));
+/** Links a package from the checkout into the folder, as if it had been installed there. */
+function lend(name) {
+  const target = path.join(app, 'node_modules', name);
+  fs.mkdirSync(path.dirname(target), { recursive: true });
+  fs.cpSync(path.join(ROOT, 'node_modules', name), target, { recursive: true });
+}
+
+export function checkInstalls() {
+  check('it installs in an empty folder, and its command runs', () => {
+    fs.mkdirSync(app);
+    fs.writeFileSync(path.join(app, 'package.json'), '{"private":true,"type":"module"}');
+    run('npm', ['install', ...INSTALL_FLAGS, tarball], app);
+    expectMatch(run('npx', ['--no-install', 'kts', '--version'], app), /\d+\.\d+/);
+    expectMatch(run('npx', ['--no-install', 'kts', 'topics', '--help'], app), /--bootstrap-server/);
+  });
+
+  check('it installs globally', () => {
+    run('npm', ['install', '--global', '--prefix', home, ...INSTALL_FLAGS, tarball]);
+    const bin = process.platform === 'win32' ? path.join(home, 'kts.cmd') : path.join(home, 'bin', 'kts');
+    expectMatch(run(bin, ['--version']), /\d+\.\d+/);
+  });
+
+  check('a program with a broker inside, written to and read by the command', () => {
+    example('embedded.mjs');
+    expectMatch(run(process.execPath, ['embedded.mjs'], app), /^read: hello$/m);
+  });
+
+  check('the example plugin adds its command to a global installation', () => {
+    const source = path.join(app, 'node_modules', 'kts', 'examples', 'plugin');
+    // A copy, as from a registry: neither kts nor oclif can be resolved from the plugin's folder.
+    const plugins = path.join(env.XDG_DATA_HOME, 'kts', 'plugins');
+    run('npm', ['install', '--prefix', plugins, '--install-links', ...INSTALL_FLAGS, source]);
+    const modules = path.join(home, process.platform === 'win32' ? '' : 'lib', 'node_modules');
+    const kts = path.join(modules, 'kts', 'bin', 'kts.js');
+    expectMatch(run(process.execPath, [kts, '--help']), /^ +kts leaders +count the partitions/m);
+    expectMatch(run(process.execPath, [kts, 'leaders', '--help']), /--bootstrap-server/);
+    expectMatch(run(process.execPath, [kts, 'completion', '--candidates', '--', 'lead']), /^leaders\t/m);
+    example('plugin-run.mjs');
+    expectMatch(run(process.execPath, ['plugin-run.mjs', kts], app), /^broker 1: 3$/m);
+    const commonJs = "console.log(Object.keys(require('kts/plugin').connectionFlags).join())";
+    expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], app), /profile/);
+  });
+
+  check('the types hold in modules and in CommonJS, skipLibCheck off', () => {
+    for (const name of ['@types/node', 'undici-types']) lend(name);
+    const strict = { strict: true, exactOptionalPropertyTypes: true, skipLibCheck: false };
+    const options = {
+      ...strict,
+      target: 'es2024',
+      noEmit: true,
+      types: ['node'],
+      lib: ['es2024', 'esnext.disposable'],
+    };
+    const compile = (module, extensions) => {
+      const files = ['embedded', 'kafkajs', 'schemas', 'plugin'].flatMap((name) =>
+        extensions.map((extension) => {
+          example(`${name}.ts.txt`, `${name}.${extension}`);
+          return `${name}.${extension}`;
+        }),
+      );
+      fs.writeFileSync(
+        path.join(app, 'tsconfig.json'),
+        JSON.stringify({ compilerOptions: { ...options, module }, files }),
+      );
+      run(process.execPath, [path.join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc'), '-p', '.'], app);
+    };
+    compile('nodenext', ['ts', 'cts']);
+    compile('node16', ['cts']);
+  });
+
+  check('the embedded broker in node:test', () => {
+    lend('kafkajs');
+    example('round-trip.mjs');
+    example('node-test.mjs');
+    run(process.execPath, ['--test', 'node-test.mjs'], app);
+  });
+
+  check('the embedded broker in vitest', () => {
+    example('vitest-example.mjs', 'example.test.mjs');
+    const modules = path.join(ROOT, 'node_modules');
+    fs.symlinkSync(path.join(modules, 'vitest'), path.join(app, 'node_modules', 'vitest'), 'junction');
+    run(process.execPath, [path.join(modules, 'vitest', 'vitest.mjs'), 'run', 'example.test.mjs'], app);
+    fs.rmSync(path.join(app, 'example.test.mjs'));
+  });
+
+  check('the embedded broker in jest', () => {
+    run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error', 'jest@30.5.2'], app);
+    lend('kafkajs');
+    example('jest-example.mjs', 'jest-example.test.mjs');
+    const settings = JSON.stringify({ transform: {}, testMatch: ['**/jest-example.test.mjs'], testTimeout: 30_000 });
+    const jest = path.join('node_modules', 'jest', 'bin', 'jest.js');
+    run(process.execPath, ['--experimental-vm-modules', jest, '--config', settings], app);
+  });
+
+  check('plain jest, where `require` is all there is', () => {
+    example('jest-commonjs.cjs', 'jest-commonjs.test.cjs');
+    example('fake-timers.cjs');
+    const settings = JSON.stringify({ testMatch: ['**/jest-commonjs.test.cjs'], testTimeout: 30_000 });
+    run(process.execPath, [path.join('node_modules', 'jest', 'bin', 'jest.js'), '--config', settings], app);
+  });
+
+  check('a CommonJS program has the classes that modules have', () => {
+    const program =
+      "import('kts').then((kts) => console.log(kts.KafkaError === require('kts/client').KafkaError && require('kts').startBroker === require('kts/broker').startBroker))";
+    fs.writeFileSync(path.join(app, 'program.cjs'), program);
+    expectMatch(run(process.execPath, ['program.cjs'], app), /^true$/m);
+  });
+
+  check('the alias folder that users copied from earlier releases still works', () => {
+    const aliased = path.join(work, 'aliased');
+    fs.mkdirSync(aliased);
+    fs.writeFileSync(path.join(aliased, 'package.json'), '{"private":true}');
+    fs.cpSync(path.join(examples, '../fixtures/copied-alias'), path.join(aliased, 'kafkajs-alias'), {
+      recursive: true,
+    });
+    run('npm', ['install', ...INSTALL_FLAGS, tarball, './kafkajs-alias'], aliased);
+    const program =
+      "import('kafkajs').then(({ Kafka }) => console.log(Kafka === require('kts/kafkajs').Kafka && Kafka === require('kafkajs').Kafka))";
+    expectMatch(run(process.execPath, ['-e', program], aliased), /^true$/m);
+    // Loaders that cannot require an ES module, such as jest, get the CommonJS build.
+    const commonJs = "console.log(Object.keys(new (require('kafkajs').Kafka)({ brokers: [] }).admin()).join())";
+    expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], aliased), /createTopics/);
+  });
+
+  check('it installs from a git repository, built', () => {
+    const other = path.join(work, 'from-git');
+    fs.mkdirSync(other);
+    fs.writeFileSync(path.join(other, 'package.json'), '{"private":true}');
+    run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', `git+file://${ROOT}`], other);
+    expectMatch(run('npx', ['--no-install', 'kts', '--version'], other), /\d+\.\d+/);
+  });
+}
