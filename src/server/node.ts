@@ -394,8 +394,6 @@ class Node implements RunningNode {
   #loadRest(): Promise<void> {
     this.#restLoaded ??= (async () => {
       useNativeCrc();
-      // Some logs are cleaned in worker threads.
-      await import('../runtime/threads/messaging-thread.ts');
       await this.#loadController();
       if (this.#broker === null) return;
       for await (const rows of this.#broker.loadRemainingRows()) this.#addBrokerRows(rows);

@@ -4,6 +4,7 @@
  */
 
 import type { Runtime } from '../runtime.ts';
+import { startMessagingThread } from '../threads/messaging-thread.ts';
 import { nodeFiles } from './node-files.ts';
 import { nodeSockets } from './node-sockets.ts';
 import { nodeClock, nodeRandom } from './node-time.ts';
@@ -15,7 +16,7 @@ export const nodeRuntime: Runtime = {
   random: nodeRandom,
   files: nodeFiles,
   sockets: nodeSockets,
-  startThread: async (worker) => (await import('../threads/messaging-thread.ts')).startMessagingThread(worker),
+  startThread: async (worker) => startMessagingThread(worker),
   openPool: async (options) => new (await import('./thread-pool.ts')).NodeThreadPool(options),
   openNetworkThreads: async (options) =>
     (await import('./network-threads/network-threads.ts')).openNetworkThreads(options),
