@@ -26,7 +26,7 @@ function clientsOf({ Kafka, Partitioners }: Library) {
 
 describe('kts/kafkajs', () => {
   it('exports the same names, constants and error classes', () => {
-    expect(Object.keys(exported).sort()).toEqual([...Object.keys(original), 'consumerHealth'].sort());
+    expect(Object.keys(exported).sort()).toEqual([...Object.keys(original), 'consumerHealth', 'ktsVersion'].sort());
     for (const [name, value] of Object.entries(original)) {
       if (name.startsWith('KafkaJS')) expect(ancestorsOf(exported[name])).toEqual(ancestorsOf(value));
       else if (/Types$|^logLevel$|^ConfigSource$/.test(name)) expect(exported[name]).toEqual(value);

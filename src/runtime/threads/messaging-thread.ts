@@ -1,5 +1,4 @@
-/** Worker threads that exchange messages with the main thread. Loaded when the first one starts. */
-import { parentPort } from 'node:worker_threads';
+/** Worker threads that exchange messages with the main thread. */
 import type { Thread } from '../runtime.ts';
 import { startThread } from './thread.ts';
 
@@ -20,6 +19,7 @@ export function startMessagingThread(name: string, maxHeapMb?: number): Thread {
 
 /** Called in the worker. Registers `receive` and returns a function that sends to the main thread. */
 export function connectToMainThread<In, Out>(receive: (message: In) => void): (message: Out) => void {
+  const { parentPort } = process.getBuiltinModule('node:worker_threads');
   parentPort?.on('message', receive);
   return (message) => parentPort?.postMessage(message);
 }
