@@ -54,5 +54,6 @@ Object.defineProperties(module.exports, { __esModule: { value: true }, default: 
     Partitioners,
     ResourcePatternTypes,
     consumerHealth,
+    ktsVersion,
     logLevel,
   });
