@@ -12,6 +12,12 @@ export type Deserializers = Pick<ConsumerSettings, 'keyDeserializer' | 'valueDes
 export function deserialized<K, V>(record: ConsumerRecord, deserializers: Deserializers): ConsumerRecord<K, V> {
   const { keyDeserializer, valueDeserializer } = deserializers;
   if (keyDeserializer === undefined && valueDeserializer === undefined) return record as ConsumerRecord<K, V>;
+  return deserializedCopy(record, deserializers);
+}
+
+/** Like `deserialized`, but always returns a new object. */
+export function deserializedCopy<K, V>(record: ConsumerRecord, deserializers: Deserializers): ConsumerRecord<K, V> {
+  const { keyDeserializer, valueDeserializer } = deserializers;
   const key = deserializePart(record, 'key', keyDeserializer) as K | null;
   const value = deserializePart(record, 'value', valueDeserializer) as V | null;
   const { topic, partition, offset, timestamp, timestampType, leaderEpoch, headers } = record;

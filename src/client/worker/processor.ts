@@ -9,7 +9,7 @@ import { jittered } from '../../base/backoff.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
 import type { ConsumerRecord } from '../consumer/record.ts';
-import { type Deserializers, deserialized } from '../consumer/record-copier.ts';
+import { type Deserializers, deserializedCopy } from '../consumer/record-copier.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ProducerRecord } from '../producer/record.ts';
 import { Attempt, AttemptContext } from './attempt.ts';
@@ -69,7 +69,7 @@ export class Processor {
     const { job, retry } = attempt;
     const context = new AttemptContext(attempt, this.#numberOf(attempt), retry && job.record.topic, maxOutputBytes);
     // The handler gets a copy, because it may assign to the fields.
-    return handler(deserialized({ ...(retry?.original ?? job.record) }, deserializers), context);
+    return handler(deserializedCopy(retry?.original ?? job.record, deserializers), context);
   };
 
   #handle = this.#callHandler;
