@@ -1,9 +1,13 @@
 /** The class from which programs get their producers, consumers and admin clients. */
+
+import { isTracingOption, TRACING_VALUES } from '../client/options/tracing-option.ts';
 import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/consumer.ts';
+import { ensure } from './convert-error.ts';
 import { createLogger } from './logger.ts';
 import { createProducer } from './producer/producer.ts';
 import type { OffsetListener } from './producer/transaction.ts';
+import { detectInstrumentation } from './tracer-hooks.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { KafkaConfig, Logger } from './types/config.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
@@ -23,6 +27,7 @@ const stateOf = (kafka: Kafka) => (kafka as unknown as { [STATE]: State })[STATE
 /** The settings for one cluster. Each producer, consumer and admin client has its own connections. */
 export class Kafka {
   constructor(config: KafkaConfig) {
+    ensure(isTracingOption(config.tracing ?? true), `Invalid tracing option, expected ${TRACING_VALUES}`);
     const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined);
     const state: State = { config: { ...config }, logger, listeners: new Set() };
     Object.defineProperty(this, STATE, { value: state });
@@ -31,15 +36,17 @@ export class Kafka {
   /** Creates a producer. Call its `connect` before sending. */
   producer(options: ProducerConfig = {}): Producer {
     const { config, logger, listeners } = stateOf(this);
-    return createProducer(config, options, logger, (groupId, offsets) => {
+    const producer = createProducer(config, options, logger, (groupId, offsets) => {
       for (const listener of listeners) listener(groupId, offsets);
     });
+    return detectInstrumentation<Producer>(producer, this.producer, 'sendBatch');
   }
 
   /** Creates a consumer. Call its `connect`, `subscribe` and `run`. */
   consumer(options: ConsumerConfig): Consumer {
     const { config, logger, listeners } = stateOf(this);
-    return createConsumer(config, { ...options }, logger, listeners);
+    const consumer = createConsumer(config, { ...options }, logger, listeners);
+    return detectInstrumentation<Consumer>(consumer, this.consumer, 'run');
   }
 
   /** Creates an admin client. */

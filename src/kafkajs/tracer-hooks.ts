@@ -12,3 +12,15 @@ export interface TracerHooks {
 export const TRACER_HOOKS = Symbol.for('kts.kafkajs.tracerHooks');
 
 export type WithTracerHooks<T> = T & { readonly [TRACER_HOOKS]: TracerHooks };
+
+/** OpenTelemetry marks its wrappers with this property. */
+const isWrapped = (method: unknown): boolean => (method as { __wrapped?: unknown } | undefined)?.__wrapped === true;
+
+/**
+ * Makes the client omit its spans if OpenTelemetry's instrumentation has wrapped it. The instrumentation wraps both the
+ * factory and the client's method, and a program's own wrapper may hide the mark of either.
+ */
+export function detectInstrumentation<T>(client: WithTracerHooks<T>, factory: unknown, method: keyof T): T {
+  client[TRACER_HOOKS].isInstrumented = () => isWrapped(factory) || isWrapped(client[method]);
+  return client;
+}

@@ -4,9 +4,20 @@ import type { ConsumerTracing, ReceivedRecord } from '../client/tracing/consumer
 import type { Context } from '../client/tracing/open-telemetry.ts';
 import type { Tracing } from '../client/tracing/tracing.ts';
 import type { EachBatchHandler, EachMessageHandler, KafkaMessage } from './types/consumer.ts';
-import type { IHeaders, Message, RecordMetadata, TopicMessages } from './types/producer.ts';
+import type { IHeaders, RecordMetadata, TopicMessages } from './types/producer.ts';
 
-type Send = (sets: readonly TopicMessages[]) => Promise<RecordMetadata[]>;
+export const TRACE = Symbol('trace');
+
+export interface SendTrace {
+  /** The headers to add to each message's record. The partitioner still gets the program's own message. */
+  readonly added: readonly (readonly Header[])[];
+  /** The number of acknowledged records. */
+  stored: number;
+}
+
+export type TracedMessages = TopicMessages & { readonly [TRACE]?: SendTrace | undefined };
+
+type Send = (sets: readonly TracedMessages[]) => Promise<RecordMetadata[]>;
 
 function listOf(headers: IHeaders | undefined): Header[] {
   return Object.entries(headers ?? {}).map(([key, value]) => ({
@@ -15,14 +26,7 @@ function listOf(headers: IHeaders | undefined): Header[] {
   }));
 }
 
-function withHeaders(message: Message, added: readonly Header[]): Message {
-  // The fields are named, because a class may define them as getters.
-  const { key, value, partition, timestamp } = message;
-  const headers = { ...message.headers, ...Object.fromEntries(added.map((header) => [header.key, header.value])) };
-  return { ...message, key, value, partition, timestamp, headers } as Message;
-}
-
-/** Calls `send` with copies of the messages that carry the trace context. Each topic gets one span. */
+/** Calls `send` with the trace headers of the messages. Each topic gets one span. */
 export async function tracedSend(
   tracing: Tracing,
   sets: readonly TopicMessages[],
@@ -34,7 +38,7 @@ export async function tracedSend(
     const messages = list.flatMap((set) => set.messages);
     const records = messages.map(({ key, value, headers }) => ({ key, value, headers: listOf(headers) }));
     const { added, end } = tracing.producer.send(topic, records, parent);
-    return { topic, messages: messages.map((message, index) => withHeaders(message, added[index]!)), end };
+    return { topic, messages, end, [TRACE]: { added, stored: 0 } };
   });
   try {
     const results = await send(traced);
@@ -45,7 +49,10 @@ export async function tracedSend(
     }
     return results;
   } catch (error) {
-    for (const { messages, end } of traced) end({ error: error as Error, failedRecords: messages.length });
+    for (const { messages, end, [TRACE]: trace } of traced) {
+      const failedRecords = messages.length - trace.stored;
+      end({ error: failedRecords > 0 ? (error as Error) : undefined, failedRecords });
+    }
     throw error;
   }
 }

@@ -139,7 +139,12 @@ const CASES: Record<string, [Program, string[]]> = {
   ],
   fetchOffsets: [
     admin((one, topic) => one.fetchOffsets({ groupId: topic, topics: [topic] })),
-    [...COORDINATOR, ...TOPIC, ...ofCoordinator('OffsetFetch')],
+    [...COORDINATOR, 'Metadata LEADER_NOT_AVAILABLE', ...ofCoordinator('OffsetFetch')],
+  ],
+  // The call fails before it reaches the injected fault.
+  'fetchOffsets of a missing topic': [
+    admin((one, groupId) => one.fetchOffsets({ groupId, topics: ['missing'] })),
+    of('OffsetFetch', 'NOT_COORDINATOR'),
   ],
   setOffsets: [
     admin((one, topic) => one.setOffsets({ groupId: topic, topic, partitions })),

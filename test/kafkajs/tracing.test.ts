@@ -1,6 +1,8 @@
 // The built-in spans of kts/kafkajs. test/e2e/conformance/tracers.test.ts runs the tracers' own instrumentations.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { randomBytes } from 'node:crypto';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { Kafka } from '../../src/entry/kafkajs.ts';
 import { inSpan, query, startOpenTelemetry } from '../client/support/open-telemetry.ts';
 import { Clients, KTS, QUICK_BROKER } from './support/libraries.ts';
 
@@ -62,5 +64,47 @@ describe('kts/kafkajs with OpenTelemetry', () => {
     expect(otel.named('send big').map(({ attributes }) => attributes['error.type'])).toEqual(
       tracing ? ['MESSAGE_TOO_LARGE'] : [],
     );
+  });
+
+  it('gives the partitioner the original message', async () => {
+    startOpenTelemetry();
+    const partitioner = vi.fn((_: { message: object }) => 0);
+    const producer = await new Clients(KTS, broker.bootstrapServers).producer({ createPartitioner: () => partitioner });
+    const message = { value: 'v' };
+    await producer.send({ topic: 'placed', messages: [message] });
+    expect(partitioner.mock.lastCall?.[0].message).toBe(message);
+  });
+
+  it.each([0, 1])('marks only the topic that failed (codec %i)', async (compression) => {
+    const otel = startOpenTelemetry();
+    const producer = await new Clients(KTS, broker.bootstrapServers).producer();
+    const topicMessages = Object.entries({ small: 1, big: 2 ** 21 }).map(([topic, size]) => ({
+      topic,
+      messages: [{ value: randomBytes(size) }],
+    }));
+    await expect(producer.sendBatch({ topicMessages, compression })).rejects.toThrow();
+    expect(await otel.totals()).toMatchObject({
+      'messaging.client.sent.messages': 1,
+      'messaging.client.sent.messages MESSAGE_TOO_LARGE': 1,
+    });
+  });
+
+  it('names the error whose retries ran out', async () => {
+    const otel = startOpenTelemetry();
+    const producer = await new Clients(KTS, broker.bootstrapServers).producer({ allowAutoTopicCreation: false });
+    await expect(producer.send({ topic: 'missing', messages: [{ value: 'v' }] })).rejects.toThrow();
+    expect(otel.named('send missing')[0]?.attributes['error.type']).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+  });
+
+  it('ends the span of a transaction that is open at a disconnect', async () => {
+    const otel = startOpenTelemetry();
+    const producer = await new Clients(KTS, broker.bootstrapServers).producer({ transactionalId: 'open' });
+    await producer.transaction();
+    await producer.disconnect();
+    expect(otel.named('transaction')[0]?.status.message).toContain('disconnected');
+  });
+
+  it('rejects a mistyped option', () => {
+    expect(() => new Kafka({ brokers: [], tracing: { recordKey: false } as never })).toThrow('{ recordKeys: false }');
   });
 });

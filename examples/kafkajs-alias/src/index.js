@@ -6,7 +6,7 @@ const createProducer = require('./producer/index.js');
 
 const TRACER_HOOKS = Symbol.for('kts.kafkajs.tracerHooks');
 
-/** dd-trace and Sentry subscribe to these once they have hooked the package. OpenTelemetry replaces the methods. */
+/** dd-trace and Sentry subscribe to these once they have hooked the package. kts detects OpenTelemetry itself. */
 const TRACER_CHANNELS = {
   producer: [channel('apm:kafkajs:produce:start'), channel('tracing:orchestrion:kafkajs:send_batch:start')],
   consumer: [channel('apm:kafkajs:consume:start'), channel('tracing:orchestrion:kafkajs:consumer_run:start')],
@@ -14,27 +14,27 @@ const TRACER_CHANNELS = {
 
 class Kafka extends kts.Kafka {
   producer(options) {
-    return createProducer(prepare('producer', super.producer(options)));
+    return expose('producer', super.producer(options), createProducer);
   }
 
   consumer(options) {
-    return createConsumer(prepare('consumer', super.consumer(options)));
+    return expose('consumer', super.consumer(options), createConsumer);
   }
 }
 
-const UNPATCHED = { producer: Kafka.prototype.producer, consumer: Kafka.prototype.consumer };
-
-/** Makes kts omit the spans that a tracer creates, and puts the cluster id where tracers read it. */
-function prepare(kind, client) {
-  const hooks = client[TRACER_HOOKS] ?? {};
-  const isPatched = Kafka.prototype[kind] !== UNPATCHED[kind];
-  hooks.isInstrumented = () => isPatched || TRACER_CHANNELS[kind].some((one) => one.hasSubscribers);
+/** Passes the client through the files that tracers hook, and makes kts omit the spans that they create. */
+function expose(kind, client, create) {
+  const hooks = client?.[TRACER_HOOKS];
+  // A test has replaced the client with a stub.
+  if (hooks === undefined) return client;
+  const isWrapped = hooks.isInstrumented;
+  hooks.isInstrumented = () => isWrapped() || TRACER_CHANNELS[kind].some((one) => one.hasSubscribers);
   const brokerPool = {
     get metadata() {
-      return { clusterId: hooks.clusterId?.() };
+      return { clusterId: hooks.clusterId() };
     },
   };
-  return { client, cluster: { brokerPool } };
+  return create({ client, cluster: { brokerPool } });
 }
 
 module.exports = Kafka;

@@ -524,6 +524,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#fetcher.close();
     this.#subscription?.stop();
     this.#poller.wake();
+    this.#tracing?.close();
     this.#onClose();
   }
 
@@ -558,6 +559,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#streamed?.warnIfLagging();
     this.#fetcher.close();
     this.#subscription?.stop();
+    this.#tracing?.close();
     this.#onClose();
     if (this.#poller.failure !== undefined) throw this.#poller.failure;
   }

@@ -56,7 +56,7 @@ export class LoopSteps<K, V> implements RecordSource<ConsumerRecord<K, V>> {
   }
 
   #endSpan(): void {
-    this.#span?.end();
+    if (this.#span !== undefined) this.#context.tracing?.endIteration(this.#span);
     this.#span = undefined;
   }
 

@@ -14,6 +14,7 @@ import type { ClientSettings } from '../settings.ts';
 import type { ShareConsumerSettings } from '../share-consumer/settings.ts';
 import { atLeast, callable, custom, flag, listOf, type OptionTable, text, whole, word } from './option.ts';
 import type { SecurityOptions } from './security-options.ts';
+import { isTracingOption, TRACING_VALUES } from './tracing-option.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const isText = (value: unknown): value is string => typeof value === 'string';
@@ -22,11 +23,6 @@ const isFilled = (value: unknown) => isText(value) && value.trim() !== '';
 const isLogger = (value: unknown) =>
   value === null ||
   (isObject(value) && ['debug', 'info', 'warn', 'error'].every((level) => typeof value[level] === 'function'));
-
-const isTracing = (value: unknown) =>
-  isObject(value)
-    ? Object.entries(value).every(([name, given]) => name === 'recordKeys' && typeof (given ?? true) === 'boolean')
-    : typeof value === 'boolean';
 
 const isAssignor = (value: unknown) =>
   isText(value)
@@ -84,7 +80,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'logCreator',
     'logLevel',
   ),
-  tracing: custom('true, false or { recordKeys: false }', isTracing),
+  tracing: custom(TRACING_VALUES, isTracingOption),
 };
 
 /** The options that createProducer, createConsumer and createAdmin take in addition to Java's configuration. */

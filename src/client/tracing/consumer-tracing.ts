@@ -34,6 +34,8 @@ export class ConsumerTracing {
   readonly #groupId: string | undefined;
   /** The operations of the records that a loop has delivered. */
   readonly #iterations = new WeakMap<object, Operation>();
+  /** The current iteration of each loop. */
+  readonly #open = new Map<Operation, ReceivedRecord>();
 
   constructor(tracing: Tracing, groupId: string | undefined) {
     this.#tracing = tracing;
@@ -68,13 +70,30 @@ export class ConsumerTracing {
       const operation = this.#process(record, this.#tracing.activeContext);
       operation.count('consumed', 1);
       this.#iterations.set(record, operation);
+      this.#open.set(operation, record);
       return operation;
     });
   }
 
+  endIteration(operation: Operation): void {
+    if (this.#open.delete(operation)) operation.end();
+  }
+
+  /** Ends the spans of iterators that the program has abandoned. */
+  close(): void {
+    for (const operation of this.#open.keys()) this.endIteration(operation);
+  }
+
+  /** Also recognizes a copy of a loop's current record. */
+  #iterationOf(record: ReceivedRecord): Operation | undefined {
+    for (const [operation, { topic, partition, offset }] of this.#open)
+      if (offset === record.offset && partition === record.partition && topic === record.topic) return operation;
+    return this.#iterations.get(record);
+  }
+
   /** Runs the program's code for a record that a poll or loop has delivered. */
   trace<T>(record: ReceivedRecord, work: () => T): Promise<Awaited<T>> {
-    return (this.#iterations.get(record)?.hold() ?? this.#process(record, this.#tracing.activeContext)).run(work);
+    return (this.#iterationOf(record)?.hold() ?? this.#process(record, this.#tracing.activeContext)).run(work);
   }
 
   /** Handlers start from the root context, because the active one belongs to whatever woke the consumer. */

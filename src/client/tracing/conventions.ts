@@ -72,6 +72,7 @@ function keyText(key: unknown): string | undefined {
 
 /** Kafka's name for an error code, and otherwise the error's class. */
 export function errorType(error: Error & { errorName?: string; type?: string }): string {
+  if (error.name === 'KafkaJSNumberOfRetriesExceeded' && error.cause instanceof Error) return errorType(error.cause);
   if (error.name === 'KafkaError' || error.name === 'KafkaJSProtocolError')
     return error.errorName ?? error.type ?? error.name;
   const isInherited = error.name === 'Error' || error.name === 'KtsError';

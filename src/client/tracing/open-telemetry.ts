@@ -14,7 +14,7 @@ export interface Context {
 export interface Span {
   spanContext(): { readonly spanId: string };
   setAttributes(attributes: Attributes): unknown;
-  setStatus(status: { code: number; message: string }): unknown;
+  setStatus(status: { code: number; message?: string }): unknown;
   recordException(error: Error): void;
   end(): void;
 }

@@ -96,7 +96,7 @@ export class Operation {
     const error = this.#error;
     const { span } = this;
     const { name } = this.#start;
-    if (error !== undefined) tracing.guard(() => span && recordError(span, error));
+    if (error !== undefined) tracing.guard(() => span && recordError(span, error, tracing.recordKeys));
     tracing.guard(() => span?.end());
     if (name === 'transaction') return;
     const seconds = (tracing.cluster.runtime.clock.monotonicMs() - this.#startedMs) / 1_000;
@@ -119,8 +119,9 @@ function linksTo(spans: readonly (Span | undefined)[]): object[] {
   return [...links.values()];
 }
 
-function recordError(span: Span, error: Error): void {
+/** An error's text may quote a key. */
+function recordError(span: Span, error: Error, withText: boolean): void {
   span.setAttributes({ 'error.type': errorType(error) });
-  span.setStatus({ code: STATUS_ERROR, message: error.message });
-  span.recordException(error);
+  span.setStatus({ code: STATUS_ERROR, ...(withText && { message: error.message }) });
+  if (withText) span.recordException(error);
 }

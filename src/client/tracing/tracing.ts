@@ -18,7 +18,7 @@ const SCOPE = 'kts';
 
 /** The details of the `tracing` option. */
 export interface TracingOptions {
-  /** Whether spans include record keys. Defaults to true. */
+  /** Whether spans include record keys, and the text of errors, which may quote them. Defaults to true. */
   readonly recordKeys?: boolean;
 }
 

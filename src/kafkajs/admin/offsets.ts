@@ -238,7 +238,7 @@ export function groupOffsetMethods(
         if (resolveOffsets)
           for (const { topic, partitions } of offsets) await resolve(cluster, groupId, topic, partitions);
         return offsets;
-      }, UNKNOWN_TOPIC);
+      });
     },
 
     async setOffsets({ groupId, topic, partitions }) {

@@ -8,20 +8,26 @@ import type { Producer } from '../../client/producer/producer.ts';
 import type { TopicRecord } from '../../client/producer/record.ts';
 import { type Connection, partitionsOf } from '../connection/connection.ts';
 import { UnknownPartitionError } from '../convert-error.ts';
+import { type SendTrace, TRACE, type TracedMessages } from '../tracing.ts';
 import type { PartitionMetadata } from '../types/cluster.ts';
-import type { PartitionerArgs, RecordMetadata, TopicMessages } from '../types/producer.ts';
+import type { PartitionerArgs, RecordMetadata } from '../types/producer.ts';
 import { compressedBatch, recordOf } from './records.ts';
 import { SendOutcome } from './send-outcome.ts';
 
 interface Placed {
   readonly topic: string;
   readonly records: readonly TopicRecord[];
+  readonly trace: SendTrace | undefined;
 }
 
 interface KnownTopic {
   readonly view: TopicView | undefined;
   readonly partitions: PartitionMetadata[];
   readonly sinceMs: number;
+}
+
+function tracesOf(placed: readonly Placed[]): Map<string, SendTrace | undefined> | undefined {
+  return placed[0]?.trace && new Map(placed.map(({ topic, trace }) => [topic, trace]));
 }
 
 export class Dispatcher {
@@ -43,7 +49,7 @@ export class Dispatcher {
     await Promise.all(this.#lines.values());
   }
 
-  send(producer: Producer, all: readonly TopicMessages[], codec: number): Promise<RecordMetadata[]> {
+  send(producer: Producer, all: readonly TracedMessages[], codec: number): Promise<RecordMetadata[]> {
     const sets = all.filter(({ messages }) => messages.length > 0);
     if (codec === 0 && sets.every((set) => !this.#lines.has(set.topic) && this.#isReady(set))) {
       return this.#submit(
@@ -52,7 +58,7 @@ export class Dispatcher {
       ).promise;
     }
     // Copy the lists, because the program may reuse them as soon as this call returns.
-    const copies = sets.map(({ topic, messages }) => ({ topic, messages: [...messages] }));
+    const copies = sets.map((set) => ({ topic: set.topic, messages: [...set.messages], [TRACE]: set[TRACE] }));
     const earlier = Promise.all(sets.map(({ topic }) => this.#lines.get(topic)));
     const submitted = earlier.then(() => this.#submitWhenReady(producer, copies, codec));
     const leave = () => {
@@ -64,7 +70,7 @@ export class Dispatcher {
   }
 
   /** Whether the topic's metadata is fresh, and has every partition that the messages name. */
-  #isReady({ topic, messages }: TopicMessages): boolean {
+  #isReady({ topic, messages }: TracedMessages): boolean {
     const known = this.#known(topic);
     const ageMs = this.#cluster.runtime.clock.monotonicMs() - known.sinceMs;
     const count = known.partitions.length;
@@ -82,18 +88,26 @@ export class Dispatcher {
     return known;
   }
 
-  #place({ topic, messages }: TopicMessages): Placed {
+  #place({ topic, messages, [TRACE]: trace }: TracedMessages): Placed {
     const partitionMetadata = this.#known(topic).partitions;
     const records = messages.map((message) => {
       const partition = Number(this.#partitioner({ topic, partitionMetadata, message }));
       if (partitionMetadata[partition] !== undefined) return recordOf(message, partition);
       throw new UnknownPartitionError(topic, partition);
     });
-    return { topic, records };
+    if (trace === undefined) return { topic, records, trace };
+    const traced = records.map((record, index) => ({
+      ...record,
+      headers: [...(record.headers ?? []), ...trace.added[index]!],
+    }));
+    return { topic, records: traced, trace };
   }
 
   #submit(producer: Producer, placed: readonly Placed[]): SendOutcome {
-    const outcome = new SendOutcome(placed.reduce((sum, { records }) => sum + records.length, 0));
+    const outcome = new SendOutcome(
+      placed.reduce((sum, { records }) => sum + records.length, 0),
+      tracesOf(placed),
+    );
     for (const { topic, records } of placed) producer.submit(topic, records, outcome);
     return outcome;
   }
@@ -101,7 +115,7 @@ export class Dispatcher {
   /** The result is wrapped, so that awaiting it does not wait for the broker. */
   async #submitWhenReady(
     producer: Producer,
-    sets: readonly TopicMessages[],
+    sets: readonly TracedMessages[],
     codec: number,
   ): Promise<{ all: Promise<RecordMetadata[] | RecordMetadata[][]> }> {
     const stale = sets.filter((set) => !this.#isReady(set)).map(({ topic }) => topic);
@@ -116,14 +130,15 @@ export class Dispatcher {
       return [...byPartition].sort(([a], [b]) => a - b).map(([partition, records]) => ({ topic, partition, records }));
     });
     const batches = await Promise.all(groups.map(({ records }) => compressedBatch(records, codec)));
+    const traces = tracesOf(placed);
     const results: Promise<RecordMetadata[]>[] = [];
     for (const [index, { topic, partition, records }] of groups.entries()) {
-      const outcome = new SendOutcome(records.length);
+      const outcome = new SendOutcome(records.length, traces);
       // The failure is reported through `all`, or is superseded by that of a later batch.
       outcome.promise.catch(() => undefined);
       await producer.submitBatch(topic, partition, batches[index] as Buffer, outcome);
       results.push(outcome.promise);
     }
-    return { all: Promise.all(results) };
+    return { all: Promise.allSettled(results).then(() => Promise.all(results)) };
   }
 }

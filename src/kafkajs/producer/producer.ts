@@ -1,5 +1,6 @@
 /** The object that `kafka.producer()` returns. Its methods do not use `this`, so programs may detach and wrap them. */
 
+import type { Operation } from '../../client/tracing/operation.ts';
 import { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { KafkaJSError } from '../errors.ts';
@@ -15,6 +16,7 @@ import { beginTransaction, type OffsetListener } from './transaction.ts';
 
 const ONGOING =
   'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.';
+const NEEDS_RETRIES = 'Idempotent producer must allow retries to protect against transient errors';
 
 function acksChecker(isIdempotent: boolean): (acks: unknown) => void {
   return (given) => {
@@ -35,15 +37,14 @@ export function createProducer(
   const logger = rootLogger.namespace('Producer');
   const emitter = new Emitter('producer', PRODUCER_EVENTS, logger);
   const connection = new Connection(client, config, emitter, rootLogger);
-  ensure(
-    !idempotent || connection.retry.retries >= 1,
-    'Idempotent producer must allow retries to protect against transient errors',
-  );
+  ensure(!idempotent || connection.retry.retries >= 1, NEEDS_RETRIES);
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
   const checkAcks = acksChecker(idempotent);
   let session: ProducerSession | undefined;
   let closing: Promise<void> | undefined;
   let transaction: Pick<Transaction, 'isActive'> | undefined;
+  /** The span of the latest transaction. Ending it again has no effect. */
+  let span: Operation | undefined;
 
   const connected = (): ProducerSession => {
     if (closing !== undefined)
@@ -59,6 +60,7 @@ export function createProducer(
   };
   const close = async () => {
     await session?.close();
+    span?.end(new KafkaJSError('The producer disconnected before the transaction ended'));
     connection.close();
     session = undefined;
     transaction = undefined;
@@ -97,10 +99,12 @@ export function createProducer(
       try {
         const current = await open();
         const producer = await current.transactional();
-        const begun = beginTransaction({ connection, session: current, producer, checkAcks, onOffsets });
+        span = connection.tracing?.producer.transaction();
+        const begun = beginTransaction({ connection, session: current, producer, checkAcks, onOffsets, span });
         transaction = begun;
         return begun;
       } catch (error) {
+        span?.end(error as Error);
         transaction = undefined;
         throw connection.convert(error, 'retriable');
       }

@@ -1,5 +1,6 @@
 /** Collects the outcomes of the records of one send into one result per partition. */
 import type { Waiter } from '../../client/producer/accumulator.ts';
+import type { SendTrace } from '../tracing.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 
 export class SendOutcome implements Waiter {
@@ -8,11 +9,13 @@ export class SendOutcome implements Waiter {
   readonly #done = Promise.withResolvers<RecordMetadata[]>();
   /** Indexed by partition. */
   readonly #results = new Map<string, RecordMetadata[]>();
+  readonly #traces: ReadonlyMap<string, SendTrace | undefined> | undefined;
   #left: number;
   #failure: Error | undefined;
   #lastPlace: object | undefined;
 
-  constructor(records: number) {
+  constructor(records: number, traces?: ReadonlyMap<string, SendTrace | undefined>) {
+    this.#traces = traces;
     this.#left = records;
     if (records === 0) this.#done.resolve([]);
   }
@@ -29,6 +32,8 @@ export class SendOutcome implements Waiter {
     appendTime: number,
     logStartOffset = -1,
   ): void {
+    const trace = this.#traces?.get(place.topic);
+    if (trace !== undefined && error === null) trace.stored++;
     if (error !== null) this.#failure ??= error;
     // The records of a batch share one `place`, and only the first of them matters. With acks 0 there is no result.
     else if (place !== this.#lastPlace && offset >= 0) {

@@ -3,6 +3,7 @@
 import type { OffsetToCommit } from '../../client/consumer/record.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { TransactionError } from '../../client/producer/transaction/transaction-error.ts';
+import type { Operation } from '../../client/tracing/operation.ts';
 import type { Connection } from '../connection/connection.ts';
 import { ensure, type RetriedCodes, UNKNOWN_TOPIC } from '../convert-error.ts';
 import { flattenOffsets } from '../offset-text.ts';
@@ -20,6 +21,7 @@ export interface TransactionOptions {
   readonly producer: Producer;
   readonly checkAcks: (acks: unknown) => void;
   readonly onOffsets: OffsetListener;
+  readonly span: Operation | undefined;
 }
 
 export function beginTransaction({
@@ -28,10 +30,10 @@ export function beginTransaction({
   producer,
   checkAcks,
   onOffsets,
+  span,
 }: TransactionOptions): Transaction {
   producer.beginTransaction();
   const { tracing } = connection;
-  const span = tracing?.producer.transaction();
   const sentOffsets: Parameters<OffsetListener>[] = [];
   let isActive = true;
   /** Set once a failed commit has ended the transaction in the client. The program still has to call `abort`. */

@@ -152,6 +152,25 @@ describe('a traced producer', () => {
     expect(() => connect({ tracing: { keys: false } as never })).toThrow('{ recordKeys: false }');
   });
 
+  it('omits the text of errors together with keys', async () => {
+    const { otel, producer, topic } = await setUp('quoted', { tracing: { recordKeys: false } });
+    await expect(producer.send({ topic, key: 4711 as never, value: 'v' })).rejects.toThrow('4711');
+    expect(otel.named('send quoted').map(({ status, events }) => [status, events])).toEqual([
+      [{ code: SpanStatusCode.ERROR }, []],
+    ]);
+  });
+
+  it('has one span for a copied record of an abandoned iterator', async () => {
+    const { otel, request, reader } = await setUp('abandoned');
+    await request();
+    const consumer = reader();
+    const { value } = await consumer[Symbol.asyncIterator]().next();
+    await consumer.trace({ ...value! }, query);
+    expect(otel.named('process abandoned')).toHaveLength(0);
+    await consumer.close();
+    expect(otel.named('process abandoned')).toHaveLength(1);
+  });
+
   it('adds no headers for metrics alone', async () => {
     const { otel, request, reader } = await setUp('measured');
     trace.disable();

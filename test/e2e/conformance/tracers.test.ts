@@ -46,7 +46,12 @@ beforeAll(async () => {
   });
   fs.symlinkSync(ROOT, path.join(folder, 'node_modules/kts'));
   fs.cpSync(path.join(import.meta.dirname, 'tracers'), folder, { recursive: true });
-  for (const [name, source] of Object.entries({ real: 'node_modules/kafkajs', alias: 'examples/kafkajs-alias' })) {
+  const sources = {
+    real: 'node_modules/kafkajs',
+    alias: 'examples/kafkajs-alias',
+    copied: 'test/e2e/packaging/fixtures/copied-alias',
+  };
+  for (const [name, source] of Object.entries(sources)) {
     fs.cpSync(path.join(ROOT, source), path.join(folder, name, 'node_modules/kafkajs'), { recursive: true });
     write(`${name}/main.cjs`, "require('../services.cjs')(require('kafkajs'));");
     write(`${name}/main.mjs`, "import { Kafka } from 'kafkajs'; import run from '../services.cjs'; run({ Kafka });");
@@ -125,5 +130,38 @@ describe.each([
   it('starts a trace for each record without a context', async () => {
     const expected = ['poll T', 'process T', 'process T'].map((name) => ({ path: name, spansInTrace: 1 }));
     expect(await traced(tracer, 'client.cjs', 'untraced', true)).toMatchObject(expected);
+  });
+});
+
+describe('the alias', () => {
+  it('gives each span once in the form that earlier releases had', async () => {
+    const spans = await traced('opentelemetry', 'copied/main.cjs', 'message');
+    expect(spans.slice(2).map((span) => span.path)).toEqual([BUILT_IN, `${BUILT_IN} > query`]);
+  });
+
+  // Under another name, the instrumentation does not find the package.
+  it.each(['kafkajs', 'renamed'])("gives each span once behind a program's own wrappers, as %s", async (name) => {
+    fs.cpSync(path.join(ROOT, 'examples/kafkajs-alias'), path.join(folder, 'wrapped/node_modules', name), {
+      recursive: true,
+    });
+    write(
+      'wrapped/main.cjs',
+      `const { Kafka } = require('${name}');
+      for (const kind of ['producer', 'consumer']) {
+        const create = Kafka.prototype[kind];
+        Kafka.prototype[kind] = function (options) { return create.call(this, options); };
+      }
+      require('../services.cjs')({ Kafka });`,
+    );
+    const spans = await traced('opentelemetry', 'wrapped/main.cjs', 'message');
+    expect(spans.slice(2).map((span) => span.path)).toEqual([BUILT_IN, `${BUILT_IN} > query`]);
+  });
+
+  it('returns a stub of kts/kafkajs unchanged', async () => {
+    const program = `require('kts/kafkajs').Kafka.prototype.producer = () => ({ send: () => 'stubbed' });
+      new (require('kafkajs').Kafka)({ brokers: [] }).producer().send()`;
+    expect((await run(process.execPath, ['-p', program], { cwd: path.join(folder, 'alias') })).stdout).toBe(
+      'stubbed\n',
+    );
   });
 });
