@@ -22,6 +22,19 @@ async function subscribed(count: number, config: Partial<ConsumerConfig> = {}) {
 }
 
 describe('a run with the worker option', () => {
+  it('warns if the option is given to the consumer instead', () => {
+    const lines: string[] = [];
+    const kafka = new KTS.Kafka({
+      brokers: [],
+      logCreator:
+        () =>
+        ({ log }) =>
+          void lines.push(log.message),
+    });
+    kafka.consumer({ groupId: 'g', ...{ worker: {} } });
+    expect(lines).toEqual([expect.stringContaining('The option worker is ignored here')]);
+  });
+
   it('handles one partition concurrently, and commits when it stops', async () => {
     const { topic, consumer, seen } = await subscribed(5);
     const commits: unknown[] = [];

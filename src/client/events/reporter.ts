@@ -6,7 +6,7 @@
 import { addressText } from '../../base/address-text.ts';
 import { LinkError, reasonOf } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
-import { errorName } from '../../protocol/error-codes.ts';
+import { errorName, errorRow } from '../../protocol/error-codes.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { publish } from './channels.ts';
 import type { Logger, LogLevel } from './logger.ts';
@@ -61,6 +61,8 @@ export class Reporter {
   /** For errors that fail many batches: how many more of those batches may be logged. */
   readonly #linesLeft = new WeakMap<Error, number>();
   #isWarned = false;
+  /** The latest failure to connect since the last success. */
+  #lastFailure: string | undefined;
 
   constructor(options: ReporterOptions) {
     this.#options = options;
@@ -68,6 +70,11 @@ export class Reporter {
 
   get slowMs(): number {
     return this.#options.slowMs ?? SLOW_MS;
+  }
+
+  /** Why the client has no connection, if its last attempt has failed. */
+  get outage(): string | undefined {
+    return this.counts.connections === 0 ? this.#lastFailure : undefined;
   }
 
   get metrics(): ClientMetrics {
@@ -122,6 +129,7 @@ export class Reporter {
     this.#failures.delete(broker);
     this.#options.onAttempt?.({ address, error: null });
     this.#isWarned = false;
+    this.#lastFailure = undefined;
     this.log('debug', () => `connected to ${broker}`);
     this.resolved(`broker ${broker}`, 'reachable again');
     publish('kts:client:connected', () => ({ clientId, broker, durationMs }));
@@ -136,6 +144,7 @@ export class Reporter {
     if (hasFailed) this.counts.connectionErrors++;
     this.#options.onAttempt?.({ address, error });
     const reason = reasonOf(error);
+    this.#lastFailure = `broker ${broker} cannot be reached: ${reason}`;
     const isFinal = error instanceof LinkError && error.isFinal;
     this.reportProblem(`broker ${broker}`, reason, isFinal ? '' : '; retrying');
     publish('kts:client:unreachable', () => ({ clientId, broker, reason, failures }));
@@ -183,7 +192,7 @@ export class Reporter {
     }
     const reason = errorName(code);
     const { clientId } = this.#options;
-    this.reportProblem(about, reason, '; retrying');
+    this.reportProblem(about, reason, errorRow(code).retriable ? '; retrying' : '');
     publish('kts:client:unavailable', () => ({ clientId, topic, partition, reason }));
   }
 

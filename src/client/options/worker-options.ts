@@ -1,4 +1,5 @@
 /** Validates the options of `worker()`, and divides them between the worker, its consumer and its producer. */
+import { types } from 'node:util';
 import { isObject } from '../../base/is-object.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { OffsetToCommit, RebalanceListener } from '../consumer/record.ts';
@@ -78,8 +79,8 @@ export const PROCESSING_OPTIONS: OptionTable<ProcessingOptions> = {
   maxBackoffMs: whole(0, 'retryBackoffMaxMs'),
   retryTopicDelaysMs: custom('a list of positive integers in ascending order', areDelays, 'retryTopics'),
   deadLetterTopic: custom(
-    'true, false or a topic name',
-    (value) => typeof value === 'boolean' || isTopicName(value),
+    'a boolean, or a topic name other than "true" and "false"',
+    (value) => typeof value === 'boolean' || (isTopicName(value) && !/^(true|false)$/.test(value as string)),
     ...['deadLetter', 'dlq', 'dlt'],
   ),
   isRetriable: callable('(error) => !(error instanceof TypeError)'),
@@ -180,6 +181,7 @@ function settingsOf(given: Partial<WorkerSettings>): WorkerSettings {
   if (hasRetryTopics && maxAttempts === Number.POSITIVE_INFINITY) {
     throw new ConfigError('retryTopicDelaysMs has no effect if maxAttempts is Infinity; remove one of the two options');
   }
+  if (types.isAsyncFunction(settings.isRetriable)) throw new ConfigError('isRetriable must not be an async function');
   if (2 * concurrency > maxBufferedRecords) {
     throw new ConfigError(
       `concurrency is ${concurrency}; raise maxBufferedRecords (${maxBufferedRecords}) to twice that`,

@@ -66,6 +66,17 @@ export class Committer {
     while (!this.#isClosed && works.some(this.#hasFinishedJobs));
   }
 
+  /** Warns if these partitions are given up with records that a handler has received, but that are not committed. */
+  reportUncommitted(works: readonly PartitionWork[]): void {
+    const { consumer } = this.#options;
+    const names = works
+      .filter((work) => work.startedOffset >= Math.max(0, consumer.stateOf(work)?.committedOffset ?? 0))
+      .map(({ topic, partition }) => `${topic}-${partition}`);
+    if (names.length === 0) return;
+    const line = `records of ${names.join(', ')} were started but not committed; the group will deliver them again`;
+    consumer.cluster.reporter.log('warn', () => line);
+  }
+
   /** Starts the next transaction early, because only its commit frees the buffer. */
   commitEarly(): void {
     if (this.#isEarly || this.#options.transactions === undefined) return;

@@ -2,6 +2,8 @@
 import { inspect, types } from 'node:util';
 import { isObject } from '../../base/is-object.ts';
 import { KtsError } from '../../base/kts-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ConsumerRecord } from '../consumer/record.ts';
 
 type Position = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset'>;
@@ -15,6 +17,22 @@ export function handlerErrorOf(thrown: unknown): Error {
   if (thrown instanceof Error || types.isNativeError(thrown)) return thrown;
   const { message = thrown, stack: _, ...fields } = isObject(thrown) ? thrown : {};
   return Object.assign(new Error(typeof message === 'string' ? message : inspect(message), { cause: thrown }), fields);
+}
+
+/** A broker's authorization error names neither the resource nor the permission. Other errors are returned unchanged. */
+export function withPermission(error: Error, group: string, isRead: (topic: string) => boolean): Error {
+  if (!(error instanceof KafkaError)) return error;
+  const { code, topic, partition } = error;
+  const denied = (resource: string, permission: string): KafkaError =>
+    new KafkaError(code, `Not authorized to access ${resource}; grant the worker ${permission} on it`, {
+      cause: error,
+      group,
+      topic,
+      partition,
+    });
+  if (code === ErrorCode.GROUP_AUTHORIZATION_FAILED) return denied(`group ${group}`, 'Read');
+  if (code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED || topic === undefined) return error;
+  return denied(`topic ${topic}`, isRead(topic) ? 'Read' : 'Write');
 }
 
 /** A worker's handler has exceeded `handlerTimeoutMs`. This is also the reason of the handler's signal. */
@@ -36,7 +54,7 @@ export class RecordFailedError extends KtsError {
   readonly offset: number;
 
   constructor(record: Position, cause: Error, hint: string) {
-    super(`the worker stopped at ${positionText(record)}: ${cause.message.replace(/\.$/, '')}; ${hint}`, { cause });
+    super(`the worker stopped in ${positionText(record)}: ${cause.message.replace(/\.$/, '')}; ${hint}`, { cause });
     this.topic = record.topic;
     this.partition = record.partition;
     this.offset = record.offset;

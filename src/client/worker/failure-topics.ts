@@ -48,6 +48,7 @@ export class FailureTopics {
   /** The source of each retry topic. */
   readonly #sources = new Map<string, string>();
   readonly #created = new Map<string, Promise<void>>();
+  #deferred: readonly string[] = [];
 
   constructor(cluster: ClusterClient, naming: Naming) {
     this.#cluster = cluster;
@@ -59,11 +60,30 @@ export class FailureTopics {
     if (topics instanceof RegExp) return this.#withoutDeadLetters(topics);
     const derived = new Set(topics.flatMap((topic) => failureTopicsOf(topic, this.#naming)));
     const sources = topics.filter((topic) => !derived.has(topic));
+    const deferred = new Set<string>();
     for (const source of sources) {
-      await this.create(source);
+      if (await this.#needsSource(source)) deferred.add(source);
+      else await this.create(source);
       for (const topic of retryTopicsOf(source, this.#naming)) this.#sources.set(topic, source);
     }
-    return [...new Set(sources.flatMap((source) => [source, ...retryTopicsOf(source, this.#naming)]))];
+    this.#deferred = [...deferred];
+    const retryTopics = (source: string): string[] => (deferred.has(source) ? [] : retryTopicsOf(source, this.#naming));
+    return [...new Set(sources.flatMap((source) => [source, ...retryTopics(source)]))];
+  }
+
+  /** Whether `prepare` must be called again, because a missing source has been created. */
+  get hasNewSource(): boolean {
+    return this.#deferred.some(this.#exists);
+  }
+
+  readonly #exists = (topic: string): boolean => this.#cluster.metadata.partition(topic, 0) !== undefined;
+
+  /** Missing topics take their settings from the source, and so must wait until it exists. */
+  async #needsSource(source: string): Promise<boolean> {
+    const names = failureTopicsOf(source, this.#naming);
+    if (names.length === 0 || this.#created.has(source)) return false;
+    await this.#cluster.refresh([source, ...names]);
+    return !this.#exists(source) && !names.every(this.#exists);
   }
 
   isRetryTopic(topic: string): boolean {
@@ -106,10 +126,7 @@ export class FailureTopics {
     await cluster.refresh([source, ...names]);
     const codeOf = (name: string): number | undefined => cluster.metadata.topic(name)?.errorCode;
     const denied = names.find((name) => codeOf(name) === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    if (denied !== undefined) {
-      const text = `Not authorized to access topic ${denied}, to which the worker writes failed records`;
-      throw toKafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, text, { topic: denied });
-    }
+    if (denied !== undefined) throw toKafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null, { topic: denied });
     const missing = names.filter((name) => codeOf(name) !== ErrorCode.NONE);
     if (missing.length === 0) return;
     const views = cluster.metadata.topic(source)?.partitions ?? [];

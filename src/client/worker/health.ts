@@ -46,5 +46,10 @@ export function consumerProblems(consumer: Consumer): Problems {
     return code !== 0 && `topic ${topic} is not available: ${errorName(code)}`;
   });
   const unread = consumer.assignment.find((one) => (consumer.stateOf(one)?.failures ?? 0) >= LASTING_FAILURES);
-  return [groupProblem, ...unavailable, unread && `partition ${unread.topic}-${unread.partition} cannot be fetched`];
+  return [
+    cluster.reporter.outage,
+    groupProblem,
+    ...unavailable,
+    unread && `partition ${unread.topic}-${unread.partition} cannot be fetched`,
+  ];
 }

@@ -24,6 +24,9 @@ import { RunningAttempts } from './running-attempts.ts';
 import type { Handler, WorkerSettings } from './settings.ts';
 import { failureHeaders } from './spring-headers.ts';
 
+const HANDLER_HINT = 'set deadLetterTopic to continue after such records';
+const OUTPUT_HINT = "start the worker again once it can write the handler's output";
+
 export interface ProcessorOptions {
   readonly cluster: ClusterClient;
   readonly settings: WorkerSettings;
@@ -124,7 +127,7 @@ export class Processor {
     try {
       if (await this.#write(attempt.job, output)) this.counts.processed++;
     } catch (error) {
-      if (!attempt.job.isDiscarded) this.#failed(attempt, asError(error));
+      if (!attempt.job.isDiscarded) this.#failed(attempt, asError(error), OUTPUT_HINT);
     }
   }
 
@@ -144,14 +147,15 @@ export class Processor {
       await Promise.allSettled(sends);
       await Promise.all(sends);
     };
-    await obstacles.retry('writing records', send, () => job.isDiscarded);
+    const writing = obstacles.retry('writing records', send, () => job.isDiscarded);
+    await obstacles.watch(output, writing);
     if (!job.isDiscarded) this.#finish(job, output);
     return !job.isDiscarded;
   }
 
   // ---- failures ----
 
-  #failed(failed: Attempt, error: Error): void {
+  #failed(failed: Attempt, error: Error, hint = HANDLER_HINT): void {
     const { cluster, settings, onFatal } = this.#options;
     const { job, retry } = failed;
     const record = retry?.original ?? job.record;
@@ -159,10 +163,10 @@ export class Processor {
     const counts = { attempts: job.attempts, topicRetries: retry?.number ?? 0 };
     const plan = planFailure({ ...counts, topic: record.topic, isRetriable: this.#isRetriable(error) }, settings);
     const line = (): string =>
-      `attempt ${attempt} for ${positionText(record)} failed: ${error.message}; ${planText(plan)}`;
+      `attempt ${attempt} for ${positionText(record)} failed: ${error.message.replace(/\.$/, '')}; ${planText(plan)}`;
     cluster.reporter.log(plan.action === 'dead-letter' ? 'error' : 'warn', line);
     if (plan.action === 'stop') {
-      onFatal(new RecordFailedError(job.record, error, 'set deadLetterTopic to continue after such records'));
+      onFatal(new RecordFailedError(job.record, error, hint));
     } else if (plan.action === 'retry') {
       this.counts.retried++;
       this.#startAfter(job, jittered(plan.delayMs, cluster.runtime.random));
@@ -210,7 +214,7 @@ export class Processor {
       const isWritten = await this.#write(job, [copy]);
       if (isWritten) this.counts[plan.action === 'dead-letter' ? 'deadLettered' : 'retried']++;
     } catch (cause) {
-      const hint = `the record had failed, so check that it can be written to ${plan.topic}`;
+      const hint = `check that the failed record can be written to ${plan.topic} (Write permission, max.message.bytes)`;
       if (!job.isDiscarded) throw new RecordFailedError(job.record, asError(cause), hint);
     }
   }

@@ -69,7 +69,7 @@ export class Transactions {
     const timeout = cluster.deadline(settings.transactionTimeoutMs);
     const states = new Map(offsets.map((one) => [one, this.#consumer.stateOf(one)]));
     try {
-      await this.#write(offsets, output).finally(() => this.#adapt(output, timeout));
+      await this.#obstacles.watch(output, this.#write(offsets, output)).finally(() => this.#adapt(output, timeout));
     } catch (error) {
       if (!hasOutcome(error, 'over') && !this.#isClosed) await checkTargets(this.#producer, output);
       if (!hasOutcome(error, 'over') || !timeout.passed || this.#isClosed) throw error;

@@ -16,7 +16,7 @@ import { Producer } from '../producer/producer.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { Committer } from './committer.ts';
 import { drain } from './drain.ts';
-import { positionText } from './errors.ts';
+import { positionText, withPermission } from './errors.ts';
 import { FailureTopics } from './failure-topics.ts';
 import { consumerProblems, healthOf, type WorkerHealth } from './health.ts';
 import { Obstacles } from './obstacles.ts';
@@ -55,8 +55,9 @@ export class Worker implements AsyncDisposable {
   readonly #started = Promise.withResolvers<void>();
   readonly #stopped = Promise.withResolvers<void>();
   #state: WorkerHealth['state'] = 'starting';
-  /** The topics to subscribe to before the next poll. */
-  #wanted: readonly string[] | RegExp | undefined;
+  /** The next poll subscribes to these topics, unless they are `#subscribed`. */
+  #wanted: readonly string[] | RegExp;
+  #subscribed: readonly string[] | RegExp | undefined;
   #hasAssignment = false;
   #isPaused = false;
   /** Whether the last chunk was for a partition that had none although all handlers were busy. Others may have none either. */
@@ -136,7 +137,7 @@ export class Worker implements AsyncDisposable {
 
   /** @internal */
   subscribe(topics: readonly string[]): void {
-    this.#wanted = topics;
+    this.#wanted = [...topics];
   }
 
   /**
@@ -194,7 +195,7 @@ export class Worker implements AsyncDisposable {
   async #poll(): Promise<void> {
     const { consumer, settings } = this;
     const scheduler = this.#scheduler;
-    if (this.#wanted !== undefined) await this.#subscribe(this.#wanted);
+    if (this.#wanted !== this.#subscribed || this.#topics.hasNewSource) await this.#subscribe(this.#wanted);
     if (!(scheduler.isStarved || this.#isFilling) || this.#isStopping) await scheduler.starved.wait(BUSY_POLL_MS);
     // Busy handlers also get chunks, so that slow records of one partition do not keep the others waiting.
     const hasRoom = !this.#isStopping && (scheduler.isStarved || scheduler.fetchedBytes < settings.maxBufferedBytes);
@@ -231,7 +232,7 @@ export class Worker implements AsyncDisposable {
         return onLost?.(partitions);
       },
     });
-    if (this.#wanted === wanted) this.#wanted = undefined;
+    this.#subscribed = wanted;
   }
 
   // ---- stopping ----
@@ -244,6 +245,7 @@ export class Worker implements AsyncDisposable {
     const catchUp = cluster.deadline(Math.min(this.settings.drainTimeoutMs, end.leftMs / 2));
     await drain(works, this.#scheduler.drained, { catchUp, end });
     await waitAtMost(cluster.runtime.timers, Math.min(LAST_COMMIT_MS, deadline.leftMs), this.#committer.flush(works));
+    this.#committer.reportUncommitted(works);
     this.#discard(works);
   }
 
@@ -254,7 +256,10 @@ export class Worker implements AsyncDisposable {
   }
 
   readonly #fail = (thrown: unknown): void => {
-    const error = asError(thrown);
+    const { settings, subscription = [] } = this.consumer;
+    const isRead = (topic: string): boolean =>
+      subscription instanceof RegExp ? topic.search(subscription) >= 0 : subscription.includes(topic);
+    const error = withPermission(asError(thrown), settings.groupId as string, isRead);
     if (this.#failure !== undefined || this.#state === 'stopped') return;
     this.#failure = error;
     this.#cluster.reporter.log('error', () => error.message);

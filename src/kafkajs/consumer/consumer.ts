@@ -97,6 +97,12 @@ function setPaused(lifecycle: Lifecycle, topics: Parameters<Consumer['pause']>[0
   for (const { topic, partitions } of topics) running.setPaused(topic, partitions, isPaused);
 }
 
+/** kafkajs ignores unknown options, so these cannot be errors. */
+function warnOfWorkerOptions(given: object, names: readonly string[], logger: Logger): void {
+  for (const name of [...names, 'deadLetterTopic', 'retryTopicDelaysMs', 'concurrency'])
+    if (name in given) logger.warn(`The option ${name} is ignored here; pass worker options as run({ worker: { … } })`);
+}
+
 /** A property instead of a WeakMap, so that it survives the proxies and copies that tracers make. */
 const HEALTH = Symbol('health');
 type WithHealth = Consumer & { readonly [HEALTH]?: () => Health };
@@ -122,6 +128,7 @@ export function createConsumer(
   const cluster = clusterView(connection, () => subscriptions.topics);
   const assignors = partitionAssigners.map((create) => toAssignor(create({ cluster, groupId, logger })));
   const settings = settingsOf(config, assignors, subscriptions);
+  warnOfWorkerOptions(config, ['worker', 'workers'], logger);
   const { restartOnFailure } = { ...client.retry, ...config.retry };
   const lifecycle = new Lifecycle({
     connection,
@@ -142,7 +149,10 @@ export function createConsumer(
     logger: () => logger,
     connect: async () => void (await lifecycle.connect()),
     disconnect: () => lifecycle.disconnect(),
-    run: (options: object = {}) => lifecycle.run({ ...options }),
+    run: (options: object = {}) => {
+      warnOfWorkerOptions({ ...options }, ['workers'], logger);
+      return lifecycle.run({ ...options });
+    },
     stop: () => lifecycle.stop(),
     subscribe: async (subscription) => {
       ensure(lifecycle.runner === undefined, 'Cannot subscribe to topic while consumer is running');

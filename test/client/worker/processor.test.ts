@@ -123,6 +123,16 @@ describe('dead letters', () => {
 });
 
 describe('retry topics', () => {
+  it('take their settings from a source that is created after the start', async () => {
+    const { start, client, read } = await filled([]);
+    const worker = start({ topics: ['late'], allowAutoCreate: false, retryTopicDelaysMs: [1], handler: failOnX });
+    await worker.ready();
+    await client.createTopics([{ name: 'late', partitions: 3 }]);
+    await client.producer().send({ topic: 'late', partition: 2, key: 'x', value: Buffer.alloc(1_048_200) });
+    await eventually(() => worker.health().deadLettered).toBe(1);
+    expect(await read('late-dlt', 1, 2)).toHaveLength(1);
+  });
+
   it('deliver the original record after each delay, and then give up', async () => {
     const { start, topic, read } = await filled(keyed('ax'));
     const calls: { text: string; atMs: number }[] = [];

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { type ConsumerRecord, CorruptBatchError, connect, createWorker } from '../../../src/entry/client.ts';
 import { freePort } from '../../support/free-port.ts';
@@ -141,8 +141,18 @@ describe('giving up partitions', () => {
     expect([started, await committed()]).toEqual([[0, 2, 1], 3]);
   });
 
+  it.each([undefined, 'clean'])(
+    'warns of nothing if all is committed (transactionalId: %s)',
+    async (transactionalId) => {
+      const { start, log } = await filled(keyed('ab'), 2);
+      const worker = start({ transactionalId, handler: () => void worker.close() });
+      await worker.done;
+      expect(log.join()).not.toContain('not committed');
+    },
+  );
+
   it('aborts a handler at the close timeout, and does not commit its record', async () => {
-    const { start, committed } = await filled(keyed('ab'));
+    const { start, committed, log, topic } = await filled(keyed('ab'));
     const reasons: string[] = [];
     const worker = start({
       handler: async ({ offset }, { signal }) =>
@@ -151,6 +161,7 @@ describe('giving up partitions', () => {
     await eventually(committed).toBe(1);
     await worker.close({ timeoutMs: 50 });
     expect([reasons, await committed()]).toEqual([['the worker is closing'], 1]);
+    expect(log.join()).toContain(`records of ${topic}-0 were started but not committed`);
   });
 
   it.each(['cooperative-sticky', 'range'])('repeats no record in a rebalance with %s', async (assignor) => {
@@ -281,6 +292,7 @@ describe('health', () => {
     onTestFinished(() => client.close({ timeoutMs: 0 }));
     const worker = client.worker({ groupId: 'g', topics: ['t'], heartbeatIntervalMs: 20, handler: () => {} });
     expect(worker.health()).toMatchObject({ isLive: true, isReady: false, state: 'starting' });
+    await eventually(() => worker.health().problems.join()).toContain(`127.0.0.1:${port} cannot be reached`);
     for (let round = 0; round < 2; round++) {
       const broker = await startBroker({ port, dataDirectory });
       await eventually(() => worker.health()).toMatchObject({ isReady: true, problems: [] });
@@ -290,11 +302,60 @@ describe('health', () => {
     }
   });
 
+  it.each([undefined, 'stuck'])('names a write that does not finish (transactionalId: %s)', async (transactionalId) => {
+    const { start, client, topic, committed, broker } = await filled(keyed('a'));
+    const output = `${topic}-output`;
+    await client.createTopics([{ name: output, partitions: 1 }]);
+    const worker = start({
+      transactionalId,
+      producer: { allowAutoCreate: false },
+      handler: (_, { send }) => send({ topic: output, value: '' }),
+    });
+    await eventually(committed).toBe(1);
+    const { clock } = worker.consumer.cluster.runtime;
+    const problemsLater = () => {
+      const laterMs = clock.monotonicMs() + 5_000;
+      using _ = vi.spyOn(clock, 'monotonicMs').mockReturnValue(laterMs);
+      return worker.health().problems.join();
+    };
+    await eventually(problemsLater).toBe('');
+    await using other = connect({ bootstrapServers: broker.bootstrapServers });
+    await other.admin.deleteTopics([output]);
+    await other.producer().sendAll(topic, keyed('a'));
+    await eventually(problemsLater).toContain(`a write to ${output} has not finished`);
+  });
+
   it('names a topic that does not exist', async () => {
     const { start } = await filled([]);
     const worker = start({ topics: ['typo'], allowAutoCreate: false });
     await worker.ready();
     expect(worker.health().problems).toEqual(['topic typo is not available: UNKNOWN_TOPIC_OR_PARTITION']);
+  });
+});
+
+describe('a missing permission', () => {
+  it.each([
+    ['GROUP', 'g', 'READ', 'group g; grant the worker Read'],
+    ['TOPIC', 't', 'READ', 'topic t; grant the worker Read'],
+    ['TOPIC', 't', 'ALL', 'topic t; grant the worker Read'],
+    ['TOPIC', 't-dlt', 'ALL', 'topic t-dlt; grant the worker Write'],
+  ] as const)('is named: %s %s %s', async (type, name, operation, text) => {
+    const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+    const broker = await startBroker({
+      properties: { 'authorizer.class.name': authorizer, 'allow.everyone.if.no.acl.found': true },
+    });
+    onTestFinished(() => broker.stop());
+    await using client = connect({ bootstrapServers: broker.bootstrapServers });
+    await client.createTopics([{ name: 't', partitions: 1 }]);
+    const resource = { type, name, pattern: 'LITERAL' } as const;
+    const everyone = { principal: 'User:*', host: '*' };
+    await client.admin.createAcls([
+      { resource, entry: { ...everyone, operation: 'ALL', permission: 'ALLOW' } },
+      { resource, entry: { ...everyone, operation, permission: 'DENY' } },
+    ]);
+    await eventually(() => client.admin.describeAcls()).toHaveLength(2);
+    const worker = client.worker({ groupId: 'g', topics: ['t'], deadLetterTopic: true, handler: () => {} });
+    await expect(worker.done).rejects.toThrow(text);
   });
 });
 
@@ -314,6 +375,8 @@ describe('options', () => {
     [{ groupId: undefined }, 'a worker needs the option groupId'],
     [{ topics: 'orders' }, 'topics must be a list of topic names, or a regex'],
     [{ concurency: 2 }, 'did you mean concurrency?'],
+    [{ deadLetterTopic: 'true' }, 'must be a boolean'],
+    [{ isRetriable: async () => false }, 'must not be an async function'],
     [{ autoCommit: false }, 'autoCommit is not an option of a worker'],
     [{ producer: { acks: 0 } }, "acks is not an option of a worker's producer"],
     [{ retryTopicDelaysMs: [2, 1] }, 'in ascending order'],

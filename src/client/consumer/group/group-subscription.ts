@@ -197,7 +197,7 @@ export class GroupSubscription {
       const code = cluster.metadata.topic(name)?.errorCode ?? 0;
       cluster.reporter.topic(name, code);
       if (code === ErrorCode.INVALID_TOPIC_EXCEPTION) throw toKafkaError(code, `Invalid topics: [${name}]`);
-      if (code !== 0 && !errorRow(code).retriable) throw toKafkaError(code);
+      if (code !== 0 && !errorRow(code).retriable) throw toKafkaError(code, null, { topic: name });
     }
     this.#names = topics;
     return topics;
