@@ -1,8 +1,8 @@
 /** Sends and deliveries do not affect each other, although kts shares batches and buffers where kafkajs does not. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Seeded } from '../../src/base/seeded.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import type { KafkaJSProtocolError, KafkaMessage, Message } from '../../src/entry/kafkajs.ts';
-import { Seeded } from '../support/sim/seeded.ts';
 import { Clients, Collected, KAFKAJS, KTS, numbered, QUICK_BROKER } from './support/libraries.ts';
 
 let broker: Broker;

@@ -5,6 +5,7 @@
 
 import { expect } from 'vitest';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
+import { Seeded } from '../../src/base/seeded.ts';
 import { forEachBatch, nextOffsetAt } from '../../src/protocol/batch/batch.ts';
 import { bytesOfRecords } from '../../src/protocol/schema.ts';
 import type { RaftTransport, RaftTransportEvents } from '../../src/raft/log/raft-log.ts';
@@ -15,7 +16,6 @@ import { RaftNode } from '../../src/raft/raft-node.ts';
 import type { RaftNodeOptions } from '../../src/raft/raft-options.ts';
 import { SUPPORTED_KRAFT_VERSION, staticVoter, type Voter } from '../../src/raft/voters/voters.ts';
 import { ManualTime } from '../support/manual-time.ts';
-import { Seeded } from '../support/sim/seeded.ts';
 import { MemoryFiles, MemoryRaftLog, settle } from './support.ts';
 
 const DIRECTORY = '/meta/__cluster_metadata-0';

@@ -1,7 +1,7 @@
 /** Seeded properties that hold for generated schemas of every format. */
 import { describe, expect, it } from 'vitest';
+import { Seeded } from '../../src/base/seeded.ts';
 import { parseSchema, type SchemaType } from '../../src/schemas/schema.ts';
-import { Seeded } from '../support/sim/seeded.ts';
 import { avroPair } from './support/avro-pairs.ts';
 import { checkCodec, checkMutatedSchemas, forGenerated } from './support/checks.ts';
 import { jsonSchemaPair } from './support/json-schema-pairs.ts';

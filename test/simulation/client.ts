@@ -1,7 +1,8 @@
 /** The clients of a simulation: what they run on, and their connections to the cluster. */
+
+import type { Seeded } from '../../src/base/seeded.ts';
 import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import type { Runtime } from '../../src/runtime/runtime.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 
 export interface ClientOptions {
   readonly runtime: Runtime;

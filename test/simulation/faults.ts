@@ -1,6 +1,7 @@
 /** Injects the faults of a simulation, chosen by the seed, until the quiet phase begins. */
+
+import type { Seeded } from '../../src/base/seeded.ts';
 import type { CrashKind } from '../support/sim/disk.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimHost } from '../support/sim/sim-host.ts';
 import type { SimNetwork } from '../support/sim/sim-network.ts';
 import type { SimNode } from '../support/sim/sim-node.ts';

@@ -2,6 +2,7 @@
  * The client workload of a simulation: the real producer, a consumer group, and requests for end and committed offsets.
  */
 
+import type { Seeded } from '../../src/base/seeded.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
 import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../src/client/consumer/consumer.ts';
@@ -9,7 +10,6 @@ import { OffsetSpec } from '../../src/client/offsets.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import { pause } from '../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimProcess } from '../support/sim/sim-process.ts';
 import { clusterClient } from './client.ts';
 import type { Ledger, PartitionEnd, StoredRecord } from './ledger.ts';

@@ -1,9 +1,10 @@
 /** A consumer group member that polls, pauses, and commits what it has read. */
+
+import type { Seeded } from '../../src/base/seeded.ts';
 import { Consumer } from '../../src/client/consumer/consumer.ts';
 import { groupMetadata } from '../../src/client/consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../src/client/offsets.ts';
 import { pause } from '../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimProcess } from '../support/sim/sim-process.ts';
 import { clusterClient } from './client.ts';
 import type { Ledger } from './ledger.ts';

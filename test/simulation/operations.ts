@@ -2,12 +2,13 @@
  * Admin operations during a simulation: moving replicas between brokers and directories, electing leaders, and
  * creating, extending and deleting topics.
  */
+
+import type { Seeded } from '../../src/base/seeded.ts';
 import type { Admin } from '../../src/client/admin/admin.ts';
 import type { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { api } from '../../src/network/api.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../src/protocol/messages/add-raft-voter.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../src/protocol/messages/remove-raft-voter.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 
 const ADD_VOTER = api(addRaftVoterRequest, addRaftVoterResponse);
 const REMOVE_VOTER = api(removeRaftVoterRequest, removeRaftVoterResponse);

@@ -1,6 +1,7 @@
 /** The clusters that are simulated, and the properties of their nodes: short times and small files, so that much happens. */
+
+import type { Seeded } from '../../src/base/seeded.ts';
 import { randomUuid } from '../../src/base/uuid.ts';
-import type { Seeded } from '../support/sim/seeded.ts';
 import type { SimNetwork } from '../support/sim/sim-network.ts';
 import { SimNode } from '../support/sim/sim-node.ts';
 

@@ -1,10 +1,10 @@
 /** The simulated machine: what survives a power cut, and that dead processes do nothing. */
 import { expect, test } from 'vitest';
+import { Seeded } from '../../src/base/seeded.ts';
 import type { Connection } from '../../src/runtime/runtime.ts';
 import { DiskDirectory } from '../support/sim/disk.ts';
 import { DiskFile } from '../support/sim/disk-file.ts';
 import { outside } from '../support/sim/outside.ts';
-import { Seeded } from '../support/sim/seeded.ts';
 import { SimNetwork } from '../support/sim/sim-network.ts';
 import { World } from '../support/sim/world.ts';
 

@@ -9,7 +9,14 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { formatProperties, parseProperties } from '../../config/sources/properties.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../runtime/files/private-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { type Authority, certificatePem, issue, keyFromPem, keyPem, type Subject } from './issue.ts';
+import {
+  type Authority,
+  certificatePem,
+  issue,
+  keyFromPem,
+  keyPem,
+  type Subject,
+} from '../../security/tls/issue-certificate.ts';
 import { keyStore, trustStore } from './stores.ts';
 
 const DAY_MS = 86_400_000;

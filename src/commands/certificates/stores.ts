@@ -5,8 +5,8 @@ import * as pfx from '@peculiar/asn1-pfx';
 import { DigestInfo, sha256 } from '@peculiar/asn1-rsa';
 import { AsnBmpStringConverter, AsnConvert, AsnObjectIdentifierConverter, OctetString } from '@peculiar/asn1-schema';
 import type { Random } from '../../runtime/runtime.ts';
+import type { Identity } from '../../security/tls/issue-certificate.ts';
 import { pkcs12Key } from '../../security/tls/password-encryption.ts';
-import type { Identity } from './issue.ts';
 
 const OID = {
   friendlyName: '1.2.840.113549.1.9.20',

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { MIN_HELD_BYTES, mergeNewest, visitNewestRecords } from '../../../src/admin/records/newest-records.ts';
 import { offsetIn, type PlannedRange } from '../../../src/admin/records/range.ts';
 import type { RecordView, RecordVisitor } from '../../../src/admin/records/record-view.ts';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { partitionKey } from '../../../src/client/offsets.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 
 it('keeps the order within a partition even if its timestamps are out of order', () => {
   const partitions = [[1, 9, 3], [2, 4], []];

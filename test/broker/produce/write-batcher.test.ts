@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { ClientQuotas } from '../../../src/network/quotas/client-quotas.ts';
 import { RequestThrottle } from '../../../src/network/quotas/request-throttle.ts';
 import { handlerTable } from '../../../src/network/server/handler.ts';
@@ -16,7 +17,6 @@ import { produceRequest, produceResponse } from '../../../src/protocol/messages/
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { type MemoryClient, MemorySockets } from '../../support/memory-sockets.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { BrokerHarness, configRecord, partitionChange, records, topicId, turn } from '../harness.ts';
 
 const SEED = process.env['KTS_TEST_SEED'] ?? '1';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { failureHeaders, readRetryHeaders } from '../../../src/client/worker/spring-headers.ts';
 import type { ConsumerRecord } from '../../../src/entry/client.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 
 const position = { partition: 128, offset: 2 ** 40, timestamp: 1_750_000_000_000 };
 const original = { ...position, topic: 't', timestampType: 'LogAppendTime', headers: [] } as unknown as ConsumerRecord;

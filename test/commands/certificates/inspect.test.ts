@@ -5,15 +5,15 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CertificateReader } from '../../../src/commands/certificates/certificate-reader.ts';
 import { inspect, inspectionText } from '../../../src/commands/certificates/inspect.ts';
+import { keyStore, trustStore } from '../../../src/commands/certificates/stores.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import {
   type Authority,
   certificatePem,
   type Identity,
   issue,
   keyPem,
-} from '../../../src/commands/certificates/issue.ts';
-import { keyStore, trustStore } from '../../../src/commands/certificates/stores.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+} from '../../../src/security/tls/issue-certificate.ts';
 
 const { random, files } = nodeRuntime;
 const DAY_MS = 86_400_000;

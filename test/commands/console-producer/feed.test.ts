@@ -5,6 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { BatchWriter } from '../../../src/client/producer/batch-writer.ts';
 import type { BulkWriter } from '../../../src/client/producer/bulk-writer.ts';
 import { LineEncoder, PASS_THROUGH } from '../../../src/client/producer/line-encoder.ts';
@@ -21,7 +22,6 @@ import { BATCH_HEADER_BYTES } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { BackgroundReader, type Chunk, type Chunks } from '../../../src/runtime/terminal/background-reader.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 
 const RECORD_BYTES = 40_000;
 const LONGEST = 30_000;

@@ -1,8 +1,8 @@
 /** Checks overlapping batches against a per-record model. */
 import { expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { combineBatches } from '../../../src/coordinator/share/combine-batches.ts';
 import type { ShareStateBatch } from '../../../src/coordinator/share/persister.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { batch } from './harness.ts';
 
 const OFFSETS = 30;

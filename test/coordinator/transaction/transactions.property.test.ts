@@ -4,8 +4,8 @@
  * its producer.
  */
 import { expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { settled } from '../group/harness.ts';
 import { add, end, type Harness, ID, init, restart, startCoordinator, states, topic } from './harness.ts';
 

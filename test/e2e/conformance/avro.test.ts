@@ -1,8 +1,8 @@
 /** Compares kts with Apache Avro for Java on generated schemas and records. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { type ParsedSchema, parseSchema } from '../../../src/schemas/schema.ts';
 import { avroPair } from '../../schemas/support/avro-pairs.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { AVRO_JARS, comparable, oraclePath, oracleResults, seedsOf } from './support/oracle.ts';
 
 interface Result {

@@ -13,11 +13,11 @@ import process from 'node:process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, vi } from 'vitest';
 import { fetchFlume } from '../../../scripts/foreign-programs.ts';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { freePortsInARow } from '../../support/free-port.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { KAFKA_JARS } from './support/tools.ts';
 
 const KTS = path.resolve(import.meta.dirname, '../../../bin/kts.js');

@@ -1,9 +1,9 @@
 /** Compares kts's validation with that of the jsonschema package, which Confluent's Python serializer uses. */
 import { describe, expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { SchemaDataError } from '../../../src/schemas/errors.ts';
 import { type Codec, parseSchema } from '../../../src/schemas/schema.ts';
 import { jsonSchemaPair } from '../../schemas/support/json-schema-pairs.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { oraclePath, oracleResults, SCHEMA_PYTHON, seedsOf } from './support/oracle.ts';
 
 const codecOf = async (schema: string) => (await parseSchema({ type: 'JSON', schema })).codec();

@@ -1,10 +1,10 @@
 /** Compares kts with protoc and Google's protobuf for Python on generated schemas and records. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { AmbiguousMessageError } from '../../../src/schemas/errors.ts';
 import { descriptorSetSource } from '../../../src/schemas/protobuf/sources.ts';
 import { type Codec, type ParsedSchema, parseSchema } from '../../../src/schemas/schema.ts';
 import { protobufPair } from '../../schemas/support/protobuf-pairs.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { oraclePath, oracleResults, SCHEMA_PYTHON, seedsOf } from './support/oracle.ts';
 
 interface RecordResult {

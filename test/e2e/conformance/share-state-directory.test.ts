@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../src/protocol/messages/create-topics.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../../src/protocol/messages/find-coordinator.ts';
 import {
@@ -24,7 +25,6 @@ import {
 } from '../../../src/protocol/messages/write-share-group-state.ts';
 import { RawConnection } from '../../support/raw-connection.ts';
 import { runTool } from '../../support/run-tool.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { type Engine, type Home, makeHome, startNode } from './support/node.ts';
 import { KAFKA_JARS, kafkaOk } from './support/tools.ts';
 

@@ -1,9 +1,9 @@
 /** Checks that every schema format must pass. */
 import process from 'node:process';
 import { expect } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { InvalidSchemaError, SchemaDataError } from '../../../src/schemas/errors.ts';
 import { type Codec, parseSchema, type SchemaType } from '../../../src/schemas/schema.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 
 /** `KTS_TEST_SEED` and `KTS_TEST_SCHEMAS` select other or more generated schemas. */
 const FIRST_SEED = Number(process.env['KTS_TEST_SEED'] ?? 0);

@@ -1,5 +1,5 @@
 /** The choices from which the generators build a schema, and a similar one that deviates in a few of them. */
-import { Seeded } from '../../support/sim/seeded.ts';
+import { Seeded } from '../../../src/base/seeded.ts';
 
 export interface Choices {
   /** Returns a number from 0 to `count` - 1. */

@@ -1,7 +1,7 @@
 /** A program that writes a log, and whatever rotates it. Both advance in steps of one system call. */
 import { basename } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Seeded } from '../../support/sim/seeded.ts';
+import type { Seeded } from '../../../src/base/seeded.ts';
 import type { Inode, SimLogs } from '../../support/sim/sim-logs.ts';
 
 const WRITER = { process: null };

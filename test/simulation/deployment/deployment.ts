@@ -2,11 +2,12 @@
  * Simulates a service whose instances are deployed in turn, scaled and switched to another protocol, while topics are
  * added, extended and deleted. There are no infrastructure faults, so the checks can be strict.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';

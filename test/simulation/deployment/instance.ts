@@ -1,11 +1,12 @@
 /** A service instance that processes its group's records in one of several typical styles. */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import type { ConsumerSettings } from '../../../src/client/consumer/settings.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';
 import type { DeploymentLedger } from './ledger.ts';

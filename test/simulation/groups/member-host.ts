@@ -1,5 +1,5 @@
 /** A host that runs one group member at a time. Members crash, pause or leave, and are replaced. */
-import type { Seeded } from '../../support/sim/seeded.ts';
+import type { Seeded } from '../../../src/base/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { WORLD_OWNER } from '../../support/sim/world.ts';

@@ -1,4 +1,6 @@
 /** A share group member that uses the real consumer and records its requests to the leaders. */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import type { CallOptions, ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../../src/client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../../src/client/share-consumer/record.ts';
@@ -14,7 +16,6 @@ import {
   shareFetchRequest,
 } from '../../../src/protocol/messages/share-fetch.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';
 import type { PartitionOutcome, ShareLedger } from './share-ledger.ts';

@@ -2,6 +2,8 @@
  * A minimal, sequential streams group member. It takes its assigned tasks, commits their offsets, and releases them
  * before it reports doing so.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { isUnreachable } from '../../../src/client/unreachable-error.ts';
@@ -16,7 +18,6 @@ import {
   streamsGroupHeartbeatResponse,
 } from '../../../src/protocol/messages/streams-group-heartbeat.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';
 import type { MembersLedger } from '../members-ledger.ts';

@@ -1,4 +1,6 @@
 /** Creates and fills the topic that share and streams groups read, and finally checks the share group's progress. */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
 import { shareGroupOffsets } from '../../../src/client/admin/share-groups.ts';
@@ -6,7 +8,6 @@ import type { ClusterClient } from '../../../src/client/cluster/cluster-client.t
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { clusterClient } from '../client.ts';
 import type { ShareLedger } from './share-ledger.ts';

@@ -1,5 +1,5 @@
 /** A share group and a streams group in a simulated cluster, whose members come and go on machines of their own. */
-import type { Seeded } from '../../support/sim/seeded.ts';
+import type { Seeded } from '../../../src/base/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';

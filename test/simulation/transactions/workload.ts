@@ -2,8 +2,9 @@
  * Transactions in a simulated cluster. The client process is occasionally killed or paused and replaced by one with the
  * same transactional ids, while the consumers keep running.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import type { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';

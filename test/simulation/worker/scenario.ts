@@ -2,6 +2,8 @@
  * Runs one seed of a group of workers. Handlers fail, run late and hang, while workers and brokers crash, stop, freeze
  * and lose their network. Afterwards every record must have an output or a dead letter; see ledger.ts.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
@@ -10,7 +12,6 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import type { Handler } from '../../../src/client/worker/settings.ts';
 import { Worker } from '../../../src/client/worker/worker.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import type { Seeded } from '../../support/sim/seeded.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';

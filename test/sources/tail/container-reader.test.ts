@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { PARTIAL_LINE_TIMEOUT_MS } from '../../../src/sources/tail/container-lines.ts';
 import { MAX_JOINED_BYTES } from '../../../src/sources/tail/container-reader.ts';
-import { Seeded } from '../../support/sim/seeded.ts';
 import { LogDirectory } from './log-directory.ts';
 
 const TIME = '2026-01-31T10:00:00.123456789Z';

@@ -3,7 +3,7 @@
  * A plain append copies nothing. Data that is overwritten or truncated below the synced size is kept until the next
  * sync.
  */
-import type { Seeded } from './seeded.ts';
+import type { Seeded } from '../../../src/base/seeded.ts';
 
 const PAGE = 4096;
 

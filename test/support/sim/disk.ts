@@ -3,8 +3,9 @@
  * failure keeps a prefix of each directory's changes. A kill loses no written data but may interrupt a write. `crashIn`
  * captures the disk's image at that point, while the process runs on to the end of its turn without effect.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { DiskFile } from './disk-file.ts';
-import type { Seeded } from './seeded.ts';
 
 type Entry = DiskFile | DiskDirectory;
 

@@ -2,10 +2,11 @@
  * A thread pool in simulated time. Tasks end in any order, sometimes very late and sometimes without an output, as when
  * a thread fails. Inputs and outputs are copied, as they are between real threads.
  */
+
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { VALIDATION_WORKER } from '../../../src/broker/produce/pooled-validation.ts';
 import { validateBatches } from '../../../src/broker/produce/validate-batches.ts';
 import type { PoolFunction, PoolOptions, PoolTask, ThreadPool } from '../../../src/runtime/runtime.ts';
-import type { Seeded } from './seeded.ts';
 import type { SimProcess } from './sim-process.ts';
 
 const WORKERS: Readonly<Record<string, PoolFunction<never, unknown>>> = { [VALIDATION_WORKER]: validateBatches };

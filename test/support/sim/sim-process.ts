@@ -3,10 +3,10 @@
  * connections and pending disk calls are gone with it.
  */
 
+import type { Seeded } from '../../../src/base/seeded.ts';
 import { windowsFiles } from '../../../src/runtime/files/windows-files.ts';
 import type { Clock, Files, Random, Runtime, TimerHandle, Timers } from '../../../src/runtime/runtime.ts';
 import { HAS_NTFS_RULES, withNtfsRules } from '../ntfs-rules.ts';
-import type { Seeded } from './seeded.ts';
 import { SimFiles } from './sim-files.ts';
 import type { SimHost } from './sim-host.ts';
 import { SimSockets } from './sim-network.ts';

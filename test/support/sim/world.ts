@@ -3,8 +3,9 @@
  * drained after each one, so the real event loop takes no part and cannot interfere. All events are folded into a hash;
  * two runs of a seed are identical if their hashes match.
  */
+
+import { Seeded } from '../../../src/base/seeded.ts';
 import type { TimerHandle } from '../../../src/runtime/runtime.ts';
-import { Seeded } from './seeded.ts';
 
 /** The owner of an event. The event is dropped if its owner is dead, and postponed if its owner is paused. */
 export interface Owner {

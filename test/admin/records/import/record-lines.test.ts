@@ -6,7 +6,7 @@ import {
   parseRecordLine,
 } from '../../../../src/admin/records/import/record-lines.ts';
 import { recordData } from '../../../../src/admin/records/record-view.ts';
-import { Seeded } from '../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
 
 const SEED = Number(process.env['KTS_TEST_SEED'] ?? 20_261);
 const PIECES = ['', 'text', '{"base64":"AAAA"}', 'ü€😀', '\u0000\n\r\t"\\', '\ufeff', 'null', '\u2028'];

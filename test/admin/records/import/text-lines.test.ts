@@ -3,7 +3,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { CorruptInputError } from '../../../../src/admin/records/import/decompress.ts';
 import { type TextLine, textLines } from '../../../../src/admin/records/import/text-lines.ts';
-import { Seeded } from '../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
 
 const TEXT = 'first\n\nthird ü\nlast';
 const LINES = [

@@ -5,7 +5,7 @@
  *
  * There are at most two classic members, because the leader after others leave depends on generated ids.
  */
-import { Seeded } from '../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
 
 export const SCENARIO_COUNT = 45;
 const STEPS = 40;

@@ -1,4 +1,6 @@
 /** A classic protocol member in a random scenario. */
+
+import type { Seeded } from '../../../../src/base/seeded.ts';
 import { decodePrefix, encodeMessage } from '../../../../src/protocol/codec.ts';
 import {
   type ConsumerProtocolAssignment,
@@ -6,7 +8,6 @@ import {
   consumerProtocolSubscription,
 } from '../../../../src/protocol/messages/consumer-protocol.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
-import type { Seeded } from '../../../support/sim/seeded.ts';
 import { type AnyResponse, type Client, GROUP_ID, type GroupScenario } from './group-scenario.ts';
 import { API } from './messages.ts';
 

@@ -1,6 +1,7 @@
 /** A consumer protocol member in a random scenario. */
+
+import type { Seeded } from '../../../../src/base/seeded.ts';
 import type { Uuid } from '../../../../src/base/uuid.ts';
-import type { Seeded } from '../../../support/sim/seeded.ts';
 import { type AnyResponse, type Client, GROUP_ID, type GroupScenario } from './group-scenario.ts';
 import { API } from './messages.ts';
 

@@ -4,9 +4,9 @@
  * coordinator, whose responses drive the scenario, and is saved for Kafka's.
  */
 import { javaHashCode } from '../../../../src/base/java/order.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
-import { Seeded } from '../../../support/sim/seeded.ts';
 import { ClassicClient } from './classic-client.ts';
 import { ConsumerClient } from './consumer-client.ts';
 import { KtsCoordinator } from './kts-coordinator.ts';

@@ -1,8 +1,9 @@
 /** The topics of a random scenario. They grow, are deleted and are recreated with new ids, on brokers in three racks. */
+
+import type { Seeded } from '../../../../src/base/seeded.ts';
 import type { Uuid } from '../../../../src/base/uuid.ts';
 import { uuidFromBytes } from '../../../../src/base/uuid.ts';
 import { encodeRecord, type MetadataRecord, metadataRecord } from '../../../../src/metadata/records.ts';
-import type { Seeded } from '../../../support/sim/seeded.ts';
 
 const NAMES = ['t', 'u', 'v'];
 const MOST_PARTITIONS = 7;

@@ -1,5 +1,5 @@
 /** A share group member in a random scenario. */
-import type { Seeded } from '../../../support/sim/seeded.ts';
+import type { Seeded } from '../../../../src/base/seeded.ts';
 import { type AnyResponse, type Client, GROUP_ID, type GroupScenario } from './group-scenario.ts';
 import { API } from './messages.ts';
 

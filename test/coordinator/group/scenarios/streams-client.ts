@@ -1,5 +1,5 @@
 /** A streams group member in a random scenario. Each partition of two topics is a task. */
-import type { Seeded } from '../../../support/sim/seeded.ts';
+import type { Seeded } from '../../../../src/base/seeded.ts';
 import { type AnyResponse, type Client, GROUP_ID, type GroupScenario } from './group-scenario.ts';
 import { API } from './messages.ts';
 

@@ -3,6 +3,7 @@
  * invalid numbers. Each response and each resulting record becomes one line, to compare two coordinators.
  */
 
+import { Seeded } from '../../../../src/base/seeded.ts';
 import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts';
 import type { ShareRecord } from '../../../../src/coordinator/share/share-records.ts';
 import {
@@ -26,7 +27,6 @@ import {
   writeShareGroupStateResponse,
 } from '../../../../src/protocol/messages/write-share-group-state.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
-import { Seeded } from '../../../support/sim/seeded.ts';
 
 export const REQUESTS = 4000;
 /** Small, so that snapshots are frequent. */

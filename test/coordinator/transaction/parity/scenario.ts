@@ -2,7 +2,7 @@
  * Seeded random requests for one transactional id, from current, stale and invalid producers. Each request and its
  * response become one line, to compare two coordinators.
  */
-import { Seeded } from '../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
 
 const INIT_PRODUCER_ID = 22;
 const ADD_PARTITIONS = 24;

@@ -3,6 +3,7 @@
  * real processes: writers over several partitions, copiers that commit their offsets with their output, and readers.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Seeded } from '../../../../src/base/seeded.ts';
 import { connect } from '../../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import type { StoredRecord } from '../../../simulation/ledger.ts';
@@ -11,7 +12,6 @@ import { TransactionLedger } from '../../../simulation/transactions/ledger.ts';
 import { Onlookers } from '../../../simulation/transactions/observers.ts';
 import type { ClientContext, SharedState } from '../../../simulation/transactions/shared-state.ts';
 import { Transactors } from '../../../simulation/transactions/transactors.ts';
-import { Seeded } from '../../../support/sim/seeded.ts';
 
 const INPUT = 'copied';
 const PARTITIONS = 4;

@@ -3,7 +3,7 @@
  * topics and assignor, and leave temporarily or permanently. Each heartbeat and its response become one line, to
  * compare two coordinators.
  */
-import { Seeded } from '../../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../../src/base/seeded.ts';
 
 export const SCENARIO_COUNT = 40;
 const STEPS = 30;

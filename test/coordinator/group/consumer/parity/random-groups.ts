@@ -4,12 +4,12 @@
  * groups.
  */
 import { createHash } from 'node:crypto';
+import { Seeded } from '../../../../../src/base/seeded.ts';
 import type { Uuid } from '../../../../../src/base/uuid.ts';
 import type { Assignment } from '../../../../../src/coordinator/group/consumer/assignment.ts';
 import type { AssignorMember } from '../../../../../src/coordinator/group/consumer/assignors/assignor.ts';
 import { assignRanges } from '../../../../../src/coordinator/group/consumer/assignors/range.ts';
 import { assignUniformly } from '../../../../../src/coordinator/group/consumer/assignors/uniform.ts';
-import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const GROUP_COUNT = 2_000;
 

@@ -2,11 +2,12 @@
  * Seeded random share groups for the assignor: topics, subscriptions and an earlier assignment with different members
  * and fewer partitions. They are serialized as text, so that Kafka's class can run on the same groups.
  */
+
+import { Seeded } from '../../../../../src/base/seeded.ts';
 import type { Uuid } from '../../../../../src/base/uuid.ts';
 import type { Assignment } from '../../../../../src/coordinator/group/consumer/assignment.ts';
 import { inTopicOrder } from '../../../../../src/coordinator/group/consumer/assignors/topic-order.ts';
 import { assignShares, type ShareAssignorMember } from '../../../../../src/coordinator/group/share/share-assignor.ts';
-import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const GROUP_COUNT = 2_000;
 

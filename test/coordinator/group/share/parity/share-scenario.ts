@@ -2,7 +2,7 @@
  * Seeded random members of one share group. They join, omit or change their topics, send wrong epochs and leave. Each
  * heartbeat and its response become one line, to compare two coordinators.
  */
-import { Seeded } from '../../../../support/sim/seeded.ts';
+import { Seeded } from '../../../../../src/base/seeded.ts';
 
 /** In the next scenario, Kafka's assignor keeps a topic that has no subscribers left. */
 export const SCENARIO_COUNT = 27;

@@ -3,8 +3,9 @@
  * and leave temporarily or permanently. Each heartbeat with its response, and each record, becomes one line, to compare
  * two coordinators.
  */
+
+import { Seeded } from '../../../../../src/base/seeded.ts';
 import type { GroupRecord } from '../../../../../src/coordinator/group/group-records.ts';
-import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const SCENARIO_COUNT = 40;
 const STEPS = 25;

@@ -3,13 +3,14 @@
  * assignment with different members and fewer tasks. They are serialized as text, so that Kafka's class can run on the
  * same groups.
  */
+
+import { Seeded } from '../../../../../src/base/seeded.ts';
 import {
   type AssignorGroup,
   type AssignorMember,
   type AssignorSubtopology,
   assignTasks,
 } from '../../../../../src/coordinator/group/streams/sticky-assignor.ts';
-import { Seeded } from '../../../../support/sim/seeded.ts';
 
 export const GROUP_COUNT = 1_000;
 

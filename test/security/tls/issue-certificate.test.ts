@@ -1,8 +1,8 @@
 /** Checks the issued certificates with OpenSSL, through node:crypto. */
 import { X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { type CertificateRequest, issue } from '../../../src/commands/certificates/issue.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { type CertificateRequest, issue } from '../../../src/security/tls/issue-certificate.ts';
 
 const { random } = nodeRuntime;
 const valid = { fromMs: Date.UTC(2030, 0, 1), untilMs: Date.UTC(2031, 0, 1) };

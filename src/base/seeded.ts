@@ -1,7 +1,6 @@
 /** Seeded random numbers (sfc32), with named independent streams so that one user's draws never affect another's. */
-import type { Random } from '../../../src/runtime/runtime.ts';
 
-export class Seeded implements Random {
+export class Seeded {
   #a: number;
   #b: number;
   #c: number;
