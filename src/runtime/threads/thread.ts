@@ -19,8 +19,10 @@ export const MARK_AS_EXTERNAL =
 /** `name` is the file's path relative to src, without the extension. Throws if the thread cannot be started. */
 export function startThread(name: string, workerData: unknown, resourceLimits: ResourceLimits = {}): Thread {
   const { Worker } = process.getBuiltinModule('node:worker_threads');
+  // A thread inherits Node's options, and with this one Node rejects a file as the entry point.
+  const inherited = process.execArgv.some((option) => option.startsWith('--input-type')) ? { execArgv: [] } : {};
   // The thread's stdout and stderr are not forwarded, because that would make the descriptors non-blocking.
-  return new Worker(workerFile(name), { stdout: true, stderr: true, workerData, resourceLimits });
+  return new Worker(workerFile(name), { stdout: true, stderr: true, workerData, resourceLimits, ...inherited });
 }
 
 /** Returns undefined if this code does not run from the package's folder. */
