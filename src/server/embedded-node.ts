@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
 import { configReport } from '../config/config-report.ts';
+import { CONTROLLER_ONLY_KEYS } from '../config/keys/controller-keys.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
@@ -11,7 +12,7 @@ import { META_PROPERTIES } from '../storage/file-names.ts';
 import { clientListener } from './client-listener.ts';
 import { embeddedProperties } from './embedded-default.ts';
 import type { InitialCredential } from './format/format-options.ts';
-import { type RunningNode, startNode } from './node.ts';
+import { type NodeOptions, type RunningNode, startNode } from './node.ts';
 
 export interface EmbeddedNodeOptions {
   readonly dataDirectory: string;
@@ -21,6 +22,8 @@ export interface EmbeddedNodeOptions {
   readonly controllerPort: number;
   /** Broker properties that override the embedded defaults. */
   readonly overrides?: ReadonlyMap<string, string>;
+  /** Set if the separate controller has the same overrides, so that its keys are no cause for a warning. */
+  readonly sharesOverrides?: boolean;
   /** Adjusts the defaults for a container's environment. */
   readonly configured?: (defaults: ReadonlyMap<string, string>) => Map<string, string>;
   /** The cluster id to use if this start formats the directory. Defaults to a new random id. */
@@ -33,7 +36,8 @@ export interface EmbeddedNodeOptions {
   readonly logger: Logger;
   readonly hostname: string;
   readonly onFatal: (cause: unknown) => void;
-  readonly whenAskedToStop?: Promise<unknown>;
+  readonly whenAskedToStop?: Promise<unknown> | undefined;
+  readonly intercept?: NodeOptions['intercept'];
 }
 
 export interface EmbeddedNode extends RunningNode {
@@ -54,20 +58,21 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   const world = { env: nodeProcesses.env, files: runtime.files };
   const config = BrokerConfig.from(options.configured?.(defaults) ?? resolveProviders(defaults, world));
   if (overrides !== undefined && overrides.size > 0) {
-    for (const warning of configReport(config, overrides).warnings) logger.warn(warning);
+    const own = [...overrides].filter(([key]) => !(options.sharesOverrides && CONTROLLER_ONLY_KEYS.includes(key)));
+    for (const warning of configReport(config, new Map(own)).warnings) logger.warn(warning);
   }
   const isNew = runtime.files.statSync(join(config.metadataLogDir, META_PROPERTIES)) === null;
   if (isNew) {
     const { formatNewNode } = await import('./format/format-new-node.ts');
     formatNewNode(runtime, config, options.clusterId, options.addScram);
   }
-  const { whenAskedToStop, systemProperties = new Map() } = options;
-  const asked = whenAskedToStop === undefined ? {} : { whenAskedToStop };
+  const { whenAskedToStop, intercept, systemProperties = new Map() } = options;
+  const hooks = { onFatal, whenAskedToStop, intercept };
   const isDefaultListener =
     !overrides?.has('listeners') &&
     config.listeners.some((one) => one.listener === 'PLAINTEXT' && one.host === '127.0.0.1' && one.port === port);
   const extraHosts = new Map(hasIpv6 && !ipv6 && isDefaultListener ? [['PLAINTEXT', '::1']] : []);
-  const node = await startNode({ config, runtime, logger, hostname, onFatal, systemProperties, extraHosts, ...asked });
+  const node = await startNode({ config, runtime, logger, hostname, systemProperties, extraHosts, ...hooks });
   const bound = clientListener(config, node.listeners)?.port;
   return {
     config,
@@ -77,6 +82,7 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
     bootstrapServers: bound === undefined ? '' : `${port === 0 ? '127.0.0.1' : 'localhost'}:${bound}`,
     isNew,
     isDiskBlocked: () => node.isDiskBlocked(),
+    parts: () => node.parts(),
     stop: () => node.stop(),
   };
 }

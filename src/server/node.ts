@@ -5,6 +5,7 @@
  * Code that a role does not need is not loaded: a controller loads no broker code, and a broker no controller code.
  */
 
+import { assert } from '../base/assert.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
@@ -15,7 +16,7 @@ import { checkAccessRestrictions, checkStoredRestrictions } from '../config/rule
 import { ConfigRules } from '../config/rules/config-rules.ts';
 import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
-import type { ApiRow } from '../network/server/handler.ts';
+import type { ApiRow, Interceptor } from '../network/server/handler.ts';
 import type { Listener } from '../network/server/request-server.ts';
 import { useNativeCrc } from '../protocol/batch/crc32c.ts';
 import type { FileLock, Runtime } from '../runtime/runtime.ts';
@@ -31,6 +32,7 @@ import { type LinkSecurity, linkSecurity, PLAIN_LINKS } from './listeners/link-s
 import { NodeListeners } from './listeners/node-listeners.ts';
 import { nodeQuotas, quotaPublisher } from './listeners/node-quotas.ts';
 import { RequestGate } from './listeners/request-gate.ts';
+import type { NodeParts } from './metrics/measured-node.ts';
 import type { MetricsEndpoint } from './metrics/metrics-endpoint.ts';
 import { loadNodeIdentity, lockDirectory, type NodeIdentity } from './node-identity.ts';
 import { QuorumNode } from './quorum/quorum-node.ts';
@@ -55,6 +57,8 @@ export interface NodeOptions {
   readonly systemProperties?: ReadonlyMap<string, string>;
   /** By listener name, a second address on which the listener accepts connections. */
   readonly extraHosts?: ReadonlyMap<string, string>;
+  /** Receives the requests to the broker's listeners. No configuration can set it. */
+  readonly intercept?: Interceptor | undefined;
 }
 
 export interface RunningNode {
@@ -64,6 +68,8 @@ export interface RunningNode {
   readonly listeners: readonly Listener[];
   /** Whether a thread is waiting for a disk that does not respond. The process cannot exit normally meanwhile. */
   isDiskBlocked(): boolean;
+  /** Resolves to the node's parts once all of their code is loaded. */
+  parts(): Promise<NodeParts>;
   /** Performs a controlled shutdown: completes requests and closes the logs with the clean-shutdown marker. */
   stop(): Promise<void>;
 }
@@ -170,6 +176,23 @@ class Node implements RunningNode {
     return this.#quorum?.disk.mayBlock === true || (this.#logs?.directories.some(({ disk }) => disk.mayBlock) ?? false);
   }
 
+  async parts(): Promise<NodeParts> {
+    await this.#loadRest();
+    assert(this.#quorum !== null, 'a node that has started has a quorum');
+    return this.#parts(this.#quorum);
+  }
+
+  #parts(quorum: QuorumNode): NodeParts {
+    return {
+      runtime: this.#options.runtime,
+      nodeId: this.nodeId,
+      listeners: this.#listeners,
+      quorum,
+      controller: this.#controller,
+      broker: this.#broker?.parts ?? null,
+    };
+  }
+
   async start(): Promise<void> {
     const { config, runtime } = this.#options;
     checkAccessRestrictions(config, this.#options.systemProperties);
@@ -199,7 +222,7 @@ class Node implements RunningNode {
 
   /** Started before the other parts, so that metrics are available while the node waits for its quorum. */
   async #serveMetrics(): Promise<void> {
-    const { config, runtime, logger } = this.#options;
+    const { config, logger } = this.#options;
     const quorum = this.#quorum;
     const address = config.metricsAddress;
     if (address === null || quorum === null) return;
@@ -208,14 +231,7 @@ class Node implements RunningNode {
     this.#metrics = new MetricsEndpoint({
       security: this.#links.brokers,
       address,
-      node: () => ({
-        runtime,
-        nodeId: this.nodeId,
-        listeners: this.#listeners,
-        quorum,
-        controller: this.#controller,
-        broker: this.#broker?.parts ?? null,
-      }),
+      node: () => this.#parts(quorum),
       logger: logger.named('kafka.metrics.MetricsEndpoint'),
     });
     await this.#metrics.open();

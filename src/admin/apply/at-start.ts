@@ -1,14 +1,9 @@
 /** Applies a cluster file to a node that has just started. Nothing is ever deleted, and a topic that an operator has changed since does not keep the node down. */
-import { addressText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { BrokerConfig } from '../../config/broker-config.ts';
-import type { Properties } from '../../config/config-values.ts';
-import type { Listener } from '../../network/server/request-server.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { localNodeSecurity } from '../cluster/node-credentials.ts';
+import { connectAsNode, type StartedNode } from '../cluster/connect-as-node.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { diffLines } from './diff-text.ts';
 import { executePlan, preparePlan } from './execute.ts';
@@ -22,12 +17,6 @@ const START_ERRORS: readonly number[] = [
   ErrorCode.INVALID_PARTITIONS,
 ];
 
-export interface StartedNode {
-  readonly config: BrokerConfig;
-  readonly listeners: readonly Listener[];
-  readonly systemProperties: Properties;
-}
-
 export interface StartOptions {
   readonly runtime: Runtime;
   /** Receives the diff and notices, one line per call. */
@@ -39,27 +28,16 @@ export interface StartOptions {
   readonly whenAskedToStop?: Promise<unknown> | undefined;
 }
 
-/** Connects as the node does to other brokers, so that the file can create the first ACLs of a secured cluster. */
-function connectAsNode({ config, listeners, systemProperties }: StartedNode, runtime: Runtime): ClusterClient {
-  const bound = config.isBroker ? listeners.find(({ name }) => name === config.interBrokerListenerName) : undefined;
-  if (bound === undefined) {
+export async function applyAtStart(file: ClusterFile, node: StartedNode, options: StartOptions): Promise<void> {
+  const { runtime, report, warn, mayHavePeers, whenAskedToStop } = options;
+  if (!node.config.isBroker) {
     throw new KtsError('a node without the broker role cannot apply a cluster file', {
       exitCode: EXIT.usage,
       hint: 'pass --apply to a broker instead',
     });
   }
-  const address = addressText({ ...bound, host: /^(?:|0\.0\.0\.0|::)$/.test(bound.host) ? 'localhost' : bound.host });
-  const target = { address, listener: bound.name, properties: config.values.given, systemProperties };
-  const security = () => localNodeSecurity(target, runtime);
-  return new ClusterClient({
-    runtime,
-    settings: { bootstrapServers: address, clientId: 'kts-apply', metricsPush: false, security },
-  });
-}
-
-export async function applyAtStart(file: ClusterFile, node: StartedNode, options: StartOptions): Promise<void> {
-  const { runtime, report, warn, mayHavePeers, whenAskedToStop } = options;
-  const cluster = connectAsNode(node, runtime);
+  // With the node's identity, the file can create the first ACLs of a secured cluster.
+  const cluster = connectAsNode(node, runtime, { clientId: 'kts-apply' });
   void whenAskedToStop?.then(() => cluster.close());
   const deadline = cluster.deadline(OTHER_BROKERS_TIMEOUT_MS);
   try {

@@ -197,6 +197,10 @@ export class FetchSessionCache {
   }
 
   /** Discards a session whose id will not be sent to the client. */
+  get(sessionId: number): FetchSession | undefined {
+    return this.#sessions.get(sessionId);
+  }
+
   close(session: FetchSession): void {
     this.#sessions.delete(session.id);
   }

@@ -83,7 +83,7 @@ export class GroupCoordinator implements Coordinator {
     this.#runtime = this.#makeRuntime();
     const write = async <Response>(groupId: string, operation: (shard: GroupShard) => GroupResult<Response>) => {
       this.#requireActive();
-      return this.#write(groupId, operation);
+      return this.write(groupId, operation);
     };
     this.consumers = new ConsumerGroups({
       write: (groupId, operation) => write(groupId, ({ consumers }) => operation(consumers)),
@@ -164,7 +164,7 @@ export class GroupCoordinator implements Coordinator {
       return Promise.resolve(joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
     }
     return new Promise((resolve, reject) => {
-      this.#write(groupId, (shard) => {
+      this.write(groupId, (shard) => {
         const members = shard.classicMembers.serves(groupId) ? shard.classicMembers : shard.joins;
         return members.join(requester, request, resolve);
       })
@@ -178,7 +178,7 @@ export class GroupCoordinator implements Coordinator {
     if (!this.#isActive) return Promise.resolve(syncError(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     if (request.groupId === '') return Promise.resolve(syncError(ErrorCode.INVALID_GROUP_ID));
     return new Promise((resolve, reject) => {
-      this.#write(request.groupId, (shard) => membersOf(shard, request.groupId).sync(request, resolve))
+      this.write(request.groupId, (shard) => membersOf(shard, request.groupId).sync(request, resolve))
         .catch((error: unknown) => resolve(syncError(this.#codeOf('classic-group-sync', error))))
         .catch(reject);
     });
@@ -189,7 +189,7 @@ export class GroupCoordinator implements Coordinator {
     const rejection = this.#validate(request.groupId);
     if (rejection !== ErrorCode.NONE) return rejection;
     try {
-      return await this.#write(request.groupId, (shard) => membersOf(shard, request.groupId).heartbeat(request));
+      return await this.write(request.groupId, (shard) => membersOf(shard, request.groupId).heartbeat(request));
     } catch (error) {
       const code = this.#codeOf('classic-group-heartbeat', error);
       // While the group is loading, its members count as alive.
@@ -201,7 +201,7 @@ export class GroupCoordinator implements Coordinator {
     const rejection = this.#validate(groupId);
     if (rejection !== ErrorCode.NONE) return { errorCode: rejection, members: [] };
     try {
-      const left = await this.#write(groupId, (shard) => membersOf(shard, groupId).leave(groupId, members));
+      const left = await this.write(groupId, (shard) => membersOf(shard, groupId).leave(groupId, members));
       return { errorCode: ErrorCode.NONE, members: left };
     } catch (error) {
       return { errorCode: this.#codeOf('classic-group-leave', error), members: [] };
@@ -227,7 +227,7 @@ export class GroupCoordinator implements Coordinator {
   /** Throws a KafkaError if the whole commit is rejected. An empty group id is allowed, as in Kafka. */
   async commitOffsets(apiVersion: number, request: CommitRequest): Promise<readonly PartitionsResult[]> {
     this.#requireActive();
-    return this.#write(request.groupId, (shard) => shard.offsets.commit(apiVersion, request));
+    return this.write(request.groupId, (shard) => shard.offsets.commit(apiVersion, request));
   }
 
   /**
@@ -281,7 +281,7 @@ export class GroupCoordinator implements Coordinator {
         : shard.offsets.fetch(groupId, topics, requireStable);
     };
     // Stable offsets include commits in progress, so the response waits for them.
-    if (requireStable) return this.#write(groupId, (shard) => groupResult(fetch(shard)));
+    if (requireStable) return this.write(groupId, (shard) => groupResult(fetch(shard)));
     return this.#runtime.read(this.#options.partitionOf(groupId), fetch);
   }
 
@@ -292,7 +292,7 @@ export class GroupCoordinator implements Coordinator {
   ): Promise<readonly PartitionsResult[]> {
     const rejection = this.#validate(groupId);
     if (rejection !== ErrorCode.NONE) throw new KafkaError(rejection, 'the offsets cannot be deleted');
-    return this.#write(groupId, (shard) => shard.offsets.delete(groupId, topics));
+    return this.write(groupId, (shard) => shard.offsets.delete(groupId, topics));
   }
 
   /**
@@ -353,7 +353,8 @@ export class GroupCoordinator implements Coordinator {
     return this.shares.offsets.deleteAll(states);
   }
 
-  #write<Response>(groupId: string, operation: (shard: GroupShard) => GroupResult<Response>): Promise<Response> {
+  /** Runs an operation on the group's shard, and resolves once its records are committed. Rejects with a KafkaError. */
+  write<Response>(groupId: string, operation: (shard: GroupShard) => GroupResult<Response>): Promise<Response> {
     return this.#runtime.write(this.#options.partitionOf(groupId), operation);
   }
 

@@ -31,6 +31,7 @@ import { StreamsSessions } from './streams/streams-sessions.ts';
 
 export class GroupShard implements CoordinatorShard<GroupRecord> {
   readonly context: GroupContext;
+  readonly rebalance: Rebalance;
   readonly joins: JoinGroup;
   readonly membership: Membership;
   readonly offsets: GroupOffsets;
@@ -53,6 +54,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   constructor(context: GroupContext) {
     this.context = context;
     const rebalance = new Rebalance(context);
+    this.rebalance = rebalance;
     this.joins = new JoinGroup(context, rebalance);
     this.membership = new Membership(context, rebalance);
     this.offsets = new GroupOffsets(context, rebalance);

@@ -242,11 +242,17 @@ export class TransactionCoordinator implements Coordinator {
       ids.push(...shard.timedOut());
       return { records: [], response: undefined, replay: true, isAtomic: true };
     });
-    for (const transactionalId of ids) {
-      this.#writeProducer(transactionalId, (shard, freshProducerId) =>
-        shard.abortTimedOut(transactionalId, freshProducerId),
-      ).then(({ errorCode }) => this.#reportTimeout(transactionalId, errorCode), this.#onBug);
-    }
+    const nowMs = this.#options.clock.nowMs();
+    for (const transactionalId of ids) this.abortIfTimedOut(transactionalId, nowMs).catch(this.#onBug);
+  }
+
+  /** Aborts the open transaction if its timeout ends before `atMs`. Resolves with the error code. */
+  async abortIfTimedOut(transactionalId: string, atMs: number): Promise<number> {
+    const { errorCode } = await this.#writeProducer(transactionalId, (shard, freshProducerId) =>
+      shard.abortTimedOut(transactionalId, freshProducerId, atMs),
+    );
+    this.#reportTimeout(transactionalId, errorCode);
+    return errorCode;
   }
 
   #reportTimeout(transactionalId: string, errorCode: number): void {

@@ -110,10 +110,10 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return { ...unchanged(ErrorCode.NONE), records: [this.#record(transactionalId, next)] };
   }
 
-  /** Aborts the transaction if it is still timed out. */
-  abortTimedOut(transactionalId: string, freshProducerId: number | null): ProducerResult {
+  /** Aborts the transaction if its timeout ends before `atMs`. */
+  abortTimedOut(transactionalId: string, freshProducerId: number | null, atMs = this.#nowMs): ProducerResult {
     const { metadata, isPending } = this.#known(transactionalId);
-    if (metadata === undefined || isPending || !this.#isTimedOut(metadata)) {
+    if (metadata === undefined || isPending || !this.#isTimedOut(metadata, atMs)) {
       return unchanged({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS, producerId: -1, producerEpoch: -1 });
     }
     const context = { nowMs: this.#nowMs, freshProducerId, serverVersion: this.#serverVersion };
@@ -162,8 +162,8 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return { metadata, isPending };
   }
 
-  #isTimedOut({ state, startTimestampMs, timeoutMs }: TransactionMetadata): boolean {
-    return state === 'Ongoing' && timeoutMs !== TWO_PHASE_TIMEOUT_MS && startTimestampMs + timeoutMs < this.#nowMs;
+  #isTimedOut({ state, startTimestampMs, timeoutMs }: TransactionMetadata, atMs = this.#nowMs): boolean {
+    return state === 'Ongoing' && timeoutMs !== TWO_PHASE_TIMEOUT_MS && startTimestampMs + timeoutMs < atMs;
   }
 
   #record(transactionalId: string, metadata: TransactionMetadata | null): TransactionRecord {

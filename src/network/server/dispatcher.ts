@@ -28,6 +28,7 @@ import {
   CLOSE_CONNECTION,
   DeferredResponse,
   type HandlerResult,
+  type Interceptor,
   NO_RESPONSE,
   SlicedResponse,
 } from './handler.ts';
@@ -50,6 +51,7 @@ export interface DispatcherOptions {
   readonly requestMetrics: RequestMetrics | null;
   /** Null if clients have no quotas. */
   readonly throttle: RequestThrottle | null;
+  readonly intercept?: Interceptor | undefined;
   /** Called when an assertion fails in a handler. The node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
@@ -116,19 +118,19 @@ export class Dispatcher {
     origin: DispatchOrigin,
     done: (request: ServerRequest, outcome: Outcome) => void,
   ): Outcome | null {
-    const { times } = request;
-    const { throttle } = this.#options;
+    const { times, row } = request;
+    const { throttle, intercept } = this.#options;
     times?.started();
     if (throttle?.isSet) throttle.begin(request, origin);
     if (request.apiKey === ApiKey.ApiVersions) {
       const rejection = this.#checkApiVersions(request, origin);
       if (rejection !== null) return rejection;
     } else {
-      request.body = decodeMessage(request.row.request, request.apiVersion, request.frame, request.bodyStart);
+      request.body = decodeMessage(row.request, request.apiVersion, request.frame, request.bodyStart);
     }
-    let result: ReturnType<typeof request.row.handle>;
+    let result: ReturnType<typeof row.handle>;
     try {
-      result = request.row.handle(request.body, request);
+      result = intercept === undefined ? row.handle(request.body, request) : intercept(row, request.body, request);
     } catch (error) {
       times?.handled();
       return this.#failure(request, error);

@@ -109,6 +109,9 @@ export type Handle<Req, Res> = (
   context: RequestContext,
 ) => HandlerResult<Res> | Promise<HandlerResult<Res>> | DeferredResponse<Res>;
 
+/** Runs in place of every handler of a server, and decides whether and when to call `row.handle`. */
+export type Interceptor = (row: ApiRow, request: unknown, context: RequestContext) => ReturnType<ApiRow['handle']>;
+
 export interface ApiRow<Req extends Message = Message, Res extends Message = Message> {
   readonly apiKey: number;
   readonly name: string;

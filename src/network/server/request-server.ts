@@ -14,6 +14,7 @@ import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection }
 import type { ConnectionShared } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { FramePool } from './frame-pool.ts';
+import type { Interceptor } from './handler.ts';
 import type { Handshakes } from './handshakes.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -55,6 +56,7 @@ export interface RequestServerOptions {
   readonly connectionRates?: ConnectionRates;
   /** Returns false if a new connection must be closed because the process is about to run out of file descriptors. */
   readonly hasDescriptor?: (isProtected: boolean) => boolean;
+  readonly intercept?: Interceptor | undefined;
   /** Called when an assertion fails in a handler. The node must stop. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
@@ -187,6 +189,7 @@ export class RequestServer {
       metrics: this.metrics,
       requestMetrics: this.#options.requestMetrics ?? null,
       throttle: this.#options.throttle ?? null,
+      intercept: this.#options.intercept,
       onBug: this.#options.onBug,
     });
     const { host, port, threads } = options;

@@ -13,6 +13,8 @@ export interface StreamingProgram {
   readonly ended: Promise<string>;
   /** Terminates the program and the processes that it has started. */
   stop(): void;
+  /** Like `stop`, without a chance to clean up. */
+  kill(): void;
 }
 
 /** Rejects if the program cannot be started. */
@@ -43,6 +45,7 @@ export async function startProgram(
     stdout: child.stdout,
     stderr: child.stderr,
     ended,
+    kill: () => signal('SIGKILL'),
     stop: () => {
       signal('SIGTERM');
       nodeTimers.after(KILL_AFTER_MS, () => signal('SIGKILL'), { unref: true });

@@ -22,7 +22,7 @@ import { ApiTable } from '../../network/server/api-table.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import type { Authenticator } from '../../network/server/authenticator.ts';
 import type { ConnectionLimitOptions } from '../../network/server/connection-limits.ts';
-import type { ApiRow } from '../../network/server/handler.ts';
+import type { ApiRow, Interceptor } from '../../network/server/handler.ts';
 import { RequestMetrics } from '../../network/server/request-metrics.ts';
 import { type Listener, type ListenerOptions, RequestServer } from '../../network/server/request-server.ts';
 import { ZeroCopy } from '../../network/server/zero-copy.ts';
@@ -77,6 +77,8 @@ export interface NodeListenersOptions {
   readonly isServing: () => boolean | Promise<boolean>;
   /** Called when a request needs a controller API whose code is not loaded yet. */
   readonly loadController: () => void;
+  /** Applies to the broker's listeners only. */
+  readonly intercept?: Interceptor | undefined;
   /** The system properties in KAFKA_OPTS. */
   readonly systemProperties?: ReadonlyMap<string, string> | undefined;
 }
@@ -142,7 +144,7 @@ export class NodeListeners {
     };
     this.#controller = {
       table: this.#controllerTable(),
-      server: requestServer(parts),
+      server: requestServer({ ...parts, intercept: undefined }),
     };
   }
 
@@ -400,6 +402,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),
     zeroCopy: options.zeroCopy,
+    intercept: options.intercept,
     features,
     onBug,
     ...(requestMetrics === undefined ? {} : { requestMetrics }),

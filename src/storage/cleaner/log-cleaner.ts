@@ -65,6 +65,7 @@ export class LogCleaner {
   #lanes: Lane[] = [];
   readonly #inProgress = new Set<UnifiedLog>();
   readonly #uncleanable = new Set<UnifiedLog>();
+  readonly #requested = new WeakSet<UnifiedLog>();
   /** Logs that could not be cleaned for lack of space, and the time at which to retry each. */
   readonly #postponed = new Map<UnifiedLog, number>();
 
@@ -117,6 +118,16 @@ export class LogCleaner {
       void this.#endThread(lane);
     }
     return lanes;
+  }
+
+  /** Makes these logs due whatever their dirty ratio, until each has been cleaned or has nothing to clean. */
+  request(logs: Iterable<UnifiedLog>): void {
+    for (const log of logs) this.#requested.add(log);
+    for (const lane of this.#lanes) lane.wake();
+  }
+
+  isRequested(log: UnifiedLog): boolean {
+    return this.#requested.has(log);
   }
 
   /** As in Kafka, changing the settings restarts the cleaner. */
@@ -218,7 +229,8 @@ export class LogCleaner {
       const range = cleanableRange(log, { nowMs, lastStableOffset: log.lastStableOffset, firstTimestampMs });
       if (range.warning !== null) this.#logger.warn(range.warning);
       if (range.warning !== null) log.cleaning.checkpoint = range.firstDirtyOffset;
-      return range;
+      if (range.cleanableBytes === 0) this.#requested.delete(log);
+      return this.#requested.has(log) ? { ...range, isDue: true } : range;
     } catch (error) {
       this.#failed(log, error);
       return null;
