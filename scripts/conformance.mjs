@@ -9,7 +9,14 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { fetchApplications } from './foreign-applications.ts';
 import { fetchClients } from './foreign-clients.ts';
-import { FORMER_KAFKAS, fetchAvro, fetchKafka, fetchSchemaPython, installKcat } from './foreign-programs.ts';
+import {
+  FORMER_KAFKAS,
+  fetchAvro,
+  fetchKafka,
+  fetchPytestPython,
+  fetchSchemaPython,
+  installKcat,
+} from './foreign-programs.ts';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const leftOut = [];
@@ -39,6 +46,11 @@ if (mayRun('protobuf') || mayRun('json-schema')) {
   const python = fetchSchemaPython();
   if (python !== null) env.KTS_TEST_SCHEMA_PYTHON = python;
   else leftOut.push("Google's protobuf and jsonschema: they need python3 with venv, and pip once");
+}
+if (mayRun('test-cluster')) {
+  const python = fetchPytestPython();
+  if (python !== null) env.KTS_TEST_PYTEST_PYTHON = python;
+  else leftOut.push('the pytest fixtures: they need python3 with venv, and pip once');
 }
 // These run only when they are named, because their libraries are large.
 const HEAVY_APPLICATIONS = ['flink', 'spring'];

@@ -95,6 +95,11 @@ export function fetchConfluentPython(): string {
   return python;
 }
 
+/** Returns an interpreter that has pytest and confluent-kafka, or null. */
+export function fetchPytestPython(): string | null {
+  return fetchPython(`pytest-${CONFLUENT_PYTHON_VERSION}`, `confluent-kafka==${CONFLUENT_PYTHON_VERSION}`, 'pytest>=8');
+}
+
 /** Returns an interpreter that has Google's protobuf, protoc, jsonschema and Confluent's serializers, or null. */
 export function fetchSchemaPython(): string | null {
   const name = `schema-oracles-${CONFLUENT_PYTHON_VERSION}-${GRPC_TOOLS_VERSION}`;

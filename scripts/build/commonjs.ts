@@ -58,7 +58,7 @@ export async function buildCommonJs(): Promise<string[]> {
   const outdir = path.join(DIST, 'cjs');
   // jose is included, because it has no CommonJS build.
   const external = Object.keys(readJson('package.json').dependencies).filter((name) => name !== 'jose');
-  const entries = ['index', 'kafkajs', 'schemas', 'plugin'];
+  const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'testing'];
   const { written, inputs } = await buildSharedFile('library', entries, { outdir, external });
   const aliases = ['client', 'broker'].map((name) =>
     writeFile(path.join(outdir, `${name}.cjs`), "module.exports = require('./index.cjs');\n"),

@@ -28,7 +28,7 @@ async function buildRe2Loaders(): Promise<string[]> {
 
 /** These entry points share their classes with each other, and no chunk with the commands. */
 async function buildClientAndBroker(): Promise<string[]> {
-  const names = ['client', 'broker'];
+  const names = ['client', 'broker', 'testing'];
   const written = await buildSplitBundle({
     entries: Object.fromEntries(names.map((name) => [`library/${name}`, entryFile(name)])),
     chunkPrefix: 'library/',
@@ -40,8 +40,8 @@ async function buildClientAndBroker(): Promise<string[]> {
   // The bundler's entry files also export what their chunks need.
   const reexport = async (name: string) =>
     `export { ${(await exportsOf(name)).join(', ')} } from './library/${name}.js';\n`;
-  const [client, broker] = [await reexport('client'), await reexport('broker')];
-  const entries = Object.entries({ client, broker, index: broker + client });
+  const [client, broker, testing] = [await reexport('client'), await reexport('broker'), await reexport('testing')];
+  const entries = Object.entries({ client, broker, testing, index: broker + client });
   return [...written, ...entries.map(([name, text]) => writeFile(path.join(DIST, `${name}.js`), text))];
 }
 

@@ -6,6 +6,7 @@ import { applyTable } from './apply/options.ts';
 import { balanceTable } from './balance/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
 import { certificatesTable } from './certificates/options.ts';
+import { chaosTable } from './chaos/options.ts';
 import { clientMetricsTable } from './client-metrics/options.ts';
 import { clusterTable } from './cluster/options.ts';
 import { completionTable } from './completion/options.ts';
@@ -76,6 +77,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   copyTable,
   exportTable,
   generateTable,
+  chaosTable,
   importTable,
   tailSourceTable,
   flumeNgTable,

@@ -195,6 +195,11 @@ const DIRECTORY = /^(?:(?:data|log|kafka)[-_.]?)*(?:dirs?|directory|path|folder)
  */
 function checkNames(options: BrokerOptions): void {
   const names: readonly string[] = OPTION_NAMES;
+  // A list is a shared setting for clients, such as kafkajs's.
+  const { brokers } = options as { readonly brokers?: unknown };
+  if (typeof brokers === 'number' && brokers > 1) {
+    emitWarning(`startBroker() ignores brokers: ${brokers} and starts one; use startCluster() from kts/testing`);
+  }
   const given = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   for (const name of given) {
     if (names.includes(name)) continue;

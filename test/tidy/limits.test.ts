@@ -90,6 +90,9 @@ import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads
 import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { BACKLOG_BYTES } from '../../src/storage/log/threaded-writer.ts';
+import { MAX_BROKERS, MAX_CHAOS_RATE } from '../../src/testing/api/input-schemas.ts';
+import { MAX_CONTROL_BODY_BYTES } from '../../src/testing/control/server.ts';
+import { MAX_LOG_ENTRIES } from '../../src/testing/requests/request-log.ts';
 import { MAX_ACCOUNTS, MAX_ROLES } from '../../src/web/server/access/accounts.ts';
 import { MAX_AUDIT_ENTRIES, MAX_AUDIT_TEXT_LENGTH } from '../../src/web/server/access/audit-log.ts';
 import { SIGN_IN_LIMITS } from '../../src/web/server/access/authenticator.ts';
@@ -358,6 +361,15 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Container log held while a line waits for its last part | ${size(MAX_JOINED_BYTES)} | The line is sent in several records. The limit is at least twice the size limit of a line. |
 | Wait for the last part of a container's line | ${seconds(PARTIAL_LINE_TIMEOUT_MS)} | The line is sent as it is. |
 | Files with their own lag metric | ${count(MAX_FILE_SERIES)} | The files with the smallest lag count only in the total. |
+
+## Test clusters
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Brokers of a test cluster | ${count(MAX_BROKERS)} | The cluster does not start. |
+| Entries in the request log, one for each request and one for each of its partitions | ${count(MAX_LOG_ENTRIES)} | The oldest are dropped, and a query that may have missed one fails. |
+| Request to the control API | ${size(MAX_CONTROL_BODY_BYTES)} | The request fails with status 413. |
+| Input records per second of a chaos run | ${count(MAX_CHAOS_RATE)} | The run does not start. |
 
 ## Metrics
 

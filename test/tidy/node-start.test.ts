@@ -13,12 +13,13 @@ const ENTRIES = [
   'src/server/controller/controller-node.ts',
 ];
 
-/** Code that is needed only by particular listeners, clients or groups. */
+/** Code that is needed only by particular listeners, clients or groups, or by a test cluster. */
 const LATER = [
   /^src\/coordinator\/(?:group|transaction|share)\//,
   /^src\/broker\/handlers\/(?:group|transaction|share)\//,
   /^src\/security\/(?:tls|sasl)\//,
   /^src\/server\/metrics\//,
+  /^src\/testing\//,
 ];
 
 function loadedWith(entries: readonly string[]): ReadonlyMap<string, readonly string[]> {

@@ -1,7 +1,9 @@
 /** The `--apply` option. A node that cannot apply its file stops, because the file may contain ACLs. */
-import { applyAtStart, type StartedNode, type StartOptions } from '../../admin/apply/at-start.ts';
+import { applyAtStart, type StartOptions } from '../../admin/apply/at-start.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
+import type { StartedNode } from '../../admin/cluster/connect-as-node.ts';
 import type { CommandContext } from '../../console/command.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 import type { RunningNode } from '../../server/node.ts';
 import { ignoringErrors } from './log-output.ts';
 
@@ -10,6 +12,8 @@ type Settings = Omit<StartedNode, 'listeners'> & Pick<StartOptions, 'whenAskedTo
 export interface StartupFile {
   /** Stops the node before it rejects. */
   apply(node: RunningNode, settings: Settings): Promise<void>;
+  /** Connects through the given runtime, and leaves the node running if it rejects. */
+  applyTo(node: RunningNode, settings: Settings, runtime: Runtime): Promise<void>;
 }
 
 /** The changes are reported on `stream`. */
@@ -21,14 +25,13 @@ export function readStartupFile({ runtime, output }: CommandContext, path: strin
       output.flush();
     });
   const warn = (line: string) => ignoringErrors(() => output.err(`kts: ${line}\n`));
+  const applyTo: StartupFile['applyTo'] = ({ listeners }, { config, systemProperties, ...options }, runtime) =>
+    applyAtStart(file, { config, systemProperties, listeners }, { runtime, report, warn, ...options });
   return {
-    async apply(node, { config, systemProperties, ...options }) {
+    applyTo,
+    async apply(node, settings) {
       try {
-        await applyAtStart(
-          file,
-          { config, systemProperties, listeners: node.listeners },
-          { runtime, report, warn, ...options },
-        );
+        await applyTo(node, settings, runtime);
       } catch (error) {
         await node.stop();
         throw error;

@@ -81,6 +81,13 @@ export default class ServerStart extends Command<void> {
         throw usageError(`--supervised cannot be combined with ${other ?? '--show-config'}`, 'remove one of them');
       }
     }
+    const forTests = ['brokers', 'cluster-options'].find((name) => options.has(name));
+    if (forTests !== undefined && !options.has('supervised')) {
+      throw usageError(
+        `--${forTests} requires --supervised`,
+        'for a local cluster that keeps its data, see kts cluster --help',
+      );
+    }
     const path = options.value('apply');
     if (path !== undefined) {
       const { readStartupFile } = await import('./apply-file.ts');
@@ -214,15 +221,23 @@ export default class ServerStart extends Command<void> {
   }
 
   async #supervised(overrides: ReadonlyMap<string, string>): Promise<void> {
-    const { context } = this;
-    await this.#checkRegistry(Number(overrides.get(SCHEMA_REGISTRY_PORT) ?? -1));
-    const { startSupervisedNode, whenInputEnds } = await import('./supervised-node.ts');
-    const options = { port: this.#port(), dataDirectory: this.options.value('data-dir'), overrides };
-    const logger = this.#logger('WARN', (line) => ignoringErrors(() => context.output.err(line)));
-    await this.#serve(async (onFatal, whenAskedToStop) => {
-      const node = await startSupervisedNode(context, options, { logger, onFatal, whenAskedToStop }, this.#startupFile);
-      return this.#withServices(node, node.config);
-    }, whenInputEnds());
+    const { context, options } = this;
+    const registryPort = Number(overrides.get(SCHEMA_REGISTRY_PORT) ?? -1);
+    await this.#checkRegistry(registryPort);
+    const { startSupervisedCluster, whenInputEnds } = await import('./supervised-cluster.ts');
+    const settings = {
+      options,
+      overrides,
+      port: this.#port(),
+      startupFile: this.#startupFile,
+      hasRegistry: this.#hasRegistry(registryPort),
+      hasDashboard: Number(overrides.get(UI_PORT) ?? -1) >= 0 || options.has('ui'),
+      logger: this.#logger('WARN', (line) => ignoringErrors(() => context.output.err(line))),
+    };
+    await this.#serve(
+      (onFatal, whenAskedToStop) => startSupervisedCluster(context, { ...settings, onFatal, whenAskedToStop }),
+      whenInputEnds(),
+    );
     this.exitCode = EXIT.ok;
   }
 
@@ -240,9 +255,9 @@ export default class ServerStart extends Command<void> {
     const hasRegistry = this.#hasRegistry(config[SCHEMA_REGISTRY_PORT]);
     const hasDashboard = config[UI_PORT] >= 0 || options.has('ui');
     if (!hasRegistry && !hasDashboard) return node;
-    const registry = hasRegistry
-      ? (await import('./schema-registry.ts')).startNodeRegistry(context, node, config)
-      : undefined;
+    const registries = hasRegistry ? await import('./schema-registry.ts') : undefined;
+    const registry = registries?.startNodeRegistry(context, node, config);
+    void registry?.url.then((url) => registries?.announceRegistry(context, url));
     const dashboard = hasDashboard ? await import('./dashboard.ts') : undefined;
     // The dashboard needs the registry's URL. Stopping the registry settles that promise too.
     const stopDashboard = Promise.resolve(registry?.url).then((url) =>

@@ -29,9 +29,23 @@ export const serverStartTable = tool({
     flag('--schema-registry', 'also run a schema registry, on kts.schema.registry.port (default: 8081)', {
       ktsOnly: true,
     }),
-    flag('--supervised', 'for test harnesses: print a ready line as JSON, and stop when standard input closes', {
-      ktsOnly: true,
-    }),
+    flag(
+      '--supervised',
+      'for tests: serve a control API for faults, print a ready line as JSON, and stop when standard input closes',
+      {
+        ktsOnly: true,
+      },
+    ),
+    value('--brokers', 'N', 'with --supervised: the number of brokers (default: 1)', { ktsOnly: true, type: 'int32' }),
+    value(
+      '--cluster-options',
+      'FILE',
+      "with --supervised: a JSON file with the test cluster's topics, racks and security",
+      {
+        ktsOnly: true,
+        type: 'file',
+      },
+    ),
     flag('--show-config', 'print the effective properties with secrets hidden, and exit', {
       ktsOnly: true,
     }),

@@ -40,24 +40,29 @@ export async function checkRegistryVariables({ env, runtime }: CommandContext): 
   });
 }
 
+export function announceRegistry({ output }: CommandContext, url: string | undefined): void {
+  if (url === undefined) return;
+  ignoringErrors(() => {
+    output.out(`schema registry: ${url}\n`);
+    output.flush();
+  });
+}
+
+/** A `port` of -1 leaves the choice to the variables. */
 export function startNodeRegistry(
   { env, output, runtime }: CommandContext,
   { listeners }: RunningNode,
   config: BrokerConfig,
+  port: number = config[SCHEMA_REGISTRY_PORT],
 ): NodeRegistry {
   const notice = (text: string) => ignoringErrors(() => output.err(`kts: ${text}\n`));
   let thread: ServiceThread | undefined;
   let isStopping = false;
   const start = async (): Promise<string> => {
     const properties = nodeRegistryProperties({ config, listeners }, registryProperties(env));
-    if (config[SCHEMA_REGISTRY_PORT] >= 0) properties.set('port', String(config[SCHEMA_REGISTRY_PORT]));
+    if (port >= 0) properties.set('port', String(port));
     thread = startRegistryThread({ properties, env: registryEnvironment(env) }, runtime.timers, notice);
-    const url = await thread.url;
-    ignoringErrors(() => {
-      output.out(`schema registry: ${url}\n`);
-      output.flush();
-    });
-    return url;
+    return thread.url;
   };
   const url = start().catch((error: unknown) => {
     const reason =

@@ -107,6 +107,13 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
       ],
     ],
   ],
+  chaos: [
+    ['Records', ['input', 'output', 'value', 'rate', 'aborted']],
+    ['Result', ['guarantee', 'unordered', 'report']],
+    ['Schedule', ['seed', 'rounds', 'faults']],
+    ['Program', ['instances', 'timeout', 'quiet']],
+    ['Cluster', ['brokers', 'port', 'cluster-options']],
+  ],
   acls: [
     ['Actions', ['list', 'add', 'remove', 'force', 'dry-run']],
     ['Principals and hosts', ['allow-principal', 'allow-host', 'deny-principal', 'deny-host', 'principal']],

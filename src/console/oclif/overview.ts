@@ -11,7 +11,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     title: 'Run a broker',
     lines: [
       ['server-start [FILE]', 'start a broker; also kts server-stop, kts ready'],
-      ['cluster start|status|stop', 'run several nodes; also kts schema-registry'],
+      ['cluster start|status|stop', 'several nodes; kts schema-registry, kts chaos'],
     ],
   },
   {

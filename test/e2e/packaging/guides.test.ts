@@ -60,6 +60,7 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   "kts cluster exec 'df -h | grep data'": 'as above',
   'kts cluster doctor': 'as above',
   'npm test': 'runs this suite',
+  'kts chaos --input orders --output invoices -- python app.py': 'needs a program; test/commands/chaos covers it',
   'kts shims DIRECTORY': 'the shell has the shims on its PATH',
   'kafka-features.sh --bootstrap-server "$BOOTSTRAP" upgrade --feature kraft.version=1': 'is for a static quorum',
 };

@@ -1,5 +1,6 @@
 /** The public API end to end: an embedded broker and a client connected to it. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import process from 'node:process';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Broker, type Client, connect, KafkaError, startBroker } from '../../../src/entry/index.ts';
 
 let broker: Broker;
@@ -43,6 +44,13 @@ describe('the package as a program uses it', () => {
   it('ignores an unrelated option when it starts a broker', async () => {
     await using broker = await startBroker({ retries: 3 } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
+  });
+
+  it('warns that it starts only one broker', async () => {
+    const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => warned.mockRestore());
+    await using _broker = await startBroker({ brokers: 3 } as object);
+    expect(warned.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining('use startCluster()')]);
   });
 
   it('adds the topic or group to an error', async () => {

@@ -22,3 +22,19 @@ test('everything works under fake timers, also if they were installed first', as
   expect(await require('./fake-timers.cjs').useEverything(require('kts'))).toBe('plain+atomic');
   expect(jest.getTimerCount()).toBe(0);
 });
+
+test('a secured test cluster fails over, also under fake timers', async () => {
+  jest.useFakeTimers();
+  const cluster = await require('kts/testing').startCluster({
+    brokers: 3,
+    tls: true,
+    sasl: 'plain',
+    topics: ['orders'],
+  });
+  const client = connect(cluster.clientSettings().kts);
+  await cluster.killBroker(await cluster.leaderOf('orders'));
+  await client.producer().send({ topic: 'orders', value: 'tea' });
+  expect(await cluster.read('orders')).toMatchObject([{ value: 'tea' }]);
+  await client.close();
+  await cluster.stop();
+});

@@ -1,0 +1,117 @@
+/** `kts chaos`: runs a program against a test cluster while faults strike, and checks its output. */
+import { dirname } from 'node:path';
+import { parsePeriod } from '../../admin/records/time.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { Command, type CommandContext, type StopReason } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { lossyOutput } from '../../console/lossy-output.ts';
+import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
+import type { ChaosOptions, ChaosReport } from '../../testing/api/chaos-types.ts';
+import { chaosOptions } from '../../testing/api/input-schemas.ts';
+import { parse } from '../../testing/api/parse.ts';
+import { eventText } from '../../testing/chaos/report.ts';
+import { newSeed, runChaos } from '../../testing/chaos/run.ts';
+import { Cluster } from '../../testing/cluster.ts';
+import { readClusterOptions } from '../cluster-options-file.ts';
+import { chaosTable } from './options.ts';
+
+const DEFAULT_BROKERS = 3;
+const EXAMPLE = 'for example: kts chaos --input orders --output invoices -- python app.py';
+
+export default class Chaos extends Command<ChaosReport | null> {
+  static readonly table = chaosTable;
+  /** Here `--output` names a topic. */
+  static readonly handlesOutput = true;
+
+  /** A failed write must not end a run, because the program would keep running. */
+  constructor(context: CommandContext, options: ParsedOptions) {
+    super({ ...context, output: lossyOutput(context.output) }, options);
+  }
+
+  async run(): Promise<ChaosReport | null> {
+    const { context, options } = this;
+    const chaos = this.#chaosOptions();
+    const path = this.#reportPath();
+    const flags = { brokers: options.integer('brokers'), port: options.integer('port') };
+    const given = await readClusterOptions(context, options.value('cluster-options'), flags);
+    const controller = new AbortController();
+    let stopReason: StopReason | undefined;
+    const release = context.onStop((reason) => {
+      stopReason = reason;
+      controller.abort();
+    });
+    let cluster: Cluster | undefined;
+    try {
+      const brokers = given.brokers ?? Math.max(DEFAULT_BROKERS, given.racks?.length ?? 0);
+      cluster = await Cluster.start(
+        { ...given, brokers },
+        { runtime: context.runtime, onFatal: (cause) => controller.abort(cause) },
+      );
+      context.output.err(`kts: the cluster is at ${cluster.bootstrapServers}, and the seed is ${chaos.seed}\n`);
+      const report = await runChaos(cluster, { ...chaos, ...this.#progress(), signal: controller.signal });
+      if (path !== undefined) context.runtime.files.writeFileSync(path, `${JSON.stringify(report, null, 2)}\n`);
+      this.exitCode = report.passed ? EXIT.ok : EXIT.failed;
+      return report;
+    } catch (error) {
+      if (stopReason === undefined) throw error;
+      context.output.err('kts: the run was stopped, so it has no result\n');
+      this.exitCode = stopExitCode(stopReason, EXIT.failed);
+      return null;
+    } finally {
+      await cluster?.stop();
+      release();
+    }
+  }
+
+  #chaosOptions(): ChaosOptions {
+    const { options, context } = this;
+    const missing = ['input', 'output'].find((name) => !options.has(name));
+    if (missing !== undefined) throw usageError(`missing --${missing}`, EXAMPLE);
+    if (options.words.length === 0) throw usageError('missing program', EXAMPLE);
+    const timeout = options.valueOrDefault('timeout') as string;
+    const timeoutMs = parsePeriod(timeout);
+    if (timeoutMs === undefined || timeoutMs < 1)
+      throw usageError(`invalid --timeout '${timeout}'`, 'use a duration such as 90s or 5m');
+    const given = {
+      command: options.words,
+      faults: options
+        .value('faults')
+        ?.split(',')
+        .map((name) => name.trim()),
+      seed: options.integer('seed') ?? newSeed(context.runtime.random),
+      timeoutMs: Math.round(timeoutMs),
+      ...Object.fromEntries(['input', 'output', 'guarantee', 'value'].map((name) => [name, options.value(name)])),
+      ...Object.fromEntries(['rate', 'rounds', 'instances'].map((name) => [name, options.integer(name)])),
+      ...Object.fromEntries(['unordered', 'aborted'].map((name) => [name, options.has(name)])),
+    };
+    try {
+      return parse('chaos', chaosOptions, given);
+    } catch (error) {
+      if (!(error instanceof KtsError)) throw error;
+      throw usageError(error.message.replace(/^chaos: (\w+)(?:\[\d+\])?/, '--$1'));
+    }
+  }
+
+  /** A run takes long, so a path that cannot work is reported first. */
+  #reportPath(): string | undefined {
+    const path = this.options.value('report');
+    const isDirectory = (one: string) => this.context.runtime.files.statSync(one)?.isDirectory === true;
+    if (path === undefined || (isDirectory(dirname(path)) && !isDirectory(path))) return path;
+    throw usageError(`cannot write the report to ${path}`, 'name a file in an existing directory');
+  }
+
+  /** Standard output is reserved for the report. */
+  #progress(): Pick<ChaosOptions, 'onEvent' | 'onOutput'> {
+    const { output } = this.context;
+    const decoder = new TextDecoder();
+    return {
+      onEvent: (event) => output.err(`kts: ${eventText(event).trimStart()}\n`),
+      onOutput: this.options.has('quiet') ? undefined : (chunk) => output.err(decoder.decode(chunk, { stream: true })),
+    };
+  }
+
+  render(report: ChaosReport | null): void {
+    if (report !== null) this.print(report.text);
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * A real Kafka cluster in this process, with failures on demand, for testing applications.
+ *
+ * ```ts
+ * await using cluster = await startCluster({ brokers: 3, topics: ['orders'] });
+ * // any Kafka client: cluster.bootstrapServers
+ * await cluster.killBroker(await cluster.leaderOf('orders'));
+ * ```
+ *
+ * See docs/guides/testing.md.
+ */
+import '../runtime/process/check-node-version.ts';
+import { nodeRuntime } from '../runtime/node/node-runtime.ts';
+import type { ClusterOptions } from '../testing/api/cluster-types.ts';
+import { clusterOptions } from '../testing/api/input-schemas.ts';
+import { parse } from '../testing/api/parse.ts';
+import { TestCluster } from '../testing/api/test-cluster.ts';
+import { Cluster } from '../testing/cluster.ts';
+
+export type {
+  ChaosEvent,
+  ChaosFault,
+  ChaosFinding,
+  ChaosOptions,
+  ChaosRecord,
+  ChaosReport,
+} from '../testing/api/chaos-types.ts';
+export type * from '../testing/api/cluster-types.ts';
+export type * from '../testing/api/request-types.ts';
+export type { Fault, TestCluster } from '../testing/api/test-cluster.ts';
+
+/** Starts a cluster for a test. Resolves once its brokers serve clients, and its topics and records exist. */
+export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+  const onFatal = (cause: unknown): never => {
+    throw cause;
+  };
+  const valid = parse('startCluster', clusterOptions, options);
+  return new TestCluster(await Cluster.start(valid, { runtime: nodeRuntime, onFatal }));
+}

@@ -1,0 +1,116 @@
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import process from 'node:process';
+import { afterAll, describe, expect, it } from 'vitest';
+import { runTool } from '../../support/run-tool.ts';
+
+const TOPICS = ['--input', 'orders', '--output', 'invoices'];
+const COPIER = ['--', process.execPath, path.join(import.meta.dirname, 'copier.ts')];
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-chaos-'));
+afterAll(() => fs.rmSync(folder, { recursive: true, force: true }));
+
+const chaos = (...args: string[]) => runTool(['chaos', ...TOPICS, ...args]);
+const pidsIn = (stderr: string) => Array.from(stderr.matchAll(/copier (\d+) has started/g), ([, pid]) => Number(pid));
+
+function expectEnded(pids: readonly number[]): void {
+  for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+}
+
+describe.concurrent('a run', () => {
+  it('passes a correct program, reports its duplicates, and ends it', async () => {
+    const file = path.join(folder, 'report.json');
+    const { stdout, stderr, exitCode } = await chaos(
+      '--faults',
+      'crash-before-commit,kill-broker',
+      '--seed',
+      '7',
+      '--report',
+      file,
+      ...COPIER,
+    );
+    expect(exitCode, stdout + stderr).toBe(0);
+    expect(stdout).toMatch(
+      /killed broker \d, the leader of .*lost: +0\n.*duplicated: +[1-9]\d* \(allowed by at-least-once\)/s,
+    );
+    expect(stdout).toContain("Passed.\nSeed 7 repeats the schedule of faults, but not the application's timing.");
+    expect(JSON.parse(fs.readFileSync(file, 'utf8'))).toMatchObject({ version: 1, passed: true, seed: 7 });
+    expect(pidsIn(stderr).length).toBeGreaterThanOrEqual(2);
+    expectEnded(pidsIn(stderr));
+  });
+
+  it('finds the records that a commit before processing loses', async () => {
+    const { stdout, stderr, exitCode } = await chaos(
+      '--faults',
+      'crash-after-commit',
+      '--quiet',
+      ...COPIER,
+      'commit-first',
+    );
+    expect([exitCode, pidsIn(stderr)]).toEqual([1, []]);
+    expect(stdout).toMatch(/Failed: \d+ records? (was|were) lost\./);
+  });
+
+  it('finds the duplicates of a producer that is not idempotent', async () => {
+    const args = ['--faults', 'lose-produce-response', '--guarantee', 'exactly-once', ...COPIER];
+    expect((await chaos(...args, 'not-idempotent')).stdout).toMatch(/Failed: \d+ records? (was|were) duplicated\./);
+    expect((await chaos(...args)).exitCode).toBe(0);
+  });
+
+  it('does not call records lost if the output has no ids', async () => {
+    const { stdout, exitCode } = await chaos('--faults', 'move-leader', ...COPIER, 'no-id');
+    expect([exitCode, stdout]).toEqual([
+      1,
+      expect.stringContaining("no record in 'invoices' contains the id of its input"),
+    ]);
+    expect(stdout).not.toContain('lost:');
+  });
+
+  it('does not pass if no fault could be applied', async () => {
+    const { stdout, exitCode } = await chaos('--faults', 'time-out-transaction', ...COPIER);
+    expect([exitCode, stdout]).toEqual([
+      1,
+      expect.stringContaining('no fault could be applied, so nothing was tested'),
+    ]);
+  });
+});
+
+it('ends the program and gives no result if it is stopped', async () => {
+  const pidFile = path.join(folder, 'pid');
+  const program = `require('fs').writeFileSync(${JSON.stringify(pidFile)}, String(process.pid)); setInterval(() => {}, 1000)`;
+  let stop = (_: 'SIGINT') => {};
+  const running = runTool(['chaos', ...TOPICS, '--', process.execPath, '-e', program], {
+    onStart: (one) => (stop = one),
+  });
+  await expect.poll(() => fs.existsSync(pidFile) && fs.statSync(pidFile).size > 0, { timeout: 60_000 }).toBe(true);
+  stop('SIGINT');
+  expect(await running).toMatchObject({ exitCode: 130, stdout: '', stderr: expect.stringContaining('has no result') });
+  expectEnded([Number(fs.readFileSync(pidFile, 'utf8'))]);
+});
+
+it.each([
+  [['--', 'no-such-program'], "cannot run 'no-such-program'"],
+  [
+    ['--', process.execPath, '-e', 'throw new Error("no database")'],
+    "before it read 'orders', after printing: Error: no database",
+  ],
+  [
+    ['--timeout', '1s', '--', process.execPath, '-e', 'setInterval(() => {}, 1000)'],
+    'make it connect to $KAFKA_BOOTSTRAP_SERVERS',
+  ],
+])('explains a program that does not start: %j', async (args, message) => {
+  const { exitCode, stderr } = await chaos('--quiet', ...args);
+  expect([exitCode > 0, stderr]).toEqual([true, expect.stringContaining(message)]);
+});
+
+it.each([
+  [[], 'missing program'],
+  [['--faults', 'kill-brokers', ...COPIER], '--faults'],
+  [['--guarantee', 'once', ...COPIER], '--guarantee'],
+  [['--value', 'no id', ...COPIER], '{{id}}'],
+  [['--timeout', 'soon', ...COPIER], "invalid --timeout 'soon'"],
+  [['--report', path.join(folder, 'missing/report.json'), ...COPIER], 'cannot write the report'],
+  [['--brokers', '1', '--faults', 'move-leader', ...COPIER], 'needs more than one broker'],
+])('rejects %j', async (args, message) => {
+  expect(await chaos(...args)).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringContaining(message) });
+});
