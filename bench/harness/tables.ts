@@ -126,6 +126,24 @@ export const TABLES: Readonly<Record<string, string>> = {
 | \`for await\` loop | {worker-waiting.loop} | {worker-empty.loop} |
 | kafkajs, \`partitionsConsumedConcurrently: 200\` | {worker-waiting.kafkajs} | {worker-empty.kafkajs} |
 `,
+  testing: `
+| Measurement | Median | Slowest |
+| Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |
+| Three brokers ready: the first cluster of a process | {testing-first.median} ms | {testing-first.slowest} ms |
+| Each later cluster | {testing-start.median} ms | {testing-start.slowest} ms |
+| Resident memory of the process with the first cluster | {testing-memory.median} MB | {testing-memory.slowest} MB |
+| \`reset()\` after a test with records and a group | {testing-reset.median} ms | {testing-reset.slowest} ms |
+| \`moveLeader()\` | {testing-move.median} ms | {testing-move.slowest} ms |
+| \`rebalance()\`, with a heartbeat every 10 ms | {testing-rebalance.median} ms | {testing-rebalance.slowest} ms |
+| \`killBroker()\` | {testing-kill.median} ms | {testing-kill.slowest} ms |
+| \`restartBroker()\`, until it is in sync | {testing-restart.median} ms | {testing-restart.slowest} ms |
+`,
+  'testing-growth': `
+| After | Heap | Resident memory | Open files | Handles |
+| 50 clusters | {testing-early.heap} MB | {testing-early.rss} MB | {testing-early.files} | {testing-early.handles} |
+| 250 clusters | {testing-middle.heap} MB | {testing-middle.rss} MB | {testing-middle.files} | {testing-middle.handles} |
+| 450 clusters | {testing-late.heap} MB | {testing-late.rss} MB | {testing-late.files} | {testing-late.handles} |
+`,
   kafkajs: `
 | Load | kts/kafkajs, records/s | kafkajs, records/s | Memory, kts / kafkajs |
 | Produce 100 B | {api-produce-100.kts-kafkajs} | {api-produce-100.kafkajs} | {api-produce-100.kts-kafkajs-memory} / {api-produce-100.kafkajs-memory} MB |
