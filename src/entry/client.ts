@@ -14,7 +14,9 @@
  * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
  * See docs/guides/client.md.
  */
+
 import { isObject } from '../base/is-object.ts';
+import { throwFirstError } from '../base/throw-first.ts';
 import '../runtime/process/check-node-version.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { ResourceType } from '../client/admin/configs.ts';
@@ -265,11 +267,6 @@ export {
 const SET = 0 as const;
 const DELETE = 1 as const;
 
-/** Throws the first error. Other topics of the same call may have been changed. */
-function throwFirst(outcomes: ReadonlyMap<string, KafkaError | null>): void {
-  for (const error of outcomes.values()) if (error !== null) throw error;
-}
-
 function newCluster({ settings, logger, tracing }: ConnectConfig, isShared = false): ClusterClient {
   const reporting = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
   const cluster = new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...reporting });
@@ -312,7 +309,7 @@ export class Client implements AsyncDisposable {
 
   /** Creates topics and waits until they can be used. Rejects with the first error. */
   async createTopics(topics: readonly NewTopic[]): Promise<void> {
-    throwFirst(await this.#admin.createTopics(topics));
+    throwFirstError((await this.#admin.createTopics(topics)).values());
     await waitForTopics(
       this.#cluster,
       topics.map(({ name }) => name),
@@ -321,7 +318,7 @@ export class Client implements AsyncDisposable {
 
   /** Deletes topics. Rejects with the first error. */
   async deleteTopics(names: readonly string[]): Promise<void> {
-    throwFirst(await this.#admin.deleteTopics(names));
+    throwFirstError((await this.#admin.deleteTopics(names)).values());
   }
 
   /** Lists all topics, including internal ones. */

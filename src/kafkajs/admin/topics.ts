@@ -1,12 +1,7 @@
 /** The admin methods for topics and their partition counts. */
-import {
-  createPartitions,
-  createTopics,
-  deleteTopics,
-  listTopics,
-  type NewTopic,
-  type Outcomes,
-} from '../../client/admin/topics.ts';
+
+import { throwFirstError } from '../../base/throw-first.ts';
+import { createPartitions, createTopics, deleteTopics, listTopics, type NewTopic } from '../../client/admin/topics.ts';
 import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type Connection, partitionsOf } from '../connection/connection.ts';
@@ -57,10 +52,6 @@ function newTopic({
   };
 }
 
-function throwFirst(outcomes: Outcomes): void {
-  for (const error of outcomes.values()) if (error !== null) throw error;
-}
-
 type TopicMethods = Pick<
   Admin,
   'listTopics' | 'createTopics' | 'deleteTopics' | 'createPartitions' | 'fetchTopicMetadata'
@@ -97,7 +88,7 @@ export function topicMethods(connection: Connection): TopicMethods {
         'Invalid topics array, the names must be a valid string',
       );
       const retried = [...CONTROLLER_MOVED, ...UNKNOWN_TOPIC];
-      await connection.use(async (cluster) => throwFirst(await deleteTopics(cluster, topics)), retried);
+      await connection.use(async (cluster) => throwFirstError((await deleteTopics(cluster, topics)).values()), retried);
     },
 
     async createPartitions({ topicPartitions, validateOnly = false }) {
@@ -108,7 +99,9 @@ export function topicMethods(connection: Connection): TopicMethods {
         count,
         ...(assignments?.length ? { assignment: assignments } : {}),
       }));
-      await connection.use(async (cluster) => throwFirst(await createPartitions(cluster, changes, { validateOnly })));
+      await connection.use(async (cluster) =>
+        throwFirstError((await createPartitions(cluster, changes, { validateOnly })).values()),
+      );
       return true;
     },
 

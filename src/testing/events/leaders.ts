@@ -1,5 +1,6 @@
 /** Finds and moves the leaders of partitions, which includes the coordinators of groups and transactions. */
-import { alterReassignments, electLeaders, type PlacementOutcomes } from '../../client/admin/partitions.ts';
+import { throwFirstError } from '../../base/throw-first.ts';
+import { alterReassignments, electLeaders } from '../../client/admin/partitions.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
@@ -34,11 +35,6 @@ export function runningLeader(nodes: TestNodes, { topic, partition }: TopicParti
   return nodes.connected.find(({ id }) => id === leader) ?? new NotYet('the coordinator is not available');
 }
 
-function throwFirst(outcomes: PlacementOutcomes): void {
-  for (const error of outcomes.values())
-    if (error !== null && error.code !== ErrorCode.ELECTION_NOT_NEEDED) throw error;
-}
-
 function chooseLeader(nodes: TestNodes, { topic, partition }: TopicPartition, wanted: number | undefined): number {
   const { leader, isr } = nodes.partition(topic, partition);
   const usable = nodes.connected.flatMap(({ id, disk }) => (disk.isFull ? [] : [id]));
@@ -65,14 +61,16 @@ export async function moveLeader(nodes: TestNodes, target: TopicPartition, wante
   const others = replicas.filter((id) => id !== (replicas.includes(to) ? to : previous));
   const what = `broker ${to} to lead ${topic}-${partition}`;
   await nodes.withClient(async (client) => {
-    throwFirst(await alterReassignments(client, [{ topic, partition, replicas: [to, ...others] }], { node: 'any' }));
+    const moved = await alterReassignments(client, [{ topic, partition, replicas: [to, ...others] }], { node: 'any' });
+    throwFirstError(moved.values());
     await nodes.until(what, () => {
       const now = nodes.partition(topic, partition);
       return (
         (now.replicas[0] === to && now.adding.length === 0 && now.isr.includes(to)) || new NotYet('it is not in sync')
       );
     });
-    throwFirst(await electLeaders(client, 'preferred', [{ topic, partition }]));
+    const elected = await electLeaders(client, 'preferred', [{ topic, partition }]);
+    throwFirstError(elected.values(), ErrorCode.ELECTION_NOT_NEEDED);
   });
   await nodes.until(what, () => nodes.partition(topic, partition).leader === to || new NotYet('it was not elected'));
   await nodes.published();

@@ -9,11 +9,12 @@ import {
   supportedOperations,
 } from '../../../admin/acls.ts';
 import { aclWarnings } from '../../../admin/warnings/acl-warnings.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
 import type { AclEntry, AclOperation, AclResource } from '../../../client/admin/acls.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { HttpError } from '../http-error.ts';
 import { defineRoute } from '../route.ts';
-import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
+import { defineChange, type EquivalentCommand, option } from './change.ts';
 import { entityName } from './fields.ts';
 
 const RESOURCE_OPTIONS = {

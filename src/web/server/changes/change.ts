@@ -131,8 +131,3 @@ export function option(name: string, value: string | number | undefined): string
   if (value === undefined) return [];
   return String(value).startsWith('-') ? [`${name}=${value}`] : [name, String(value)];
 }
-
-/** Throws the first error of an operation that reports one outcome per item. */
-export function throwFirstError(outcomes: Iterable<Error | null | undefined>): void {
-  for (const error of outcomes) if (error) throw error;
-}

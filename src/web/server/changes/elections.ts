@@ -1,9 +1,10 @@
 /** Returns the leadership of partitions to their preferred replicas. */
 import { z } from 'zod';
 import { runLeaderElection } from '../../../admin/topics/elections.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { defineChange, option, throwFirstError } from './change.ts';
+import { defineChange, option } from './change.ts';
 import { topicName, topicPartition } from './fields.ts';
 import { existingTopic } from './topics.ts';
 

@@ -12,11 +12,12 @@ import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../../admin
 import { planStreamsGroupReset } from '../../../admin/groups/streams-group-reset.ts';
 import { deleteStreamsGroups, STREAMS_GROUPS } from '../../../admin/groups/streams-groups.ts';
 import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
 import { commitOffsets, fetchOffsets } from '../../../client/admin/groups.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
-import { defineChange, option, throwFirstError } from './change.ts';
+import { defineChange, option } from './change.ts';
 import { entityName, MAX_PARTITIONS, partitionIndex, topicName, topicPartition } from './fields.ts';
 
 const MAX_TIMESTAMP = Date.UTC(9999, 11, 31);

@@ -11,13 +11,14 @@ import { PLAN_VERSION } from '../../../admin/reassignment/plan-file.ts';
 import { type ReassignResult, reassignPartitions } from '../../../admin/reassignment/reassign.ts';
 import { planRebalance } from '../../../admin/reassignment/rebalance.ts';
 import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { figure } from '../summaries.ts';
 import { cancelBalance, isBalancing } from './balance.ts';
-import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
+import { defineChange, type EquivalentCommand, option } from './change.ts';
 import { brokerIds, MAX_PARTITIONS, replicationFactor, topicName, topicPartition } from './fields.ts';
 
 const placementSchema = topicPartition.extend({ replicas: brokerIds.min(1) });

@@ -10,6 +10,7 @@ import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
 import { addPartitions } from '../../../admin/topics/topics.ts';
 import { newTopicWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../../../admin/warnings/partition-warnings.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
 import {
   createTopics,
   deleteTopics,
@@ -24,7 +25,7 @@ import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
-import { defineChange, type EquivalentCommand, option, throwFirstError } from './change.ts';
+import { defineChange, type EquivalentCommand, option } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
 
 const partitionCount = z.int().min(1).max(MAX_PARTITIONS);
