@@ -1,10 +1,11 @@
 /** Runs a long-lived program whose output is read as bytes. The program blocks while its output is not being read. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { nodeTimers } from '../node/node-timers.ts';
 
 /** The grace period between SIGTERM and SIGKILL. */
 const KILL_AFTER_MS = 2_000;
+const POLL_MS = 10;
 
 export interface StreamingProgram {
   readonly stdout: AsyncIterable<Buffer>;
@@ -17,38 +18,73 @@ export interface StreamingProgram {
   kill(): void;
 }
 
+export interface ProgramOptions {
+  readonly env: NodeJS.ProcessEnv;
+  readonly directory: string;
+  /**
+   * Kills the processes that the program has started when it ends, and all of them if this process dies. `ended` waits
+   * for that. Windows has no process groups, so there it has no effect.
+   */
+  readonly leavesNothing?: boolean;
+}
+
 /** Rejects if the program cannot be started. */
 export async function startProgram(
   file: string,
   args: readonly string[],
-  { env, directory }: { readonly env: NodeJS.ProcessEnv; readonly directory: string },
+  { env, directory, leavesNothing = false }: ProgramOptions,
 ): Promise<StreamingProgram> {
   // In a process group of its own, every program of a shell pipeline can be signalled at once.
   const hasGroup = process.platform !== 'win32';
   const child = spawn(file, args, { env, cwd: directory, detached: hasGroup, stdio: ['ignore', 'pipe', 'pipe'] });
-  const ended = new Promise<string>((resolve) => {
+  const exited = new Promise<string>((resolve) => {
     child.on('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
   });
-  let isClosed = false;
+  const ownsGroup = hasGroup && leavesNothing;
+  /** From then on, the id may belong to another process. */
+  let isGone = false;
+  let isInGracePeriod = false;
   child.on('close', () => {
-    isClosed = true;
+    isGone ||= !ownsGroup;
   });
   await once(child, 'spawn');
-  const signal = (name: NodeJS.Signals): void => {
+  const pid = child.pid as number;
+  /** Returns false if the processes have already exited. */
+  const signal = (name: NodeJS.Signals | 0): boolean => {
     try {
-      if (!isClosed) process.kill(hasGroup ? -(child.pid as number) : (child.pid as number), name);
+      return !isGone && process.kill(hasGroup ? -pid : pid, name);
     } catch {
-      // The processes have already exited.
+      return false;
     }
+  };
+  const kill = (): void => {
+    isInGracePeriod = false;
+    signal('SIGKILL');
+  };
+  const watchdog = ownsGroup ? startWatchdog(pid) : null;
+  const endGroup = async (how: string): Promise<string> => {
+    while (isInGracePeriod && signal(0)) await new Promise<void>((resolve) => nodeTimers.after(POLL_MS, resolve));
+    kill();
+    isGone = true;
+    watchdog?.kill();
+    return how;
   };
   return {
     stdout: child.stdout,
     stderr: child.stderr,
-    ended,
-    kill: () => signal('SIGKILL'),
+    ended: ownsGroup ? exited.then(endGroup) : exited,
+    kill,
     stop: () => {
-      signal('SIGTERM');
-      nodeTimers.after(KILL_AFTER_MS, () => signal('SIGKILL'), { unref: true });
+      isInGracePeriod = signal('SIGTERM');
+      nodeTimers.after(KILL_AFTER_MS, kill, { unref: true });
     },
   };
+}
+
+/** The shell's input ends when this process dies, also by SIGKILL. In a group of its own, Ctrl-C does not reach it. */
+function startWatchdog(groupId: number): ChildProcess {
+  const script = `read -r line; kill -s KILL -- -${groupId}`;
+  const watchdog = spawn('/bin/sh', ['-c', script], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  // An image may have no shell.
+  return watchdog.on('error', () => {});
 }
