@@ -6,6 +6,7 @@ Options are written in snake case, such as `timeout_ms`. Results are the API's J
 from __future__ import annotations
 
 import base64
+import contextlib
 import http.client
 import json
 import re
@@ -57,6 +58,11 @@ def encode_topics(topics: Any) -> Any:
     return encoded
 
 
+def quiet_after(failure: object) -> contextlib.AbstractContextManager[None]:
+    """A block that has failed early has often matched no rule yet, and that report must not replace its error."""
+    return contextlib.nullcontext() if failure is None else contextlib.suppress(ControlError)
+
+
 class Fault:
     """A rule for request faults. As a context manager, it is removed at the end of the block."""
 
@@ -75,8 +81,9 @@ class Fault:
     def __enter__(self) -> Fault:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.remove()
+    def __exit__(self, failure: object, *_: object) -> None:
+        with quiet_after(failure):
+            self.remove()
 
 
 class Control:
@@ -89,10 +96,14 @@ class Control:
     def call(self, operation: str, **arguments: Any) -> Any:
         """Runs an operation by its name in the control API."""
         __tracebackhide__ = True
+        return self._post(operation, arguments, None)
+
+    def _post(self, operation: str, arguments: Mapping[str, Any], timeout: float | None) -> Any:
+        __tracebackhide__ = True
         url = urlsplit(self.control_url)
         headers = {"Authorization": f"Bearer {self.control_token}", "Content-Type": "application/json"}
         # Unlike urllib, this never sends the token to a proxy from the environment.
-        connection = http.client.HTTPConnection(url.netloc)
+        connection = http.client.HTTPConnection(url.netloc, timeout=timeout)
         try:
             connection.request("POST", f"{url.path}/{operation}", json.dumps(camel_case(arguments)), headers)
             response = connection.getresponse()
@@ -105,14 +116,14 @@ class Control:
             raise ControlError(body["error"])
         return body
 
-    def _remove_faults(self) -> None:
+    def _remove_faults(self, timeout: float) -> None:
         try:
-            faults = self.faults()
+            faults = self._post("faults", {}, timeout)["faults"]
         except ControlError:
-            # The process is already ending, for example after Ctrl-C.
+            # The process is stuck, or is already ending, for example after Ctrl-C.
             return
         for fault in faults:
-            self.call("removeFault", id=fault["id"])
+            self._post("removeFault", {"id": fault["id"]}, timeout)
 
     def client_config(self, user: str | None = None) -> dict[str, str]:
         """Returns a user's config for confluent-kafka. The default user is the superuser `admin`."""

@@ -7,11 +7,12 @@ import os
 import subprocess
 import tempfile
 import threading
+import time
 from collections.abc import Mapping
 from importlib import metadata
 from typing import Any, TypeVar
 
-from ._control import Control, camel_case, encode_topics
+from ._control import Control, camel_case, encode_topics, quiet_after
 
 _Self = TypeVar("_Self", bound="_Process")
 
@@ -45,7 +46,7 @@ class _Process(Control):
         try:
             ready = self._read_ready_line()
         except BaseException:
-            self._end()
+            self._end(timeout)
             raise
         super().__init__(ready["controlUrl"], ready["controlToken"])
         self.bootstrap_servers = ready["bootstrapServers"]
@@ -72,19 +73,20 @@ class _Process(Control):
 
         Raises ControlError afterwards if a fault rule matched no request.
         """
+        deadline = time.monotonic() + self._timeout
         try:
             if self._process.poll() is None:
-                self._remove_faults()
+                self._remove_faults(self._timeout)
         finally:
-            self._end()
+            self._end(max(0.0, deadline - time.monotonic()))
 
-    def _end(self) -> None:
+    def _end(self, timeout: float) -> None:
         self._process.stdin.close()
         if os.name == "posix":
             # A forked worker process may still hold the other end of the broker's standard input.
             self._process.terminate()
         try:
-            self._process.wait(self._timeout)
+            self._process.wait(timeout)
         except subprocess.TimeoutExpired:
             self._process.kill()
             self._process.wait()
@@ -94,8 +96,9 @@ class _Process(Control):
     def __enter__(self: _Self) -> _Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.stop()
+    def __exit__(self, failure: object, *_: object) -> None:
+        with quiet_after(failure):
+            self.stop()
 
 
 class Broker(_Process):

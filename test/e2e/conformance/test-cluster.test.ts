@@ -8,14 +8,32 @@ import { runTool } from '../../support/run-tool.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const PYTHON = process.env['KTS_TEST_PYTEST_PYTHON'] as string;
+const PATH = `${path.dirname(process.execPath)}${path.delimiter}${process.env['PATH']}`;
+const env = { PATH, PYTHONPATH: path.join(ROOT, 'python'), KTS_EXECUTABLE: path.join(ROOT, 'bin/kts') };
 
 describe.runIf(PYTHON !== undefined)('confluent-kafka for Python', () => {
   it('passes the tests in examples/pytest', async () => {
-    const PATH = `${path.dirname(process.execPath)}${path.delimiter}${process.env['PATH']}`;
-    const env = { PATH, PYTHONPATH: path.join(ROOT, 'python'), KTS_EXECUTABLE: path.join(ROOT, 'bin/kts') };
     const args = ['-B', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', '-p', 'kts.pytest_plugin', 'examples/pytest'];
     const { stdout } = await promisify(execFile)(PYTHON, args, { cwd: ROOT, env }).catch((error) => error);
     expect(stdout).toMatch(/^\d+ passed in /m);
+  });
+
+  it("keeps a block's own error, and stops a stuck process within the timeout", async () => {
+    const script = `
+import os, signal, kts
+try:
+    with kts.Broker() as broker, broker.add_fault(api="Produce", disconnect=True):
+        broker.add_fault(api="Fetch", disconnect=True)
+        raise KeyError("mine")
+except Exception as error:
+    print(repr(error))
+broker = kts.Broker()
+broker._timeout = 1
+os.kill(broker._process.pid, signal.SIGSTOP)
+broker.stop()
+print(broker._process.returncode)`;
+    const { stdout } = await promisify(execFile)(PYTHON, ['-B', '-c', script], { env });
+    expect(stdout).toBe("KeyError('mine')\n-9\n");
   });
 
   const chaos = (...args: string[]) =>
