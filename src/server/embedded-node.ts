@@ -38,6 +38,7 @@ export interface EmbeddedNodeOptions {
   readonly onFatal: (cause: unknown) => void;
   readonly whenAskedToStop?: Promise<unknown> | undefined;
   readonly intercept?: NodeOptions['intercept'];
+  readonly onOutsideRuntime?: NodeOptions['onOutsideRuntime'];
 }
 
 export interface EmbeddedNode extends RunningNode {
@@ -66,8 +67,8 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
     const { formatNewNode } = await import('./format/format-new-node.ts');
     formatNewNode(runtime, config, options.clusterId, options.addScram);
   }
-  const { whenAskedToStop, intercept, systemProperties = new Map() } = options;
-  const hooks = { onFatal, whenAskedToStop, intercept };
+  const { whenAskedToStop, intercept, onOutsideRuntime, systemProperties = new Map() } = options;
+  const hooks = { onFatal, whenAskedToStop, intercept, onOutsideRuntime };
   const isDefaultListener =
     !overrides?.has('listeners') &&
     config.listeners.some((one) => one.listener === 'PLAINTEXT' && one.host === '127.0.0.1' && one.port === port);

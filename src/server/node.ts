@@ -59,6 +59,8 @@ export interface NodeOptions {
   readonly extraHosts?: ReadonlyMap<string, string>;
   /** Receives the requests to the broker's listeners. No configuration can set it. */
   readonly intercept?: Interceptor | undefined;
+  /** Receives a function that closes what the node has opened without its runtime, for a host that can kill the node. */
+  readonly onOutsideRuntime?: ((close: () => void) => void) | undefined;
 }
 
 export interface RunningNode {
@@ -235,6 +237,7 @@ class Node implements RunningNode {
       logger: logger.named('kafka.metrics.MetricsEndpoint'),
     });
     await this.#metrics.open();
+    this.#options.onOutsideRuntime?.(() => void this.#metrics?.close());
   }
 
   /** With other voters, a node on a full disk starts and keeps new metadata in memory. The only voter cannot. */

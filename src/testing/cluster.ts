@@ -22,8 +22,9 @@ import { TestNetwork } from './process/network.ts';
 import { REGISTRY_CLIENT_ID, REGISTRY_TOPIC, registryStarter, type StartRegistry, TestRegistry } from './registry.ts';
 import { FaultRules } from './requests/fault-rules.ts';
 import { interceptorOf } from './requests/interceptor.ts';
+import { LiveIds } from './requests/live-ids.ts';
 import { RequestLog } from './requests/request-log.ts';
-import { clearMetadata, repairNodes } from './reset.ts';
+import { clearMetadata, discardHeldRequests, repairNodes } from './reset.ts';
 
 export const DEFAULT_TIMEOUT_MS = 10_000;
 
@@ -47,6 +48,7 @@ export class Cluster {
   readonly dataDirectory: string;
   readonly log = new RequestLog();
   readonly faults = new FaultRules(this.log);
+  readonly liveIds = new LiveIds();
   /** The client ids of the services beside the cluster, whose requests get no faults and are not logged. */
   readonly ownClientIds = new Set<string | null>();
   /** The number of chaos runs that have started. */
@@ -114,6 +116,7 @@ export class Cluster {
   /** Rejects at the end if a fault had matched no request. */
   async reset(): Promise<void> {
     const { nodes } = this;
+    discardHeldRequests(nodes, this.faults);
     const unmatched = this.faults.removeAll();
     await repairNodes(nodes);
     const keepsRegistry = this.#registry?.isUnchanged === true;
@@ -191,7 +194,8 @@ export class Cluster {
       hostname: nodeProcesses.hostname,
       onFatal,
       whenAskedToStop,
-      interceptorOf: (one) => interceptorOf(one, { log: this.log, faults: this.faults, isFromUser }),
+      interceptorOf: (one) =>
+        interceptorOf(one, { log: this.log, faults: this.faults, liveIds: this.liveIds, isFromUser }),
     });
     this.#all.push(node);
     return node;

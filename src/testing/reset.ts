@@ -2,6 +2,7 @@
  * Returns a cluster to the state of a new one, without a restart. Deleting the internal topics removes all groups, offsets
  * and transactions at once. Producer ids, feature levels and delegation tokens stay.
  */
+import { throwFirstError } from '../base/throw-first.ts';
 import { deleteAcls } from '../client/admin/acls.ts';
 import { alterConfigs, type ConfigChange, ResourceType } from '../client/admin/configs.ts';
 import { alterClientQuotas, describeClientQuotas, type QuotaEntityType } from '../client/admin/quotas.ts';
@@ -14,8 +15,10 @@ import { KafkaError } from '../protocol/kafka-error.ts';
 import { recovered } from './events/brokers.ts';
 import type { Security } from './nodes/security.ts';
 import { NotYet, type TestNodes } from './nodes/test-nodes.ts';
+import type { FaultRules } from './requests/fault-rules.ts';
 
 const DELETE = 1;
+const MAX_PASSES = 3;
 const SCRAM_ITERATIONS = 4096;
 const QUOTA_ENTITIES: readonly (readonly QuotaEntityType[])[] = [
   ['user'],
@@ -23,6 +26,15 @@ const QUOTA_ENTITIES: readonly (readonly QuotaEntityType[])[] = [
   ['user', 'client-id'],
   ['ip'],
 ];
+
+/** A request that a fault holds back must not reach the next test, so its connection is closed. */
+export function discardHeldRequests(nodes: TestNodes, faults: FaultRules): void {
+  const isDelaying = faults.discardDelayed();
+  const holding = nodes.brokers.filter(
+    (node) => isDelaying || node.isHolding || nodes.network.isCut(node.id, 'clients'),
+  );
+  nodes.network.discardClients(holding.map(({ id }) => id));
+}
 
 /** Ends every fault of the brokers, their disks and the network. */
 export async function repairNodes(nodes: TestNodes): Promise<void> {
@@ -46,22 +58,21 @@ export async function clearMetadata(
   keptTopics: readonly string[],
 ): Promise<void> {
   await nodes.published();
-  await nodes.withClient(async (client) => {
+  if (nodes.image.scram !== initial.scram) await nodes.withClient((client) => resetScram(client, security));
+  // A broker that was cut from the controller may still deliver a request that it had forwarded.
+  for (let pass = 0; pass < MAX_PASSES; pass++) {
     const { image } = nodes;
-    if (image.clientQuotas.size > 0) await clearQuotas(client);
-    if (image.scram !== initial.scram) await resetScram(client, security);
-    if (image.acls.size > 0) throwFirst(await deleteAcls(client, [{}]));
     const changes = configChanges(image, initial);
-    if (changes.length > 0) await alterConfigs(client, changes, {});
     const topics = [...image.topics.names()].filter((name) => !keptTopics.includes(name));
-    if (topics.length > 0) throwFirst((await deleteTopics(client, topics)).values());
-  });
-  await recovered(nodes);
-}
-
-function throwFirst(results: Iterable<unknown>): void {
-  for (const result of results) {
-    if (result instanceof KafkaError && result.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw result;
+    if (pass > 0 && image.clientQuotas.size + image.acls.size + changes.length + topics.length === 0) return;
+    await nodes.withClient(async (client) => {
+      if (image.clientQuotas.size > 0) await clearQuotas(client);
+      if (image.acls.size > 0) throwFirstError(await deleteAcls(client, [{}]));
+      if (changes.length > 0) await alterConfigs(client, changes, {});
+      if (topics.length > 0)
+        throwFirstError((await deleteTopics(client, topics)).values(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    });
+    await recovered(nodes);
   }
 }
 

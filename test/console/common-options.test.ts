@@ -46,6 +46,7 @@ const RULES: readonly Rule[] = [
     appliesTo: ({ name }) => !name.startsWith('schemas '),
     exceptions: {
       ...each('it starts or stops nodes', 'server-start', 'server-stop', 'cluster start', 'cluster stop'),
+      ...each('it starts a cluster of its own', 'chaos'),
       ...each('it needs a shell on each host', 'cluster init', 'cluster restart', 'cluster rolling-restart'),
       ...each('it needs a shell on each host', 'cluster logs', 'cluster exec'),
       ...each('it works on local files', 'dump-log', 'ui-access', 'shims', 'certificates create', 'certificates show'),
@@ -72,6 +73,7 @@ const RULES: readonly Rule[] = [
       ...each('it runs a server', 'server-start', 'ui', 'schema-registry'),
       ...each('it prints no result', 'console-producer', 'shims'),
       ...each('it prints a script', 'completion'),
+      ...each('--output names a topic, and --report writes JSON', 'chaos'),
       ...each("it prints the running log of Kafka's tool", 'streams-application-reset', 'replica-verification'),
       ...each("it prints the running log of Kafka's tool", 'storage format'),
       ...each('it prints the output of each host', 'cluster logs', 'cluster exec'),

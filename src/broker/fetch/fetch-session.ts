@@ -196,11 +196,11 @@ export class FetchSessionCache {
     return contextOf(session, true);
   }
 
-  /** Discards a session whose id will not be sent to the client. */
   get(sessionId: number): FetchSession | undefined {
     return this.#sessions.get(sessionId);
   }
 
+  /** Discards a session whose id will not be sent to the client. */
   close(session: FetchSession): void {
     this.#sessions.delete(session.id);
   }

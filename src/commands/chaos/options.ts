@@ -4,8 +4,7 @@ import { flag, HELP, tool, VERSION, value } from '../../console/options/table.ts
 export const chaosTable = tool({
   name: 'chaos',
   parser: 'joptsimple',
-  summary:
-    'run a program against a failing test cluster, and check its output for lost, duplicated and reordered records',
+  summary: 'run a program against a failing test cluster, and check its output records',
   word: { name: '-- PROGRAM…', help: 'the program to test; it finds the cluster in KAFKA_BOOTSTRAP_SERVERS' },
   takesCommand: true,
   options: [
@@ -28,7 +27,7 @@ export const chaosTable = tool({
     value('--rounds', 'N', 'apply every fault N times', { type: 'int32', default: '1' }),
     value('--faults', 'NAME,…', 'apply only these faults, such as kill-broker,crash'),
     value('--instances', 'N', 'run N copies of the program', { type: 'int32', default: '1' }),
-    value('--timeout', 'DURATION', 'how long the program may take to start, and to make progress at the end', {
+    value('--timeout', 'DURATION', 'how long the program may take to start, and to make progress after a fault', {
       default: '60s',
     }),
     value('--brokers', 'N', 'the number of brokers (default: 3)', { type: 'int32' }),

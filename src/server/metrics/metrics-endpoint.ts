@@ -62,7 +62,9 @@ export class MetricsEndpoint {
   async close(): Promise<void> {
     this.#watch.stop();
     this.#remoteEnds.close();
-    await this.#listener?.close();
+    const listener = this.#listener;
+    this.#listener = null;
+    await listener?.close();
   }
 
   #respond(path: string): HttpReply {

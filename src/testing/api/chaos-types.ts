@@ -36,7 +36,7 @@ export interface ChaosOptions {
   readonly value?: string;
   /** Input records per second. Defaults to 100. */
   readonly rate?: number;
-  /** How long the application may take to start, and to make progress at the end. Defaults to 60 seconds. */
+  /** How long the application may take to start, and to make progress after a fault. Defaults to 60 seconds. */
   readonly timeoutMs?: number;
   /** Receives each event of the timeline when it has happened. */
   readonly onEvent?: (event: ChaosEvent) => void;

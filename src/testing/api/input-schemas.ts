@@ -226,7 +226,7 @@ export const chaosFields = {
   rate: integer(1, MAX_CHAOS_RATE).optional().describe('Input records per second.'),
   timeoutMs: integer(1)
     .optional()
-    .describe('How long the application may take to start, and to make progress at the end.'),
+    .describe('How long the application may take to start, and to make progress after a fault.'),
 };
 
 export const chaosOptions = z.strictObject({

@@ -319,7 +319,7 @@ const ASSERTIONS = {
       topics: z.array(name).min(1).optional().describe('Defaults to those that the group uses.'),
       timeoutMs,
     }),
-    ({ nodes }, { group, ...options }) => waitForNoLag(nodes, group, options),
+    (cluster, { group, ...options }) => waitForNoLag(cluster, group, options),
   ),
   requests: query(
     "Returns the clients' requests, oldest first.",

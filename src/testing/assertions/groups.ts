@@ -6,10 +6,11 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { Member, WaitOptions } from '../api/cluster-types.ts';
+import type { Cluster } from '../cluster.ts';
 import { listText, stateError } from '../errors.ts';
 import { NotYet, type TestNodes } from '../nodes/test-nodes.ts';
 import { type GroupView, membersText, missingGroupText, viewGroup } from './group-view.ts';
-import { endOffsets, readPartitions } from './topic-reader.ts';
+import { endOffsets, type OffsetRange, readPartitions } from './topic-reader.ts';
 
 type Commits = Map<string, TopicPartition & { readonly offset: number }>;
 
@@ -70,12 +71,21 @@ export function waitForCommit(
   );
 }
 
+async function hasRecords(client: ClusterClient, topic: string, range: OffsetRange): Promise<boolean> {
+  let isFound = false;
+  await readPartitions(client, topic, [range], false, () => {
+    isFound = true;
+    return 'stop';
+  });
+  return isFound;
+}
+
 /**
  * Returns what the group has left to read. Transaction markers and aborted records are no lag, although a consumer's last
  * commit may precede them for ever.
  */
 export async function findLag(
-  nodes: TestNodes,
+  { nodes, log }: Pick<Cluster, 'nodes' | 'log'>,
   client: ClusterClient,
   group: string,
   given: readonly string[] | undefined,
@@ -83,34 +93,38 @@ export async function findLag(
   const view = await viewGroup(client, group);
   if (view === null) return new NotYet(await missingGroupText(client, group));
   const commits = await commitsOf(client, group, view);
-  const used = [...commits.values(), ...view.members.flatMap(({ assignment }) => assignment)];
+  if (given === undefined && view.members.length > 0 && view.state !== 'Stable')
+    return new NotYet(`the group is ${view.state}, so its topics are not known`);
+  // A member that was evicted before its first commit has left only its requests.
+  const requested = log
+    .recent({ api: ['OffsetFetch', 'ShareFetch'], group })
+    .flatMap(({ groups, partitions }) => (groups.length === 1 ? partitions : []))
+    .filter(({ topic }) => nodes.image.topics.byName(topic) !== undefined);
+  const used = [...commits.values(), ...view.members.flatMap(({ assignment }) => assignment), ...requested];
   const topics = given ?? [...new Set(used.map(({ topic }) => topic))];
   if (topics.length === 0) return new NotYet('the group has neither commits nor assigned partitions');
   for (const topic of topics) {
     const partitions = nodes.image.topics.byName(topic)?.partitions.map(({ partitionId }) => partitionId);
     if (partitions === undefined) return new NotYet(`there is no topic '${topic}'`);
+    const written = await endOffsets(client, topic, partitions, true);
     for (const [partition, end] of await endOffsets(client, topic, partitions, false)) {
       const name = partitionKey(topic, partition);
       const start = commits.get(name)?.offset;
-      if (end <= (start ?? 0)) continue;
-      let hasRecords = false;
-      await readPartitions(client, topic, [{ partition, start, end }], false, () => {
-        hasRecords = true;
-        return 'stop';
-      });
       const commit = start === undefined ? 'no commit' : `its commit at ${start}`;
-      if (hasRecords)
+      if (end > (start ?? 0) && (await hasRecords(client, topic, { partition, start, end })))
         return new NotYet(`${name} ends at offset ${end} with ${commit}; the group has ${membersText(view.members)}`);
+      if (Math.max(end, start ?? 0) < (written.get(partition) ?? 0))
+        return new NotYet(`an open transaction hides the records of ${name} from offset ${end}`);
     }
   }
   return null;
 }
 
 export async function waitForNoLag(
-  nodes: TestNodes,
+  cluster: Cluster,
   group: string,
   { topics, timeoutMs }: WaitOptions & { readonly topics?: readonly string[] },
 ): Promise<void> {
-  const check = (client: ClusterClient) => findLag(nodes, client, group, topics);
-  await nodes.untilClient(`group '${group}' to have no lag`, check, timeoutMs);
+  const check = (client: ClusterClient) => findLag(cluster, client, group, topics);
+  await cluster.nodes.untilClient(`group '${group}' to have no lag`, check, timeoutMs);
 }

@@ -9,7 +9,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const POLL_MS = 5;
 
-interface OffsetRange {
+export interface OffsetRange {
   readonly partition: number;
   /** Defaults to the log start offset. */
   readonly start: number | undefined;

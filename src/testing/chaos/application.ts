@@ -16,8 +16,10 @@ export interface ApplicationOptions {
   readonly env: Readonly<Record<string, string>>;
   readonly runtime: Runtime;
   readonly onOutput: ((chunk: Uint8Array) => void) | undefined;
-  /** Called when an instance has exited on its own, before it restarts. `how` is such as `exit code 1`. */
-  readonly onExit: (instance: number, how: string) => Promise<void>;
+  /** Called when an instance has exited on its own. `how` is such as `exit code 1`. */
+  readonly onExit: (instance: number, how: string) => void;
+  /** Called when the brokers have had the time to see the connections of that instance close. */
+  readonly beforeRestart: () => Promise<void>;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -63,25 +65,23 @@ export class Application {
   }
 
   async #start(instance: number): Promise<void> {
-    const { command, env, onExit, onFailure, runtime } = this.#options;
+    const { command, env, onExit, beforeRestart, onFailure, runtime } = this.#options;
     const [file = '', ...args] = command;
     const generation = this.#generation;
     const variables = { ...nodeProcesses.env, ...env, KTS_INSTANCE: String(instance) };
-    const program = await startProgram(file, args, { env: variables, directory: nodeProcesses.workingDirectory }).catch(
-      (error: NodeJS.ErrnoException) => {
-        throw notFoundError(
-          `cannot run '${file}': ${error.code === 'ENOENT' ? 'no such program; check the PATH' : causeText(error)}`,
-        );
-      },
-    );
+    const options = { env: variables, directory: nodeProcesses.workingDirectory, leavesNothing: true };
+    const program = await startProgram(file, args, options).catch((error: NodeJS.ErrnoException) => {
+      throw notFoundError(
+        `cannot run '${file}': ${error.code === 'ENOENT' ? 'no such program; check the PATH' : causeText(error)}`,
+      );
+    });
     this.#programs.add(program);
     const drained = Promise.all([this.#read(program.stdout), this.#read(program.stderr)]);
     const restart = async (how: string): Promise<void> => {
-      // Processes that the program has started would otherwise run twice.
-      program.kill();
       await Promise.race([drained, pause(runtime, RESTART_DELAY_MS, { unref: true })]);
-      await onExit(instance, how);
+      onExit(instance, how);
       await pause(runtime, RESTART_DELAY_MS);
+      if (generation === this.#generation) await beforeRestart();
       if (generation === this.#generation) await this.#start(instance);
     };
     void program.ended.then((how) => {

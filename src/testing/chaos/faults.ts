@@ -13,6 +13,7 @@ import { coordinatorPartition, leaderOf, moveLeader } from '../events/leaders.ts
 import { isKitTransaction } from '../events/topics.ts';
 import { abortAsTimedOut, openTransactions } from '../events/transactions.ts';
 import type { TestNodes } from '../nodes/test-nodes.ts';
+import type { LiveIds } from '../requests/live-ids.ts';
 import type { Application } from './application.ts';
 import type { Step } from './schedule.ts';
 
@@ -95,12 +96,13 @@ async function withRule({ cluster }: FaultContext, rule: FaultRule, matched = as
 
 const noRequest = (what: string) => new Skipped(`the application sent no ${what} within ${MATCH_MS / 1000} s`);
 
-/** Does at once what the timeouts of a dead application's sessions and transactions would do. */
-export async function cleanUpAfterCrash(nodes: TestNodes): Promise<void> {
+/** Does at once what the timeouts of a dead application's sessions and transactions would do. `survivors` are spared. */
+export async function cleanUpAfterCrash(nodes: TestNodes, survivors?: LiveIds): Promise<void> {
   for (const { id, type, members } of await activeGroups(nodes)) {
-    for (const { memberId } of members) await removeMember(nodes, id, type, memberId);
+    for (const { memberId } of members) if (!survivors?.has(memberId)) await removeMember(nodes, id, type, memberId);
   }
-  for (const id of await openTransactions(nodes)) if (!isKitTransaction(id)) await abortAsTimedOut(nodes, id);
+  for (const id of await openTransactions(nodes))
+    if (!isKitTransaction(id) && !survivors?.has(id)) await abortAsTimedOut(nodes, id);
 }
 
 /** `rule` holds back a commit, or its response, until the application is dead. */

@@ -17,6 +17,13 @@ interface Entry {
   isReordered: boolean;
 }
 
+/** The highest numbers that an input partition has and that the output has of it, and the count of its outputs. */
+interface Progress {
+  written: number;
+  copied: number;
+  outputs: number;
+}
+
 export type Findings = Pick<
   ChaosReport,
   'sent' | 'received' | 'unrecognized' | 'lost' | 'unprocessed' | 'duplicated' | 'reordered' | 'aborted'
@@ -31,6 +38,7 @@ export class Ledger {
   readonly #entries: Entry[] = [];
   /** By output partition and input key, the highest number that has been seen. */
   readonly #latest = new Map<string, number>();
+  readonly #progress = new Map<number, Progress>();
   #unrecognized = 0;
 
   /** `run` tells this run's ids from those of an earlier one. An application may change the case of an id. */
@@ -45,11 +53,40 @@ export class Ledger {
 
   /** Returns the new record's id, and a function that takes its position once it is written. */
   add(key: string, sentAtMs: number, isAborted: boolean): { id: string; written: (position: RecordPosition) => void } {
-    const id = `${this.#prefix}${String(this.nextNumber).padStart(NUMBER_DIGITS, '0')}`;
+    const number = this.nextNumber;
+    const id = `${this.#prefix}${String(number).padStart(NUMBER_DIGITS, '0')}`;
     const entry: Entry = { id, key, sentAtMs, isAborted, outputs: 0, isReordered: false };
     this.#entries.push(entry);
     if (!isAborted) this.missing++;
-    return { id, written: ({ partition, offset }) => Object.assign(entry, { partition, offset }) };
+    const written = ({ partition, offset }: RecordPosition): void => {
+      Object.assign(entry, { partition, offset });
+      if (isAborted) return;
+      const progress = this.#progress.get(partition) ?? { written: -1, copied: -1, outputs: 0 };
+      this.#progress.set(partition, progress);
+      progress.written = Math.max(progress.written, number);
+      if (entry.outputs > 0) this.#countOutput(partition, number);
+    };
+    return { id, written };
+  }
+
+  /** Returns a function that lists the input partitions that have a backlog, and no output since this call. */
+  watchPartitions(): () => number[] {
+    const before = new Map(Array.from(this.#progress, ([partition, { outputs }]) => [partition, outputs]));
+    return () => {
+      // Output without ids says nothing about single partitions.
+      if (this.received === this.#unrecognized) return [];
+      const stalled = [...this.#progress].filter(
+        ([partition, { written, copied, outputs }]) => written > copied && outputs === (before.get(partition) ?? 0),
+      );
+      return stalled.map(([partition]) => partition).sort((a, b) => a - b);
+    };
+  }
+
+  #countOutput(partition: number, number: number): void {
+    const progress = this.#progress.get(partition);
+    if (progress === undefined) return;
+    progress.copied = Math.max(progress.copied, number);
+    progress.outputs++;
   }
 
   /** The records of each output partition must arrive in offset order. */
@@ -63,6 +100,7 @@ export class Ledger {
     if (numbers.length === 0) this.#unrecognized++;
     for (const number of numbers) {
       const entry = this.#entries[number] as Entry;
+      if (entry.partition !== undefined) this.#countOutput(entry.partition, number);
       if (entry.outputs++ > 0 || entry.isAborted) continue;
       this.missing--;
       const lane = `${partition} ${entry.key}`;

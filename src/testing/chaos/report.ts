@@ -7,7 +7,7 @@ import type { Findings } from './ledger.ts';
 const SHOWN_EXAMPLES = 3;
 const KINDS = ['lost', 'unprocessed', 'duplicated', 'reordered', 'aborted'] as const;
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 export function eventText({ atMs, fault, isApplied, text }: ChaosEvent): string {
   return `${seconds(atMs).padStart(8)}  ${isApplied || fault === null ? '' : `skipped ${fault}: `}${printable(text)}`;
@@ -59,9 +59,10 @@ export function buildReport(
   seed: number,
   findings: Findings,
   events: readonly ChaosEvent[],
+  stall: string | null,
 ): ChaosReport {
   const timeline = events.toSorted((a, b) => a.atMs - b.atMs);
-  const problems = problemsOf(options, findings, timeline);
+  const problems = [...(stall === null ? [] : [stall]), ...problemsOf(options, findings, timeline)];
   const { sent, received, unrecognized } = findings;
   const unknown = unrecognized === 0 ? '' : `, ${unrecognized} of them without an id`;
   const text = [

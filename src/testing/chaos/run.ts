@@ -2,7 +2,6 @@
  * A chaos run: feeds an application, applies one fault after another, and then compares its output with its input. Each
  * fault waits for the application to recover from the last one, because a fault tests nothing while it is idle.
  */
-import { listGroups } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import type { Random } from '../../runtime/runtime.ts';
@@ -14,12 +13,10 @@ import {
   type ChaosOptions,
   type ChaosReport,
 } from '../api/chaos-types.ts';
-import { viewGroup } from '../assertions/group-view.ts';
-import { commitsOf, findLag } from '../assertions/groups.ts';
 import { hasOpenTransaction } from '../assertions/records.ts';
-import { TopicReader } from '../assertions/topic-reader.ts';
+import { endOffsets, TopicReader } from '../assertions/topic-reader.ts';
 import type { Cluster } from '../cluster.ts';
-import { invalidError, stateError } from '../errors.ts';
+import { invalidError, listText, stateError } from '../errors.ts';
 import { recovered } from '../events/brokers.ts';
 import { createTopics } from '../events/topics.ts';
 import { NotYet, type TestNodes } from '../nodes/test-nodes.ts';
@@ -27,15 +24,16 @@ import { repairNodes } from '../reset.ts';
 import { Application } from './application.ts';
 import { cleanUpAfterCrash, FAULTS, Skipped } from './faults.ts';
 import { Feeder } from './feeder.ts';
+import { inputCommits, type Offsets } from './input-commits.ts';
 import { Ledger } from './ledger.ts';
-import { buildReport } from './report.ts';
-import { planSchedule } from './schedule.ts';
+import { buildReport, seconds } from './report.ts';
+import { planSchedule, type Step } from './schedule.ts';
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 const PARTITIONS = 3;
 const POLL_MS = 50;
-/** The longest that a fault waits for the application's next output. */
-const RECOVERY_MS = 15_000;
+/** A recovery that takes this long appears in the timeline. */
+const SLOW_RECOVERY_MS = 5_000;
 /** How long the output must be quiet: if it is complete and the input is committed, and if only one of the two holds. */
 const QUIET_MS = { both: 1_000, one: 10_000 };
 
@@ -98,31 +96,23 @@ class ChaosRun {
     await nodes.untilClient(`the end of '${output}'`, (client) =>
       this.#reader.skipToEnd(client, this.#partitions(output)),
     );
+    const inputStarts = await nodes.untilClient(`the end of '${input}'`, (client) =>
+      endOffsets(client, input, this.#partitions(input), true),
+    );
     try {
       await this.#startApplication();
       this.#startedMs = nodes.runtime.clock.monotonicMs();
       const feeding = nodes.withClient((client) => this.#feeder.run(client)).catch(this.#fail);
+      let stall: string | null;
       try {
-        const isWorking = await this.#awaitOutput(this.#timeoutMs);
-        for (const step of isWorking ? schedule : []) {
-          await pause(nodes.runtime, step.pauseMs);
-          if (this.#options.aborted) await this.#feeder.writeAborted();
-          const atMs = this.#elapsedMs;
-          const result = await FAULTS[step.fault](
-            { cluster: this.#cluster, input, output, application: this.#application },
-            step,
-          );
-          const isApplied = !(result instanceof Skipped);
-          this.#note({ atMs, fault: step.fault, isApplied, text: isApplied ? result : result.reason });
-          await this.#awaitOutput(RECOVERY_MS);
-        }
+        stall = await this.#applyFaults(schedule);
       } finally {
         this.#feeder.stop();
         await feeding;
       }
-      const commits = await this.#settle();
+      const commits = await this.#settle(inputStarts, stall === null ? this.#timeoutMs : 0);
       const findings = this.#ledger.findings((partition) => commits.get(partition) ?? 0);
-      return buildReport(this.#options, seed, findings, this.#timeline);
+      return buildReport(this.#options, seed, findings, this.#timeline, stall);
     } finally {
       await this.#application?.stop();
     }
@@ -161,12 +151,11 @@ class ChaosRun {
       KTS_OUTPUT: output,
       ...(schemaRegistryUrl && { SCHEMA_REGISTRY_URL: schemaRegistryUrl }),
     };
-    const onExit = async (instance: number, how: string): Promise<void> => {
+    const onExit = (instance: number, how: string): void => {
       const line = application.lastLine && `, after printing: ${application.lastLine}`;
       const text = `${instances === 1 ? 'the application' : `instance ${instance}`} ended with ${how}`;
       if (this.#startedMs === null) throw stateError(`${text} before it read '${input}'${line}`);
       this.#note({ atMs: this.#elapsedMs, fault: null, isApplied: false, text: `${text}, and is restarted` });
-      await cleanUpAfterCrash(this.#nodes);
     };
     const application = new Application({
       command,
@@ -175,6 +164,7 @@ class ChaosRun {
       runtime: this.#nodes.runtime,
       onOutput,
       onExit,
+      beforeRestart: () => cleanUpAfterCrash(this.#nodes, instances === 1 ? undefined : this.#cluster.liveIds),
       onFailure: this.#fail,
     });
     return application;
@@ -208,29 +198,61 @@ class ChaosRun {
     await this.#reader.readToEnd(client, this.#partitions(this.#options.output));
   }
 
-  /** Returns false if the application writes nothing from now until the timeout. */
-  async #awaitOutput(timeoutMs: number): Promise<boolean> {
-    const deadline = new Deadline(this.#nodes.runtime, timeoutMs);
-    let before: number | undefined;
+  /** Ends early if the application stalls, because a later crash would hide that. Returns the stall's description. */
+  async #applyFaults(schedule: readonly Step[]): Promise<string | null> {
+    const { input, output, aborted } = this.#options;
+    const context = { cluster: this.#cluster, input, output, application: this.#application };
+    let cause = 'it had started';
+    for (const step of schedule) {
+      const stall = await this.#awaitRecovery(cause, step.pauseMs);
+      if (stall !== null) return stall;
+      if (aborted) await this.#feeder.writeAborted();
+      const atMs = this.#elapsedMs;
+      const result = await FAULTS[step.fault](context, step);
+      const isApplied = !(result instanceof Skipped);
+      this.#note({ atMs, fault: step.fault, isApplied, text: isApplied ? result : result.reason });
+      if (isApplied) cause = `the fault ${step.fault}`;
+    }
+    return this.#awaitRecovery(cause, 0);
+  }
+
+  /** Waits for new output of every input partition that has a backlog. Returns the description of a stall, or null. */
+  async #awaitRecovery(cause: string, minimumMs: number): Promise<string | null> {
+    const nodes = this.#nodes;
+    const { input, output } = this.#options;
+    const what = `the output in '${output}'`;
+    const fromMs = this.#elapsedMs;
+    await nodes.untilClient(what, (client) => this.#readOutput(client));
+    const before = this.#ledger.received;
+    const stalledPartitions = this.#ledger.watchPartitions();
+    const deadline = new Deadline(nodes.runtime, this.#timeoutMs);
+    await pause(nodes.runtime, minimumMs);
     const check = async (client: ClusterClient) => {
       await this.#readOutput(client);
-      before ??= this.#ledger.received;
-      if (this.#ledger.received > before) return true;
-      return deadline.passed ? false : new NotYet('it has no new record');
+      const names = stalledPartitions().map((partition) => partitionKey(input, partition));
+      const isSilent = this.#ledger.received === before;
+      if (!isSilent && names.length === 0) return null;
+      if (!deadline.passed) return new NotYet('it has no new record');
+      const part = isSilent ? '' : ` for ${listText(names)}`;
+      return `the application wrote nothing${part} within ${seconds(this.#timeoutMs)} after ${cause}`;
     };
-    return this.#nodes.untilClient(`the output in '${this.#options.output}'`, check, timeoutMs + this.#nodes.timeoutMs);
+    const stall = await nodes.untilClient(what, check, this.#timeoutMs + nodes.timeoutMs);
+    const atMs = this.#elapsedMs;
+    const text = stall ?? `the application recovered after ${seconds(atMs - fromMs)}`;
+    if (stall !== null || atMs - fromMs >= SLOW_RECOVERY_MS) this.#note({ atMs, fault: null, isApplied: false, text });
+    return stall;
   }
 
   /** Waits until the application has finished or is stuck. Returns its committed offsets by input partition. */
-  async #settle(): Promise<Map<number, number>> {
+  async #settle(inputStarts: Offsets, timeoutMs: number): Promise<Offsets> {
     const { runtime } = this.#nodes;
-    const { output } = this.#options;
+    const { input, output } = this.#options;
     let progress = '';
     let progressMs = runtime.clock.monotonicMs();
     let outputMs = progressMs;
     for (let received = -1; ; await pause(runtime, POLL_MS)) {
       const { commits, isCaughtUp, isOpen } = await this.#nodes.untilClient('the end of the run', async (client) => {
-        const groups = await this.#inputCommits(client);
+        const groups = await inputCommits(this.#cluster, client, input, inputStarts);
         const isOpen = await hasOpenTransaction(client, output, this.#partitions(output));
         await this.#readOutput(client);
         return { ...groups, isOpen };
@@ -243,27 +265,7 @@ class ChaosRun {
       const isComplete = this.#ledger.missing === 0;
       const quietMs = isComplete && isCaughtUp !== false ? QUIET_MS.both : QUIET_MS.one;
       const isFinished = !isOpen && (isComplete || isCaughtUp) && nowMs - outputMs >= quietMs;
-      if (isFinished || nowMs - progressMs >= this.#timeoutMs) return commits;
+      if (isFinished || nowMs - progressMs >= timeoutMs) return commits;
     }
-  }
-
-  /** Returns the lowest commits of the groups that read the input. `isCaughtUp` is undefined if none has committed. */
-  async #inputCommits(
-    client: ClusterClient,
-  ): Promise<{ commits: Map<number, number>; isCaughtUp: boolean | undefined }> {
-    const { input } = this.#options;
-    const commits = new Map<number, number>();
-    let isCaughtUp: boolean | undefined;
-    for (const { id } of await listGroups(client)) {
-      const view = await viewGroup(client, id);
-      const own = view?.members.length
-        ? [...(await commitsOf(client, id, view)).values()].filter(({ topic }) => topic === input)
-        : [];
-      if (own.length === 0) continue;
-      for (const { partition, offset } of own)
-        commits.set(partition, Math.min(offset, commits.get(partition) ?? offset));
-      isCaughtUp = isCaughtUp !== false && (await findLag(this.#nodes, client, id, [input])) === null;
-    }
-    return { commits, isCaughtUp };
   }
 }

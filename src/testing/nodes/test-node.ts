@@ -10,7 +10,8 @@ import type { TestNetwork } from '../process/network.ts';
 import { NodeProcess } from '../process/node-process.ts';
 import { type DiskState, processFiles } from '../process/process-files.ts';
 
-export interface TestNodeOptions extends Omit<EmbeddedNodeOptions, 'intercept' | 'controllerPort'> {
+export interface TestNodeOptions
+  extends Omit<EmbeddedNodeOptions, 'intercept' | 'onOutsideRuntime' | 'controllerPort'> {
   readonly id: number;
   readonly network: TestNetwork;
   readonly interceptorOf?: (node: TestNode) => EmbeddedNodeOptions['intercept'];
@@ -18,7 +19,7 @@ export interface TestNodeOptions extends Omit<EmbeddedNodeOptions, 'intercept' |
 
 export class TestNode {
   readonly id: number;
-  readonly disk: DiskState = { isFull: false, writeDelayMs: 0 };
+  readonly disk: DiskState = { isFull: false, writeDelayMs: 0, delayedWrites: new Set() };
   readonly #options: TestNodeOptions;
   #process: NodeProcess | null = null;
   /** The last process that started. They stay readable after it has ended. */
@@ -35,6 +36,11 @@ export class TestNode {
   get state(): 'running' | 'frozen' | 'stopped' | 'starting' | 'stopping' {
     if (this.#process === null) return 'stopped';
     return this.#transition ?? (this.#process.isFrozen ? 'frozen' : 'running');
+  }
+
+  /** Whether input waits, because the node is frozen or inside a slow write. */
+  get isHolding(): boolean {
+    return this.#process?.isHolding === true;
   }
 
   /** Set until `node`, `parts` and `broker` belong to the current process. It never settles if the start fails. */
@@ -79,6 +85,7 @@ export class TestNode {
         controllerPort: 0,
         runtime,
         intercept: interceptorOf?.(this),
+        onOutsideRuntime: (close) => current.own(close),
         onFatal: (cause) => current.isDead || onFatal(cause),
       });
       this.#started = { node, parts: await node.parts() };
@@ -125,6 +132,13 @@ export class TestNode {
   restoreDisk(): void {
     this.disk.isFull = false;
     this.disk.writeDelayMs = 0;
+    this.#process?.unblock();
+    for (const finish of [...this.disk.delayedWrites]) finish();
+  }
+
+  /** Calls `release` when the current process dies, unless the returned function was called first. */
+  own(release: () => void): () => void {
+    return this.#process?.own(release) ?? (() => {});
   }
 
   /** Waits for a promise of the node's own code, which never settles if the node is killed first. */

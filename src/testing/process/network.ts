@@ -16,6 +16,7 @@ interface Accepted {
   readonly nodeId: number;
   readonly real: Connection;
   peer: Peer;
+  gated?: GatedConnection;
 }
 
 const keyOf = (serverPort: number | string, clientPort: number | string): string => `${serverPort} ${clientPort}`;
@@ -67,11 +68,14 @@ export class TestNetwork {
 
   /** Closes the clients' connections to these nodes, and returns their number. */
   disconnectClients(nodeIds: readonly number[]): number {
-    const found = [...this.#accepted.values()].filter(
-      ({ nodeId, peer }) => peer === 'clients' && nodeIds.includes(nodeId),
-    );
+    const found = this.#clientsOf(nodeIds);
     for (const { real } of found) real.destroy();
     return found.length;
+  }
+
+  /** Like `disconnectClients`, but the nodes never receive the data that a cut or a freeze has held back. */
+  discardClients(nodeIds: readonly number[]): void {
+    for (const { gated } of this.#clientsOf(nodeIds)) gated?.destroy();
   }
 
   /** `connectionId` has Kafka's form `localHost:localPort-remoteHost:remotePort-index`. */
@@ -105,6 +109,10 @@ export class TestNetwork {
     };
   }
 
+  #clientsOf(nodeIds: readonly number[]): Accepted[] {
+    return [...this.#accepted.values()].filter(({ nodeId, peer }) => peer === 'clients' && nodeIds.includes(nodeId));
+  }
+
   #link(nodeId: number, peer: () => Peer, isAllowed = () => true): Link {
     return { isCut: () => this.isCut(nodeId, peer()), isAllowed, afterChange: (run) => this.#waiting.push(run) };
   }
@@ -117,6 +125,7 @@ export class TestNetwork {
     const isAllowed = () => accepted.peer !== 'clients' || this.clientPorts?.has(real.localPort) !== false;
     const link = this.#link(nodeId, () => accepted.peer, isAllowed);
     const connection = new GatedConnection(real, owner, link);
+    accepted.gated = connection;
     // Requests that a cut has held back arrive before this callback, and must still count as their sender's.
     connection.onClose(owner.own(() => this.#forget(key, accepted)));
     connection.onClose(() => this.#forget(key, accepted));

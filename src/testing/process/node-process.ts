@@ -17,13 +17,18 @@ export class NodeProcess {
   #isDraining = false;
   #isFrozen = false;
   #isDead = false;
+  /** On the real clock. */
   #blockedUntilMs = 0;
+  /** The time of blocks that ended early, by which the node's clock stays ahead of the real one. */
+  #skippedMs = 0;
+  #blockTimer: TimerHandle | null = null;
+  #afterBlock: (() => void)[] = [];
 
   constructor(real: Pick<Runtime, 'clock' | 'timers'>) {
     this.#real = real;
     this.clock = {
       nowMs: () => real.clock.nowMs(),
-      monotonicMs: () => Math.max(real.clock.monotonicMs(), this.#blockedUntilMs),
+      monotonicMs: () => Math.max(real.clock.monotonicMs(), this.#blockedUntilMs) + this.#skippedMs,
     };
     this.timers = {
       after: (delayMs, run, options) => this.#after(delayMs, run, options),
@@ -89,7 +94,14 @@ export class NodeProcess {
    * clock jumps, and its events and output wait until the real clock has caught up.
    */
   block(ms: number): void {
-    if (ms > 0) this.#blockedUntilMs = this.clock.monotonicMs() + ms;
+    if (ms > 0) this.#blockedUntilMs = this.clock.monotonicMs() - this.#skippedMs + ms;
+  }
+
+  /** Ends a block now. The node's clock does not go back. */
+  unblock(): void {
+    this.#skippedMs += Math.max(0, this.#blockedUntilMs - this.#real.clock.monotonicMs());
+    this.#blockedUntilMs = 0;
+    this.#endBlock();
   }
 
   freeze(): void {
@@ -105,6 +117,8 @@ export class NodeProcess {
   async kill(): Promise<void> {
     this.#isDead = true;
     this.#held = [];
+    this.#afterBlock = [];
+    this.#blockTimer?.cancel();
     for (const release of [...this.#resources]) release();
     this.#resources.clear();
     await Promise.allSettled(this.#calls);
@@ -116,23 +130,42 @@ export class NodeProcess {
       disown();
       this.deliver(() => isCancelled || run());
     };
-    const aheadMs = this.isBlocked ? this.#blockedUntilMs - this.#real.clock.monotonicMs() : 0;
-    const timer = this.#real.timers.after(delayMs + aheadMs, fire, options);
-    const disown = this.own(() => timer.cancel());
+    let timer: TimerHandle | undefined;
+    this.#whenUnblocked(() => {
+      if (!isCancelled) timer = this.#real.timers.after(delayMs, fire, options);
+    });
+    const disown = this.own(() => timer?.cancel());
     return {
       cancel: () => {
         isCancelled = true;
-        timer.cancel();
+        timer?.cancel();
         disown();
       },
     };
+  }
+
+  #whenUnblocked(run: () => void): void {
+    if (!this.isBlocked) {
+      run();
+      return;
+    }
+    if (this.#isDead) return;
+    this.#afterBlock.push(run);
+    const leftMs = this.#blockedUntilMs - this.#real.clock.monotonicMs();
+    this.#blockTimer ??= this.#real.timers.after(leftMs, () => this.#endBlock());
+  }
+
+  #endBlock(): void {
+    this.#blockTimer?.cancel();
+    this.#blockTimer = null;
+    for (const run of this.#afterBlock.splice(0)) this.#whenUnblocked(run);
   }
 
   /** Each event gets its own callback, so that its promise callbacks run before the next event, as they would have. */
   #drainLater(): void {
     if (this.#isDraining || this.#isFrozen || this.#held.length === 0) return;
     this.#isDraining = true;
-    const { clock, timers } = this.#real;
+    const { timers } = this.#real;
     const next = (): void => {
       if (!this.#isFrozen && !this.isBlocked) this.#held.shift()?.();
     };
@@ -143,7 +176,6 @@ export class NodeProcess {
         this.#drainLater();
       });
     };
-    if (this.isBlocked) timers.after(this.#blockedUntilMs - clock.monotonicMs(), drain);
-    else drain();
+    this.#whenUnblocked(drain);
   }
 }

@@ -13,6 +13,8 @@ import type { NodeProcess } from './node-process.ts';
 export interface DiskState {
   isFull: boolean;
   writeDelayMs: number;
+  /** Each function completes a write that the delay holds back. */
+  readonly delayedWrites: Set<() => void>;
 }
 
 const PASSED_ON = [
@@ -85,7 +87,7 @@ function processFile(file: FileHandle, owner: NodeProcess, disk: DiskState): Fil
     write: (...args) => owner.fileCall(file.write(...args)),
     startWrite: (request) => {
       pendingWrites++;
-      return startDelayedWrite(owner, request, delayMs(), write, () => {
+      return startDelayedWrite(owner, disk, request, delayMs(), write, () => {
         pendingWrites--;
         closeIfUnused();
       });
@@ -104,6 +106,7 @@ function processFile(file: FileHandle, owner: NodeProcess, disk: DiskState): Fil
 
 function startDelayedWrite(
   owner: NodeProcess,
+  { delayedWrites }: DiskState,
   { parts, position, done }: WriteRequest,
   delayMs: number,
   write: (parts: readonly Uint8Array[], position: number) => void,
@@ -115,6 +118,7 @@ function startDelayedWrite(
     if (!isPending) return false;
     isPending = false;
     timer.cancel();
+    delayedWrites.delete(finishEarly);
     return true;
   };
   const finish = (): void => {
@@ -128,7 +132,12 @@ function startDelayedWrite(
     release();
     done(failure, delayMs);
   };
+  const finishEarly = (): void => {
+    delayedWrites.delete(finishEarly);
+    owner.deliverLater(finish);
+  };
   const timer = owner.timers.after(delayMs, finish);
+  delayedWrites.add(finishEarly);
   return {
     wait: () => {
       if (isPending) owner.block(dueMs - owner.clock.monotonicMs());

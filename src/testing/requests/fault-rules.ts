@@ -11,6 +11,10 @@ export interface ActiveFault {
   /** The requests that matched the selector, including skipped ones. */
   seen: number;
   matches: number;
+  /** The requests that matched, but whose response had no place for the rule's error. */
+  misses: number;
+  /** Whether the requests that the rule holds back must not be applied. */
+  isDiscarded: boolean;
   /** Ends the rule's delays that are in progress. */
   readonly delays: Set<() => void>;
 }
@@ -29,7 +33,15 @@ export class FaultRules {
   }
 
   add(rule: FaultRule): ActiveFault {
-    const fault = { id: this.#nextId++, rule, seen: 0, matches: 0, delays: new Set<() => void>() };
+    const fault: ActiveFault = {
+      id: this.#nextId++,
+      rule,
+      seen: 0,
+      matches: 0,
+      misses: 0,
+      isDiscarded: false,
+      delays: new Set(),
+    };
     this.#faults.set(fault.id, fault);
     return fault;
   }
@@ -52,6 +64,19 @@ export class FaultRules {
     return null;
   }
 
+  /** Reverts the last `take`, because the rule has not changed the response. */
+  giveBack(fault: ActiveFault): void {
+    fault.matches--;
+    fault.misses++;
+  }
+
+  /** Marks the requests that rules hold back, so that they are dropped. Returns false if there are none. */
+  discardDelayed(): boolean {
+    const delaying = [...this.#faults.values()].filter(({ delays }) => delays.size > 0);
+    for (const fault of delaying) fault.isDiscarded = true;
+    return delaying.length > 0;
+  }
+
   /** The rules that exist now, for a later call of `take`. */
   snapshot(): ReadonlySet<ActiveFault> {
     return new Set(this.#faults.values());
@@ -71,8 +96,10 @@ export class FaultRules {
     return [...this.#faults.values()].flatMap((fault) => this.remove(fault) ?? []);
   }
 
-  missText({ rule, seen, matches }: ActiveFault): string {
+  missText({ rule, seen, matches, misses }: ActiveFault): string {
     if (matches > 0) return `has affected ${counted(matches, 'request')}`;
+    if (misses > 0)
+      return `affected no request, because no response to the ${misses} that matched had the selected part`;
     if (seen > 0) return `affected no request, because it skipped all ${seen} that matched`;
     const isEarlier = this.#log.recent(rule).length > 0;
     const why = isEarlier ? 'such requests came before the rule, or an older rule took them' : this.#log.seenText(rule);

@@ -19,6 +19,7 @@ import { principalText } from '../../security/principal.ts';
 import type { TestNode } from '../nodes/test-node.ts';
 import { errorResponse } from './error-responses.ts';
 import type { ActiveFault, FaultRules } from './fault-rules.ts';
+import type { LiveIds } from './live-ids.ts';
 import { errorsOf, factsOf, type Struct, summaryOf } from './request-facts.ts';
 import type { LogEntry, RequestLog } from './request-log.ts';
 
@@ -30,30 +31,34 @@ interface Intercepted {
   readonly body: Struct;
   readonly context: RequestContext;
   readonly entry: LogEntry;
+  readonly faults: FaultRules;
 }
 
 export interface InterceptorOptions {
   readonly log: RequestLog;
   readonly faults: FaultRules;
+  readonly liveIds: LiveIds;
   readonly isFromUser: (context: RequestContext) => boolean;
 }
 
-export function interceptorOf(node: TestNode, { log, faults, isFromUser }: InterceptorOptions): Interceptor {
+export function interceptorOf(node: TestNode, { log, faults, liveIds, isFromUser }: InterceptorOptions): Interceptor {
   const intercept = (row: ApiRow, body: unknown, context: RequestContext): Promise<Result> => {
-    const request = { node, row, body: body as Struct, context, entry: entryOf(node, row, body as Struct, context) };
-    log.add(request.entry);
+    const entry = entryOf(node, row, body as Struct, context);
+    const request = { node, row, body: body as Struct, context, entry, faults };
+    log.add(entry);
+    liveIds.add(request.body, context, (release) => node.own(release));
     const stopWatching = context.onConnectionClosed(() => {
-      request.entry.outcome = 'disconnected';
+      entry.outcome = 'disconnected';
     });
-    const fault = faults.take(request.entry);
+    const fault = faults.take(entry);
     const apply = (part: Struct) => handle(request, part);
-    const result = fault === null ? handleWithoutFault(request, faults) : applyFault(request, fault, apply);
+    const result = fault === null ? handleWithoutFault(request) : applyFault(request, fault, apply);
     return result
       .then(
         (response) => recordOutcome(request, response),
         (error: unknown) => {
           const code = error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR;
-          Object.assign(request.entry, { outcome: 'responded', errors: [errorName(code)] });
+          Object.assign(entry, { outcome: 'responded', errors: [errorName(code)] });
           throw error;
         },
       )
@@ -97,7 +102,8 @@ async function handle({ row, context }: Intercepted, body: Struct): Promise<Resu
 }
 
 /** A rule also applies to a fetch that was already waiting, or a consumer could get the next records unaffected. */
-async function handleWithoutFault(request: Intercepted, faults: FaultRules): Promise<Result> {
+async function handleWithoutFault(request: Intercepted): Promise<Result> {
+  const { faults } = request;
   if (request.row.apiKey !== ApiKey.Fetch) return handle(request, request.body);
   const earlier = faults.snapshot();
   const result = await handle(request, request.body);
@@ -110,7 +116,7 @@ async function applyFault(
   fault: ActiveFault,
   apply: (body: Struct) => Promise<Result>,
 ): Promise<Result> {
-  const { node, row, body, context, entry } = request;
+  const { body, context, entry } = request;
   const { error, delayMs, throttleMs, disconnect, loseResponse, afterApplying = false } = fault.rule;
   entry.fault = fault.id;
   const act = async (): Promise<Result> => {
@@ -119,22 +125,7 @@ async function applyFault(
       context.pauseConnection?.();
       return CLOSE_CONNECTION;
     }
-    if (error !== undefined) {
-      const code = typeof error === 'number' ? error : ErrorCode[error as keyof typeof ErrorCode];
-      const { services } = node.broker;
-      const selector = fault.rule;
-      return errorResponse({
-        row,
-        body,
-        context,
-        request: entry,
-        services,
-        selector,
-        code,
-        isAfterApplying: afterApplying,
-        apply,
-      });
-    }
+    if (error !== undefined) return injectError(request, fault, error, apply);
     const result = await apply(body);
     if (loseResponse) return CLOSE_CONNECTION;
     return throttleMs === undefined ? result : throttled(request, result, fault, throttleMs);
@@ -143,12 +134,44 @@ async function applyFault(
   if (afterApplying) {
     const result = await act();
     await delay(request, fault, delayMs);
-    return result;
+    return fault.isDiscarded ? CLOSE_CONNECTION : result;
   }
   const resume = context.pauseConnection?.();
   await delay(request, fault, delayMs);
+  if (fault.isDiscarded) return CLOSE_CONNECTION;
   const result = act();
   resume?.();
+  return result;
+}
+
+/** A rule does not count as matched if the response has no place for its error, such as a partition that does not exist. */
+async function injectError(
+  { node, row, body, context, entry, faults }: Intercepted,
+  fault: ActiveFault,
+  error: string | number,
+  apply: (body: Struct) => Promise<Result>,
+): Promise<Result> {
+  const code = typeof error === 'number' ? error : ErrorCode[error as keyof typeof ErrorCode];
+  const { rule: selector } = fault;
+  const { services } = node.broker;
+  const isAfterApplying = selector.afterApplying === true;
+  const result = await errorResponse({
+    row,
+    body,
+    context,
+    request: entry,
+    services,
+    selector,
+    code,
+    isAfterApplying,
+    apply,
+  });
+  const hasError =
+    typeof result === 'symbol' || errorsOf(row.response, context.apiVersion, result).has(errorName(code));
+  if (!hasError && selector.delayMs === undefined) {
+    faults.giveBack(fault);
+    entry.fault = null;
+  }
   return result;
 }
 
@@ -169,7 +192,8 @@ function delay({ node }: Intercepted, { delays }: ActiveFault, delayMs: number):
 /** As with a quota, the response is sent at once, and the connection is muted whether or not the client waits. */
 function throttled(request: Intercepted, result: Result, fault: ActiveFault, throttleMs: number): Result {
   const { row, context } = request;
-  void delay(request, fault, throttleMs).then(context.pauseConnection?.());
+  const resume = context.pauseConnection?.();
+  void delay(request, fault, throttleMs).then(() => fault.isDiscarded || resume?.());
   const versions = row.response.fields['throttleTimeMs']?.spec.versions ?? 'none';
   const hasField = typeof result !== 'symbol' && inVersions(versions, context.apiVersion);
   return hasField ? { ...result, throttleTimeMs: throttleMs } : result;

@@ -51,6 +51,29 @@ describe.concurrent('a run', () => {
     expect(stdout).toMatch(/Failed: \d+ records? (was|were) lost\./);
   });
 
+  it('calls records lost that a consumer outside a group has committed', async () => {
+    const { stdout } = await chaos('--faults', 'move-leader', ...COPIER, 'assign-and-drop');
+    expect(stdout).toContain('Failed: 3 records were lost.');
+  });
+
+  it('restarts an instance that exits', async () => {
+    const { stdout, exitCode } = await chaos(
+      '--faults',
+      'move-leader',
+      '--rounds',
+      '3',
+      '--instances',
+      '2',
+      ...COPIER,
+      'exit-once',
+      path.join(folder, 'exited'),
+    );
+    expect([exitCode, stdout]).toEqual([
+      0,
+      expect.stringMatching(/instance \d ended with exit code 3, and is restarted/),
+    ]);
+  });
+
   it('finds the duplicates of a producer that is not idempotent', async () => {
     const args = ['--faults', 'lose-produce-response', '--guarantee', 'exactly-once', ...COPIER];
     expect((await chaos(...args, 'not-idempotent')).stdout).toMatch(/Failed: \d+ records? (was|were) duplicated\./);

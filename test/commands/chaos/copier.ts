@@ -1,23 +1,31 @@
 /** Copies the input topic to the output topic. The argument plants a bug. */
+import fs from 'node:fs';
 import process from 'node:process';
 import { connect } from '../../../src/entry/client.ts';
 
 const { KAFKA_BOOTSTRAP_SERVERS: bootstrapServers = '', KTS_INPUT: input = '', KTS_OUTPUT: topic = '' } = process.env;
-const [, , bug] = process.argv;
+const [, , bug, marker = ''] = process.argv;
 const client = connect({ bootstrapServers, logger: null });
 const producer = client.producer({ idempotent: bug !== 'not-idempotent' });
 const consumer = client.consumer({ groupId: 'copier', offsetReset: 'earliest', autoCommit: false });
-consumer.subscribe([input]);
+if (bug === 'assign-and-drop') consumer.assign([0, 1, 2].map((partition) => ({ topic: input, partition })));
+else consumer.subscribe([input]);
 console.log(`copier ${process.pid} has started`);
 
 for (;;) {
   const records = await consumer.poll(100);
   if (records.length === 0) continue;
+  if (bug === 'exit-once' && !fs.existsSync(marker)) {
+    fs.writeFileSync(marker, '');
+    process.exit(3);
+  }
   for (const record of records) consumer.done(record);
   if (bug === 'commit-first') await consumer.commit();
   await producer.sendAll(
     topic,
-    records.map(({ key, value }) => (bug === 'no-id' ? { value: 'done' } : { key, value })),
+    records
+      .filter(({ offset }) => bug !== 'assign-and-drop' || offset !== 2)
+      .map(({ key, value }) => (bug === 'no-id' ? { value: 'done' } : { key, value })),
   );
   if (bug !== 'commit-first') await consumer.commit();
 }

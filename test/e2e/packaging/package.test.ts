@@ -22,7 +22,7 @@ const lock = JSON.parse(read('package-lock.json')) as {
 };
 
 describe('the manifest', () => {
-  it('has exactly seven exports', () => {
+  it('has exactly eight exports', () => {
     expect(Object.keys(manifest.exports)).toEqual([
       '.',
       './client',
@@ -30,6 +30,7 @@ describe('the manifest', () => {
       './kafkajs',
       './schemas',
       './plugin',
+      './testing',
       './package.json',
     ]);
   });

@@ -1,5 +1,6 @@
 /** The waits, and what their timeouts say. */
 import { expect, it } from 'vitest';
+import { connect } from '../../../src/entry/client.ts';
 import { BRIEFLY, sharedCluster, valuesOf } from '../support/shared-cluster.ts';
 
 const { cluster, consumer } = await sharedCluster({ brokers: 2, topics: { orders: { replicationFactor: 1 } } });
@@ -64,4 +65,34 @@ it('waits for an assignment, a commit and the end of the lag', async () => {
   await expect(cluster.waitForCommit('billing', 'orders', { offset: 5, ...BRIEFLY })).rejects.toThrow(
     'its commits are: orders-0 at 2',
   );
+});
+
+it('does not report the end of the lag while an open transaction hides records', async () => {
+  await consumer();
+  await cluster.produce('orders', ['first']);
+  await cluster.waitForCommit('billing', 'orders', { offset: 1 });
+  await cluster.produce('orders', ['open'], { transaction: 'open' });
+  await cluster.produce('orders', ['hidden']);
+  await expect(cluster.waitForNoLag('billing', BRIEFLY)).rejects.toThrow(
+    'an open transaction hides the records of orders-0 from offset 1',
+  );
+});
+
+it('counts the lag of a topic for which an evicted member had not committed yet', async () => {
+  await cluster.createTopics(['refunds']);
+  await using client = connect({ bootstrapServers: cluster.bootstrapServers, logger: null });
+  const member = client.consumer({
+    groupId: 'billing',
+    offsetReset: 'earliest',
+    autoCommit: false,
+    heartbeatIntervalMs: 9_000,
+  });
+  member.subscribe(['orders', 'refunds']);
+  await cluster.produce('orders', ['tea']);
+  for (let isDone = false; !isDone; ) isDone = (await member.poll(100)).map((record) => member.done(record)).length > 0;
+  await member.commit();
+  await cluster.waitForNoLag('billing');
+  await cluster.evictMember('billing');
+  await cluster.produce('refunds', ['cake']);
+  await expect(cluster.waitForNoLag('billing', BRIEFLY)).rejects.toThrow('refunds-0 ends at offset 1');
 });

@@ -24,6 +24,7 @@ function problemsOf(outputs: readonly (number | string)[], options: Partial<Chao
     1,
     ledger.findings(() => 3),
     [{ ...FAULT, isApplied }],
+    null,
   ).problems;
 }
 

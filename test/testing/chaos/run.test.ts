@@ -32,6 +32,29 @@ it('finds a worker that reads aborted records', async () => {
   expect(report.problems).toEqual(['16 records were read from aborted transactions']);
 });
 
+it('fails an application that stops working on one partition, and applies no further fault', async () => {
+  await using client = connect({ bootstrapServers: cluster.bootstrapServers, logger: null });
+  const consumer = client.consumer({ offsetReset: 'earliest' });
+  consumer.assign([0, 1, 2].map((partition) => ({ topic: 'orders', partition })));
+  let isRunning = true;
+  let stuck = -1;
+  const copying = (async () => {
+    while (isRunning) {
+      const records = (await consumer.poll(50)).filter(({ partition }) => partition !== stuck);
+      await client.producer().sendAll(
+        'invoices',
+        records.map(({ key, value }) => ({ key, value })),
+      );
+    }
+  })();
+  const onEvent = () => (stuck = 1);
+  const report = await cluster.chaos({ ...TOPICS, faults: ['slow-disk'], rounds: 9, timeoutMs: 8_000, onEvent });
+  isRunning = false;
+  await copying;
+  expect(report.problems[0]).toBe('the application wrote nothing for orders-1 within 8.0 s after the fault slow-disk');
+  expect(report.timeline.filter(({ isApplied }) => isApplied).length).toBeLessThan(9);
+});
+
 it('says why it cannot run', async () => {
   await expect(cluster.chaos({ ...TOPICS, faults: ['crash'] })).rejects.toThrow(
     'the fault crash needs a command to run',

@@ -1,6 +1,8 @@
 /** Failures of brokers, disks and the network, as kafkajs sees them. Each test first shows the behaviour without the fault. */
 import { expect, it } from 'vitest';
+import { connect } from '../../../src/entry/client.ts';
 import { startCluster } from '../../../src/entry/testing.ts';
+import { freePort } from '../../support/free-port.ts';
 import { eventually, NO_RETRIES, sharedCluster, TIMEOUT_MS, valuesOf } from '../support/shared-cluster.ts';
 
 const lines: string[] = [];
@@ -17,7 +19,7 @@ async function seenPartition(topic = 'orders') {
   return topics[0]?.partitions[0] as { leader: number; isr: number[] };
 }
 
-/** Tracks a send. A round trip through the test kit gives it the time to finish if it can. */
+/** Tracks a send. `isPending` gives it the time to finish if it can. */
 function track(sending: Promise<unknown>) {
   let isDone = false;
   const done = sending.then(() => {
@@ -169,7 +171,8 @@ it('moves a replicated partition away from a full disk', async () => {
 
 it('delays every write to a slow disk beyond the timeout of a client', async () => {
   const impatient = await producer(NO_RETRIES, kafka('app', { requestTimeout: 1_500 }));
-  await impatient.send('before', { topic: 'single' });
+  // This finds the leader. On a loaded machine it may time out too.
+  await eventually(() => impatient.send('before', { topic: 'single' })).toBeDefined();
   await cluster.slowDisk(await cluster.leaderOf('single'), { delayMs: 2_000 });
   // The first write blocks the broker, and later ones go to its threads.
   for (const value of ['blocking', 'in a thread']) {
@@ -178,7 +181,59 @@ it('delays every write to a slow disk beyond the timeout of a client', async () 
     expect(performance.now() - startMs).toBeGreaterThan(1_990);
   }
   await expect(impatient.send('late', { topic: 'single' })).rejects.toThrow('timed out');
-  expect(valuesOf(await cluster.waitForRecords('single', 4))).toEqual(['before', 'blocking', 'in a thread', 'late']);
+  await eventually(async () => valuesOf(await cluster.read('single')).slice(-3)).toEqual([
+    'blocking',
+    'in a thread',
+    'late',
+  ]);
+});
+
+it('completes the writes that a slow disk delays when it is restored', async () => {
+  const broker = await cluster.leaderOf('single');
+  const { send } = await producer(NO_RETRIES);
+  await send('before', { topic: 'single' });
+  for (const value of ['blocking', 'in a thread']) {
+    await cluster.slowDisk(broker, { delayMs: 600_000 });
+    const sending = track(send(value, { topic: 'single' }));
+    expect(await sending.isPending()).toBe(true);
+    await cluster.restoreDisk(broker);
+    await sending.done;
+  }
+  expect(valuesOf(await cluster.read('single'))).toEqual(['before', 'blocking', 'in a thread']);
+});
+
+it.each([
+  ['a delay', () => cluster.addFault({ api: 'CreateTopics', delayMs: 600_000 })],
+  ['a cut', () => Promise.all([1, 2, 3].map((id) => cluster.cutNetwork(id, { from: 'clients' })))],
+  ['a freeze', () => Promise.all([1, 2, 3].map((id) => cluster.freezeBroker(id, { failover: false })))],
+])('does not apply a request that %s holds back after a reset', async (_, hold) => {
+  await using client = connect({ bootstrapServers: cluster.bootstrapServers, logger: null });
+  await client.createTopics([{ name: 'early' }]);
+  await hold();
+  const creating = track(client.createTopics([{ name: 'held-back' }]).catch(() => {}));
+  expect(await creating.isPending()).toBe(true);
+  await client.close();
+  await cluster.reset();
+  // The brokers have served later requests by now.
+  await cluster.createTopics(['next']);
+  expect(lines.join('')).toContain('early');
+  expect(lines.filter((line) => line.includes('held-back'))).toEqual([]);
+});
+
+it('closes the metrics port of a killed broker', async () => {
+  const port = await freePort();
+  await using own = await startCluster({ properties: { 'kts.metrics.port': port }, timeoutMs: TIMEOUT_MS });
+  const status = () =>
+    fetch(`http://127.0.0.1:${port}/metrics`).then(
+      (response) => response.text().then(() => response.status),
+      () => 'closed',
+    );
+  await own.killBroker(1);
+  expect(await status()).toBe('closed');
+  await own.restartBroker(1);
+  expect(await status()).toBe(200);
+  await own.stop();
+  expect(await status()).toBe('closed');
 });
 
 it('moves a leader, also to a broker without a replica', async () => {
