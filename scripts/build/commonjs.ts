@@ -56,8 +56,9 @@ export async function buildSharedFile(
 /** Builds dist/cjs, and returns the files that it has written. */
 export async function buildCommonJs(): Promise<string[]> {
   const outdir = path.join(DIST, 'cjs');
-  // jose is included, because it has no CommonJS build.
-  const external = Object.keys(readJson('package.json').dependencies).filter((name) => name !== 'jose');
+  // These are included, because they have no CommonJS build.
+  const isIncluded = (name: string) => name === 'jose' || name.startsWith('@peculiar/');
+  const external = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
   const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'testing'];
   const { written, inputs } = await buildSharedFile('library', entries, { outdir, external });
   const aliases = ['client', 'broker'].map((name) =>
