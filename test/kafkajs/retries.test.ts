@@ -196,7 +196,8 @@ type Thrown = Error & { type?: string; retriable?: boolean; retryCount?: number;
 function summaryOf({ name, type, retriable, retryCount, cause }: Thrown): string {
   // kts throws the base classes of these two.
   const base = name.replace('ConnectionClosed', 'Connection').replace('AlterPartitionReassignments', 'Protocol');
-  const own = `${base} ${type ?? '-'} retriable=${retriable}`;
+  // After a closed connection, kafkajs reports a missing broker if its metadata refresh happens to fail first.
+  const own = `${base.replace('BrokerNotFound', 'Connection')} ${type ?? '-'} retriable=${retriable}`;
   return retryCount === undefined ? own : `${own} retryCount=${retryCount} cause: ${cause && summaryOf(cause)}`;
 }
 
