@@ -15,6 +15,10 @@ from typing import Any
 from urllib.parse import urlsplit
 
 
+# The parts of an error message that list the names of options.
+_OPTION_NAMES = re.compile(r"\w+ has no option '\w+'; .*")
+
+
 class ControlError(AssertionError):
     """An operation was rejected, a wait has timed out, or a fault rule matched no request."""
 
@@ -113,7 +117,7 @@ class Control:
         finally:
             connection.close()
         if response.status != 200:
-            raise ControlError(body["error"])
+            raise ControlError(_OPTION_NAMES.sub(lambda m: re.sub("([A-Z])", r"_\1", m[0]).lower(), body["error"]))
         return body
 
     def _remove_faults(self, timeout: float) -> None:

@@ -37,6 +37,8 @@ export interface EmbeddedNodeOptions {
   readonly hostname: string;
   readonly onFatal: (cause: unknown) => void;
   readonly whenAskedToStop?: Promise<unknown> | undefined;
+  /** Receives the warnings about `overrides`, in addition to the logger. */
+  readonly onConfigWarning?: ((warning: string) => void) | undefined;
   readonly intercept?: NodeOptions['intercept'];
   readonly onOutsideRuntime?: NodeOptions['onOutsideRuntime'];
 }
@@ -60,7 +62,10 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   const config = BrokerConfig.from(options.configured?.(defaults) ?? resolveProviders(defaults, world));
   if (overrides !== undefined && overrides.size > 0) {
     const own = [...overrides].filter(([key]) => !(options.sharesOverrides && CONTROLLER_ONLY_KEYS.includes(key)));
-    for (const warning of configReport(config, new Map(own)).warnings) logger.warn(warning);
+    for (const warning of configReport(config, new Map(own)).warnings) {
+      logger.warn(warning);
+      options.onConfigWarning?.(warning);
+    }
   }
   const isNew = runtime.files.statSync(join(config.metadataLogDir, META_PROPERTIES)) === null;
   if (isNew) {

@@ -7,6 +7,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import type { RequestContext } from '../network/server/handler.ts';
 import { unsyncedFiles } from '../runtime/files/unsynced-files.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
+import { emitWarning } from '../runtime/process/warnings.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { type EmbeddedNode, makeTemporaryDataDirectory } from '../server/embedded-node.ts';
 import type { ClientSettings, ClusterOptions } from './api/cluster-types.ts';
@@ -58,6 +59,7 @@ export class Cluster {
   readonly #security: Security;
   readonly #network: TestNetwork;
   readonly #all: TestNode[] = [];
+  readonly #warnings = new Set<string>();
   #nodes: TestNodes | undefined;
   #registry: TestRegistry | undefined;
   #initial: MetadataImage | undefined;
@@ -162,7 +164,7 @@ export class Cluster {
     const controller = own ?? (added[0] as TestNode);
     // The properties of a single node may give it any role.
     const brokers = added.filter(({ node }) => node.config.isBroker);
-    const nodes = new TestNodes({ runtime, network: this.#network, controller, brokers, timeoutMs });
+    const nodes = new TestNodes({ runtime, network: this.#network, controller, brokers, timeoutMs, log: this.log });
     this.#nodes = nodes;
     for (const node of brokers) this.#network.clientPorts?.add(Number(this.addressOf(node).split(':').at(-1)));
     if (layout.hasController) await recovered(nodes);
@@ -194,11 +196,17 @@ export class Cluster {
       hostname: nodeProcesses.hostname,
       onFatal,
       whenAskedToStop,
+      onConfigWarning: this.#host.logger || id === CONTROLLER_ID ? undefined : (warning) => this.#warnOnce(warning),
       interceptorOf: (one) =>
         interceptorOf(one, { log: this.log, faults: this.faults, liveIds: this.liveIds, isFromUser }),
     });
     this.#all.push(node);
     return node;
+  }
+
+  #warnOnce(warning: string): void {
+    if (!this.#warnings.has(warning)) emitWarning(warning);
+    this.#warnings.add(warning);
   }
 
   #loggerOf(id: number): Logger {

@@ -2,7 +2,8 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import process from 'node:process';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, ResourceType } from '../../src/entry/client.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { sharedCluster, valuesOf } from './support/shared-cluster.ts';
@@ -156,4 +157,18 @@ it.each([
   [{ brokers: 2, properties: { 'num.partitions': 'many' } }, 'Invalid value many for configuration num.partitions'],
 ])('rejects the options %j', async (options, message) => {
   await expect(startCluster(options as never)).rejects.toThrow(message);
+});
+
+it.each([new Map([['a', 1]]), new ArrayBuffer(2), { id: 2 ** 60 }, [Number.NaN]])(
+  'rejects the value %o, which JSON would change',
+  async (value) => {
+    await expect(cluster.produce('orders', [{ value } as never])).rejects.toThrow('pass any other value as a string');
+  },
+);
+
+it('warns once about a misspelt broker config', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await using _own = await startCluster({ brokers: 2, properties: { 'auto.create.topic.enable': false } });
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('auto.create.topics.enable')]);
 });

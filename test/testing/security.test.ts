@@ -97,3 +97,12 @@ it('runs a registry in a secured cluster, and empties it with a reset', async ()
   expect(cluster.schemaRegistryUrl).toBe(url);
   expect(await register('"int"')).toMatchObject({ id: 1 });
 });
+
+it('names a denial in the timeout of a wait', async () => {
+  await using own = await startCluster({ sasl: 'plain', users: ['shop'], acls: [] });
+  await using client = connect({ ...own.clientSettings('shop').kts, logger: null });
+  await expect(client.createTopics([{ name: 'orders' }])).rejects.toThrow();
+  await expect(own.waitForRecords('orders', 1, { timeoutMs: 100 })).rejects.toThrow(
+    'User:shop got TOPIC_AUTHORIZATION_FAILED',
+  );
+});

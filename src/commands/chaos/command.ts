@@ -35,6 +35,8 @@ export default class Chaos extends Command<ChaosReport | null> {
     const path = this.#reportPath();
     const flags = { brokers: options.integer('brokers'), port: options.integer('port') };
     const given = await readClusterOptions(context, options.value('cluster-options'), flags);
+    // A run without a result must not leave the report of an earlier one.
+    if (path !== undefined) context.runtime.files.writeFileSync(path, '');
     const controller = new AbortController();
     let stopReason: StopReason | undefined;
     const release = context.onStop((reason) => {

@@ -42,7 +42,8 @@ export const chaosTable = tool({
     HELP,
     VERSION,
   ],
-  exitCodes: '0 if the run passed, 1 if it failed or the program did not start to read',
+  exitCodes:
+    '0 if the run passed, 1 if it failed or the program did not start to read, and 3 if there is no such program',
   examples: [
     { what: 'test a Python program', line: 'kts chaos --input orders --output invoices -- python app.py' },
     {

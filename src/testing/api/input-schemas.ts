@@ -43,19 +43,30 @@ const topicName = checked(name, (text) => {
 
 const configs = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
+/** `JSON.stringify` would silently change these. An integer beyond 2^53 may have been rounded when it was parsed. */
+function rejectLossy(_key: string, value: unknown): unknown {
+  const isInexact = typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER);
+  const isOpaque =
+    typeof value === 'object' && !/^\[object (?:Object|Array|Null)\]$/.test(Object.prototype.toString.call(value));
+  if (isInexact || isOpaque) throw new TypeError('JSON cannot represent the value');
+  return value;
+}
+
 function isJson(value: unknown): boolean {
   try {
-    return JSON.stringify(value) !== undefined;
+    return JSON.stringify(value, rejectLossy) !== undefined;
   } catch {
     return false;
   }
 }
 
 const data = z
-  .custom(
-    (value) => value instanceof Uint8Array || isJson(value),
-    'must be a string, bytes, null or a value that JSON can represent',
-  )
+  .custom((value) => value instanceof Uint8Array || isJson(value), {
+    error: ({ input }) =>
+      input === undefined
+        ? 'is required'
+        : 'must be a string, a Uint8Array, null, or plain JSON with numbers below 2^53; pass any other value as a string',
+  })
   .describe('A string is written as it is, null is a tombstone, and any other value is written as JSON.');
 const headerValue = z.custom<string | null>(
   (value) => value === null || typeof value === 'string' || value instanceof Uint8Array,
@@ -173,8 +184,9 @@ function faultProblem(rule: FaultRule): string | null {
   if (error === undefined) return null;
   if (api === undefined) return 'needs an api for its error';
   if (ERRORS.some((row) => row.name === error || row.code === error)) return null;
+  // kafkajs uses the name from before Kafka 2.6.
   const near = nearestWord(
-    String(error).toUpperCase(),
+    String(error).toUpperCase().replace('NOT_LEADER_FOR_PARTITION', 'NOT_LEADER_OR_FOLLOWER'),
     ERRORS.map((row) => row.name),
   );
   return `has the unknown error ${JSON.stringify(error)}; ${near ? `did you mean ${near}?` : 'use a name such as NOT_ENOUGH_REPLICAS'}`;

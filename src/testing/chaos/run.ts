@@ -234,13 +234,20 @@ class ChaosRun {
       if (!isSilent && names.length === 0) return null;
       if (!deadline.passed) return new NotYet('it has no new record');
       const part = isSilent ? '' : ` for ${listText(names)}`;
-      return `the application wrote nothing${part} within ${seconds(this.#timeoutMs)} after ${cause}`;
+      return `the application wrote nothing${part} within ${seconds(this.#timeoutMs)} after ${cause}${this.#otherOutputs}`;
     };
     const stall = await nodes.untilClient(what, check, this.#timeoutMs + nodes.timeoutMs);
     const atMs = this.#elapsedMs;
     const text = stall ?? `the application recovered after ${seconds(atMs - fromMs)}`;
     if (stall !== null || atMs - fromMs >= SLOW_RECOVERY_MS) this.#note({ atMs, fault: null, isApplied: false, text });
     return stall;
+  }
+
+  /** An application that has never written to the output may have another name for it. */
+  get #otherOutputs(): string {
+    const requests = this.#ledger.received > 0 ? [] : this.#cluster.log.recent({ api: 'Produce' });
+    const topics = new Set(requests.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)));
+    return topics.size === 0 || topics.has(this.#options.output) ? '' : `, except to ${listText([...topics])}`;
   }
 
   /** Waits until the application has finished or is stuck. Returns its committed offsets by input partition. */

@@ -9,6 +9,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { listText, notFoundError, stateError } from '../errors.ts';
 import type { TestNetwork } from '../process/network.ts';
+import type { RequestLog } from '../requests/request-log.ts';
 import type { TestNode } from './test-node.ts';
 
 const MAX_POLL_MS = 20;
@@ -34,6 +35,7 @@ export interface TestNodesOptions {
   readonly controller: TestNode;
   readonly brokers: readonly TestNode[];
   readonly timeoutMs: number;
+  readonly log: RequestLog;
 }
 
 export class TestNodes {
@@ -43,6 +45,7 @@ export class TestNodes {
   readonly controller: TestNode;
   readonly brokers: readonly TestNode[];
   readonly timeoutMs: number;
+  readonly #log: RequestLog;
   readonly #clients = new Set<ClusterClient>();
   #isClosed = false;
 
@@ -52,6 +55,7 @@ export class TestNodes {
     this.controller = options.controller;
     this.brokers = options.brokers;
     this.timeoutMs = options.timeoutMs;
+    this.#log = options.log;
   }
 
   /** The committed metadata. */
@@ -155,13 +159,21 @@ export class TestNodes {
     for (const client of this.#clients) this.#disconnect(client);
   }
 
-  /** A test that forgot a fault gets it named in each timeout. */
+  /** A test that forgot a fault or an ACL gets it named in each timeout. */
   get #outages(): string {
     const notes = this.brokers.flatMap(({ id, state, disk }) => [
       ...(state === 'running' ? [] : [`broker ${id} is ${state}`]),
       ...(this.network.cutsOf(id).length === 0 ? [] : [`the network of broker ${id} is cut`]),
       ...(disk.isFull ? [`the disk of broker ${id} is full`] : []),
     ]);
+    const denials = this.#log
+      .recent({})
+      .flatMap(({ errors, fault, principal }) =>
+        errors
+          .filter((name) => fault === null && name.endsWith('_AUTHORIZATION_FAILED'))
+          .map((name) => `${principal} got ${name}`),
+      );
+    notes.push(...new Set(denials));
     return notes.length === 0 ? '' : ` (${notes.join(', ')})`;
   }
 

@@ -122,7 +122,10 @@ it.each([
     'make it connect to $KAFKA_BOOTSTRAP_SERVERS',
   ],
 ])('explains a program that does not start: %j', async (args, message) => {
-  const { exitCode, stderr } = await chaos('--quiet', ...args);
+  const file = path.join(folder, 'earlier.json');
+  fs.writeFileSync(file, '{"passed":true}');
+  const { exitCode, stderr } = await chaos('--quiet', '--report', file, ...args);
+  expect(fs.readFileSync(file, 'utf8')).toBe('');
   expect([exitCode > 0, stderr]).toEqual([true, expect.stringContaining(message)]);
 });
 

@@ -43,11 +43,13 @@ function typeSection([file, name]: readonly [string, string]): string {
 }
 
 const TYPES = [
-  ...['ClusterOptions', 'TopicOptions', 'AclOptions', 'ProduceOptions', 'ReadOptions'].map(
+  ...['ClusterOptions', 'TopicOptions', 'AclOptions', 'ProduceOptions', 'ReadOptions', 'ReadRecord'].map(
     (name) => ['cluster-types.ts', name] as const,
   ),
   ...['RequestSelector', 'FaultRule', 'LoggedRequest'].map((name) => ['request-types.ts', name] as const),
-  ...['ChaosOptions', 'ChaosReport'].map((name) => ['chaos-types.ts', name] as const),
+  ...['ChaosOptions', 'ChaosReport', 'ChaosFinding', 'ChaosRecord', 'ChaosEvent'].map(
+    (name) => ['chaos-types.ts', name] as const,
+  ),
 ];
 
 const PAGE = `# Testing API
@@ -56,7 +58,7 @@ The operations of a [test cluster](../guides/testing.md). This page is generated
 
 - In JavaScript, they are asynchronous methods of the object that \`startCluster\` returns. Only \`clientSettings\` is synchronous.
   A result with one field is unwrapped, so \`leaderOf\` resolves to a number.
-- In Python, the methods and their options are in snake case, and options are keyword arguments.
+- In Python, the methods and their options are in snake case, and options are keyword arguments. \`from\` is \`from_\`.
 - Over HTTP, each is \`POST controlUrl/NAME\` with the fields as a JSON object. \`GET controlUrl/openapi.json\` has their types.
 
 A field with \`?\` is optional.
@@ -69,6 +71,9 @@ ${Object.entries(OPERATION_GROUPS)
   .join('\n\n')}
 
 ## Types
+
+An \`InputRecord\` is a string, or an object with \`value\` and optionally \`key\`, \`headers\` (an object), \`partition\` and \`timestamp\`.
+A key or value that is not a string, bytes or null is written as JSON, in which \`1.0\` becomes \`1\`. For exact bytes, pass a string.
 
 ${TYPES.map(typeSection).join('\n\n')}
 `;
