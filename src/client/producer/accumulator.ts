@@ -380,7 +380,7 @@ function settle(
 ): void {
   const { first, count, error, recordErrors, delivery } = settled;
   if (waiters.length === 0) {
-    topic.onBulk?.({ topic: topic.name, partition, count, error });
+    topic.onBulk?.({ topic: topic.name, partition, count, baseOffset: error ? -1 : delivery.baseOffset, error });
     return;
   }
   const where = { topic: topic.name, partition };

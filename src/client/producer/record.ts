@@ -59,5 +59,7 @@ export interface BulkResult {
   readonly topic: string;
   readonly partition: number;
   readonly count: number;
+  /** The offset of the first record, or -1 if the batch has failed or the broker did not report it. */
+  readonly baseOffset: number;
   readonly error: Error | null;
 }

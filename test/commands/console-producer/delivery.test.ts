@@ -47,7 +47,7 @@ function delivery(input: Input, { room = 100, mode = 'default' as 'default' | 's
   const producer = {
     settings: { maxRequestBytes: 1 << 20 },
     bulk: async (_: string, heard: (result: BulkResult) => void) => {
-      acknowledge = (result) => heard({ topic: 't', partition: 0, count: 1, error: null, ...result });
+      acknowledge = (result) => heard({ topic: 't', partition: 0, count: 1, error: null, ...result, baseOffset: 0 });
       return bulk;
     },
     close: () => idle.promise,

@@ -298,7 +298,7 @@ it('stores the progress of all source partitions even if the target has fewer', 
   const ranges = [0, 1, 2, 3, 4].map((partition) => ({ first: partition, next: partition * 1_000_000_007 + 5 }));
   const positions = new Map(ranges.entries());
   for (const partitions of [1, 2, 5, 9]) {
-    const offsets = offsetsOf(positions, 'target', partitions);
+    const offsets = offsetsOf(positions, 'target', new Array(partitions).fill(0));
     expect(offsets.every(({ partition }) => partition < partitions)).toBe(true);
     expect(copiedOf(offsets.map(({ metadata = '' }) => ({ metadata })))).toEqual(positions);
   }
@@ -308,8 +308,16 @@ it('splits the progress of hundreds of partitions to fit the offset metadata lim
   await client.createTopics([{ name: 'slim', partitions: 1 }]);
   const ranges = Array.from({ length: 500 }, (_, i) => ({ first: i, next: 1_000_000_007 + i }));
   const copied = new Map(ranges.entries());
-  const progress = progressOf('kts-copy.wide.slim', copied, 'slim', 1);
+  const progress = progressOf('kts-copy.wide.slim', copied, 'slim', [0]);
   expect([...progress.keys()]).toEqual(['', '.1', '.2'].map((page) => `kts-copy.wide.slim${page}`));
   for (const [group, offsets] of progress) await client.admin.alterGroupOffsets(group, offsets);
   expect(await readCopied(client.admin.cluster, 'kts-copy.wide.slim')).toEqual(copied);
+});
+
+it('stores its progress in a group without lag', async () => {
+  await kts('topics --create tidy --partitions 2');
+  await kts('copy orders tidy');
+  const { stdout } = await kts('consumer-groups --describe --all-groups', { env: { ...env, KTS_STRICT: '1' } });
+  const rows = stdout.split('\n').filter((line) => line.startsWith('kts-copy.orders.tidy.'));
+  expect(rows.map((row) => row.split(/\s+/)[5])).toEqual(['0', '0']);
 });

@@ -44,13 +44,14 @@ export type CopiedRanges = ReadonlyMap<number, CopiedRange>;
 
 /**
  * Offsets are committed for the target's partitions, which may be fewer than the source's. The metadata of each offset
- * therefore lists the ranges of all source partitions that map to it, for example `0:0-120,3:5-7`.
+ * therefore lists the ranges of all source partitions that map to it, for example `0:0-120,3:5-7`. The offset itself is
+ * never read. It is the end of the target partition, from `targetEnds`, so that other tools show no lag for the group.
  */
-export function offsetsOf(copied: CopiedRanges, target: string, partitions: number): OffsetToCommit[] {
-  const shared = Map.groupBy(copied, ([partition]) => partition % partitions);
+export function offsetsOf(copied: CopiedRanges, target: string, targetEnds: readonly number[]): OffsetToCommit[] {
+  const shared = Map.groupBy(copied, ([partition]) => partition % targetEnds.length);
   return [...shared].map(([partition, list]) => {
     const metadata = list.map(([from, { first, next }]) => `${from}:${first}-${next}`).join(',');
-    return { topic: target, partition, offset: list[0]?.[1].next ?? 0, metadata };
+    return { topic: target, partition, offset: targetEnds[partition] as number, metadata };
   });
 }
 

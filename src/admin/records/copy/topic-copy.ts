@@ -1,40 +1,26 @@
 /**
- * Copies records from one topic to another, possibly in another cluster. Batches that need no change are forwarded
- * without decoding their records, and small batches are merged. The records and the progress are written in one
- * transaction, so an interrupted copy resumes without gaps or duplicates.
+ * Copies records from one topic to another, possibly in another cluster. The records and the progress are written in
+ * one transaction, so an interrupted copy resumes without gaps or duplicates.
  */
 
 import type { Consumer } from '../../../client/consumer/consumer.ts';
-import { type FetchedPartition, visitRecords } from '../../../client/consumer/fetch/fetched-partition.ts';
-import type { TopicPartition } from '../../../client/offsets.ts';
-import type { BulkWriter, WholeBatchWriter } from '../../../client/producer/bulk-writer.ts';
-import { isWorthJoining, type MergedBatch, mergedSizeBound } from '../../../client/producer/merged-batch.ts';
-import { partitionForKey } from '../../../client/producer/partitioner.ts';
+import type { FetchedPartition } from '../../../client/consumer/fetch/fetched-partition.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
-import {
-  ATTRIBUTES_AT,
-  baseOffsetAt,
-  batchSizeAt,
-  codecAt,
-  isLogAppendTimeAt,
-  lastOffsetAt,
-  lastOffsetDeltaAt,
-  recordCountAt,
-} from '../../../protocol/batch/batch.ts';
-import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
+import { baseOffsetAt } from '../../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
-import type { Gap } from '../../completeness/gap.ts';
+import { type Gap, numberOf } from '../../completeness/gap.ts';
+import { BRIEF_WAITS, lookUpOffsets } from '../../completeness/offset-lookup.ts';
 import { deletedRecords } from '../deletion-watch.ts';
 import type { PartitionOffset } from '../range.ts';
 import { StallWatch } from '../stall-watch.ts';
+import { BatchForwarder, type CopyRange, committedBatches } from './batch-forwarder.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
 import type { CopySelection } from './selection.ts';
 
 /** A transaction is committed when it has been open for this long. */
 const COMMIT_INTERVAL_MS = 5_000;
 const WAIT_MS = 100;
-/** In a batch with this attribute, the base timestamp is the delete horizon instead of the first record's timestamp. */
-const DELETE_HORIZON_BIT = 0x40;
 
 export interface TopicCopyOptions {
   readonly consumer: Consumer;
@@ -63,12 +49,6 @@ export interface TopicCopyOptions {
   readonly onGaps: (gaps: readonly Gap[]) => void;
 }
 
-interface CopyRange {
-  readonly partition: number;
-  readonly start: number;
-  readonly end: number;
-}
-
 export interface CopyProgress {
   readonly records: number;
   /** The next offset to copy, by source partition. */
@@ -81,16 +61,11 @@ export class TopicCopy {
   /** The first copied offset of each partition. */
   readonly #firsts: Map<number, number>;
   readonly #ends: Map<number, number> | undefined;
-  #writer: (BulkWriter & WholeBatchWriter) | undefined;
-  /** Small batches of one partition that are being merged. They are sent before any later batch. */
-  #merged: { readonly partition: number; readonly batch: MergedBatch } | undefined;
+  #forwarder: BatchForwarder | undefined;
+  #targetEnds: number[] = [];
   #inTransaction = false;
   #transactionStartMs = 0;
-  #roundRobin = 0;
   #selectionError: unknown;
-  /** Includes the records of the open transaction. */
-  records = 0;
-  bytes = 0;
   committed: CopyProgress;
   /** Set this to end the copy after committing the open transaction. */
   isStopped = false;
@@ -101,6 +76,15 @@ export class TopicCopy {
     this.#firsts = new Map([...options.copied].map(([partition, { first }]) => [partition, first]));
     this.#ends = options.ends && new Map(options.ends);
     this.committed = this.#progress();
+  }
+
+  /** Includes the records of the open transaction. */
+  get records(): number {
+    return this.#forwarder?.records ?? 0;
+  }
+
+  get bytes(): number {
+    return this.#forwarder?.bytes ?? 0;
   }
 
   /** The number of offsets that remain to be copied, or undefined if the copy has no end. */
@@ -130,11 +114,16 @@ export class TopicCopy {
   }
 
   async run(): Promise<void> {
-    const { consumer, producer, source, target } = this.#options;
+    const { consumer, producer, source, target, partitions, keepsPartitions } = this.#options;
     const open = [...this.#positions].filter(([partition, offset]) => offset < this.#endOf(partition));
     if (open.length === 0 && this.#ends !== undefined) return;
     consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
-    this.#writer = await producer.bulk(target, () => undefined);
+    this.#targetEnds = await this.#findTargetEnds();
+    const writer = await producer.bulk(target, ({ partition, baseOffset, count }) => {
+      // The transaction's marker will follow the last batch.
+      if (baseOffset >= 0) this.#targetEnds[partition] = baseOffset + count + 1;
+    });
+    this.#forwarder = new BatchForwarder(writer, { repartitionTo: keepsPartitions ? undefined : partitions });
     const stalls = new StallWatch(consumer.cluster);
     while (!this.isStopped && this.remaining !== 0) {
       const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
@@ -150,6 +139,18 @@ export class TopicCopy {
     if (this.#inTransaction) await this.#commit();
     this.committed = this.#progress();
     if (this.#selectionError !== undefined) throw this.#selectionError;
+  }
+
+  /** The ends are only for display, so an unavailable partition counts as empty. */
+  async #findTargetEnds(): Promise<number[]> {
+    const { producer, target: topic, partitions, group } = this.#options;
+    const places = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
+    if (group === undefined) return [];
+    const ends = await lookUpOffsets(producer.cluster, places, OffsetSpec.latest, {
+      what: 'offsets',
+      waits: BRIEF_WAITS,
+    });
+    return places.map(({ partition }) => numberOf(ends.get(partitionKey(topic, partition))) ?? 0);
   }
 
   #endOf(partition: number): number {
@@ -170,11 +171,12 @@ export class TopicCopy {
   }
 
   async #commit(): Promise<void> {
-    const { producer, target, partitions, group, onCommit } = this.#options;
-    this.#sendMerged();
+    const { producer, target, group, onCommit } = this.#options;
+    this.#forwarder?.flush();
+    await producer.flush();
     const ranges = new Map([...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at) }]));
     // Errors are ignored here because the commit reports them.
-    for (const [groupId, offsets] of group === undefined ? [] : progressOf(group, ranges, target, partitions)) {
+    for (const [groupId, offsets] of group === undefined ? [] : progressOf(group, ranges, target, this.#targetEnds)) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
     }
     await producer.commitTransaction();
@@ -219,18 +221,7 @@ export class TopicCopy {
     const { partition, records } = fetched;
     this.#skipTo(partition, fetched.offset);
     const end = this.#endOf(partition);
-    const batches: number[] = [];
-    // Collects batches without decoding records. Checksums are verified, because the batches will get new ones, and
-    // batches of aborted transactions are skipped.
-    visitRecords(
-      fetched,
-      true,
-      () => true,
-      (_, at) => {
-        if (baseOffsetAt(records, at) < end) batches.push(at);
-        return false;
-      },
-    );
+    const batches = committedBatches(fetched, end);
     this.#begin();
     const range = { partition, start: fetched.offset, end };
     const { selection } = this.#options;
@@ -240,7 +231,7 @@ export class TopicCopy {
         this.#positions.set(partition, Math.max(fetched.offset, baseOffsetAt(records, at)));
         return;
       }
-      if (selected?.size !== 0) await this.#copy(records, at, range, selected);
+      if (selected?.size !== 0) await this.#forwarder?.forward(records, at, range, selected);
     }
     this.#positions.set(partition, Math.min(end, fetched.nextOffset));
     consumer.recycle(fetched);
@@ -264,85 +255,4 @@ export class TopicCopy {
     }
     return selected;
   }
-
-  async #copy(records: Buffer, at: number, range: CopyRange, selected: ReadonlySet<number> | undefined): Promise<void> {
-    const isWhole = selected === undefined || selected.size === recordCountAt(records, at);
-    if (isWhole && this.#options.keepsPartitions && canSendUnchanged(records, at, range)) {
-      if (isWorthJoining(records, at)) await this.#join(range.partition, records, at);
-      else await this.#write(range.partition, records, at);
-      return;
-    }
-    for (const [partition, batch] of this.#rebuild(records, at, range, selected))
-      await this.#write(partition, batch, 0);
-  }
-
-  async #join(partition: number, records: Buffer, at: number): Promise<void> {
-    if (this.#merged?.partition === partition && this.#merged.batch.add(records, at)) return;
-    this.#sendMerged();
-    const writer = this.#writer as BulkWriter & WholeBatchWriter;
-    const size = mergedSizeBound(records, at);
-    let batch = writer.merged(size);
-    for (; batch === undefined; batch = writer.merged(size)) await writer.room();
-    this.#merged = { partition, batch };
-    batch.add(records, at);
-  }
-
-  #sendMerged(): void {
-    if (this.#merged === undefined) return;
-    const { partition, batch } = this.#merged;
-    this.#merged = undefined;
-    this.records += batch.count;
-    this.bytes += batch.end - batch.start;
-    (this.#writer as WholeBatchWriter).sendMerged(partition, batch);
-  }
-
-  async #write(partition: number, batch: Buffer, at: number): Promise<void> {
-    this.#sendMerged();
-    const writer = this.#writer as BulkWriter & WholeBatchWriter;
-    while (!writer.whole(partition, batch, at)) await writer.room();
-    this.records += recordCountAt(batch, at);
-    this.bytes += batchSizeAt(batch, at);
-  }
-
-  /** Re-encodes the records within the range as new batches, one for each target partition. */
-  #rebuild(
-    records: Buffer,
-    at: number,
-    { partition, start, end }: CopyRange,
-    selected: ReadonlySet<number> | undefined,
-  ): Map<number, Buffer> {
-    const { keepsPartitions, partitions } = this.#options;
-    const codec = codecAt(records, at);
-    const builders = new Map<number, BatchBuilder>();
-    const keylessPartition = this.#roundRobin++ % partitions;
-    const cursor = RecordCursor.open(records, at);
-    while (cursor.next()) {
-      if (cursor.offset < start || cursor.offset >= end || selected?.has(cursor.offset) === false) continue;
-      const { key, value, headers, timestamp } = cursor;
-      const to = keepsPartitions
-        ? partition
-        : key === null
-          ? keylessPartition
-          : partitionForKey(key, 0, key.length, partitions);
-      let builder = builders.get(to);
-      if (builder === undefined) {
-        builder = new BatchBuilder({ compression: codec });
-        builders.set(to, builder);
-      }
-      builder.append({ key, value, headers, timestamp });
-    }
-    return new Map([...builders].map(([to, builder]) => [to, builder.seal()]));
-  }
-}
-
-/** Brokers reject batches that have offset gaps or broker-assigned timestamps, so such batches must be rebuilt. */
-function canSendUnchanged(
-  records: Buffer,
-  at: number,
-  { start, end }: { readonly start: number; readonly end: number },
-): boolean {
-  if (baseOffsetAt(records, at) < start || lastOffsetAt(records, at) >= end) return false;
-  if (isLogAppendTimeAt(records, at) || ((records[at + ATTRIBUTES_AT + 1] as number) & DELETE_HORIZON_BIT) !== 0)
-    return false;
-  return recordCountAt(records, at) === lastOffsetDeltaAt(records, at) + 1;
 }

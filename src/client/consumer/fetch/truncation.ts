@@ -5,6 +5,7 @@
 
 import { api } from '../../../network/api.ts';
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {
   type OffsetForLeaderEpochResponse,
   offsetForLeaderEpochRequest,
@@ -75,11 +76,15 @@ function compareEndOffset(result: EpochEndOffset, position: OffsetAndEpoch): Ver
   return { cutAt: { offset: result.endOffset, leaderEpoch: result.leaderEpoch } };
 }
 
+/** The leader's epochs show that the log has diverged, even if it has grown past the position since. */
+export class TruncationError extends KafkaError {}
+
 export function truncated(state: TopicPartitionState, cutAt: OffsetAndEpoch | undefined): Error {
   const { topic, partition, position } = state;
   const where = cutAt === undefined ? 'an unknown offset' : `offset ${cutAt.offset}`;
-  return toKafkaError(
+  return new TruncationError(
     ErrorCode.OFFSET_OUT_OF_RANGE,
     `The log of ${topic}-${partition} was truncated at ${where}, and the position is ${position?.offset} of epoch ${position?.leaderEpoch}`,
+    { topic, partition },
   );
 }
