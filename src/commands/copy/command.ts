@@ -36,8 +36,8 @@ import type { Shown } from '../../console/show/shown.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { connectTarget, type TargetCluster } from '../target-cluster.ts';
 import { copyTable, FILTER_DECODING } from './options.ts';
-import { connectTarget, type TargetCluster } from './target-cluster.ts';
 
 const CONSUMER_SETTINGS = { readCommitted: true, partitionMaxBytes: 1 << 20 };
 const DECODING_NAMES = FILTER_DECODING.flatMap(({ names }) => names.map((name) => name.replace(/^-+/, '')));
@@ -73,7 +73,7 @@ export default class Copy extends Command<Summary> {
       throw usageError(`--${unused} requires --where`, 'kts copy always writes the stored bytes');
     const source = { topics: [names.from], clientId: 'kts-copy', settings: CONSUMER_SETTINGS, isRaw };
     await withRecordReader(this, source, async (reader) => {
-      const other = await connectTarget(this.context, this.options);
+      const other = await connectTarget(this.context, this.options, 'kts-copy');
       try {
         await this.#copy(reader, names, other ?? { cluster: reader.browser.consumer.cluster, settings: {} });
       } finally {

@@ -9,6 +9,7 @@ import {
   flag,
   HELP,
   SUMMARY_OUTPUT,
+  TARGET_CLIENT,
   tool,
   VERSION,
   value,
@@ -36,11 +37,7 @@ export const copyTable = tool({
     value('--to-bootstrap-server', 'HOST:PORT,…', 'the brokers of the target cluster (default: the source cluster)', {
       ktsOnly: true,
     }),
-    value('--to-command-config', 'FILE', 'a file of client properties for the target cluster', {
-      type: 'file',
-      ktsOnly: true,
-    }),
-    value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
+    ...TARGET_CLIENT,
     ...FILTER_DECODING,
     DRY_RUN,
     SUMMARY_OUTPUT,

@@ -153,7 +153,14 @@ export default class TailSource extends Command<Preview> {
   async #serveMetrics(status: () => CollectorStatus | undefined) {
     const address = this.options.value('metrics');
     if (address === undefined) return undefined;
-    const listener = await (await import('./metrics.ts')).serveMetrics(address, status);
+    const [{ serveMetrics }, { metricsText }] = await Promise.all([
+      import('../serve-metrics.ts'),
+      import('./metrics.ts'),
+    ]);
+    const listener = await serveMetrics(address, () => {
+      const current = status();
+      return current && metricsText(current);
+    });
     this.#report(`metrics: http://${addressText(listener)}/metrics`);
     return listener;
   }

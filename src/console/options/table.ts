@@ -230,6 +230,14 @@ export const COMMAND_CONFIG = value(
   'a client properties file, for example with TLS or SASL settings',
   { type: 'file' },
 );
+/** For commands that also connect to a second cluster. */
+export const TARGET_CLIENT: readonly OptionRow[] = [
+  value('--to-command-config', 'FILE', 'a file of client properties for the target cluster', {
+    type: 'file',
+    ktsOnly: true,
+  }),
+  value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
+];
 export const SCHEMA_REGISTRY = value('--schema-registry', 'URL', 'the schema registry, such as http://localhost:8081', {
   ktsOnly: true,
 });

@@ -1,25 +1,27 @@
 /** Connects to the target cluster that --to-bootstrap-server, --to-command-config or --to-profile selects. */
 
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { ProducerSettings } from '../../client/producer/settings.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { profileNamed } from '../../console/connection/profiles.ts';
-import { profileProperties, profileServers } from '../../console/connection/target.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { producerPlan } from '../../console/producer/producer-settings.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { ProducerSettings } from '../client/producer/settings.ts';
+import type { CommandContext } from '../console/command.ts';
+import { usageError } from '../console/command-error.ts';
+import { connect } from '../console/connection/connect.ts';
+import { profileNamed } from '../console/connection/profiles.ts';
+import { profileProperties, profileServers } from '../console/connection/target.ts';
+import { readPropertiesFile } from '../console/files/properties-file.ts';
+import type { ParsedOptions } from '../console/parser/parsed-options.ts';
+import { producerPlan } from '../console/producer/producer-settings.ts';
 
 export interface TargetCluster {
   readonly cluster: ClusterClient;
   readonly settings: Partial<ProducerSettings>;
+  readonly properties?: ReadonlyMap<string, string>;
 }
 
 /** Returns undefined if the options do not name another cluster. */
 export async function connectTarget(
   context: CommandContext,
   options: ParsedOptions,
+  clientId: string,
 ): Promise<TargetCluster | undefined> {
   const name = options.value('to-profile');
   const profile = name === undefined ? undefined : profileNamed(context, name);
@@ -41,5 +43,5 @@ export async function connectTarget(
   context.addressSources?.set(bootstrap, { addresses: bootstrap, origin });
   const { checked, settings } = await producerPlan(context, properties);
   const { batchBytes: _, ...others } = settings;
-  return { cluster: connect(context, { bootstrap, clientId: 'kts-copy', checked }), settings: others };
+  return { cluster: connect(context, { bootstrap, clientId, checked }), settings: others, properties };
 }
