@@ -36,6 +36,7 @@ import { leaderElectionTable } from './leader-election/options.ts';
 import { logDirsTable } from './log-dirs/options.ts';
 import { metadataQuorumTable } from './metadata-quorum/options.ts';
 import { metadataShellTable } from './metadata-shell/options.ts';
+import { mirrorTable } from './mirror/options.ts';
 import { producerPerfTestTable } from './producer-perf-test/options.ts';
 import { profileTable } from './profile/options.ts';
 import { readyTable } from './ready/options.ts';
@@ -78,6 +79,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   exportTable,
   generateTable,
   chaosTable,
+  mirrorTable,
   importTable,
   tailSourceTable,
   flumeNgTable,

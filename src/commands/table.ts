@@ -14,6 +14,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   export: () => import('./export/command.ts'),
   import: () => import('./import/command.ts'),
   generate: () => import('./generate/command.ts'),
+  mirror: () => import('./mirror/command.ts'),
   chaos: () => import('./chaos/command.ts'),
   'tail-source': () => import('./tail-source/command.ts'),
   'flume-ng': () => import('./flume-ng/command.ts'),

@@ -24,7 +24,7 @@ const PROGRAMS: readonly JavaProgram[] = [
     scripts: ['connect-mirror-maker', 'kafka-mirror-maker', 'mirror-maker'],
     classes: ['org.apache.kafka.connect.mirror.MirrorMaker', 'kafka.tools.MirrorMaker'],
     why: 'MirrorMaker is built on Kafka Connect and is not part of kts',
-    instead: 'use kts copy to copy topics within or between clusters',
+    instead: 'use kts mirror to keep another cluster in step, or kts copy for one topic',
   },
   {
     scripts: ['trogdor'],

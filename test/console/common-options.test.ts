@@ -47,6 +47,7 @@ const RULES: readonly Rule[] = [
     exceptions: {
       ...each('it starts or stops nodes', 'server-start', 'server-stop', 'cluster start', 'cluster stop'),
       ...each('it starts a cluster of its own', 'chaos'),
+      ...each('it needs only the target cluster', 'mirror cutover', 'mirror offsets'),
       ...each('it needs a shell on each host', 'cluster init', 'cluster restart', 'cluster rolling-restart'),
       ...each('it needs a shell on each host', 'cluster logs', 'cluster exec'),
       ...each('it works on local files', 'dump-log', 'ui-access', 'shims', 'certificates create', 'certificates show'),
@@ -70,7 +71,7 @@ const RULES: readonly Rule[] = [
     appliesTo: () => true,
     exceptions: {
       ...each('it always prints JSON', 'export', 'schemas export', ...VERIFIABLE),
-      ...each('it runs a server', 'server-start', 'ui', 'schema-registry'),
+      ...each('it runs a server', 'mirror run', 'server-start', 'ui', 'schema-registry'),
       ...each('it prints no result', 'console-producer', 'shims'),
       ...each('it prints a script', 'completion'),
       ...each('--output names a topic, and --report writes JSON', 'chaos'),
@@ -94,6 +95,7 @@ const RULES: readonly Rule[] = [
       ...each('it can follow new records', 'tail', 'grep', 'console-consumer', 'console-share-consumer'),
       ...each('it measures one run', 'producer-perf-test', 'consumer-perf-test', 'share-consumer-perf-test'),
       ...each('it measures one run', 'e2e-latency'),
+      ...each('it reads every record', 'mirror verify'),
       ...each('it waits by itself', 'ready', 'cluster doctor'),
       ...each('it is interactive', 'metadata-shell'),
       ...each('its result does not change', 'cluster cluster-id', 'schemas check', 'schemas diff'),
@@ -129,6 +131,7 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   'delete-records': 't:0:0',
   grep: 'x t',
   copy: 't u',
+  ...each('--to-bootstrap-server target:9092', 'mirror run', 'mirror status', 'mirror verify'),
   sql: 'select*from(t)',
   apply: '--export',
 };

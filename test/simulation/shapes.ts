@@ -48,7 +48,15 @@ export interface Cluster {
   readonly transactionProtocol: 1 | 2;
 }
 
-export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded, expires = false): Cluster {
+/** A second cluster on the same network needs its own `identity`. */
+export function buildCluster(
+  network: SimNetwork,
+  shape: Shape,
+  random: Seeded,
+  expires = false,
+  identity?: { hostPrefix: string; clusterId: string },
+): Cluster {
+  const hostOf = (id: number) => `${identity?.hostPrefix ?? 'n'}${id}`;
   const members = MEMBERS[shape];
   const flushEach = shape === 'one' ? random.chance(0.8) : random.chance(0.4);
   const common = commonProperties(random, shape);
@@ -58,19 +66,25 @@ export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded, 
   if (expires) common['log.retention.check.interval.ms'] = '700';
   const controllers = members.filter(({ roles }) => roles !== 'broker');
   const voters = controllers.filter(({ joins }) => joins !== true);
-  const addresses = controllers.map(({ id }) => `n${id}:9093`).join(',');
-  const first = voters.map(({ id }) => `${id}@n${id}:9093:${randomUuid((size) => random.bytes(size))}`).join(',');
+  const addresses = controllers.map(({ id }) => `${hostOf(id)}:9093`).join(',');
+  const first = voters
+    .map(({ id }) => `${id}@${hostOf(id)}:9093:${randomUuid((size) => random.bytes(size))}`)
+    .join(',');
   if (shape === 'dynamic') {
     common['controller.quorum.bootstrap.servers'] = addresses;
     common['controller.quorum.auto.join.enable'] = String(random.chance(0.5));
-  } else common['controller.quorum.voters'] = voters.map(({ id }) => `${id}@n${id}:9093`).join(',');
+  } else common['controller.quorum.voters'] = voters.map(({ id }) => `${id}@${hostOf(id)}:9093`).join(',');
   const directories = random.chance(0.3) ? ['/data', '/more'] : ['/data'];
   const transactionVersion = random.pick([0, 1, 2, 2, 2]);
   const features = [`transaction.version=${transactionVersion}`];
   const nodes = members.map(({ id, roles, joins }) => {
     const quorum = shape !== 'dynamic' ? {} : joins ? { noInitialControllers: true } : { initialControllers: first };
-    const properties = { ...common, ...ownProperties(id, roles, directories) };
-    return new SimNode(network.host(`n${id}`), properties, { ...quorum, features });
+    const properties = { ...common, ...ownProperties(id, hostOf(id), roles, directories) };
+    return new SimNode(network.host(hostOf(id)), properties, {
+      ...quorum,
+      features,
+      ...(identity && { clusterId: identity.clusterId }),
+    });
   });
   const brokers = nodes.filter((_, i) => members[i]?.roles !== 'controller');
   return {
@@ -87,10 +101,15 @@ export function buildCluster(network: SimNetwork, shape: Shape, random: Seeded, 
   };
 }
 
-function ownProperties(id: number, roles: Member['roles'], directories: readonly string[]): Record<string, string> {
+function ownProperties(
+  id: number,
+  host: string,
+  roles: Member['roles'],
+  directories: readonly string[],
+): Record<string, string> {
   const listeners = [
-    ...(roles === 'controller' ? [] : [`PLAINTEXT://n${id}:9092`]),
-    ...(roles === 'broker' ? [] : [`CONTROLLER://n${id}:9093`]),
+    ...(roles === 'controller' ? [] : [`PLAINTEXT://${host}:9092`]),
+    ...(roles === 'broker' ? [] : [`CONTROLLER://${host}:9093`]),
   ];
   return {
     'process.roles': roles,

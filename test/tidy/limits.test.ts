@@ -39,6 +39,7 @@ import {
   MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
 import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
+import { MAX_STATUS_PROBLEMS } from '../../src/mirror/run/session.ts';
 import { MAX_WAITING as CONNECTION_RATES_MAX_WAITING } from '../../src/network/quotas/connection-rates.ts';
 import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
 import {
@@ -370,6 +371,12 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Entries in the request log, one for each request and one for each of its partitions | ${count(MAX_LOG_ENTRIES)} | The oldest are dropped, and a query that may have missed one fails. |
 | Request to the control API | ${size(MAX_CONTROL_BODY_BYTES)} | The request fails with status 413. |
 | Input records per second of a chaos run | ${count(MAX_CHAOS_RATE)} | The run does not start. |
+
+## Mirroring
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Problems in the status of a mirror | ${count(MAX_STATUS_PROBLEMS)} | The least severe are only counted, and are in the output of \`mirror run\`. |
 
 ## Metrics
 

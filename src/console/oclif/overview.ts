@@ -20,7 +20,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
       ['topics --create orders', 'create, --list or --describe; also kts generate'],
       ['console-producer orders', 'send stdin; kts console-consumer reads records'],
       ['tail -f orders', 'follow records; search with kts grep, kts sql'],
-      ['copy orders backup', 'copy a topic; see also kts export, kts import'],
+      ['copy orders backup', 'also kts mirror, kts export, kts import'],
     ],
   },
   {

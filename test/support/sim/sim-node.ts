@@ -30,7 +30,7 @@ export class SimNode {
   constructor(
     host: SimHost,
     properties: Readonly<Record<string, string>>,
-    format: Partial<typeof NO_FORMAT_OPTIONS> = {},
+    format: Partial<typeof NO_FORMAT_OPTIONS & { clusterId: string }> = {},
   ) {
     this.host = host;
     this.config = BrokerConfig.from(new Map(Object.entries(properties)));

@@ -9,7 +9,7 @@ export const TIMEOUT_MS = 60_000;
 export const BRIEFLY = { timeoutMs: 200 };
 const RETRY = { initialRetryTime: 20, maxRetryTime: 200, retries: 100 };
 
-export const eventually = <T>(read: () => T) => expect.poll(read, { timeout: TIMEOUT_MS, interval: 10 });
+export const eventually = <T>(read: () => T) => expect.poll(() => read(), { timeout: TIMEOUT_MS, interval: 10 });
 export const valuesOf = (records: readonly { value: string | null }[]) => records.map(({ value }) => value);
 
 export async function sharedCluster(options: ClusterOptions) {

@@ -1,0 +1,124 @@
+/** `kts mirror run` and `kts mirror cutover`. */
+import { addressText } from '../../base/address-text.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
+import type { StopReason } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { connectRegistry, optionsOf } from '../../console/connection/registry.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
+import { cutOver } from '../../mirror/cutover.ts';
+import { Mirror } from '../../mirror/mirror.ts';
+import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions, type Selection } from '../../mirror/settings.ts';
+import type { ListenerHandle } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
+import { durationOf, type Invocation, type Result, report } from './invocation.ts';
+
+/** How long a stop waits for the last commit. */
+const STOP_MS = 5_000;
+
+function selectionOf({ options }: Invocation): Selection {
+  const [topics, groups] = [options.words, options.values('group')];
+  return {
+    topics: topics.length === 0 ? EVERYTHING.topics : topics,
+    excludedTopics: options.values('exclude-topic'),
+    groups: groups.length === 0 ? EVERYTHING.groups : groups,
+    excludedGroups: options.values('exclude-group'),
+  };
+}
+
+async function registriesOf({ context, options, target }: Invocation): Promise<MirrorOptions['registries']> {
+  const url = options.value('to-schema-registry');
+  if (url === undefined) {
+    if (options.has('schema-registry'))
+      throw usageError(
+        '--schema-registry requires --to-schema-registry',
+        'name the registry that receives the schemas',
+      );
+    return undefined;
+  }
+  const source = await connectRegistry(context);
+  if (source === undefined)
+    throw usageError('--to-schema-registry requires --schema-registry', 'name the registry of the source');
+  const { RegistryClient } = await import('../../schemas/registry-client.ts');
+  return { source, target: new RegistryClient(await optionsOf(context, url, target.properties ?? new Map())) };
+}
+
+async function serve(invocation: Invocation, mirror: Mirror): Promise<ListenerHandle | undefined> {
+  const address = invocation.options.value('metrics');
+  if (address === undefined) return undefined;
+  const [{ serveMetrics }, { metricsText }] = await Promise.all([
+    import('../serve-metrics.ts'),
+    import('./metrics.ts'),
+  ]);
+  const listener = await serveMetrics(address, () => metricsText(mirror));
+  report(invocation, `metrics: http://${addressText(listener)}/metrics`);
+  return listener;
+}
+
+export async function run(invocation: Invocation): Promise<Result> {
+  const { context, options, name, target } = invocation;
+  const replicationFactor = options.integer('replication-factor');
+  if (replicationFactor !== undefined && replicationFactor < 1)
+    throw usageError('--replication-factor must be 1 or greater');
+  const commitMs = durationOf(invocation, 'commit-interval');
+  if (commitMs > DEFAULT_INTERVALS.syncMs)
+    throw usageError(`--commit-interval must be at most ${DEFAULT_INTERVALS.syncMs / 1000}s`);
+  const mirror = new Mirror({
+    ...{ name, replicationFactor, selection: selectionOf(invocation), registries: await registriesOf(invocation) },
+    ...{ source: await invocation.connectSource(), target: target.cluster, producer: target.settings },
+    ...{ hasAcls: options.has('acls'), appends: options.has('append'), resumes: options.has('resume') },
+    intervals: { ...DEFAULT_INTERVALS, commitMs },
+    report: (line) => report(invocation, line),
+  });
+  const metrics = await serve(invocation, mirror);
+  const abandoned = Promise.withResolvers<'abandoned'>();
+  let stopReason: StopReason | undefined;
+  const release = context.onStop((reason) => {
+    stopReason = reason;
+    mirror.isStopping = true;
+    void pause(context.runtime, STOP_MS, { unref: true }).then(() => abandoned.resolve('abandoned'));
+  });
+  try {
+    const phase = await Promise.race([mirror.run(), abandoned.promise]);
+    if (phase === 'abandoned') report(invocation, 'the target does not respond, so the last records stay uncommitted');
+    const copied = `after copying ${counted(mirror.totals.records, 'record')}`;
+    report(
+      invocation,
+      phase === 'cut-over' ? `cut over ${copied}` : `stopped ${copied}; run the same command again to resume`,
+    );
+    return { lines: [], exitCode: phase === 'cut-over' ? EXIT.ok : stopExitCode(stopReason, EXIT.ok) };
+  } finally {
+    release();
+    await metrics?.close();
+  }
+}
+
+export async function cutover(invocation: Invocation): Promise<Result> {
+  const { context, name, target } = invocation;
+  const [quietMs, timeoutMs] = [durationOf(invocation, 'quiet-for'), durationOf(invocation, 'timeout')];
+  if (timeoutMs <= quietMs) throw usageError('--timeout must be longer than --quiet-for');
+  let isCancelled = false;
+  const release = context.onStop(() => {
+    isCancelled = true;
+  });
+  const onWaiting = (reason: string) => report(invocation, `waiting for ${reason}`);
+  const { atMs, groups, problems, wasFinished } = await cutOver(target.cluster, {
+    name,
+    quietMs,
+    timeoutMs,
+    onWaiting,
+    isCancelled: () => isCancelled,
+  }).finally(release);
+  const isComplete = problems.every(({ kind }) => kind === 'note');
+  const what = isComplete ? 'all records' : 'the records that still existed';
+  const at = new Date(atMs).toISOString();
+  const lines = [
+    wasFinished
+      ? `Already cut over at ${at}. kts mirror status shows whether the source has had records since then.`
+      : `Cut over at ${at}. The target has ${what}, and the offsets of ${counted(groups, 'group')}.`,
+    ...problems.map(({ kind, text }) => `  ${kind}: ${printable(text)}`),
+  ];
+  const data = { name, cutOverAt: at, alreadyCutOver: wasFinished, complete: isComplete, groups, problems };
+  return { lines, shown: { data, sheets: [] }, exitCode: isComplete ? EXIT.ok : EXIT.partial };
+}

@@ -1,0 +1,117 @@
+/** Reports how far a mirror is behind. The positions come from the target, so they are known while the source is down. */
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { type Problem, reasonOf } from '../problems.ts';
+import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
+import { EVERYTHING, topicSelector } from '../settings.ts';
+import { MirroredPartition } from '../state/mirrored-partition.ts';
+import type { MirrorState } from '../state/state.ts';
+import { StateReader } from '../state/state-topic.ts';
+
+/** A running mirror writes its status every few seconds. */
+const SILENT_MS = 30_000;
+
+export interface PartitionStatus {
+  readonly topic: string;
+  readonly partition: number;
+  /** The next source offset to copy. */
+  readonly position: number;
+  /** In offsets, which include transaction markers and aborted records. Null if it is unknown. */
+  readonly lag: number | null;
+  /** The age of the next record to copy, by its timestamp. Null if it is unknown. */
+  readonly lagMs: number | null;
+}
+
+export interface MirrorStatus {
+  readonly name: string;
+  /** `silent` means that the mirror has not stopped cleanly and has not reported lately. */
+  readonly phase: 'running' | 'silent' | 'stopped' | 'cut-over';
+  readonly reportedAtMs: number | null;
+  readonly delivery: 'exactly-once' | 'at-least-once' | null;
+  /** The number of groups whose offsets were in step at that time. */
+  readonly groups: number | null;
+  readonly partitions: readonly PartitionStatus[];
+  readonly problems: readonly Problem[];
+  /** Why lags are unknown. */
+  readonly unknown: readonly string[];
+}
+
+/** Returns the partitions of the topics that the mirror's latest run has selected. */
+export function selectedPartitions(state: MirrorState): MirroredPartition[] {
+  const isSelected = topicSelector(state.get('status')?.selection ?? EVERYTHING);
+  return state
+    .names('topic')
+    .filter(isSelected)
+    .sort()
+    .flatMap((topic) => MirroredPartition.loadAll(state, topic));
+}
+
+/** Names the selected topics of the source that the state does not cover. `topics` must be the client's latest listing. */
+export function unstartedTopics(source: ClusterClient, topics: readonly ListedTopic[], state: MirrorState): string[] {
+  const isSelected = topicSelector(state.get('status')?.selection ?? EVERYTHING);
+  const isStarted = (name: string) =>
+    state.get('partition', name, (source.metadata.topic(name)?.partitions.length ?? 1) - 1) !== undefined;
+  const unstarted = topics.filter(({ name, isInternal }) => !isInternal && isSelected(name) && !isStarted(name));
+  return unstarted.map(({ name }) => `${name} has partitions that the mirror has not started to copy`);
+}
+
+export async function mirrorStatus(source: ClusterClient, target: ClusterClient, name: string): Promise<MirrorStatus> {
+  const state = await (await StateReader.open(target, name)).readAll();
+  const status = state.get('status');
+  const isSilent =
+    status === undefined || (status.phase === 'running' && target.runtime.clock.nowMs() - status.atMs > SILENT_MS);
+  const unknown = new Set<string>();
+  const stored = selectedPartitions(state);
+  const lags = await measureLags(source, state, stored, unknown).catch((error: unknown) => {
+    unknown.add(`the source cannot be read: ${reasonOf(error)}`);
+    return [];
+  });
+  return {
+    name,
+    phase: isSilent ? 'silent' : status.phase,
+    reportedAtMs: status?.atMs ?? null,
+    delivery: status === undefined ? null : status.isTransactional ? 'exactly-once' : 'at-least-once',
+    groups: status?.groups ?? null,
+    partitions: stored.map(({ topic, partition, next }, at) => ({
+      topic,
+      partition,
+      position: next,
+      ...(lags[at] ?? UNKNOWN),
+    })),
+    problems: status?.problems ?? [],
+    unknown: [...unknown],
+  };
+}
+
+const UNKNOWN = { lag: null, lagMs: null };
+
+async function measureLags(
+  source: ClusterClient,
+  state: MirrorState,
+  stored: readonly MirroredPartition[],
+  unknown: Set<string>,
+): Promise<Pick<PartitionStatus, 'lag' | 'lagMs'>[]> {
+  const topics = await listTopics(source);
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  for (const text of unstartedTopics(source, topics, state)) unknown.add(text);
+  const isPresent = ({ topic }: MirroredPartition) => ids.get(topic) === state.get('topic', topic)?.sourceId;
+  const present = stored.filter(isPresent);
+  const [ends, stable] = [await findBounds(source, present, 'end'), await findBounds(source, present, 'stable')];
+  return mapConcurrently(stored, async (one) => {
+    try {
+      if (!isPresent(one))
+        throw new Error(`${one.topic} was deleted or recreated in the source, or the source is another cluster`);
+      const lag = offsetIn(ends, one) - one.next;
+      if (lag < 0 || one.stop?.reason === 'truncated') throw new Error(`${one.key} was truncated in the source`);
+      const record = await firstRecord(source, one, one.next, offsetIn(stable, one));
+      if (record !== undefined && record.timestamp >= 0)
+        return { lag, lagMs: Math.max(0, source.runtime.clock.nowMs() - record.timestamp) };
+      // The age of records after an open transaction cannot be read.
+      return { lag, lagMs: record === undefined && offsetIn(stable, one) >= offsetIn(ends, one) ? 0 : null };
+    } catch (error) {
+      unknown.add(reasonOf(error));
+      return UNKNOWN;
+    }
+  });
+}

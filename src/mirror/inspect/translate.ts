@@ -1,0 +1,53 @@
+/** Translates offsets that programs such as Flink and Spark store themselves. It needs only the target. */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { findBounds, offsetIn } from '../read-range.ts';
+import { COPY_AGAIN, MirroredPartition } from '../state/mirrored-partition.ts';
+import { StateReader } from '../state/state-topic.ts';
+
+export interface SourceOffset extends TopicPartition {
+  /** The offset of the next record to read. Spark's -1 for the end and -2 for the start stay as they are. */
+  readonly offset: number;
+}
+
+export interface Translation extends SourceOffset {
+  readonly targetOffset: number;
+  /** False if the mirror has not reached the offset. `targetOffset` is then the end of the copy. */
+  readonly isCopied: boolean;
+}
+
+export async function translateOffsets(
+  target: ClusterClient,
+  name: string,
+  offsets: readonly SourceOffset[],
+): Promise<Translation[]> {
+  const state = await (await StateReader.open(target, name)).read('progress');
+  const ids = new Map((await listTopics(target)).map((topic) => [topic.name, topic.id]));
+  const found = offsets.map((given) => {
+    const { topic, partition } = given;
+    const stored = MirroredPartition.load(state, topic, partition);
+    if (stored === undefined || state.get('topic', topic)?.targetId !== ids.get(topic)) {
+      const hint = 'kts mirror status lists its partitions';
+      throw new KtsError(`the mirror '${name}' has no copy of ${topic}-${partition}`, {
+        hint,
+        exitCode: EXIT.notFound,
+      });
+    }
+    if (stored.stop?.reason === 'truncated')
+      throw new KtsError(`${stored.key} was truncated in the source, so its offsets are ambiguous`, {
+        hint: COPY_AGAIN,
+      });
+    return { given, stored };
+  });
+  const starts = await findBounds(target, offsets, 'start');
+  return found.map(({ given, stored }) => {
+    stored.targetStart = offsetIn(starts, stored);
+    return {
+      ...given,
+      targetOffset: given.offset < 0 ? given.offset : stored.translate(given.offset),
+      isCopied: given.offset <= stored.next,
+    };
+  });
+}

@@ -1,0 +1,150 @@
+/** Compares both clusters record by record, up to the mirror's position. */
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { ConsumerRecord } from '../../client/consumer/record.ts';
+import { reasonOf } from '../problems.ts';
+import { boundOf, readRange } from '../read-range.ts';
+import type { MirroredPartition } from '../state/mirrored-partition.ts';
+import type { OffsetMap } from '../state/offset-map.ts';
+import { StateReader } from '../state/state-topic.ts';
+import { readConfigs, valueIn } from '../sync/configs.ts';
+import { selectedPartitions, unstartedTopics } from './status.ts';
+
+const CONCURRENCY = 4;
+
+export interface PartitionComparison {
+  readonly topic: string;
+  readonly partition: number;
+  equal: number;
+  /** Records that are changed, missing or extra in the target. */
+  different: number;
+  /** Records that only one side still has, because of retention or compaction on the other. */
+  oneSided: number;
+  /** Source offsets after the mirror's position, which were not compared. */
+  pending: number;
+  firstDifference: string | null;
+}
+
+export interface Comparison {
+  readonly partitions: readonly PartitionComparison[];
+  /** The topics and partitions that could not be compared, with the reasons. */
+  readonly incomplete: readonly string[];
+}
+
+interface Side {
+  readonly cluster: ClusterClient;
+  readonly isCompacted: boolean;
+}
+
+const isSame = (a: Uint8Array | null, b: Uint8Array | null): boolean => (a && b ? Buffer.compare(a, b) === 0 : a === b);
+
+function differenceOf(a: ConsumerRecord, b: ConsumerRecord): string | undefined {
+  if (!isSame(a.key, b.key)) return 'key';
+  if (!isSame(a.value, b.value)) return 'value';
+  if (a.timestamp !== b.timestamp) return 'timestamp';
+  const hasHeaders = a.headers.every(
+    ({ key, value }, at) => key === b.headers[at]?.key && isSame(value, b.headers[at].value),
+  );
+  return hasHeaders && a.headers.length === b.headers.length ? undefined : 'set of headers';
+}
+
+/** Returns a function that maps ascending source offsets, and gives undefined for one that the mapping does not have. */
+function walk(map: OffsetMap): (offset: number) => number | undefined {
+  const runs = map.runs();
+  let run = runs.next().value;
+  return (offset) => {
+    while (run !== undefined && run.source + run.count <= offset) run = runs.next().value;
+    return run !== undefined && run.source <= offset ? run.target + offset - run.source : undefined;
+  };
+}
+
+async function* recordsOf(...range: Parameters<typeof readRange>): AsyncGenerator<ConsumerRecord, undefined> {
+  for await (const records of readRange(...range)) yield* records;
+  return undefined;
+}
+
+async function comparePartition(stored: MirroredPartition, source: Side, target: Side): Promise<PartitionComparison> {
+  const { topic, partition, next, map } = stored;
+  const result: PartitionComparison = {
+    topic,
+    partition,
+    equal: 0,
+    different: 0,
+    oneSided: 0,
+    pending: 0,
+    firstDifference: null,
+  };
+  const differs = (text: string): void => {
+    result.different++;
+    result.firstDifference ??= text;
+  };
+  const starts = new Map<Side, number>();
+  /** Retention may advance during the comparison, so an offset above the known start is looked up again. */
+  const isDeleted = async (side: Side, offset: number): Promise<boolean> => {
+    if (side.isCompacted) return true;
+    if (result.different === 0 && offset >= (starts.get(side) ?? 0))
+      starts.set(side, await boundOf(side.cluster, stored, 'start'));
+    return offset < (starts.get(side) ?? 0);
+  };
+  for (const side of [source, target]) starts.set(side, await boundOf(side.cluster, stored, 'start'));
+  const { source: firstSource, target: firstTarget } = map.chunks[0] ?? { source: 0, target: 0 };
+  const [toTarget, toSource] = [walk(map), walk(map.inverted())];
+  const copies = recordsOf(target.cluster, stored, firstTarget, map.targetEnd);
+  try {
+    let copy = (await copies.next()).value;
+    const skipCopiesBefore = async (offset: number): Promise<void> => {
+      for (; copy !== undefined && copy.offset < offset; copy = (await copies.next()).value) {
+        const origin = toSource(copy.offset);
+        if (origin !== undefined && (await isDeleted(source, origin))) result.oneSided++;
+        else differs(`offset ${copy.offset} of the target is not in the source`);
+      }
+    };
+    for await (const records of readRange(source.cluster, stored, 0, next)) {
+      for (const record of records) {
+        const expected = toTarget(record.offset);
+        if (expected !== undefined && copy !== undefined && copy.offset < expected) await skipCopiesBefore(expected);
+        if (copy !== undefined && copy.offset === expected) {
+          const part = differenceOf(record, copy);
+          if (part === undefined) result.equal++;
+          else differs(`offset ${record.offset} has a different ${part} at offset ${expected} of the target`);
+          copy = (await copies.next()).value;
+        } else if (expected === undefined ? record.offset < firstSource : await isDeleted(target, expected))
+          result.oneSided++;
+        else differs(`offset ${record.offset} is missing in the target`);
+      }
+    }
+    await skipCopiesBefore(Number.POSITIVE_INFINITY);
+  } finally {
+    await copies.return(undefined);
+  }
+  result.pending = Math.max(0, (await boundOf(source.cluster, stored, 'end')) - next);
+  return result;
+}
+
+export async function verifyMirror(source: ClusterClient, target: ClusterClient, name: string): Promise<Comparison> {
+  const state = await (await StateReader.open(target, name)).readAll();
+  const [sources, targets] = await Promise.all([listTopics(source), listTopics(target)]);
+  const ids = new Set([...sources, ...targets].map((topic) => `${topic.name} ${topic.id}`));
+  const incomplete = unstartedTopics(source, sources, state);
+  const sideOf = async (cluster: ClusterClient, topic: string): Promise<Side> => ({
+    cluster,
+    isCompacted: valueIn(await readConfigs(cluster, topic), 'cleanup.policy')?.includes('compact') === true,
+  });
+  const compare = async (one: MirroredPartition): Promise<PartitionComparison[]> => {
+    const { sourceId, targetId } = state.get('topic', one.topic) ?? {};
+    try {
+      if (![sourceId, targetId].every((id) => ids.has(`${one.topic} ${id}`)))
+        throw new Error('its topic was deleted or recreated, or the source is another cluster');
+      if (one.stop?.reason === 'truncated') throw new Error('it was truncated in the source');
+      return [await comparePartition(one, await sideOf(source, one.topic), await sideOf(target, one.topic))];
+    } catch (error) {
+      incomplete.push(`cannot compare ${one.key}: ${reasonOf(error)}`);
+      return [];
+    }
+  };
+  const stored = selectedPartitions(state);
+  const partitions = (await mapConcurrently(stored, compare, CONCURRENCY)).flat();
+  const lost = stored.flatMap(({ problems }) => problems.flatMap(({ kind, text }) => (kind === 'lost' ? [text] : [])));
+  return { partitions, incomplete: [...incomplete, ...lost] };
+}

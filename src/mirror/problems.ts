@@ -1,0 +1,36 @@
+/** What keeps a mirror from being complete. Each problem names its topic, partition or group. */
+import { asError } from '../base/as-error.ts';
+
+export interface Problem {
+  /** `blocked` delays a cutover until it is resolved, `lost` cannot be undone, and `note` needs only to be known. */
+  readonly kind: 'blocked' | 'lost' | 'note';
+  readonly text: string;
+}
+
+export const blocked = (text: string): Problem => ({ kind: 'blocked', text });
+export const note = (text: string): Problem => ({ kind: 'note', text });
+
+export function reasonOf(error: unknown): string {
+  return asError(error).message.replace(/\.$/, '');
+}
+
+/** The current problems, by the step that finds them. It outlives sessions, so that each problem is reported once. */
+export class Problems {
+  readonly #byStep = new Map<string, readonly Problem[]>();
+  readonly #report: (line: string) => void;
+
+  constructor(report: (line: string) => void) {
+    this.#report = report;
+  }
+
+  get all(): Problem[] {
+    return [...this.#byStep.values()].flat();
+  }
+
+  /** Replaces the step's earlier problems. */
+  set(step: string, problems: readonly Problem[]): void {
+    const known = new Set(this.#byStep.get(step)?.map(({ text }) => text));
+    this.#byStep.set(step, problems);
+    for (const { text } of problems) if (!known.has(text)) this.#report(`warning: ${text}`);
+  }
+}

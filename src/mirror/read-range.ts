@@ -1,0 +1,75 @@
+/** Reads the committed records and the bounds of partitions. An incomplete read is an error. */
+import { gapError } from '../admin/completeness/gap-summary.ts';
+import { lookUpOffsets } from '../admin/completeness/offset-lookup.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import { Consumer } from '../client/consumer/consumer.ts';
+import type { ConsumerRecord } from '../client/consumer/record.ts';
+import { OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { KafkaError } from '../protocol/kafka-error.ts';
+
+const POLL_MS = 5;
+const SETTINGS = {
+  readCommitted: true,
+  offsetReset: 'earliest',
+  autoCommit: false,
+  allowAutoCreate: false,
+  fetchMaxWaitMs: 20,
+} as const;
+
+/** `stable` is the last stable offset, and `end` is the high watermark. */
+type Bound = 'start' | 'stable' | 'end';
+
+/** Returns the offset or the gap of each partition, by `partitionKey`. */
+export function findBounds(
+  cluster: ClusterClient,
+  partitions: readonly TopicPartition[],
+  bound: Bound,
+): ReturnType<typeof lookUpOffsets> {
+  const timestamp = bound === 'start' ? OffsetSpec.earliest : OffsetSpec.latest;
+  return lookUpOffsets(cluster, partitions, timestamp, { what: 'records', readCommitted: bound === 'stable' });
+}
+
+export async function boundOf(cluster: ClusterClient, place: TopicPartition, bound: Bound): Promise<number> {
+  return offsetIn(await findBounds(cluster, [place], bound), place);
+}
+
+/** Throws if the partition's lookup has failed. */
+export function offsetIn(found: Awaited<ReturnType<typeof findBounds>>, { topic, partition }: TopicPartition): number {
+  const offset = found.get(partitionKey(topic, partition));
+  if (typeof offset === 'number') return offset;
+  throw gapError(offset ?? { what: 'records', reason: 'no-leader', topic, partition });
+}
+
+/** Yields the records from `start`, or from the log start offset if that is higher. `end` must not exceed `stable`. */
+export async function* readRange(
+  cluster: ClusterClient,
+  { topic, partition }: TopicPartition,
+  start: number,
+  end: number,
+): AsyncGenerator<readonly ConsumerRecord[]> {
+  if (start >= end) return;
+  const consumer = new Consumer<Buffer, Buffer>(cluster, SETTINGS);
+  try {
+    consumer.assign([{ topic, partition, offset: start }]);
+    for (let position = start, deadline = cluster.deadline(); position < end; ) {
+      const records = (await consumer.poll(POLL_MS)).filter(({ offset }) => offset < end);
+      if (records.length > 0) yield records;
+      const next = await consumer.position(topic, partition);
+      if (next > position) [position, deadline] = [next, cluster.deadline()];
+      else if (deadline.passed) {
+        throw new KafkaError(
+          ErrorCode.REQUEST_TIMED_OUT,
+          `${topic}-${partition} cannot be read from offset ${position}`,
+        );
+      }
+    }
+  } finally {
+    consumer.abort();
+  }
+}
+
+export async function firstRecord(...range: Parameters<typeof readRange>): Promise<ConsumerRecord | undefined> {
+  for await (const [first] of readRange(...range)) return first;
+  return undefined;
+}

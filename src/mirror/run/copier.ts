@@ -1,0 +1,320 @@
+/**
+ * The loop that moves records. It alone uses the session's producer: each transaction has the records, their mapping and
+ * all other changes of the state, so none of them can exist without the others.
+ */
+import { BatchForwarder, committedBatches } from '../../admin/records/copy/batch-forwarder.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { CorruptBatchError } from '../../client/consumer/corrupt-batch-error.ts';
+import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
+import { TruncationError } from '../../client/consumer/fetch/truncation.ts';
+import type { Producer } from '../../client/producer/producer.ts';
+import type { BulkResult } from '../../client/producer/record.ts';
+import { batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
+import { BatchBuilder } from '../../protocol/batch/batch-builder.ts';
+import { RecordCursor } from '../../protocol/batch/record.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { reasonOf } from '../problems.ts';
+import { boundOf } from '../read-range.ts';
+import type { MirrorOptions } from '../settings.ts';
+import type { MirrorState } from '../state/state.ts';
+import { stateTopicOf } from '../state/state-topic.ts';
+import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
+import type { WriteFailures } from './write-failures.ts';
+
+const WAIT_MS = 50;
+const CONSUMER_SETTINGS = {
+  ...({ readCommitted: true, offsetReset: 'none', autoCommit: false, allowAutoCreate: false } as const),
+  // The consumer reuses up to four response buffers of 4 MiB. Larger ones would be left to the garbage collector.
+  ...{ partitionMaxBytes: 1 << 20, fetchMaxBytes: 3_800_000 },
+};
+
+/** What outlives a session. */
+export interface Totals {
+  records: number;
+  readonly failures: WriteFailures;
+}
+
+export class Copier {
+  readonly topics = new Map<string, TopicCopies>();
+  readonly #options: MirrorOptions;
+  readonly #producer: Producer;
+  readonly #state: MirrorState;
+  readonly #totals: Totals;
+  readonly #consumer: Consumer;
+  readonly #isTransactional: boolean;
+  readonly #forwarders = new Map<string, BatchForwarder>();
+  /** The only one that may hold back a merged batch, so that the producer's memory cannot run out. */
+  #forwarder: BatchForwarder | undefined;
+  /** The partitions whose position the open transaction has changed. */
+  readonly #moved = new Set<PartitionCopy>();
+  readonly #retried = new Set<PartitionCopy>();
+  #waiters: PromiseWithResolvers<void>[] = [];
+  #needsAssignment = true;
+  #isInTransaction = false;
+  #beganMs = 0;
+  #committedMs = Number.NEGATIVE_INFINITY;
+  #isStopping = false;
+  #failure: unknown;
+
+  constructor(options: MirrorOptions, producer: Producer, state: MirrorState, totals: Totals) {
+    this.#options = options;
+    this.#producer = producer;
+    this.#state = state;
+    this.#totals = totals;
+    this.#consumer = new Consumer(options.source, CONSUMER_SETTINGS);
+    this.#isTransactional = producer.settings.transactionalId !== undefined;
+  }
+
+  /** The partitions of the topics that are in the source. */
+  get partitions(): PartitionCopy[] {
+    return [...this.topics.values()].flatMap(({ isInSource, partitions }) => (isInSource ? partitions : []));
+  }
+
+  /** The offsets by which the committed position trails the source's last response, or undefined before the first. */
+  lagOf({ stored }: PartitionCopy): number | undefined {
+    const end = this.#consumer.stateOf(stored)?.highWatermark;
+    return end === undefined || end < 0 ? undefined : Math.max(0, end - stored.next);
+  }
+
+  /** Call it after `topics` or one of their partitions has changed. */
+  reassign(): void {
+    this.#needsAssignment = true;
+  }
+
+  /** Resolves when the state, as it is now, has been committed. */
+  saved(): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const waiter = Promise.withResolvers<void>();
+    this.#waiters.push(waiter);
+    return waiter.promise;
+  }
+
+  /** Ends `run` after a last commit. */
+  stop(): void {
+    this.#isStopping = true;
+  }
+
+  /** Ends `run` without a commit. */
+  abort(): void {
+    this.#failure ??= new Error('the session has ended');
+  }
+
+  /** The obstacle stays on record until the partition moves, so that it is not reported again for each attempt. */
+  retry(copy: PartitionCopy): void {
+    copy.isHeld = false;
+    this.#retried.add(copy);
+    this.reassign();
+  }
+
+  async run(): Promise<void> {
+    const { commitMs } = this.#options.intervals;
+    try {
+      while (!this.#isStopping) {
+        if (this.#failure !== undefined) throw this.#failure;
+        if (this.#totals.failures.release() || this.#needsAssignment) this.#assign();
+        const dueMs = this.#moved.size === 0 ? WAIT_MS : this.#committedMs + commitMs - this.#nowMs;
+        const isIdle = !(await this.#copyNext(this.#waiters.length > 0 ? 0 : Math.max(0, Math.min(WAIT_MS, dueMs))));
+        // After a pause the first records are committed at once.
+        const isDue = this.#moved.size > 0 && this.#nowMs - (isIdle ? this.#committedMs : this.#beganMs) >= commitMs;
+        if (isDue || this.#waiters.length > 0) await this.#commit();
+      }
+      await this.#commit();
+    } catch (error) {
+      this.#failure ??= error;
+      throw this.#failure;
+    } finally {
+      this.abort();
+      for (const { reject } of this.#waiters.splice(0)) reject(this.#failure);
+      this.#consumer.abort();
+    }
+  }
+
+  get #nowMs(): number {
+    return this.#options.target.runtime.clock.monotonicMs();
+  }
+
+  #assign(): void {
+    this.#needsAssignment = false;
+    const active = this.partitions.filter(
+      ({ stored, isHeld }) => !stored.stop && !isHeld && !this.#totals.failures.isWaiting(stored.key),
+    );
+    this.#consumer.assign(
+      active.map(({ stored: { topic, partition }, next, epoch }) => {
+        const isInPlace = this.#consumer.stateOf({ topic, partition })?.position?.offset === next;
+        return isInPlace ? { topic, partition } : { topic, partition, offset: next, leaderEpoch: epoch };
+      }),
+    );
+  }
+
+  /** Returns false if the source had nothing new. */
+  async #copyNext(waitMs: number): Promise<boolean> {
+    try {
+      const fetched = await this.#consumer.nextBatches(waitMs).catch((error: unknown) => this.#onSourceError(error));
+      if (fetched === undefined) this.#onIdle();
+      else await this.#copy(fetched);
+      return fetched !== undefined;
+    } catch (error) {
+      if (!(error instanceof CorruptBatchError)) throw error;
+      this.#hold(this.#copyOf(error.topic, error.partition), reasonOf(error));
+      return true;
+    }
+  }
+
+  /** A partition that can be read again may have no new record with which to show it. */
+  #onIdle(): void {
+    this.#forwarder?.flush();
+    for (const copy of this.#retried) {
+      const state = this.#consumer.stateOf(copy.stored);
+      if (!copy.isHeld && copy.obstacle !== undefined && state?.lastStableOffset !== copy.next) continue;
+      if (!copy.isHeld) copy.obstacle = undefined;
+      this.#retried.delete(copy);
+    }
+  }
+
+  #copyOf(topic: string, partition: number): PartitionCopy {
+    return this.topics.get(topic)?.partitions[partition] as PartitionCopy;
+  }
+
+  #hold(copy: PartitionCopy, obstacle: string): void {
+    Object.assign(copy, { obstacle, isHeld: true });
+    this.reassign();
+  }
+
+  async #copy(fetched: FetchedPartition): Promise<void> {
+    const { partition, records, offset: start } = fetched;
+    const topic = this.topics.get(fetched.topic) as TopicCopies;
+    const copy = this.#copyOf(topic.name, partition);
+    if (this.#isRecreated(topic, this.#consumer.stateOf(fetched)?.topicId)) return;
+    const batches = committedBatches(fetched, Number.POSITIVE_INFINITY);
+    const forwarder = await this.#forwarderOf(topic);
+    this.#move(copy);
+    copy.obstacle = undefined;
+    let end = fetched.nextOffset;
+    for (const at of batches) {
+      const tooLarge = findTooLarge(records, at, start, topic.maxBatchBytes);
+      end = tooLarge?.offset ?? end;
+      await forwarder.forward(records, at, { partition, start, end });
+      if (tooLarge === undefined) continue;
+      const sizes = `needs ${tooLarge.bytes} bytes, but the target allows ${topic.maxBatchBytes}`;
+      this.#hold(
+        copy,
+        `the record at offset ${end} of ${copy.stored.key} ${sizes}; raise max.message.bytes of the topic there`,
+      );
+      break;
+    }
+    copy.next = end;
+    if (end === fetched.nextOffset) copy.epoch = fetched.leaderEpoch;
+    this.#consumer.recycle(fetched);
+  }
+
+  #isRecreated(topic: TopicCopies, id: string = ZERO_UUID): boolean {
+    if (id === ZERO_UUID || id === topic.sourceId) return false;
+    topic.isInSource = false;
+    this.reassign();
+    return true;
+  }
+
+  async #forwarderOf({ name, partitions, maxBatchBytes }: TopicCopies): Promise<BatchForwarder> {
+    let forwarder = this.#forwarders.get(name);
+    if (forwarder === undefined) {
+      const writer = await this.#producer.bulk(name, (result) => this.#onResult(result));
+      const onForwarded = (partition: number, offset: number, count: number) =>
+        partitions[partition]?.onRead(offset, count);
+      forwarder = new BatchForwarder(writer, { onForwarded });
+      this.#forwarders.set(name, forwarder);
+    }
+    if (forwarder !== this.#forwarder) this.#forwarder?.flush();
+    this.#forwarder = forwarder;
+    forwarder.maxMergedBytes = maxBatchBytes;
+    return forwarder;
+  }
+
+  #onResult({ topic, partition, count, baseOffset, error }: BulkResult): void {
+    if (error === null) return void this.#copyOf(topic, partition).onWritten(baseOffset, count);
+    this.#totals.failures.add(this.#copyOf(topic, partition).stored, error, this.#failure === undefined);
+    this.#failure ??= error;
+  }
+
+  /** An offset is out of range if the topic was recreated, if retention has passed it, or if the log was truncated. */
+  async #onSourceError(error: unknown): Promise<undefined> {
+    if (!(error instanceof KafkaError) || error.topic === undefined || error.partition === undefined) throw error;
+    const { source } = this.#options;
+    const copy = this.#copyOf(error.topic, error.partition);
+    const { stored, next } = copy;
+    if (error.code !== ErrorCode.OFFSET_OUT_OF_RANGE)
+      return void this.#hold(copy, `cannot read ${stored.key} in the source: ${reasonOf(error)}`);
+    // The consumer may have failed again before it was repositioned.
+    if (this.#consumer.stateOf(stored)?.position?.offset !== next) return undefined;
+    const [start, end] = [await boundOf(source, stored, 'start'), await boundOf(source, stored, 'end')];
+    await source.refresh([stored.topic]);
+    if (this.#isRecreated(this.topics.get(stored.topic) as TopicCopies, source.metadata.topic(stored.topic)?.id))
+      return;
+    // The consumer repeats the fetch.
+    if (start <= next && next <= end && !(error instanceof TruncationError)) return undefined;
+    this.#move(copy);
+    if (start > next) {
+      stored.lost = { count: (stored.lost?.count ?? 0) + start - next, from: stored.lost?.from ?? next, to: start };
+      Object.assign(copy, { next: start, epoch: -1 });
+    } else stored.stop = { reason: 'truncated', offset: next };
+    this.#assign();
+    return undefined;
+  }
+
+  #move(copy: PartitionCopy): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#begin();
+    this.#moved.add(copy);
+  }
+
+  #begin(): void {
+    if (this.#isInTransaction) return;
+    if (this.#isTransactional) this.#producer.beginTransaction();
+    this.#isInTransaction = true;
+    this.#beganMs = this.#nowMs;
+  }
+
+  /** The mapping needs the offsets from the target, so the state follows the acknowledgement of the records. */
+  async #commit(): Promise<void> {
+    this.#forwarder?.flush();
+    await this.#producer.flush();
+    if (this.#failure !== undefined) throw this.#failure;
+    const served = this.#waiters.length;
+    let records = 0;
+    for (const copy of this.#moved) records += copy.settle(this.#isTransactional ? 1 : 0);
+    if (this.#state.hasChanges) {
+      this.#begin();
+      await this.#producer.sendAll(stateTopicOf(this.#options.name), this.#state.takeChanges());
+      if (this.#isTransactional) await this.#producer.commitTransaction();
+    }
+    if (this.#moved.size > 0) this.#committedMs = this.#nowMs;
+    this.#isInTransaction = false;
+    for (const { stored } of this.#moved) this.#totals.failures.resolve(stored.key);
+    this.#moved.clear();
+    this.#totals.records += records;
+    for (const { resolve } of this.#waiters.splice(0, served)) resolve();
+  }
+}
+
+/** The producer splits a batch that is too large, so only a record that does not fit on its own is an obstacle. */
+function findTooLarge(
+  records: Buffer,
+  at: number,
+  start: number,
+  maxBytes: number,
+): { offset: number; bytes: number } | undefined {
+  if (batchSizeAt(records, at) <= maxBytes) return undefined;
+  for (const cursor = RecordCursor.open(records, at); cursor.next(); ) {
+    if (cursor.offset < start) continue;
+    const { offset, key, value, headers, timestamp } = cursor;
+    const sizeWith = (compression: number): number => {
+      const builder = new BatchBuilder({ compression });
+      builder.append({ key, value, headers, timestamp });
+      return builder.seal().length;
+    };
+    const bytes = sizeWith(0) <= maxBytes ? 0 : sizeWith(codecAt(records, at));
+    if (bytes > maxBytes) return { offset, bytes };
+  }
+  return undefined;
+}

@@ -1,0 +1,85 @@
+/** A partition that a session copies: what its open transaction has read, and where the target has stored it. */
+import { assert } from '../../base/assert.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import type { MirroredPartition } from '../state/mirrored-partition.ts';
+
+interface Stretch {
+  offset: number;
+  count: number;
+}
+
+export class PartitionCopy {
+  readonly stored: MirroredPartition;
+  /** The position including the open transaction. */
+  next: number;
+  epoch: number;
+  /** Why the last attempt to copy has failed. */
+  obstacle: string | undefined;
+  /** The partition waits until its topic's configs are next read. */
+  isHeld = false;
+  /** Stretches of the target between this mirror's records that are too long for a marker, and have not been read yet. */
+  readonly unexplained: Stretch[] = [];
+  /** The highest target offset at which the next batch is expected. */
+  #expected: number;
+  #read: Stretch[] = [];
+  #written: Stretch[] = [];
+
+  /** `targetEnd` is the target's high watermark. */
+  constructor(stored: MirroredPartition, targetEnd: number) {
+    this.stored = stored;
+    this.next = stored.next;
+    this.epoch = stored.epoch;
+    this.#expected = targetEnd;
+  }
+
+  onRead(offset: number, count: number): void {
+    const last = this.#read.at(-1);
+    if (last !== undefined && last.offset + last.count === offset) last.count += count;
+    else this.#read.push({ offset, count });
+  }
+
+  onWritten(offset: number, count: number): void {
+    this.#written.push({ offset, count });
+  }
+
+  /** Adds the records to the mapping once all are acknowledged, and returns their number. `markers` will follow them. */
+  settle(markers: number): number {
+    const { stored } = this;
+    const written = this.#written.sort((a, b) => a.offset - b.offset);
+    const total = written.reduce((sum, { count }) => sum + count, 0);
+    assert(total === this.#read.reduce((sum, { count }) => sum + count, 0), 'every record is acknowledged');
+    let at = 0;
+    for (let { offset, count } of written) {
+      if (offset < stored.map.targetEnd)
+        throw new KtsError(`the target has stored records of ${stored.key} at the unexpected offset ${offset}`);
+      if (offset > this.#expected)
+        this.unexplained.push({ offset: stored.map.targetEnd, count: offset - stored.map.targetEnd });
+      this.#expected = offset + count;
+      while (count > 0) {
+        const read = this.#read[at] as Stretch;
+        const length = Math.min(count, read.count);
+        stored.map.add({ source: read.offset, target: offset, count: length });
+        [offset, count] = [offset + length, count - length];
+        [read.offset, read.count] = [read.offset + length, read.count - length];
+        if (read.count === 0) at++;
+      }
+    }
+    if (total > 0) this.#expected += markers;
+    this.#read = [];
+    this.#written = [];
+    Object.assign(stored, { next: this.next, epoch: this.epoch }).save();
+    return total;
+  }
+}
+
+/** A topic whose partitions a session copies. */
+export interface TopicCopies {
+  readonly name: string;
+  readonly sourceId: string;
+  readonly targetId: string;
+  readonly partitions: PartitionCopy[];
+  /** The target's `max.message.bytes`. */
+  maxBatchBytes: number;
+  /** False while the source does not list the topic with `sourceId`. */
+  isInSource: boolean;
+}

@@ -1,0 +1,227 @@
+/**
+ * One attempt to run a mirror, from the fencing of earlier producers to the first failure of a transaction. A session
+ * starts from the committed state, so nothing that a failed one had in memory matters.
+ */
+import { counted } from '../../base/plural.ts';
+import type { Producer } from '../../client/producer/producer.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
+import { blocked, note, type Problem, type Problems, reasonOf } from '../problems.ts';
+import { findBounds, offsetIn } from '../read-range.ts';
+import type { MirrorOptions } from '../settings.ts';
+import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
+import { syncAcls } from '../sync/acls.ts';
+import { GroupSync } from '../sync/groups.ts';
+import { schemaSync } from '../sync/schemas.ts';
+import { TargetReplacedError, TopicSync } from '../sync/topics.ts';
+import { Copier, type Totals } from './copier.ts';
+
+/** How often the mirror looks for a cutover request, and checks the source during a cutover. */
+const TICK_MS = 250;
+const SILENT_TARGET_MS = 15_000;
+/** The status is one record. */
+export const MAX_STATUS_PROBLEMS = 100;
+const SEVERITY = ['blocked', 'lost', 'note'];
+
+/** What a session needs from its mirror. */
+export interface SessionHost {
+  readonly options: MirrorOptions;
+  readonly instance: string;
+  readonly problems: Problems;
+  readonly totals: Totals;
+  readonly isStopping: boolean;
+  /** Throws if another instance has taken over. Returns the cutover request that is in effect. */
+  readControl(): Promise<CutoverEntry | undefined>;
+}
+
+export class Session {
+  readonly copier: Copier;
+  readonly isTransactional: boolean;
+  readonly #host: SessionHost;
+  readonly #state: MirrorState;
+  readonly #topics: TopicSync;
+  readonly #groups: GroupSync;
+  readonly #syncSchemas: (isFinal: boolean) => Promise<Problem[]>;
+  #request: CutoverEntry | undefined;
+  #waitingFor = 'the mirror to reach the source';
+  /** The source's offsets, and since when they have been like this. */
+  #quiet: { readonly offsets: string; readonly sinceMs: number } | undefined;
+  #isOver = false;
+  #statusDue: Deadline | undefined;
+
+  constructor(host: SessionHost, producer: Producer, state: MirrorState) {
+    const { options } = host;
+    this.#host = host;
+    this.#state = state;
+    this.isTransactional = producer.settings.transactionalId !== undefined;
+    this.copier = new Copier(options, producer, state, host.totals);
+    this.#topics = new TopicSync(options, state, this.copier, this.isTransactional);
+    this.#groups = new GroupSync(options, state, this.copier);
+    this.#syncSchemas = schemaSync(options);
+  }
+
+  /** False once the target has missed several status writes. The requests themselves take much longer to fail. */
+  get isConnected(): boolean {
+    return this.#statusDue?.passed === false;
+  }
+
+  /** `onStarted` is called when this instance is on record as the owner. */
+  async run(onStarted: () => void): Promise<'stopped' | 'cut-over'> {
+    const copying = this.copier.run();
+    const control = async (): Promise<'stopped' | 'cut-over'> => {
+      await this.#writeStatus('running');
+      onStarted();
+      const phase = await Promise.race([this.#syncLoop(), this.#statusLoop()]);
+      this.#isOver = true;
+      await this.#writeStatus(phase);
+      this.copier.stop();
+      await copying;
+      return phase;
+    };
+    const controlling = control();
+    try {
+      await Promise.all([copying, controlling]);
+      return await controlling;
+    } finally {
+      this.#isOver = true;
+      this.copier.abort();
+    }
+  }
+
+  /** It is separate from the other steps, which wait for a source that is down. */
+  async #statusLoop(): Promise<'stopped'> {
+    const { target, intervals } = this.#host.options;
+    let due = new Deadline(target.runtime, intervals.syncMs);
+    let written = '';
+    while (!this.#isOver && !this.#host.isStopping) {
+      this.#request = await this.#host.readControl();
+      const text = JSON.stringify({ ...this.#status('running'), atMs: 0 });
+      if (!this.#isOver && (due.passed || text !== written)) {
+        [due, written] = [new Deadline(target.runtime, intervals.syncMs), text];
+        await this.#writeStatus('running');
+      }
+      await pause(target.runtime, TICK_MS);
+    }
+    return 'stopped';
+  }
+
+  async #syncLoop(): Promise<'cut-over' | 'stopped'> {
+    const { target, intervals } = this.#host.options;
+    let sync = new Deadline(target.runtime, 0);
+    let refresh = sync;
+    for (; !this.#isOver; await pause(target.runtime, Math.min(TICK_MS, intervals.syncMs))) {
+      const request = this.#request;
+      if (request === undefined) this.#quiet = undefined;
+      if (!sync.passed && request === undefined) continue;
+      await this.#sync();
+      sync = new Deadline(target.runtime, intervals.syncMs);
+      if (refresh.passed) {
+        await this.#refresh(false);
+        refresh = new Deadline(target.runtime, intervals.refreshMs);
+      }
+      if (request === undefined) continue;
+      const obstacle = await this.#cutOver(request).catch(
+        (error: unknown) => `a problem to be resolved: ${reasonOf(error)}`,
+      );
+      if (obstacle === null) return 'cut-over';
+      this.#waitingFor = obstacle;
+    }
+    return 'stopped';
+  }
+
+  async #step(name: string, what: string, work: () => Promise<Problem[]>): Promise<void> {
+    if (this.#isOver) return;
+    const problems = await work().catch((error: unknown) => {
+      if (error instanceof TargetReplacedError) throw error;
+      return [blocked(`cannot ${what}: ${reasonOf(error)}`)];
+    });
+    if (!this.#isOver) this.#host.problems.set(name, problems);
+  }
+
+  async #sync(): Promise<void> {
+    await this.#step('topics', 'list the topics', () => this.#topics.syncTopics());
+    await this.#step('writers', 'read the target', () => this.#topics.checkWriters());
+    await this.#step('groups', 'mirror the groups', () => this.#groups.sync());
+  }
+
+  async #refresh(isFinal: boolean): Promise<void> {
+    const { options } = this.#host;
+    await this.#step('schemas', 'mirror the schemas', () => this.#syncSchemas(isFinal));
+    if (options.hasAcls) await this.#step('acls', 'mirror the ACLs', () => syncAcls(options, this.#state, this.copier));
+    await this.#step('configs', 'mirror the configs', () => this.#topics.syncConfigs(false));
+    await this.#step('mapping', 'look up the offsets in the target', () => this.#topics.prune());
+  }
+
+  /** Returns what the cutover waits for, or null when everything has arrived. */
+  async #cutOver(request: CutoverEntry): Promise<string | null> {
+    const first = await this.#findObstacle(request);
+    if (first !== null) return first;
+    // Every record is copied now, so these passes see the final mapping. The second check shows that this still holds.
+    await this.#refresh(true);
+    await this.#sync();
+    const second = await this.#findObstacle(request);
+    if (second !== null) return second;
+    if ((await this.#host.readControl())?.id !== request.id) return 'a new request';
+    const [failure] = await this.#topics.syncConfigs(true);
+    if (failure === undefined) return null;
+    await this.#topics.syncConfigs(false);
+    return `a problem to be resolved: ${failure.text}`;
+  }
+
+  async #findObstacle({ quietMs }: CutoverEntry): Promise<string | null> {
+    const { source } = this.#host.options;
+    const problem = this.problems().find(({ kind }) => kind === 'blocked');
+    if (problem !== undefined) return `a problem to be resolved: ${problem.text}`;
+    const partitions = this.copier.partitions.map(({ stored }) => stored);
+    const [ends, stable] = [
+      await findBounds(source, partitions, 'end'),
+      await findBounds(source, partitions, 'stable'),
+    ];
+    const offsets = `${partitions.map((one) => offsetIn(ends, one))} ${this.#groups.fingerprint}`;
+    const nowMs = source.runtime.clock.monotonicMs();
+    if (this.#quiet?.offsets !== offsets) this.#quiet = { offsets, sinceMs: nowMs };
+    const { active } = this.#groups;
+    if (active.length > 0)
+      return `the members of ${active.length > 1 ? `${counted(active.length, 'group')}, such as` : 'group'} ${active[0]}${active.length > 1 ? ',' : ''} to stop in the source`;
+    if (nowMs - this.#quiet.sinceMs < quietMs) return 'producers and consumers to stop in the source';
+    const open = partitions.find((one) => offsetIn(stable, one) < offsetIn(ends, one));
+    if (open !== undefined) return `an open transaction in ${open.key} to end`;
+    const behind = partitions.find((one) => one.next !== offsetIn(ends, one));
+    return behind === undefined ? null : `the last records of ${behind.key} to be copied`;
+  }
+
+  /** The most severe come first. */
+  problems(): Problem[] {
+    const { problems, totals } = this.#host;
+    const copies = [...this.copier.topics.values()].flatMap(({ partitions }) => partitions);
+    const own = copies.flatMap(({ stored, obstacle }) => [
+      ...stored.problems,
+      ...totals.failures.problemsOf(stored.key),
+      ...(obstacle === undefined ? [] : [blocked(obstacle)]),
+    ]);
+    problems.set('partitions', own);
+    return problems.all.sort((a, b) => SEVERITY.indexOf(a.kind) - SEVERITY.indexOf(b.kind));
+  }
+
+  #status(phase: StatusEntry['phase']): StatusEntry {
+    const { instance, options } = this.#host;
+    const problems = this.problems();
+    const omitted = problems.splice(MAX_STATUS_PROBLEMS);
+    if (omitted.length > 0)
+      problems.push(
+        note(
+          `${counted(omitted.length, 'more problem')} ${omitted.length === 1 ? 'is' : 'are'} in the mirror's output`,
+        ),
+      );
+    return {
+      ...{ instance, phase, problems, selection: options.selection, atMs: options.target.runtime.clock.nowMs() },
+      ...{ isTransactional: this.isTransactional, appends: options.appends === true, groups: this.#groups.inStep },
+      cutover: this.#request && { id: this.#request.id, waitingFor: this.#waitingFor },
+    };
+  }
+
+  async #writeStatus(phase: StatusEntry['phase']): Promise<void> {
+    this.#state.set('status', [], this.#status(phase));
+    await this.copier.saved();
+    this.#statusDue = new Deadline(this.#host.options.target.runtime, SILENT_TARGET_MS);
+  }
+}

@@ -1,0 +1,83 @@
+/** What a mirror copies, and how often it checks for changes. */
+import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
+import { javaPattern } from '../base/java/pattern.ts';
+import { EXIT, KtsError } from '../base/kts-error.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { ProducerSettings } from '../client/producer/settings.ts';
+import type { RegistryClient } from '../schemas/registry-client.ts';
+import { STATE_TOPIC_PREFIX } from './state/state-topic.ts';
+
+export const SCHEMAS_TOPIC = '_schemas';
+
+/** Names or Java regexes that must match a whole name. */
+export interface Selection {
+  readonly topics: readonly string[];
+  readonly excludedTopics: readonly string[];
+  readonly groups: readonly string[];
+  readonly excludedGroups: readonly string[];
+}
+
+export const EVERYTHING: Selection = { topics: ['.*'], excludedTopics: [], groups: ['.*'], excludedGroups: [] };
+
+export interface Intervals {
+  /** The time between two commits of a stream of records, unless the state needs one first. Each commit adds a break to the mapping of its partitions. */
+  readonly commitMs: number;
+  /** For new topics and partitions, group offsets and the status. */
+  readonly syncMs: number;
+  /** For configs, ACLs, schemas and the pruning of the mapping. */
+  readonly refreshMs: number;
+}
+
+export const DEFAULT_INTERVALS: Intervals = { commitMs: 1_000, syncMs: 5_000, refreshMs: 30_000 };
+
+export interface MirrorOptions {
+  readonly name: string;
+  readonly source: ClusterClient;
+  readonly target: ClusterClient;
+  readonly selection: Selection;
+  readonly intervals: Intervals;
+  readonly producer?: Partial<ProducerSettings> | undefined;
+  /** For new topics. Defaults to the source's, limited by the number of brokers. */
+  readonly replicationFactor?: number | undefined;
+  readonly hasAcls?: boolean | undefined;
+  readonly registries?: { readonly source: RegistryClient; readonly target: RegistryClient } | undefined;
+  /** Allows target topics that also have records of other producers. */
+  readonly appends?: boolean | undefined;
+  /** Continues a mirror that was cut over. */
+  readonly resumes?: boolean | undefined;
+  /** Receives one line for each change and each new problem. */
+  readonly report: (line: string) => void;
+}
+
+/** MirrorMaker's defaults, and the state of kts's own tools. A pattern that equals a name selects it all the same. */
+const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal', '.*\\.replica', SCHEMAS_TOPIC];
+const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', `\\Q${COPY_PREFIX}\\E.*`];
+
+function matcher(patterns: readonly string[]): (name: string) => boolean {
+  const regexes = patterns.map((pattern) => {
+    try {
+      const { source, flags } = javaPattern(pattern);
+      return new RegExp(`^(?:${source})$`, flags);
+    } catch (cause) {
+      const hint = 'use a name, or a regex such as orders.*';
+      throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });
+    }
+  });
+  return (name) => patterns.includes(name) || regexes.some((regex) => regex.test(name));
+}
+
+function selector(included: readonly string[], excluded: readonly string[], skipped: readonly string[]) {
+  const [isIncluded, isExcluded, isSkipped] = [matcher(included), matcher(excluded), matcher(skipped)];
+  return (name: string): boolean =>
+    isIncluded(name) && !isExcluded(name) && (included.includes(name) || !isSkipped(name));
+}
+
+/** Throws if a pattern is invalid. */
+export function topicSelector({ topics, excludedTopics }: Selection): (name: string) => boolean {
+  return selector(topics, [...excludedTopics, `\\Q${STATE_TOPIC_PREFIX}\\E.*`], SKIPPED_TOPICS);
+}
+
+/** Throws if a pattern is invalid. */
+export function groupSelector({ groups, excludedGroups }: Selection): (name: string) => boolean {
+  return selector(groups, excludedGroups, SKIPPED_GROUPS);
+}

@@ -1,0 +1,77 @@
+/**
+ * Keeps the configs of mirrored topics in step. Only changes in the source are applied, so that an override in the
+ * target stays until the same key changes in the source.
+ */
+import { DATA_CONFIGS, portableConfigs } from '../../admin/records/topic-settings.ts';
+import {
+  alterConfigs,
+  type ConfigEntry,
+  ConfigSource,
+  describeConfigs,
+  ResourceType,
+} from '../../client/admin/configs.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+
+export type Configs = Readonly<Record<string, string>>;
+
+/** These depend on a cluster's size or its storage. */
+const LOCAL =
+  /^(?:min\.insync\.replicas|unclean\.leader\.election\.enable|message\.format\.version)$|^(?:remote|local|confluent)\./;
+/** These would replace or reject the timestamps of copied records, so they take effect at the cutover. */
+const DEFERRED = /^message\.timestamp\./;
+const TIMESTAMP_TYPE = 'message.timestamp.type';
+const [SET, DELETE] = [0, 1] as const;
+
+export async function readConfigs(cluster: ClusterClient, name: string): Promise<readonly ConfigEntry[]> {
+  return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0]?.entries ?? [];
+}
+
+export function valueIn(entries: readonly ConfigEntry[], key: string): string | undefined {
+  return entries.find(({ name }) => name === key)?.value ?? undefined;
+}
+
+/** The configs that decide which records are kept are included even as defaults, because the target's may differ. */
+export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean): Configs {
+  const effective = [...DATA_CONFIGS, TIMESTAMP_TYPE].flatMap((key) => {
+    const value = valueIn(source, key);
+    return value === undefined ? [] : [[key, value] as const];
+  });
+  const all = [...effective, ...Object.entries(portableConfigs(source))];
+  const wanted = Object.fromEntries(all.filter(([key]) => !LOCAL.test(key) && (isCutover || !DEFERRED.test(key))));
+  return { [TIMESTAMP_TYPE]: 'CreateTime', ...wanted };
+}
+
+/**
+ * Selects the wanted configs that must not replace those of a topic that already existed: its overrides, and if it may
+ * have records of its own, also its inherited retention.
+ */
+export function keptConfigs(current: readonly ConfigEntry[], wanted: Configs, hasOwnRecords: boolean): Configs {
+  const kept = current.filter(({ name, value, source }) => {
+    const isOwn = source === ConfigSource.topic || (hasOwnRecords && DATA_CONFIGS.includes(name));
+    return isOwn && name !== TIMESTAMP_TYPE && name in wanted && wanted[name] !== value;
+  });
+  return Object.fromEntries(kept.map(({ name }) => [name, wanted[name] as string]));
+}
+
+/** Applies the differences between `before` and `wanted` that the target does not have yet. Returns the changed keys. */
+export async function applyConfigs(
+  target: ClusterClient,
+  topic: string,
+  current: readonly ConfigEntry[],
+  before: Configs,
+  wanted: Configs,
+): Promise<string[]> {
+  const resource = { type: ResourceType.topic, name: topic };
+  const changes = Object.keys({ ...before, ...wanted })
+    .filter(
+      (name) => (wanted[name] !== before[name] || name === TIMESTAMP_TYPE) && wanted[name] !== valueIn(current, name),
+    )
+    .map((name) => ({
+      resource,
+      name,
+      operation: wanted[name] === undefined ? DELETE : SET,
+      value: wanted[name] ?? null,
+    }));
+  if (changes.length > 0) await alterConfigs(target, changes, {});
+  return changes.map(({ name }) => name);
+}

@@ -1,0 +1,171 @@
+/**
+ * Commits the translated offsets of the source's groups in the target. A group with members there is never changed: the
+ * mirror skips it, and the coordinator rejects a commit from outside. Each commit is recorded in the state first, so that
+ * the mirror can tell its own offsets from those that somebody else has committed in the target.
+ */
+import { listFromCoordinators } from '../../admin/completeness/coordinator-listing.ts';
+import { gapError } from '../../admin/completeness/gap-summary.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { throwFirstError } from '../../base/throw-first.ts';
+import {
+  type CommittedOffset,
+  commitOffsets,
+  fetchOffsets,
+  type ListedGroup,
+  listGroups,
+} from '../../client/admin/groups.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { blocked, note, type Problem, reasonOf } from '../problems.ts';
+import type { Copier } from '../run/copier.ts';
+import { groupSelector, type MirrorOptions } from '../settings.ts';
+import type { MirroredPartition } from '../state/mirrored-partition.ts';
+import type { MirrorState, SyncedOffsets } from '../state/state.ts';
+
+type Offsets = ReadonlyMap<string, CommittedOffset>;
+
+export interface GroupPlan {
+  readonly commits: readonly CommittedOffset[];
+  readonly synced: SyncedOffsets;
+  /** Describes the offsets that the group has committed in the target, and keeps. */
+  readonly own: readonly string[];
+}
+
+/**
+ * An offset that the mirror has not committed only moves forward, and only when the group has moved in the source. With
+ * `appends` it never moves, because the group would skip the records of other producers.
+ */
+export function planGroup(
+  source: Offsets,
+  target: Offsets,
+  before: SyncedOffsets,
+  partitions: ReadonlyMap<string, MirroredPartition>,
+  appends = false,
+): GroupPlan {
+  const commits: CommittedOffset[] = [];
+  const synced = { ...before };
+  const own: string[] = [];
+  for (const [key, committed] of source) {
+    const partition = partitions.get(key);
+    if (partition === undefined) continue;
+    const from = Math.min(committed.offset, partition.next);
+    const offset = partition.translate(from);
+    const current = target.get(key)?.offset;
+    const [lastFrom, ...ours] = before[key] ?? ([] as readonly number[]);
+    if (current === offset) synced[key] = [from, offset];
+    else if (current === undefined || ours.includes(current) || (!appends && current < offset && from !== lastFrom)) {
+      synced[key] = current === undefined ? [from, offset] : [from, offset, current];
+      // The source's leader epoch means nothing in the target.
+      commits.push({ ...committed, offset, leaderEpoch: -1 });
+    } else if (current < offset || offset < partition.map.targetEnd)
+      own.push(`${current} instead of ${offset} in ${key}`);
+  }
+  return { commits, synced, own };
+}
+
+const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
+
+export class GroupSync {
+  /** The number of groups that were in step after the last pass. */
+  inStep = 0;
+  /** The groups that have members in the source and offsets in mirrored topics. */
+  active: string[] = [];
+  /** Changes whenever one of those offsets changes. */
+  fingerprint = '';
+  readonly #options: MirrorOptions;
+  readonly #state: MirrorState;
+  readonly #copier: Copier;
+  readonly #isSelected: (name: string) => boolean;
+  readonly #coordinators: Readonly<Record<'source' | 'target', Coordinators>>;
+
+  constructor(options: MirrorOptions, state: MirrorState, copier: Copier) {
+    this.#options = options;
+    this.#state = state;
+    this.#copier = copier;
+    this.#isSelected = groupSelector(options.selection);
+    this.#coordinators = { source: new Coordinators(options.source), target: new Coordinators(options.target) };
+  }
+
+  async sync(): Promise<Problem[]> {
+    const list = (cluster: ClusterClient) =>
+      listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
+    const [sources, targets] = await Promise.all([list(this.#options.source), list(this.#options.target)]);
+    const problems = sources.gaps
+      .slice(0, 1)
+      .map((gap) => blocked(`groups of the source may be missing: ${reasonOf(gapError(gap))}`));
+    const listed = new Set(sources.found.map(({ id }) => id));
+    for (const id of problems.length === 0 ? this.#state.names('group') : [])
+      if (!listed.has(id)) this.#state.set('group', [id], undefined);
+    const busy = new Set(targets.found.filter(hasMembers).map(({ id }) => id));
+    const selected = sources.found.filter(({ id }) => this.#isSelected(id)).sort((a, b) => (a.id < b.id ? -1 : 1));
+    const stored = this.#copier.partitions
+      .map((copy) => copy.stored)
+      .filter(({ stop }) => stop?.reason !== 'truncated');
+    const partitions = new Map(stored.map((one) => [one.key, one]));
+    const results = await mapConcurrently(selected, (group) =>
+      this.#plan(group, partitions, busy.has(group.id)).catch((error: unknown) => failed(group, error)),
+    );
+    // This also ensures that the mapping behind the new offsets is committed.
+    if (results.some(({ commits }) => commits.length > 0)) await this.#copier.saved();
+    const outcomes = await mapConcurrently(results, (result) =>
+      this.#commit(result).catch((error: unknown) => failed(result.group, error)),
+    );
+    const reading = outcomes.filter(({ offsets }) => offsets.length > 0);
+    this.inStep = reading.filter(({ problem }) => problem === undefined).length;
+    this.active = reading.flatMap(({ group }) => (hasMembers(group) ? [group.id] : []));
+    this.fingerprint = JSON.stringify(reading.map(({ group, offsets }) => [group.id, offsets]));
+    return [...problems, ...outcomes.flatMap(({ problem }) => problem ?? [])];
+  }
+
+  async #plan(
+    group: ListedGroup,
+    partitions: ReadonlyMap<string, MirroredPartition>,
+    isBusy: boolean,
+  ): Promise<Result> {
+    const { id } = group;
+    const nothing = { group, offsets: [], commits: [] };
+    if (group.type === 'Share')
+      return { ...nothing, problem: note(`the share group ${id} is not mirrored; reset its offsets in the target`) };
+    const read = (side: 'source' | 'target') => fetchOffsets(this.#options[side], this.#coordinators[side], id);
+    const source = await read('source');
+    const offsets = [...source]
+      .flatMap(([key, { offset }]) => (partitions.has(key) ? [`${key}=${offset}`] : []))
+      .sort();
+    if (offsets.length === 0) return nothing;
+    if (isBusy)
+      return {
+        ...nothing,
+        offsets,
+        problem: note(`group ${id} is active in the target, so its offsets there are not changed`),
+      };
+    const before = this.#state.get('group', id)?.offsets ?? {};
+    const { commits, synced, own } = planGroup(source, await read('target'), before, partitions, this.#options.appends);
+    if (JSON.stringify(synced) !== JSON.stringify(before)) this.#state.set('group', [id], { offsets: synced });
+    const places = own.length > 1 ? `${own[0]}, and likewise in ${own.length - 1} more` : own[0];
+    const problem =
+      places === undefined
+        ? undefined
+        : note(`group ${id} has committed in the target, and continues at offset ${places}`);
+    return { group, offsets, commits, problem };
+  }
+
+  async #commit(result: Result): Promise<Result> {
+    const { group, commits } = result;
+    if (commits.length === 0) return result;
+    const outcomes = await commitOffsets(this.#coordinators.target, group.id, commits);
+    throwFirstError(outcomes.values().map(({ error }) => error));
+    return result;
+  }
+}
+
+interface Result {
+  readonly group: ListedGroup;
+  /** The group's source offsets in mirrored topics, as text. */
+  readonly offsets: readonly string[];
+  readonly commits: readonly CommittedOffset[];
+  readonly problem?: Problem | undefined;
+}
+
+function failed(group: ListedGroup, error: unknown): Result {
+  return { group, offsets: [], commits: [], problem: blocked(`cannot mirror group ${group.id}: ${reasonOf(error)}`) };
+}
