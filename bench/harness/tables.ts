@@ -126,6 +126,22 @@ export const TABLES: Readonly<Record<string, string>> = {
 | \`for await\` loop | {worker-waiting.loop} | {worker-empty.loop} |
 | kafkajs, \`partitionsConsumedConcurrently: 200\` | {worker-waiting.kafkajs} | {worker-empty.kafkajs} |
 `,
+  mirror: `
+| Load | Program | MB/s | CPU s per GB | Peak memory |
+| Uncompressed | \`kts mirror\` | {mirror-plain.rate} | {mirror-plain.cpu} | {mirror-plain.memory} MB |
+| Uncompressed | MirrorMaker 2 | {mirror-plain-rival.rate} | {mirror-plain-rival.cpu} | {mirror-plain-rival.memory} MB |
+| zstd | \`kts mirror\` | {mirror-zstd.rate} | {mirror-zstd.cpu} | {mirror-zstd.memory} MB |
+| zstd | MirrorMaker 2 | {mirror-zstd-rival.rate} | {mirror-zstd-rival.cpu} | {mirror-zstd-rival.memory} MB |
+| Uncompressed, in 5,000 partitions | \`kts mirror\` | {mirror-partitions.rate} | {mirror-partitions.cpu} | {mirror-partitions.memory} MB |
+| Uncompressed, 20 GB | \`kts mirror\` | {mirror-large.rate} | {mirror-large.cpu} | {mirror-large.memory} MB |
+`,
+  'mirror-idle': `
+| Measurement | Time |
+| Process start to the first copied record, for a new mirror | {mirror-idle.first} ms |
+| The same after a kill | {mirror-idle.restart} ms |
+| A record after a pause, from its acknowledgement until it is committed and read in the target: median | {mirror-idle.median} ms |
+| The same: p99 | {mirror-idle.p99} ms |
+`,
   testing: `
 | Measurement | Median | Slowest |
 | Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |
