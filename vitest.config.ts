@@ -8,6 +8,7 @@ import { longestFirst } from './test/support/longest-first.ts';
 /** Slow tests that rarely fail. `npm run test:long` runs them, so that `npm test` stays short. */
 const LONG_TESTS = [
   'test/broker/replication/replication-guarantees.test.ts',
+  'test/client/consumer/loop-in-group.test.ts',
   'test/client/examples.test.ts',
   'test/client/producer/faults.property.test.ts',
   'test/commands/agreement.test.ts',
@@ -16,6 +17,7 @@ const LONG_TESTS = [
   'test/commands/cluster/fleet/host-shell.test.ts',
   'test/commands/console-producer/feed.test.ts',
   'test/commands/copy/selection.test.ts',
+  'test/commands/default-mode-features.test.ts',
   'test/commands/efak/command.test.ts',
   'test/commands/fleet.test.ts',
   'test/commands/flume-ng/command.test.ts',
@@ -64,7 +66,9 @@ const LONG_TESTS = [
   'test/protocol/codec-properties.test.ts',
   'test/raft/quorum-model.test.ts',
   'test/registry/registry.test.ts',
+  'test/runtime/node/network-threads/network-threads.test.ts',
   'test/security/aws/msk-iam-login.test.ts',
+  'test/server/corruption.test.ts',
   'test/server/security-migration.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/collector/collector.test.ts',
@@ -81,6 +85,7 @@ const LONG_TESTS = [
   'test/storage/producers/transaction-crash-points.test.ts',
   'test/storage/producers/transactions.property.test.ts',
   'test/storage/recovery/crash-points.test.ts',
+  'test/storage/recovery/old-segments.test.ts',
   'test/testing/assertions/assertions.test.ts',
   'test/testing/chaos/run.test.ts',
   'test/testing/events/brokers.test.ts',
@@ -102,6 +107,7 @@ const LONG_TESTS = [
   'test/web/server/messages/decoding.test.ts',
   'test/web/server/messages/schemas.test.ts',
   'test/web/server/routes/replays.test.ts',
+  'test/zookeeper/secured-cluster.test.ts',
 ];
 
 const LONGEST = [
