@@ -114,8 +114,8 @@ export const mirrorTable = tool({
   exitCodes:
     '6 if a result is incomplete or records were lost, and 1 if verify finds a difference or a cutover times out',
   examples: [
-    { what: 'mirror everything', line: 'kts mirror run -b old:9092 --to-bootstrap-server new:9092' },
-    { what: 'show the lag', line: 'kts mirror status -b old:9092 --to-bootstrap-server new:9092' },
+    { what: 'mirror everything', line: 'kts mirror run --bootstrap-server old:9092 --to-bootstrap-server new:9092' },
+    { what: 'show the lag', line: 'kts mirror status --bootstrap-server old:9092 --to-bootstrap-server new:9092' },
     { what: 'finish after the applications have stopped', line: 'kts mirror cutover --to-bootstrap-server new:9092' },
     { what: 'translate an offset', line: 'kts mirror offsets orders:0:150 --to-bootstrap-server new:9092' },
   ],
