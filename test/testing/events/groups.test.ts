@@ -74,7 +74,9 @@ it('moves a coordinator, which a consumer follows', async () => {
   await eventually(errors).toContain('NOT_COORDINATOR');
   await cluster.produce('orders', ['tea']);
   await cluster.waitForNoLag('billing');
-  expect([values, (await cluster.requests({ api: 'OffsetCommit', last: 1 }))[0]?.broker]).toEqual([['tea'], next]);
+  // If its first commit still goes to the previous coordinator, kafkajs rejoins and reads the record again.
+  expect(new Set(values)).toEqual(new Set(['tea']));
+  expect(await cluster.requests({ api: 'OffsetCommit', broker: next })).not.toEqual([]);
   expect(await cluster.moveCoordinator({ transactionalId: 'shop', to: 2 })).toBe(2);
   await expect(cluster.coordinatorOf({})).rejects.toThrow('needs exactly one of group and transactionalId');
 });
