@@ -68,11 +68,12 @@ export class Session {
   async run(onStarted: () => void): Promise<'stopped' | 'cut-over'> {
     const copying = this.copier.run();
     const control = async (): Promise<'stopped' | 'cut-over'> => {
-      await this.#writeStatus('running');
+      await this.#writeStatus();
       onStarted();
       const phase = await Promise.race([this.#syncLoop(), this.#statusLoop()]);
       this.#isOver = true;
-      await this.#writeStatus(phase);
+      // The last commit has this status, so that no record is copied after a cutover has become visible.
+      this.#state.set('status', [], this.#status(phase));
       this.copier.stop();
       await copying;
       return phase;
@@ -97,7 +98,7 @@ export class Session {
       const text = JSON.stringify({ ...this.#status('running'), atMs: 0 });
       if (!this.#isOver && (due.passed || text !== written)) {
         [due, written] = [new Deadline(target.runtime, intervals.syncMs), text];
-        await this.#writeStatus('running');
+        await this.#writeStatus();
       }
       await pause(target.runtime, TICK_MS);
     }
@@ -219,8 +220,8 @@ export class Session {
     };
   }
 
-  async #writeStatus(phase: StatusEntry['phase']): Promise<void> {
-    this.#state.set('status', [], this.#status(phase));
+  async #writeStatus(): Promise<void> {
+    this.#state.set('status', [], this.#status('running'));
     await this.copier.saved();
     this.#statusDue = new Deadline(this.#host.options.target.runtime, SILENT_TARGET_MS);
   }
