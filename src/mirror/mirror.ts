@@ -2,7 +2,7 @@
  * Keeps a target cluster in step with a source, until it is stopped, cut over or taken over by another instance. It only
  * reads from the source. After a failure it starts a new session, for as long as that takes.
  */
-import { isSameCluster } from '../admin/records/copy/plan.ts';
+import { BATCH_BYTES, isSameCluster } from '../admin/records/copy/plan.ts';
 import { AssertionFailure } from '../base/assert.ts';
 import { backoffMs } from '../base/backoff.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
@@ -20,8 +20,7 @@ import type { CutoverEntry } from './state/state.ts';
 import { createStateTopic, StateReader, stateTopicOf, writeControl } from './state/state-topic.ts';
 
 const BACKOFF = { firstMs: 100, maxMs: 5_000 };
-/** A batch of this size fits into a request of 1 MiB, the default limit. */
-const PRODUCER_DEFAULTS = { bufferBytes: 16 << 20, batchBytes: 1_048_000 };
+const PRODUCER_DEFAULTS = { bufferBytes: 16 << 20, batchBytes: BATCH_BYTES };
 /** A partition that cannot be written must fail well before the transaction times out. */
 const PRODUCER_TIMEOUTS = { requestTimeoutMs: 15_000, deliveryTimeoutMs: 20_000 };
 const FENCED: readonly number[] = [

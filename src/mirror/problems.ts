@@ -1,9 +1,12 @@
 /** What keeps a mirror from being complete. Each problem names its topic, partition or group. */
 import { asError } from '../base/as-error.ts';
 
+/** The most severe comes first. */
+export const PROBLEM_KINDS = ['blocked', 'lost', 'note'] as const;
+
 export interface Problem {
   /** `blocked` delays a cutover until it is resolved, `lost` cannot be undone, and `note` needs only to be known. */
-  readonly kind: 'blocked' | 'lost' | 'note';
+  readonly kind: (typeof PROBLEM_KINDS)[number];
   readonly text: string;
 }
 

@@ -1,6 +1,6 @@
 /** Reads the committed records and the bounds of partitions. An incomplete read is an error. */
 import { gapError } from '../admin/completeness/gap-summary.ts';
-import { lookUpOffsets } from '../admin/completeness/offset-lookup.ts';
+import { type FoundOffsets, lookUpOffsets } from '../admin/completeness/offset-lookup.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { Consumer } from '../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../client/consumer/record.ts';
@@ -25,7 +25,7 @@ export function findBounds(
   cluster: ClusterClient,
   partitions: readonly TopicPartition[],
   bound: Bound,
-): ReturnType<typeof lookUpOffsets> {
+): Promise<FoundOffsets> {
   const timestamp = bound === 'start' ? OffsetSpec.earliest : OffsetSpec.latest;
   return lookUpOffsets(cluster, partitions, timestamp, { what: 'records', readCommitted: bound === 'stable' });
 }
@@ -35,7 +35,7 @@ export async function boundOf(cluster: ClusterClient, place: TopicPartition, bou
 }
 
 /** Throws if the partition's lookup has failed. */
-export function offsetIn(found: Awaited<ReturnType<typeof findBounds>>, { topic, partition }: TopicPartition): number {
+export function offsetIn(found: FoundOffsets, { topic, partition }: TopicPartition): number {
   const offset = found.get(partitionKey(topic, partition));
   if (typeof offset === 'number') return offset;
   throw gapError(offset ?? { what: 'records', reason: 'no-leader', topic, partition });

@@ -22,10 +22,14 @@ export const DATA_CONFIGS: readonly string[] = [
 /** These configs contain broker ids, which have no meaning in another cluster. */
 const BROKER_SPECIFIC = /\.replication\.throttled\.replicas$/;
 
+export async function describeTopicConfigs(cluster: ClusterClient, name: string): Promise<readonly ConfigEntry[]> {
+  return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0]?.entries ?? [];
+}
+
 /** Returns a topic's configs, or no entries if the broker rejects the request. */
 export async function readTopicConfigs(cluster: ClusterClient, name: string): Promise<readonly ConfigEntry[]> {
   try {
-    return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0]?.entries ?? [];
+    return await describeTopicConfigs(cluster, name);
   } catch (error) {
     if (error instanceof KafkaError) return [];
     throw error;

@@ -1,8 +1,8 @@
 /** Formats the state of a running mirror in Prometheus' text format. An unknown lag has no sample. */
-import type { Mirror } from '../../mirror/mirror.ts';
-import { metricFamily, metricLabels } from '../serve-metrics.ts';
 
-const KINDS = ['blocked', 'lost', 'note'];
+import type { Mirror } from '../../mirror/mirror.ts';
+import { PROBLEM_KINDS } from '../../mirror/problems.ts';
+import { metricFamily, metricLabels } from '../serve-metrics.ts';
 
 export function metricsText({ session, problems, totals }: Mirror): string {
   const all = session?.problems() ?? problems.all;
@@ -10,7 +10,9 @@ export function metricsText({ session, problems, totals }: Mirror): string {
     const lag = partitions.reduce((sum, copy) => sum + (session?.copier.lagOf(copy) ?? Number.NaN), 0);
     return Number.isNaN(lag) ? [] : [[metricLabels({ topic }), lag] as const];
   });
-  const counts = KINDS.map((kind) => [metricLabels({ kind }), all.filter((one) => one.kind === kind).length] as const);
+  const counts = PROBLEM_KINDS.map(
+    (kind) => [metricLabels({ kind }), all.filter((one) => one.kind === kind).length] as const,
+  );
   return [
     metricFamily('kts_mirror_connected', '1 if the target has accepted a write within 15 seconds.', [
       ['', Number(session?.isConnected === true)],

@@ -1,4 +1,5 @@
 /** Compares both clusters record by record, up to the mirror's position. */
+import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -8,7 +9,7 @@ import { boundOf, readRange } from '../read-range.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { OffsetMap } from '../state/offset-map.ts';
 import { StateReader } from '../state/state-topic.ts';
-import { readConfigs, valueIn } from '../sync/configs.ts';
+import { valueIn } from '../sync/configs.ts';
 import { selectedPartitions, unstartedTopics } from './status.ts';
 
 const CONCURRENCY = 4;
@@ -129,7 +130,7 @@ export async function verifyMirror(source: ClusterClient, target: ClusterClient,
   const incomplete = unstartedTopics(source, sources, state);
   const sideOf = async (cluster: ClusterClient, topic: string): Promise<Side> => ({
     cluster,
-    isCompacted: valueIn(await readConfigs(cluster, topic), 'cleanup.policy')?.includes('compact') === true,
+    isCompacted: valueIn(await describeTopicConfigs(cluster, topic), 'cleanup.policy')?.includes('compact') === true,
   });
   const compare = async (one: MirroredPartition): Promise<PartitionComparison[]> => {
     const { sourceId, targetId } = state.get('topic', one.topic) ?? {};

@@ -5,7 +5,7 @@
 import { counted } from '../../base/plural.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
-import { blocked, note, type Problem, type Problems, reasonOf } from '../problems.ts';
+import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } from '../problems.ts';
 import { findBounds, offsetIn } from '../read-range.ts';
 import type { MirrorOptions } from '../settings.ts';
 import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
@@ -20,7 +20,6 @@ const TICK_MS = 250;
 const SILENT_TARGET_MS = 15_000;
 /** The status is one record. */
 export const MAX_STATUS_PROBLEMS = 100;
-const SEVERITY = ['blocked', 'lost', 'note'];
 
 /** What a session needs from its mirror. */
 export interface SessionHost {
@@ -200,7 +199,7 @@ export class Session {
       ...(obstacle === undefined ? [] : [blocked(obstacle)]),
     ]);
     problems.set('partitions', own);
-    return problems.all.sort((a, b) => SEVERITY.indexOf(a.kind) - SEVERITY.indexOf(b.kind));
+    return problems.all.sort((a, b) => PROBLEM_KINDS.indexOf(a.kind) - PROBLEM_KINDS.indexOf(b.kind));
   }
 
   #status(phase: StatusEntry['phase']): StatusEntry {

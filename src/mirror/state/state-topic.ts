@@ -1,6 +1,8 @@
 /** The compacted topic in the target cluster that stores a mirror's state. */
+
 import { describeTopicIfExists } from '../../admin/records/copy/target.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { throwFirstError } from '../../base/throw-first.ts';
 import { createTopics, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
@@ -44,8 +46,7 @@ export async function createStateTopic(
   await cluster.refresh([]);
   const replicationFactor = replicas ?? Math.min(MAX_REPLICAS, cluster.metadata.brokers.length);
   const outcomes = await createTopics(cluster, [{ name: topic, partitions, replicationFactor, configs: CONFIGS }]);
-  const error = outcomes.get(topic);
-  if (error && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error;
+  throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
   await waitForTopics(cluster, [topic]);
 }
 

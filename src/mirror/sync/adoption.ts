@@ -2,18 +2,17 @@
  * Decides where the partitions of a topic continue. A target that has records which this mirror cannot account for is
  * left alone, because copying into it would repeat records or close a loop.
  */
+import type { FoundOffsets } from '../../admin/completeness/offset-lookup.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { boundOf, type findBounds, firstRecord, offsetIn } from '../read-range.ts';
+import { boundOf, firstRecord, offsetIn } from '../read-range.ts';
 import { PartitionCopy } from '../run/partition-copy.ts';
 import type { MirrorOptions } from '../settings.ts';
 import { MirroredPartition } from '../state/mirrored-partition.ts';
 import { OffsetMap } from '../state/offset-map.ts';
 import type { MirrorState } from '../state/state.ts';
 import { listMirrors, StateReader } from '../state/state-topic.ts';
-
-type Bounds = Awaited<ReturnType<typeof findBounds>>;
 
 export interface Adoption {
   readonly source: TopicView;
@@ -22,8 +21,8 @@ export interface Adoption {
   readonly isCreated: boolean;
   /** The partitions that the session does not copy yet. */
   readonly places: readonly TopicPartition[];
-  readonly sourceStarts: Bounds;
-  readonly targetEnds: Bounds;
+  readonly sourceStarts: FoundOffsets;
+  readonly targetEnds: FoundOffsets;
 }
 
 export class Adopter {

@@ -3,13 +3,7 @@
  * target stays until the same key changes in the source.
  */
 import { DATA_CONFIGS, portableConfigs } from '../../admin/records/topic-settings.ts';
-import {
-  alterConfigs,
-  type ConfigEntry,
-  ConfigSource,
-  describeConfigs,
-  ResourceType,
-} from '../../client/admin/configs.ts';
+import { alterConfigs, type ConfigEntry, ConfigSource, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 
 export type Configs = Readonly<Record<string, string>>;
@@ -21,10 +15,6 @@ const LOCAL =
 const DEFERRED = /^message\.timestamp\./;
 const TIMESTAMP_TYPE = 'message.timestamp.type';
 const [SET, DELETE] = [0, 1] as const;
-
-export async function readConfigs(cluster: ClusterClient, name: string): Promise<readonly ConfigEntry[]> {
-  return (await describeConfigs(cluster, [{ type: ResourceType.topic, name }]))[0]?.entries ?? [];
-}
 
 export function valueIn(entries: readonly ConfigEntry[], key: string): string | undefined {
   return entries.find(({ name }) => name === key)?.value ?? undefined;

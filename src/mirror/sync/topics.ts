@@ -1,4 +1,5 @@
 /** Finds the selected topics, creates them and their partitions in the target, and hands them to the copier. */
+import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
@@ -16,7 +17,7 @@ import { type MirrorOptions, SCHEMAS_TOPIC, topicSelector } from '../settings.ts
 import { COPY_AGAIN } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
 import { Adopter } from './adoption.ts';
-import { applyConfigs, keptConfigs, readConfigs, valueIn, wantedConfigs } from './configs.ts';
+import { applyConfigs, keptConfigs, valueIn, wantedConfigs } from './configs.ts';
 
 /** The open transaction may have records for the old topic, so only a new session can adopt the new one. */
 export class TargetReplacedError extends KtsError {}
@@ -155,7 +156,7 @@ export class TopicSync {
     const { source, target, report } = this.#options;
     const { replicationFactor = Math.min(partitions[0]?.replicas.length || 1, target.metadata.brokers.length) } =
       this.#options;
-    const configs = wantedConfigs(await readConfigs(source, name), false);
+    const configs = wantedConfigs(await describeTopicConfigs(source, name), false);
     const outcomes = await createTopics(target, [{ name, partitions: partitions.length, replicationFactor, configs }]);
     throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
     if (outcomes.get(name) === null) report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
@@ -181,7 +182,10 @@ export class TopicSync {
   async #syncConfigsOf(topic: TopicCopies, isCutover: boolean): Promise<void> {
     const { source, target, report } = this.#options;
     const { name } = topic;
-    const [theirs, current] = await Promise.all([readConfigs(source, name), readConfigs(target, name)]);
+    const [theirs, current] = await Promise.all([
+      describeTopicConfigs(source, name),
+      describeTopicConfigs(target, name),
+    ]);
     const entry = this.#state.get('topic', name) as TopicEntry;
     const configs = wantedConfigs(theirs, isCutover);
     const isFirst = Object.keys(entry.configs).length === 0;

@@ -1,7 +1,9 @@
 /** Runs a long-lived program whose output is read as bytes. The program blocks while its output is not being read. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { nodeTimers } from '../node/node-timers.ts';
+import { pause } from '../scheduling/deadline.ts';
 
 /** The grace period between SIGTERM and SIGKILL. */
 const KILL_AFTER_MS = 2_000;
@@ -63,7 +65,7 @@ export async function startProgram(
   };
   const watchdog = ownsGroup ? startWatchdog(pid) : null;
   const endGroup = async (how: string): Promise<string> => {
-    while (isInGracePeriod && signal(0)) await new Promise<void>((resolve) => nodeTimers.after(POLL_MS, resolve));
+    while (isInGracePeriod && signal(0)) await pause({ timers: nodeTimers }, POLL_MS);
     kill();
     isGone = true;
     watchdog?.kill();

@@ -1,4 +1,5 @@
 /** Creates the ACLs of the `acls` option. */
+import { throwFirstError } from '../../base/throw-first.ts';
 import { type Acl, type AclOperation, type AclResource, createAcls } from '../../client/admin/acls.ts';
 import { CLUSTER_NAME } from '../../security/authorizer/acl.ts';
 import type { AclOptions } from '../api/cluster-types.ts';
@@ -28,6 +29,6 @@ export async function addAcls(nodes: TestNodes, options: readonly AclOptions[]):
     }),
   );
   if (acls.length === 0) return;
-  for (const error of await nodes.withClient((client) => createAcls(client, acls))) if (error !== null) throw error;
+  throwFirstError(await nodes.withClient((client) => createAcls(client, acls)));
   await nodes.published();
 }

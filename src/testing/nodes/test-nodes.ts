@@ -2,9 +2,8 @@
 import { connectAsNode } from '../../admin/cluster/connect-as-node.ts';
 import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { isUnreachable } from '../../client/unreachable-error.ts';
+import { isRetriable } from '../../client/unreachable-error.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/image.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { listText, notFoundError, stateError } from '../errors.ts';
@@ -117,7 +116,7 @@ export class TestNodes {
       try {
         return await check(client);
       } catch (error) {
-        if (!isUnreachable(error) && !(error instanceof KafkaError && error.retriable)) throw error;
+        if (!isRetriable(error)) throw error;
         this.#disconnect(client);
         client = undefined;
         return new NotYet((error as Error).message.replace(/\.$/, ''));

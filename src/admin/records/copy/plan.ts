@@ -10,7 +10,7 @@ import type { CopiedRanges } from './progress.ts';
 
 const BUFFER_BYTES = 1 << 25;
 /** A batch of this size fits into a request of 1 MiB, the default limit. */
-const BATCH_BYTES = 1_048_000;
+export const BATCH_BYTES = 1_048_000;
 /** The batch size if the target's limit cannot be read. */
 const FALLBACK_BATCH_BYTES = 1 << 18;
 
