@@ -15,6 +15,7 @@ const SILENT_MS = 30_000;
 export interface PartitionStatus {
   readonly topic: string;
   readonly partition: number;
+  readonly targetTopic: string;
   /** The next source offset to copy. */
   readonly position: number;
   /** In offsets, which include transaction markers and aborted records. Null if it is unknown. */
@@ -31,6 +32,9 @@ export interface MirrorStatus {
   readonly delivery: 'exactly-once' | 'at-least-once' | null;
   /** The number of groups whose offsets were in step at that time. */
   readonly groups: number | null;
+  /** The sum of the partitions' lags as the mirror saw it at that time. Null if the mirror did not know it. */
+  readonly reportedLag: number | null;
+  readonly sourceClusterId: string | null;
   readonly partitions: readonly PartitionStatus[];
   readonly problems: readonly Problem[];
   /** Why lags are unknown. */
@@ -58,12 +62,22 @@ export function unstartedTopics(source: ClusterClient, topics: readonly ListedTo
 
 export async function mirrorStatus(source: ClusterClient, target: ClusterClient, name: string): Promise<MirrorStatus> {
   const state = await (await StateReader.open(target, name)).readAll();
+  return statusOf(name, state, target.runtime.clock.nowMs(), source);
+}
+
+/** Without a source, the lags of the partitions are null. */
+export async function statusOf(
+  name: string,
+  state: MirrorState,
+  nowMs: number,
+  source?: ClusterClient,
+): Promise<MirrorStatus> {
   const status = state.get('status');
-  const isSilent =
-    status === undefined || (status.phase === 'running' && target.runtime.clock.nowMs() - status.atMs > SILENT_MS);
+  const isSilent = status === undefined || (status.phase === 'running' && nowMs - status.atMs > SILENT_MS);
   const unknown = new Set<string>();
   const stored = selectedPartitions(state);
-  const lags = await measureLags(source, state, stored, unknown).catch((error: unknown) => {
+  const measured = source && measureLags(source, state, stored, unknown);
+  const lags = await measured?.catch((error: unknown) => {
     unknown.add(`the source cannot be read: ${reasonOf(error)}`);
     return [];
   });
@@ -73,11 +87,14 @@ export async function mirrorStatus(source: ClusterClient, target: ClusterClient,
     reportedAtMs: status?.atMs ?? null,
     delivery: status === undefined ? null : status.isTransactional ? 'exactly-once' : 'at-least-once',
     groups: status?.groups ?? null,
+    reportedLag: status?.lag ?? null,
+    sourceClusterId: status?.sourceClusterId ?? null,
     partitions: stored.map(({ topic, partition, next }, at) => ({
       topic,
       partition,
+      targetTopic: topic,
       position: next,
-      ...(lags[at] ?? UNKNOWN),
+      ...(lags?.[at] ?? UNKNOWN),
     })),
     problems: status?.problems ?? [],
     unknown: [...unknown],

@@ -45,6 +45,8 @@ export class Session {
   /** The source's offsets, and since when they have been like this. */
   #quiet: { readonly offsets: string; readonly sinceMs: number } | undefined;
   #isOver = false;
+  /** Whether the topics have been listed once. */
+  #isSynced = false;
   #statusDue: Deadline | undefined;
 
   constructor(host: SessionHost, producer: Producer, state: MirrorState) {
@@ -94,7 +96,7 @@ export class Session {
     let written = '';
     while (!this.#isOver && !this.#host.isStopping) {
       this.#request = await this.#host.readControl();
-      const text = JSON.stringify({ ...this.#status('running'), atMs: 0 });
+      const text = JSON.stringify({ ...this.#status('running'), atMs: 0, lag: 0 });
       if (!this.#isOver && (due.passed || text !== written)) {
         [due, written] = [new Deadline(target.runtime, intervals.syncMs), text];
         await this.#writeStatus();
@@ -139,6 +141,7 @@ export class Session {
 
   async #sync(): Promise<void> {
     await this.#step('topics', 'list the topics', () => this.#topics.syncTopics());
+    this.#isSynced = true;
     await this.#step('writers', 'read the target', () => this.#topics.checkWriters());
     await this.#step('groups', 'mirror the groups', () => this.#groups.sync());
   }
@@ -212,7 +215,10 @@ export class Session {
           `${counted(omitted.length, 'more problem')} ${omitted.length === 1 ? 'is' : 'are'} in the mirror's output`,
         ),
       );
+    const lag = this.copier.partitions.reduce((sum, copy) => sum + (this.copier.lagOf(copy) ?? Number.NaN), 0);
+    const isMeasured = this.#isSynced && !Number.isNaN(lag) && problems.every(({ kind }) => kind !== 'blocked');
     return {
+      ...{ lag: isMeasured ? lag : undefined, sourceClusterId: options.source.metadata.clusterId ?? undefined },
       ...{ instance, phase, problems, selection: options.selection, atMs: options.target.runtime.clock.nowMs() },
       ...{ isTransactional: this.isTransactional, appends: options.appends === true, groups: this.#groups.inStep },
       cutover: this.#request && { id: this.#request.id, waitingFor: this.#waitingFor },

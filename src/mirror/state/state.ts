@@ -44,6 +44,9 @@ export interface StatusEntry {
   readonly selection: Selection;
   /** The number of groups whose offsets are in step. */
   readonly groups: number;
+  /** The offsets that are not copied yet, if the source has responded for every partition. */
+  readonly lag?: number | undefined;
+  readonly sourceClusterId?: string | undefined;
   readonly problems: readonly Problem[];
   /** The cutover request that the mirror has seen last, and what it waits for. */
   readonly cutover?: { readonly id: string; readonly waitingFor: string } | undefined;
