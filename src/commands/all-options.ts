@@ -37,6 +37,7 @@ import { logDirsTable } from './log-dirs/options.ts';
 import { metadataQuorumTable } from './metadata-quorum/options.ts';
 import { metadataShellTable } from './metadata-shell/options.ts';
 import { mirrorTable } from './mirror/options.ts';
+import { mirrorMakerTable } from './mirror-maker/options.ts';
 import { producerPerfTestTable } from './producer-perf-test/options.ts';
 import { profileTable } from './profile/options.ts';
 import { readyTable } from './ready/options.ts';
@@ -83,6 +84,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   importTable,
   tailSourceTable,
   flumeNgTable,
+  mirrorMakerTable,
   consumerGroupsTable,
   lagTable,
   topTable,

@@ -15,6 +15,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   import: () => import('./import/command.ts'),
   generate: () => import('./generate/command.ts'),
   mirror: () => import('./mirror/command.ts'),
+  'mirror-maker': () => import('./mirror-maker/command.ts'),
   chaos: () => import('./chaos/command.ts'),
   'tail-source': () => import('./tail-source/command.ts'),
   'flume-ng': () => import('./flume-ng/command.ts'),

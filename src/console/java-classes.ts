@@ -50,6 +50,7 @@ const CLASSES: Readonly<Record<string, readonly string[]>> = {
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
     'org.apache.zookeeper.server.ZooKeeperServerMain',
   ],
+  'mirror-maker': ['org.apache.kafka.connect.mirror.MirrorMaker'],
   'flume-ng': [FLUME_CLASS],
   'streams-application-reset': ['org.apache.kafka.tools.StreamsResetter', 'kafka.tools.StreamsResetter'],
 };

@@ -21,10 +21,11 @@ const PROGRAMS: readonly JavaProgram[] = [
       "Apache Kafka's Connect works with these brokers; to move files in and out of topics, use kts import and kts export",
   },
   {
-    scripts: ['connect-mirror-maker', 'kafka-mirror-maker', 'mirror-maker'],
-    classes: ['org.apache.kafka.connect.mirror.MirrorMaker', 'kafka.tools.MirrorMaker'],
-    why: 'MirrorMaker is built on Kafka Connect and is not part of kts',
-    instead: 'use kts mirror to keep another cluster in step, or kts copy for one topic',
+    scripts: ['kafka-mirror-maker'],
+    classes: ['kafka.tools.MirrorMaker'],
+    why: 'MirrorMaker 1 was removed in Kafka 4.0 and is not part of kts',
+    instead:
+      'use kts mirror to keep another cluster in step, kts mirror-maker for an mm2.properties file, or kts copy for one topic',
   },
   {
     scripts: ['trogdor'],

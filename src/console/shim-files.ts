@@ -113,6 +113,7 @@ export function shimFiles(tools: readonly string[], paths: ShimPaths, others: Ot
   }
   scripts.set('kafka-server-start', nodeScript(paths, { className: NODE_CLASS, tool: 'server-start' }));
   scripts.set('schema-registry-start', `${head}${FOLDER}${LOG_DIR}exec ${kts} schema-registry "$@"\n`);
+  scripts.set('connect-mirror-maker', `${head}${FOLDER}${LOG_DIR}exec ${kts} mirror-maker "$@"\n`);
   for (const { name, tool, option, className } of CONFLUENT_SCRIPTS) {
     const withOwnClass = `case " $* " in *" ${option}"[\\ =]*) exec ${kts} ${tool} "$@" ;; esac`;
     scripts.set(name, `${head}${withOwnClass}\nexec ${kts} ${tool} ${option} ${className} "$@"\n`);

@@ -37,6 +37,8 @@ const NO_TRANSACTIONS: readonly number[] = [
 /** No later session can succeed. */
 class FinalError extends KtsError {}
 
+export class TakenOverError extends FinalError {}
+
 export class Mirror implements SessionHost {
   readonly options: MirrorOptions;
   readonly instance: string;
@@ -63,7 +65,7 @@ export class Mirror implements SessionHost {
   }
 
   /** Rejects if the first session cannot start. */
-  async run(): Promise<'stopped' | 'cut-over'> {
+  async run(onStarted?: () => void): Promise<'stopped' | 'cut-over'> {
     const { source, target } = this.options;
     if (await isSameCluster(source, target)) {
       const hint = 'kts copy copies a topic within a cluster';
@@ -75,6 +77,7 @@ export class Mirror implements SessionHost {
         return await this.#runSession(() => {
           [this.#hasStarted, failures] = [true, 0];
           this.problems.set('session', []);
+          onStarted?.();
         });
       } catch (error) {
         // The previous instance may have fenced this one back before it saw the claim.
@@ -112,7 +115,7 @@ export class Mirror implements SessionHost {
     const state = await this.#control.read('control');
     const status = state.get('status');
     if (this.#isClaimRead && state.get('owner')?.instance !== this.instance) {
-      throw new FinalError(`another instance has taken over the mirror '${name}'`, {
+      throw new TakenOverError(`another instance has taken over the mirror '${name}'`, {
         hint: 'run one instance for each name',
         exitCode: EXIT.refused,
       });

@@ -5,6 +5,8 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
 import type { RegistryClient } from '../schemas/registry-client.ts';
+import type { Flow } from './mirror-maker/flow.ts';
+import { isMirrored, type ReplicationPolicy } from './mirror-maker/policy.ts';
 import { STATE_TOPIC_PREFIX } from './state/state-topic.ts';
 
 export const SCHEMAS_TOPIC = '_schemas';
@@ -15,6 +17,8 @@ export interface Selection {
   readonly excludedTopics: readonly string[];
   readonly groups: readonly string[];
   readonly excludedGroups: readonly string[];
+  /** Renames topics as MirrorMaker does. Its rules replace the lists of topics and groups that are skipped by default. */
+  readonly policy?: ReplicationPolicy | undefined;
 }
 
 export const EVERYTHING: Selection = { topics: ['.*'], excludedTopics: [], groups: ['.*'], excludedGroups: [] };
@@ -45,15 +49,18 @@ export interface MirrorOptions {
   readonly appends?: boolean | undefined;
   /** Continues a mirror that was cut over. */
   readonly resumes?: boolean | undefined;
+  readonly flow?: Flow | undefined;
   /** Receives one line for each change and each new problem. */
   readonly report: (line: string) => void;
 }
 
 /** MirrorMaker's defaults, and the state of kts's own tools. A pattern that equals a name selects it all the same. */
 const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal', '.*\\.replica', SCHEMAS_TOPIC];
-const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', `\\Q${COPY_PREFIX}\\E.*`];
+const COPY_GROUPS = `\\Q${COPY_PREFIX}\\E.*`;
+const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', COPY_GROUPS];
 
-function matcher(patterns: readonly string[]): (name: string) => boolean {
+/** Throws if a pattern is invalid. */
+export function matcher(patterns: readonly string[]): (name: string) => boolean {
   const regexes = patterns.map((pattern) => {
     try {
       const { source, flags } = javaPattern(pattern);
@@ -73,11 +80,14 @@ function selector(included: readonly string[], excluded: readonly string[], skip
 }
 
 /** Throws if a pattern is invalid. */
-export function topicSelector({ topics, excludedTopics }: Selection): (name: string) => boolean {
-  return selector(topics, [...excludedTopics, `\\Q${STATE_TOPIC_PREFIX}\\E.*`], SKIPPED_TOPICS);
+export function topicSelector({ topics, excludedTopics, policy }: Selection): (name: string) => boolean {
+  const excluded = [...excludedTopics, `\\Q${STATE_TOPIC_PREFIX}\\E.*`];
+  if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS);
+  const isMatched = selector(topics, excluded, []);
+  return (name) => isMirrored(policy, name, isMatched(name));
 }
 
 /** Throws if a pattern is invalid. */
-export function groupSelector({ groups, excludedGroups }: Selection): (name: string) => boolean {
-  return selector(groups, excludedGroups, SKIPPED_GROUPS);
+export function groupSelector({ groups, excludedGroups, policy }: Selection): (name: string) => boolean {
+  return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS]);
 }

@@ -6,8 +6,8 @@ import { javaProgram } from '../../src/console/java-programs.ts';
 describe('javaProgram', () => {
   it.each([
     ['connect-distributed.sh', 'Connect'],
-    ['bin/connect-mirror-maker.sh', 'kts copy'],
-    ['org.apache.kafka.connect.mirror.MirrorMaker', 'kts copy'],
+    ['bin/kafka-mirror-maker.sh', 'kts copy'],
+    ['kafka.tools.MirrorMaker', 'kts copy'],
     ['trogdor.sh', 'kts producer-perf-test'],
     ['kafka.tools.JmxTool', 'kts.metrics.port'],
   ])('says what to use instead of %s', (name, instead) => {
@@ -15,7 +15,7 @@ describe('javaProgram', () => {
   });
 
   it('names only commands that exist, and hides none', () => {
-    for (const name of ['connect', 'mirror-maker', 'trogdor', 'jmx']) {
+    for (const name of ['connect', 'kafka-mirror-maker', 'trogdor', 'jmx']) {
       expect(Object.hasOwn(COMMANDS, name)).toBe(false);
       const named = javaProgram(name)?.instead.matchAll(/kts ([a-z][a-z0-9-]+)/g) ?? [];
       for (const [, command] of named) expect(COMMANDS).toHaveProperty([command as string]);

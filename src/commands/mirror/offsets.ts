@@ -32,7 +32,7 @@ async function fromFile({ context }: Invocation, path: string): Promise<SourceOf
 
 function sparkJson(translations: readonly Translation[]): string {
   const topics = Array.from(
-    Map.groupBy(translations, ({ topic }) => topic),
+    Map.groupBy(translations, ({ targetTopic }) => targetTopic),
     ([topic, list]) => [
       topic,
       Object.fromEntries(list.map(({ partition, targetOffset }) => [partition, targetOffset])),
@@ -68,7 +68,7 @@ export async function offsets(invocation: Invocation): Promise<Result> {
   return {
     lines:
       path === undefined
-        ? data.map(({ topic, partition, targetOffset }) => `${topic}:${partition}:${targetOffset}`)
+        ? data.map(({ targetTopic, partition, targetOffset }) => `${targetTopic}:${partition}:${targetOffset}`)
         : [sparkJson(data)],
     shown: { data, sheets: path === undefined ? [sheet] : [], csv: sheet },
     exitCode: ahead.length === 0 ? EXIT.ok : EXIT.partial,

@@ -49,9 +49,9 @@ async function serve(invocation: Invocation, mirror: Mirror): Promise<ListenerHa
   if (address === undefined) return undefined;
   const [{ serveMetrics }, { metricsText }] = await Promise.all([
     import('../serve-metrics.ts'),
-    import('./metrics.ts'),
+    import('../mirror-metrics.ts'),
   ]);
-  const listener = await serveMetrics(address, () => metricsText(mirror));
+  const listener = await serveMetrics(address, () => metricsText([[{}, mirror]]));
   report(invocation, `metrics: http://${addressText(listener)}/metrics`);
   return listener;
 }

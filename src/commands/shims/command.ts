@@ -17,6 +17,8 @@ import { zookeeperScripts } from './zookeeper-scripts.ts';
 const EXECUTABLE = 0o755;
 /** Kafka scripts that do not run a Java class. */
 const WITHOUT_CLASS = ['server-stop'];
+/** Commands whose scripts are not named `kafka-COMMAND`. */
+const OTHER_NAMES = ['flume-ng', 'mirror-maker'];
 
 export default class Shims extends Command<readonly string[]> {
   static readonly table = shimsTable;
@@ -39,7 +41,7 @@ export default class Shims extends Command<readonly string[]> {
     const tools = ALL_TABLES.map(({ name }) => name).filter(
       (name) =>
         !others.scripts.has(name) &&
-        name !== 'flume-ng' &&
+        !OTHER_NAMES.includes(name) &&
         (classOfTool(name) !== undefined || WITHOUT_CLASS.includes(name)),
     );
     const isWindows = nodeProcesses.platform === 'win32';

@@ -4,7 +4,14 @@
  */
 
 /** The commands that run until they are stopped, and that other commands list or stop. */
-const SERVERS = new Set(['server-start', 'zookeeper-server-start', 'ui', 'schema-registry', 'flume-ng']);
+const SERVERS = new Set([
+  'server-start',
+  'zookeeper-server-start',
+  'ui',
+  'schema-registry',
+  'flume-ng',
+  'mirror-maker',
+]);
 
 export function needsRecord(command: string | undefined, platform: string): boolean {
   return platform !== 'linux' && SERVERS.has(command ?? '');

@@ -2,6 +2,7 @@
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { type Problem, reasonOf } from '../problems.ts';
 import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
 import { EVERYTHING, topicSelector } from '../settings.ts';
@@ -10,7 +11,7 @@ import type { MirrorState } from '../state/state.ts';
 import { StateReader } from '../state/state-topic.ts';
 
 /** A running mirror writes its status every few seconds. */
-const SILENT_MS = 30_000;
+export const SILENT_MS = 30_000;
 
 export interface PartitionStatus {
   readonly topic: string;
@@ -41,9 +42,15 @@ export interface MirrorStatus {
   readonly unknown: readonly string[];
 }
 
+function inspectedTopics(state: MirrorState): (name: string) => boolean {
+  const selection = state.get('status')?.selection ?? EVERYTHING;
+  const isSelected = topicSelector(selection);
+  return (name) => isSelected(name) && !isHeartbeats(selection.policy, name);
+}
+
 /** Returns the partitions of the topics that the mirror's latest run has selected. */
 export function selectedPartitions(state: MirrorState): MirroredPartition[] {
-  const isSelected = topicSelector(state.get('status')?.selection ?? EVERYTHING);
+  const isSelected = inspectedTopics(state);
   return state
     .names('topic')
     .filter(isSelected)
@@ -53,7 +60,7 @@ export function selectedPartitions(state: MirrorState): MirroredPartition[] {
 
 /** Names the selected topics of the source that the state does not cover. `topics` must be the client's latest listing. */
 export function unstartedTopics(source: ClusterClient, topics: readonly ListedTopic[], state: MirrorState): string[] {
-  const isSelected = topicSelector(state.get('status')?.selection ?? EVERYTHING);
+  const isSelected = inspectedTopics(state);
   const isStarted = (name: string) =>
     state.get('partition', name, (source.metadata.topic(name)?.partitions.length ?? 1) - 1) !== undefined;
   const unstarted = topics.filter(({ name, isInternal }) => !isInternal && isSelected(name) && !isStarted(name));
@@ -89,10 +96,10 @@ export async function statusOf(
     groups: status?.groups ?? null,
     reportedLag: status?.lag ?? null,
     sourceClusterId: status?.sourceClusterId ?? null,
-    partitions: stored.map(({ topic, partition, next }, at) => ({
+    partitions: stored.map(({ topic, partition, next, target }, at) => ({
       topic,
       partition,
-      targetTopic: topic,
+      targetTopic: target.topic,
       position: next,
       ...(lags?.[at] ?? UNKNOWN),
     })),

@@ -13,6 +13,7 @@ export interface SourceOffset extends TopicPartition {
 }
 
 export interface Translation extends SourceOffset {
+  readonly targetTopic: string;
   readonly targetOffset: number;
   /** False if the mirror has not reached the offset. `targetOffset` is then the end of the copy. */
   readonly isCopied: boolean;
@@ -28,7 +29,7 @@ export async function translateOffsets(
   const found = offsets.map((given) => {
     const { topic, partition } = given;
     const stored = MirroredPartition.load(state, topic, partition);
-    if (stored === undefined || state.get('topic', topic)?.targetId !== ids.get(topic)) {
+    if (stored === undefined || state.get('topic', topic)?.targetId !== ids.get(stored.target.topic)) {
       const hint = 'kts mirror status lists its partitions';
       throw new KtsError(`the mirror '${name}' has no copy of ${topic}-${partition}`, {
         hint,
@@ -41,11 +42,25 @@ export async function translateOffsets(
       });
     return { given, stored };
   });
-  const starts = await findBounds(target, offsets, 'start');
+  const starts = await findBounds(
+    target,
+    found.map(({ stored }) => stored.target),
+    'start',
+  );
   return found.map(({ given, stored }) => {
-    stored.targetStart = offsetIn(starts, stored);
+    stored.targetStart = offsetIn(starts, stored.target);
+    if (given.offset >= 0 && stored.isInherited(given.offset)) {
+      throw new KtsError(
+        `MirrorMaker has copied offset ${given.offset} of ${stored.key}, so the mirror has no mapping for it`,
+        {
+          hint: `let the program read up to offset ${stored.inherited?.source} first, or commit the offset for a mirrored group`,
+          exitCode: EXIT.notFound,
+        },
+      );
+    }
     return {
       ...given,
+      targetTopic: stored.target.topic,
       targetOffset: given.offset < 0 ? given.offset : stored.translate(given.offset),
       isCopied: given.offset <= stored.next,
     };

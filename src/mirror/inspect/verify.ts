@@ -6,6 +6,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ConsumerRecord } from '../../client/consumer/record.ts';
 import { reasonOf } from '../problems.ts';
 import { boundOf, readRange } from '../read-range.ts';
+import { differenceOf } from '../record-difference.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { OffsetMap } from '../state/offset-map.ts';
 import { StateReader } from '../state/state-topic.ts';
@@ -35,19 +36,8 @@ export interface Comparison {
 
 interface Side {
   readonly cluster: ClusterClient;
+  readonly topic: string;
   readonly isCompacted: boolean;
-}
-
-const isSame = (a: Uint8Array | null, b: Uint8Array | null): boolean => (a && b ? Buffer.compare(a, b) === 0 : a === b);
-
-function differenceOf(a: ConsumerRecord, b: ConsumerRecord): string | undefined {
-  if (!isSame(a.key, b.key)) return 'key';
-  if (!isSame(a.value, b.value)) return 'value';
-  if (a.timestamp !== b.timestamp) return 'timestamp';
-  const hasHeaders = a.headers.every(
-    ({ key, value }, at) => key === b.headers[at]?.key && isSame(value, b.headers[at].value),
-  );
-  return hasHeaders && a.headers.length === b.headers.length ? undefined : 'set of headers';
 }
 
 /** Returns a function that maps ascending source offsets, and gives undefined for one that the mapping does not have. */
@@ -81,17 +71,17 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
     result.firstDifference ??= text;
   };
   const starts = new Map<Side, number>();
+  const startOf = (side: Side) => boundOf(side.cluster, { topic: side.topic, partition }, 'start');
   /** Retention may advance during the comparison, so an offset above the known start is looked up again. */
   const isDeleted = async (side: Side, offset: number): Promise<boolean> => {
     if (side.isCompacted) return true;
-    if (result.different === 0 && offset >= (starts.get(side) ?? 0))
-      starts.set(side, await boundOf(side.cluster, stored, 'start'));
+    if (result.different === 0 && offset >= (starts.get(side) ?? 0)) starts.set(side, await startOf(side));
     return offset < (starts.get(side) ?? 0);
   };
-  for (const side of [source, target]) starts.set(side, await boundOf(side.cluster, stored, 'start'));
+  for (const side of [source, target]) starts.set(side, await startOf(side));
   const { source: firstSource, target: firstTarget } = map.chunks[0] ?? { source: 0, target: 0 };
   const [toTarget, toSource] = [walk(map), walk(map.inverted())];
-  const copies = recordsOf(target.cluster, stored, firstTarget, map.targetEnd);
+  const copies = recordsOf(target.cluster, stored.target, firstTarget, map.targetEnd);
   try {
     let copy = (await copies.next()).value;
     const skipCopiesBefore = async (offset: number): Promise<void> => {
@@ -101,7 +91,7 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
         else differs(`offset ${copy.offset} of the target is not in the source`);
       }
     };
-    for await (const records of readRange(source.cluster, stored, 0, next)) {
+    for await (const records of readRange(source.cluster, stored, stored.inherited?.source ?? 0, next)) {
       for (const record of records) {
         const expected = toTarget(record.offset);
         if (expected !== undefined && copy !== undefined && copy.offset < expected) await skipCopiesBefore(expected);
@@ -123,22 +113,38 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
   return result;
 }
 
+/** Returns a function that reads the configs of each topic once. */
+function sidesOf(cluster: ClusterClient): (topic: string) => Promise<Side> {
+  const sides = new Map<string, Promise<Side>>();
+  return (topic) => {
+    const side =
+      sides.get(topic) ??
+      describeTopicConfigs(cluster, topic).then((configs) => ({
+        ...{ cluster, topic },
+        isCompacted: valueIn(configs, 'cleanup.policy')?.includes('compact') === true,
+      }));
+    sides.set(topic, side);
+    return side;
+  };
+}
+
 export async function verifyMirror(source: ClusterClient, target: ClusterClient, name: string): Promise<Comparison> {
   const state = await (await StateReader.open(target, name)).readAll();
   const [sources, targets] = await Promise.all([listTopics(source), listTopics(target)]);
   const ids = new Set([...sources, ...targets].map((topic) => `${topic.name} ${topic.id}`));
   const incomplete = unstartedTopics(source, sources, state);
-  const sideOf = async (cluster: ClusterClient, topic: string): Promise<Side> => ({
-    cluster,
-    isCompacted: valueIn(await describeTopicConfigs(cluster, topic), 'cleanup.policy')?.includes('compact') === true,
-  });
+  const [sourceSide, targetSide] = [sidesOf(source), sidesOf(target)];
   const compare = async (one: MirroredPartition): Promise<PartitionComparison[]> => {
     const { sourceId, targetId } = state.get('topic', one.topic) ?? {};
     try {
-      if (![sourceId, targetId].every((id) => ids.has(`${one.topic} ${id}`)))
+      if (!ids.has(`${one.topic} ${sourceId}`) || !ids.has(`${one.target.topic} ${targetId}`))
         throw new Error('its topic was deleted or recreated, or the source is another cluster');
       if (one.stop?.reason === 'truncated') throw new Error('it was truncated in the source');
-      return [await comparePartition(one, await sideOf(source, one.topic), await sideOf(target, one.topic))];
+      if (one.inherited !== undefined && (await boundOf(source, one, 'start')) < one.inherited.source)
+        incomplete.push(
+          `${one.key} is not compared before offset ${one.inherited.source}, which MirrorMaker has copied`,
+        );
+      return [await comparePartition(one, await sourceSide(one.topic), await targetSide(one.target.topic))];
     } catch (error) {
       incomplete.push(`cannot compare ${one.key}: ${reasonOf(error)}`);
       return [];

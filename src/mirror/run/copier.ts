@@ -216,10 +216,10 @@ export class Copier {
     return true;
   }
 
-  async #forwarderOf({ name, partitions, maxBatchBytes }: TopicCopies): Promise<BatchForwarder> {
+  async #forwarderOf({ name, targetName, partitions, maxBatchBytes }: TopicCopies): Promise<BatchForwarder> {
     let forwarder = this.#forwarders.get(name);
     if (forwarder === undefined) {
-      const writer = await this.#producer.bulk(name, (result) => this.#onResult(result));
+      const writer = await this.#producer.bulk(targetName, (result) => this.#onResult(name, result));
       const onForwarded = (partition: number, offset: number, count: number) =>
         partitions[partition]?.onRead(offset, count);
       forwarder = new BatchForwarder(writer, { onForwarded });
@@ -231,7 +231,7 @@ export class Copier {
     return forwarder;
   }
 
-  #onResult({ topic, partition, count, baseOffset, error }: BulkResult): void {
+  #onResult(topic: string, { partition, count, baseOffset, error }: BulkResult): void {
     if (error === null) return void this.#copyOf(topic, partition).onWritten(baseOffset, count);
     this.#totals.failures.add(this.#copyOf(topic, partition).stored, error, this.#failure === undefined);
     this.#failure ??= error;
@@ -288,7 +288,9 @@ export class Copier {
       await this.#producer.sendAll(stateTopicOf(this.#options.name), this.#state.takeChanges());
       if (this.#isTransactional) await this.#producer.commitTransaction();
     }
-    if (this.#moved.size > 0) this.#committedMs = this.#nowMs;
+    // Heartbeats arrive every second, and must not end the pause of the other topics.
+    if (this.#moved.values().some(({ stored }) => !this.topics.get(stored.topic)?.isHeartbeats))
+      this.#committedMs = this.#nowMs;
     this.#isInTransaction = false;
     for (const { stored } of this.#moved) this.#totals.failures.resolve(stored.key);
     this.#moved.clear();

@@ -75,6 +75,9 @@ export class PartitionCopy {
 /** A topic whose partitions a session copies. */
 export interface TopicCopies {
   readonly name: string;
+  readonly targetName: string;
+  /** MirrorMaker's heartbeats never stop, and nothing waits for them. */
+  readonly isHeartbeats: boolean;
   readonly sourceId: string;
   readonly targetId: string;
   readonly partitions: PartitionCopy[];

@@ -5,6 +5,7 @@
 import { counted } from '../../base/plural.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
+import { FlowRecords } from '../mirror-maker/flow-records.ts';
 import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } from '../problems.ts';
 import { findBounds, offsetIn } from '../read-range.ts';
 import type { MirrorOptions } from '../settings.ts';
@@ -12,7 +13,7 @@ import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
 import { syncAcls } from '../sync/acls.ts';
 import { GroupSync } from '../sync/groups.ts';
 import { schemaSync } from '../sync/schemas.ts';
-import { TargetReplacedError, TopicSync } from '../sync/topics.ts';
+import { TargetChangedError, TopicSync } from '../sync/topics.ts';
 import { Copier, type Totals } from './copier.ts';
 
 /** How often the mirror looks for a cutover request, and checks the source during a cutover. */
@@ -39,6 +40,7 @@ export class Session {
   readonly #state: MirrorState;
   readonly #topics: TopicSync;
   readonly #groups: GroupSync;
+  readonly #flowRecords: FlowRecords | undefined;
   readonly #syncSchemas: (isFinal: boolean) => Promise<Problem[]>;
   #request: CutoverEntry | undefined;
   #waitingFor = 'the mirror to reach the source';
@@ -57,6 +59,7 @@ export class Session {
     this.copier = new Copier(options, producer, state, host.totals);
     this.#topics = new TopicSync(options, state, this.copier, this.isTransactional);
     this.#groups = new GroupSync(options, state, this.copier);
+    this.#flowRecords = options.flow && new FlowRecords(options.target, options.flow, this.copier);
     this.#syncSchemas = schemaSync(options);
   }
 
@@ -77,6 +80,9 @@ export class Session {
       this.#state.set('status', [], this.#status(phase));
       this.copier.stop();
       await copying;
+      await this.#flowRecords?.writeLastPositions().catch((error: unknown) => {
+        this.#host.options.report(`warning: cannot store the last positions for MirrorMaker: ${reasonOf(error)}`);
+      });
       return phase;
     };
     const controlling = control();
@@ -86,6 +92,7 @@ export class Session {
     } finally {
       this.#isOver = true;
       this.copier.abort();
+      this.#flowRecords?.close();
     }
   }
 
@@ -133,7 +140,7 @@ export class Session {
   async #step(name: string, what: string, work: () => Promise<Problem[]>): Promise<void> {
     if (this.#isOver) return;
     const problems = await work().catch((error: unknown) => {
-      if (error instanceof TargetReplacedError) throw error;
+      if (error instanceof TargetChangedError) throw error;
       return [blocked(`cannot ${what}: ${reasonOf(error)}`)];
     });
     if (!this.#isOver) this.#host.problems.set(name, problems);
@@ -144,6 +151,10 @@ export class Session {
     this.#isSynced = true;
     await this.#step('writers', 'read the target', () => this.#topics.checkWriters());
     await this.#step('groups', 'mirror the groups', () => this.#groups.sync());
+    const records = this.#flowRecords;
+    if (records === undefined) return;
+    await this.#step('checkpoints', 'write the checkpoints', () => records.writeCheckpoints(this.#groups.checkpoints));
+    await this.#step('positions', 'store the positions for MirrorMaker', () => records.writePositions());
   }
 
   async #refresh(isFinal: boolean): Promise<void> {
@@ -174,7 +185,9 @@ export class Session {
     const { source } = this.#host.options;
     const problem = this.problems().find(({ kind }) => kind === 'blocked');
     if (problem !== undefined) return `a problem to be resolved: ${problem.text}`;
-    const partitions = this.copier.partitions.map(({ stored }) => stored);
+    const partitions = this.copier.partitions
+      .map(({ stored }) => stored)
+      .filter(({ topic }) => !this.copier.topics.get(topic)?.isHeartbeats);
     const [ends, stable] = [
       await findBounds(source, partitions, 'end'),
       await findBounds(source, partitions, 'stable'),

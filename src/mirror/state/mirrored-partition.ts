@@ -7,18 +7,21 @@ import { type Chunk, OffsetMap } from './offset-map.ts';
 import type { MirrorState, PartitionEntry } from './state.ts';
 
 export const COPY_AGAIN = 'delete the topic in the target to copy it again';
-export const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
+const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
 export class MirroredPartition implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   readonly key: string;
+  /** The copy, and its `partitionKey`. */
+  readonly target: TopicPartition & { readonly key: string };
   readonly map: OffsetMap;
   /** The next source offset. The mapping has every record before it. */
   next: number;
   epoch = -1;
   lost: PartitionEntry['lost'];
   stop: PartitionEntry['stop'];
+  inherited: PartitionEntry['inherited'];
   /** The target's log start offset when it was last looked up. */
   targetStart = 0;
   readonly #state: MirrorState;
@@ -27,11 +30,18 @@ export class MirroredPartition implements TopicPartition {
   #stored = { from: 0, to: 0 };
 
   /** Replaces the partition's stored entries when it is saved. */
-  constructor(state: MirrorState, { topic, partition }: TopicPartition, map: OffsetMap, next: number) {
+  constructor(
+    state: MirrorState,
+    { topic, partition }: TopicPartition,
+    map: OffsetMap,
+    next: number,
+    targetTopic = topic,
+  ) {
     this.#state = state;
     this.topic = topic;
     this.partition = partition;
     this.key = partitionKey(topic, partition);
+    this.target = { topic: targetTopic, partition, key: partitionKey(targetTopic, partition) };
     this.map = map;
     this.next = next;
     const entry = state.get('partition', topic, partition);
@@ -43,7 +53,7 @@ export class MirroredPartition implements TopicPartition {
   static load(state: MirrorState, topic: string, partition: number): MirroredPartition | undefined {
     const entry = state.get('partition', topic, partition);
     if (entry === undefined) return undefined;
-    const { next, epoch, lost, stop, firstChunk, lastChunk, open } = entry;
+    const { next, epoch, lost, stop, inherited, firstChunk, lastChunk, open } = entry;
     const chunks = Array.from({ length: lastChunk - firstChunk }, (_, at) =>
       state.get('chunk', topic, partition, firstChunk + at),
     );
@@ -60,9 +70,10 @@ export class MirroredPartition implements TopicPartition {
       { topic, partition },
       new OffsetMap([...(chunks as Chunk[]), open]),
       next,
+      state.get('topic', topic)?.targetName,
     );
     loaded.#firstChunk = firstChunk;
-    return Object.assign(loaded, { epoch, lost, stop });
+    return Object.assign(loaded, { epoch, lost, stop, inherited });
   }
 
   /** Returns the stored partitions of a topic, in order. */
@@ -92,8 +103,15 @@ export class MirroredPartition implements TopicPartition {
         blocked(`${key} was truncated in the source after it was copied up to offset ${stop.offset}; ${COPY_AGAIN}`),
       );
     if (stop?.reason === 'foreign')
-      problems.push(blocked(`another producer has written offset ${stop.offset} of ${key} in the target; ${APPEND}`));
+      problems.push(
+        blocked(`another producer has written offset ${stop.offset} of ${this.target.key} in the target; ${APPEND}`),
+      );
     return problems;
+  }
+
+  /** Whether the mapping lacks the offset because MirrorMaker has copied its record, which the target may still have. */
+  isInherited(offset: number): boolean {
+    return this.inherited !== undefined && offset < this.inherited.source && this.targetStart < this.inherited.target;
   }
 
   /** Returns where a consumer continues in the target. A source offset that is not copied yet gives the end of the copy. */
@@ -109,7 +127,7 @@ export class MirroredPartition implements TopicPartition {
   }
 
   save(): void {
-    const { topic, partition, next, epoch, lost, stop } = this;
+    const { topic, partition, next, epoch, lost, stop, inherited } = this;
     const { chunks } = this.map;
     const firstChunk = this.#firstChunk;
     const lastChunk = firstChunk + chunks.length - 1;
@@ -117,7 +135,16 @@ export class MirroredPartition implements TopicPartition {
     for (let at = Math.max(to, firstChunk); at < lastChunk; at++)
       this.#state.set('chunk', [topic, partition, at], chunks[at - firstChunk]);
     const open = chunks.at(-1) as Chunk;
-    this.#state.set('partition', [topic, partition], { next, epoch, firstChunk, lastChunk, open, lost, stop });
+    this.#state.set('partition', [topic, partition], {
+      next,
+      epoch,
+      firstChunk,
+      lastChunk,
+      open,
+      lost,
+      stop,
+      inherited,
+    });
     for (let at = from; at < Math.min(to, firstChunk); at++)
       this.#state.set('chunk', [topic, partition, at], undefined);
     this.#stored = { from: firstChunk, to: lastChunk };

@@ -2,19 +2,16 @@
 
 import { describeTopicIfExists } from '../../admin/records/copy/target.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { throwFirstError } from '../../base/throw-first.ts';
-import { createTopics, listTopics } from '../../client/admin/topics.ts';
+import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { createCompactedTopic } from '../compacted-topic.ts';
 import { boundOf, readRange } from '../read-range.ts';
 import { MirrorState, PARTITIONS } from './state.ts';
 
 export const STATE_TOPIC_PREFIX = '_kts-mirror.';
-const MAX_REPLICAS = 3;
 /** The active segment is not compacted, and every start reads it. Some managed services allow no smaller one. */
-const CONFIGS = { 'cleanup.policy': 'compact', 'segment.bytes': String(50 * 1024 * 1024) };
+const CONFIGS = { 'segment.bytes': String(50 * 1024 * 1024) };
 
 /** This is also the mirror's transactional id. */
 export function stateTopicOf(name: string): string {
@@ -33,21 +30,14 @@ export async function listMirrors(cluster: ClusterClient): Promise<string[]> {
 export async function createStateTopic(
   cluster: ClusterClient,
   name: string,
-  replicas: number | undefined,
+  replicationFactor: number | undefined,
 ): Promise<void> {
   const topic = stateTopicOf(name);
   const partitions = Object.keys(PARTITIONS).length;
-  const present = await describeTopicIfExists(cluster, topic);
-  if (present !== undefined && present.partitions.length >= partitions) return;
-  if (present !== undefined) {
-    const hint = `create it with ${partitions} partitions and cleanup.policy=compact`;
-    throw new KtsError(`the topic ${topic} has only one partition`, { hint, exitCode: EXIT.refused });
-  }
-  await cluster.refresh([]);
-  const replicationFactor = replicas ?? Math.min(MAX_REPLICAS, cluster.metadata.brokers.length);
-  const outcomes = await createTopics(cluster, [{ name: topic, partitions, replicationFactor, configs: CONFIGS }]);
-  throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
-  await waitForTopics(cluster, [topic]);
+  const count = await createCompactedTopic(cluster, { name: topic, partitions, replicationFactor, configs: CONFIGS });
+  if (count === undefined || count >= partitions) return;
+  const hint = `create it with ${partitions} partitions and cleanup.policy=compact`;
+  throw new KtsError(`the topic ${topic} has only one partition`, { hint, exitCode: EXIT.refused });
 }
 
 /** Writes an entry outside of the mirror's transactions. */

@@ -12,6 +12,8 @@ const VERSION = 1;
 export interface TopicEntry {
   readonly sourceId: string;
   readonly targetId: string;
+  /** The name in the target, if it differs. */
+  readonly targetName?: string | undefined;
   /** The source's partition count when the mirror first saw the topic. */
   readonly partitions: number;
   /** The source's configs when they were last applied. */
@@ -29,6 +31,8 @@ export interface PartitionEntry {
   /** The source offsets that were deleted before they were copied: their number, and the range that contains them. */
   readonly lost?: { readonly count: number; readonly from: number; readonly to: number } | undefined;
   readonly stop?: { readonly reason: 'truncated' | 'foreign'; readonly offset: number } | undefined;
+  /** The offsets at which the mirror took over from MirrorMaker. The mapping lacks the records before them. */
+  readonly inherited?: { readonly source: number; readonly target: number } | undefined;
 }
 
 /** By partition: a source offset, the target offset that is committed for it, and the one that it replaces. */

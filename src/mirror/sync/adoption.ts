@@ -5,7 +5,8 @@
 import type { FoundOffsets } from '../../admin/completeness/offset-lookup.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
-import type { TopicPartition } from '../../client/offsets.ts';
+import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { readPositions } from '../mirror-maker/takeover.ts';
 import { boundOf, firstRecord, offsetIn } from '../read-range.ts';
 import { PartitionCopy } from '../run/partition-copy.ts';
 import type { MirrorOptions } from '../settings.ts';
@@ -22,8 +23,12 @@ export interface Adoption {
   /** The partitions that the session does not copy yet. */
   readonly places: readonly TopicPartition[];
   readonly sourceStarts: FoundOffsets;
+  /** By the keys of the target's partitions. */
   readonly targetEnds: FoundOffsets;
 }
+
+const endOf = ({ target, targetEnds }: Adoption, { partition }: TopicPartition): number =>
+  offsetIn(targetEnds, { topic: target.name, partition });
 
 export class Adopter {
   readonly #options: MirrorOptions;
@@ -31,6 +36,7 @@ export class Adopter {
   /** Without transactions, a crash leaves records in the target that the state does not know. */
   readonly #isTransactional: boolean;
   #opposites: Promise<MirrorState[]> | undefined;
+  #positions: Promise<ReadonlyMap<string, number>> | undefined;
 
   constructor(options: MirrorOptions, state: MirrorState, isTransactional: boolean) {
     this.#options = options;
@@ -38,14 +44,15 @@ export class Adopter {
     this.#isTransactional = isTransactional;
   }
 
-  /** Makes the next adoption read the mirrors in the source again. */
-  forgetOpposites(): void {
+  /** Makes the next adoption read the mirrors in the source and MirrorMaker's positions again. */
+  forgetReads(): void {
     this.#opposites = undefined;
+    this.#positions = undefined;
   }
 
   /** Changes the state only if it succeeds. */
   async adopt(adoption: Adoption): Promise<PartitionCopy[]> {
-    const { source, target, places, targetEnds } = adoption;
+    const { source, target, places } = adoption;
     const { name } = source;
     const state = this.#state;
     const opposites = await this.#findOpposites(adoption);
@@ -54,9 +61,11 @@ export class Adopter {
       isKnown ? MirroredPartition.load(state, name, partition) : undefined,
     );
     const stored = new Set(loaded);
-    let partitions = places.map((place, at) => loaded[at] ?? this.#fresh(adoption, place));
+    const inherited = await this.#inherit(adoption, loaded);
+    let partitions = places.map((place, at) => inherited[at] ?? loaded[at] ?? this.#fresh(adoption, place));
     const checked = partitions.filter(
-      (one) => (this.#isTransactional || !stored.has(one)) && !this.#endsWithMarker(adoption, one),
+      (one, at) =>
+        !inherited[at] && (this.#isTransactional || !stored.has(one)) && !this.#endsWithMarker(adoption, one),
     );
     const foreign = await this.#findRecord(adoption, checked, (one) => (stored.has(one) ? one.map.targetEnd : 0));
     if (foreign !== undefined) {
@@ -79,26 +88,58 @@ export class Adopter {
       state.set('topic', [name], {
         sourceId: source.id,
         targetId: target.id,
+        targetName: target.name === name ? undefined : target.name,
         partitions: source.partitions.length,
         configs: {},
       });
-    return partitions.map((one) => new PartitionCopy(one, offsetIn(targetEnds, one)));
+    if (partitions.some((one, at) => one === inherited[at]))
+      this.#options.report(`${name} continues at the offsets that MirrorMaker has stored`);
+    return partitions.map((one) => new PartitionCopy(one, endOf(adoption, one)));
+  }
+
+  /**
+   * Returns the partitions that MirrorMaker has copied further than this mirror. The mirror stores its own positions in the
+   * same topic, so a position counts only if the target has records that the state does not explain.
+   */
+  async #inherit(
+    adoption: Adoption,
+    loaded: readonly (MirroredPartition | undefined)[],
+  ): Promise<(MirroredPartition | undefined)[]> {
+    const { flow, target } = this.#options;
+    const entry = this.#state.get('topic', adoption.source.name);
+    const isReplaced = entry !== undefined && entry.targetId !== adoption.target.id;
+    if (flow === undefined || isReplaced || adoption.places.every((place) => endOf(adoption, place) === 0)) return [];
+    this.#positions ??= readPositions(target, flow);
+    const positions = await this.#positions;
+    const all: (MirroredPartition | undefined)[] = [];
+    for (const [at, place] of adoption.places.entries()) {
+      const [known, end] = [loaded[at], endOf(adoption, place)];
+      const next = positions.get(partitionKey(place.topic, place.partition)) ?? 0;
+      if (end === 0 || next <= (known?.next ?? 0)) continue;
+      if (known && (await this.#findRecord(adoption, [place], () => known.map.targetEnd)) === undefined) continue;
+      const one = new MirroredPartition(
+        this.#state,
+        place,
+        OffsetMap.startingAt(next, end),
+        next,
+        adoption.target.name,
+      );
+      all[at] = Object.assign(one, { inherited: { source: next, target: end }, lost: known?.lost });
+    }
+    return all;
   }
 
   /** Saves a read for the usual case, in which only the marker of the last transaction follows the copied records. */
-  #endsWithMarker({ targetEnds }: Adoption, one: MirroredPartition): boolean {
-    return one.map.chunks[0]?.runs !== '' && offsetIn(targetEnds, one) === one.map.targetEnd + 1;
+  #endsWithMarker(adoption: Adoption, one: MirroredPartition): boolean {
+    return one.map.chunks[0]?.runs !== '' && endOf(adoption, one) === one.map.targetEnd + 1;
   }
 
   /** A partition that was added to a mirrored topic has started at offset 0, so the mirror has missed anything below. */
-  #fresh({ target, sourceStarts, targetEnds }: Adoption, place: TopicPartition): MirroredPartition {
+  #fresh(adoption: Adoption, place: TopicPartition): MirroredPartition {
+    const { target, sourceStarts } = adoption;
     const start = offsetIn(sourceStarts, place);
-    const fresh = new MirroredPartition(
-      this.#state,
-      place,
-      OffsetMap.startingAt(start, offsetIn(targetEnds, place)),
-      start,
-    );
+    const map = OffsetMap.startingAt(start, endOf(adoption, place));
+    const fresh = new MirroredPartition(this.#state, place, map, start, target.name);
     const entry = this.#state.get('topic', place.topic);
     if (start > 0 && entry?.targetId === target.id && place.partition >= entry.partitions)
       fresh.lost = { count: start, from: 0, to: start };
@@ -107,13 +148,14 @@ export class Adopter {
 
   /** Returns the place of the first committed record in the target at or after a partition's `startOf`. */
   async #findRecord<Place extends TopicPartition>(
-    { targetEnds }: Adoption,
+    adoption: Adoption,
     places: readonly Place[],
     startOf: (place: Place) => number,
   ): Promise<string | undefined> {
     const { target } = this.#options;
-    for (const place of places) {
-      const [start, end] = [startOf(place), offsetIn(targetEnds, place)];
+    for (const original of places) {
+      const place = { topic: adoption.target.name, partition: original.partition };
+      const [start, end] = [startOf(original), endOf(adoption, place)];
       if (end < start)
         throw new KtsError(
           `the target has lost records: ${place.topic}-${place.partition} ends at offset ${end} instead of ${start}; delete the topic there to copy it again`,
@@ -127,7 +169,7 @@ export class Adopter {
 
   /** Returns the mirrors that have copied the target into the source. One that still does would form a loop. */
   async #findOpposites({ source, target, isCreated }: Adoption): Promise<MirrorState[]> {
-    if (isCreated) return [];
+    if (isCreated || source.name !== target.name) return [];
     this.#opposites ??= this.#readOpposites();
     const opposites = (await this.#opposites).filter((state) => {
       const entry = state.get('topic', source.name);
@@ -158,10 +200,10 @@ export class Adopter {
         );
       }
       return places.map((place) => {
-        const map = earlier[place.partition]?.map;
-        return map === undefined
-          ? this.#fresh(adoption, place)
-          : new MirroredPartition(this.#state, place, map.inverted(), map.targetEnd);
+        const { map, inherited } = earlier[place.partition] ?? {};
+        if (map === undefined) return this.#fresh(adoption, place);
+        const one = new MirroredPartition(this.#state, place, map.inverted(), map.targetEnd);
+        return Object.assign(one, { inherited: inherited && { source: inherited.target, target: inherited.source } });
       });
     }
     return undefined;

@@ -5,6 +5,8 @@
 import { DATA_CONFIGS, portableConfigs } from '../../admin/records/topic-settings.ts';
 import { alterConfigs, type ConfigEntry, ConfigSource, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { Flow } from '../mirror-maker/flow.ts';
+import { matcher } from '../settings.ts';
 
 export type Configs = Readonly<Record<string, string>>;
 
@@ -29,6 +31,16 @@ export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean
   const all = [...effective, ...Object.entries(portableConfigs(source))];
   const wanted = Object.fromEntries(all.filter(([key]) => !LOCAL.test(key) && (isCutover || !DEFERRED.test(key))));
   return { [TIMESTAMP_TYPE]: 'CreateTime', ...wanted };
+}
+
+/** Follows MirrorMaker, which leaves out the defaults and the static broker configs of the source. */
+export function wantedFlowConfigs({ configs }: Flow, source: readonly ConfigEntry[], isCutover: boolean): Configs {
+  const isExcluded = matcher(configs.excluded);
+  const wanted = source.filter(({ name, value, source: origin }) => {
+    if (value === null || isExcluded(name) || (!isCutover && DEFERRED.test(name))) return false;
+    return origin === ConfigSource.default ? configs.hasDefaults : origin !== ConfigSource.staticBroker;
+  });
+  return { [TIMESTAMP_TYPE]: 'CreateTime', ...Object.fromEntries(wanted.map(({ name, value }) => [name, value])) };
 }
 
 /**

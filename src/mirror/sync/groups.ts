@@ -16,6 +16,8 @@ import {
 } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { findInherited } from '../mirror-maker/inherited-offsets.ts';
+import type { Checkpoint } from '../mirror-maker/records.ts';
 import { blocked, note, type Problem, reasonOf } from '../problems.ts';
 import type { Copier } from '../run/copier.ts';
 import { groupSelector, type MirrorOptions } from '../settings.ts';
@@ -24,6 +26,9 @@ import type { MirrorState, SyncedOffsets } from '../state/state.ts';
 
 type Offsets = ReadonlyMap<string, CommittedOffset>;
 
+const NOT_FOUND =
+  'cannot be translated, because MirrorMaker has copied its record and one of the clusters no longer has it; let the group read on, or exclude it';
+
 export interface GroupPlan {
   readonly commits: readonly CommittedOffset[];
   readonly synced: SyncedOffsets;
@@ -31,9 +36,18 @@ export interface GroupPlan {
   readonly own: readonly string[];
 }
 
+function targetOffsetOf(
+  partition: MirroredPartition,
+  offset: number,
+  inherited: ReadonlyMap<string, number | undefined>,
+): number | undefined {
+  return partition.isInherited(offset) ? inherited.get(partition.key) : partition.translate(offset);
+}
+
 /**
  * An offset that the mirror has not committed only moves forward, and only when the group has moved in the source. With
- * `appends` it never moves, because the group would skip the records of other producers.
+ * `appends` it moves only within the records that MirrorMaker has copied, because the group would skip the records of other
+ * producers. `inherited` has the translations of offsets before a takeover; one that it lacks is left alone.
  */
 export function planGroup(
   source: Offsets,
@@ -41,6 +55,7 @@ export function planGroup(
   before: SyncedOffsets,
   partitions: ReadonlyMap<string, MirroredPartition>,
   appends = false,
+  inherited: ReadonlyMap<string, number | undefined> = new Map(),
 ): GroupPlan {
   const commits: CommittedOffset[] = [];
   const synced = { ...before };
@@ -49,21 +64,23 @@ export function planGroup(
     const partition = partitions.get(key);
     if (partition === undefined) continue;
     const from = Math.min(committed.offset, partition.next);
-    const offset = partition.translate(from);
-    const current = target.get(key)?.offset;
+    const offset = targetOffsetOf(partition, from, inherited);
+    if (offset === undefined) continue;
+    const current = target.get(partition.target.key)?.offset;
+    const mayMove = !appends || (current ?? 0) <= (partition.inherited?.target ?? -1);
     const [lastFrom, ...ours] = before[key] ?? ([] as readonly number[]);
     if (current === offset) synced[key] = [from, offset];
-    else if (current === undefined || ours.includes(current) || (!appends && current < offset && from !== lastFrom)) {
+    else if (current === undefined || ours.includes(current) || (mayMove && current < offset && from !== lastFrom)) {
       synced[key] = current === undefined ? [from, offset] : [from, offset, current];
       // The source's leader epoch means nothing in the target.
-      commits.push({ ...committed, offset, leaderEpoch: -1 });
+      commits.push({ ...committed, topic: partition.target.topic, offset, leaderEpoch: -1 });
     } else if (current < offset || offset < partition.map.targetEnd)
-      own.push(`${current} instead of ${offset} in ${key}`);
+      own.push(`${current} instead of ${offset} in ${partition.target.key}`);
   }
   return { commits, synced, own };
 }
 
-const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
+export const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
 
 export class GroupSync {
   /** The number of groups that were in step after the last pass. */
@@ -72,6 +89,13 @@ export class GroupSync {
   active: string[] = [];
   /** Changes whenever one of those offsets changes. */
   fingerprint = '';
+  /** The translated offsets of the last pass, for a flow that writes them. */
+  checkpoints: readonly Checkpoint[] = [];
+  /** The results of `findInherited` in the previous and the current pass, by partition and offset. */
+  #searches = {
+    previous: new Map<string, Promise<number | undefined>>(),
+    current: new Map<string, Promise<number | undefined>>(),
+  };
   readonly #options: MirrorOptions;
   readonly #state: MirrorState;
   readonly #copier: Copier;
@@ -102,6 +126,7 @@ export class GroupSync {
       .map((copy) => copy.stored)
       .filter(({ stop }) => stop?.reason !== 'truncated');
     const partitions = new Map(stored.map((one) => [one.key, one]));
+    this.#searches = { previous: this.#searches.current, current: new Map() };
     const results = await mapConcurrently(selected, (group) =>
       this.#plan(group, partitions, busy.has(group.id)).catch((error: unknown) => failed(group, error)),
     );
@@ -111,7 +136,13 @@ export class GroupSync {
       this.#commit(result).catch((error: unknown) => failed(result.group, error)),
     );
     const reading = outcomes.filter(({ offsets }) => offsets.length > 0);
-    this.inStep = reading.filter(({ problem }) => problem === undefined).length;
+    const commitsGroups = this.#options.flow?.commitsGroups !== false;
+    this.inStep = commitsGroups ? reading.filter(({ problem }) => problem === undefined).length : 0;
+    if (!commitsGroups && reading.length > 0)
+      problems.push(
+        note('group offsets are not committed in the target; set sync.group.offsets.enabled=true for that'),
+      );
+    this.checkpoints = results.flatMap(({ checkpoints = [] }) => checkpoints);
     this.active = reading.flatMap(({ group }) => (hasMembers(group) ? [group.id] : []));
     this.fingerprint = JSON.stringify(reading.map(({ group, offsets }) => [group.id, offsets]));
     return [...problems, ...outcomes.flatMap(({ problem }) => problem ?? [])];
@@ -132,21 +163,48 @@ export class GroupSync {
       .flatMap(([key, { offset }]) => (partitions.has(key) ? [`${key}=${offset}`] : []))
       .sort();
     if (offsets.length === 0) return nothing;
+    const { flow, appends } = this.#options;
+    const inherited = await this.#findInherited(source, partitions);
+    const unmapped = inherited.keys().find((key) => inherited.get(key) === undefined);
+    const translated = {
+      ...{ group, offsets, commits: [] },
+      checkpoints: flow?.checkpoints && checkpointsOf(id, source, partitions, inherited),
+      problem: unmapped === undefined ? undefined : blocked(`the offset of group ${id} in ${unmapped} ${NOT_FOUND}`),
+    };
+    if (flow?.commitsGroups === false) return translated;
     if (isBusy)
       return {
-        ...nothing,
-        offsets,
+        ...translated,
         problem: note(`group ${id} is active in the target, so its offsets there are not changed`),
       };
     const before = this.#state.get('group', id)?.offsets ?? {};
-    const { commits, synced, own } = planGroup(source, await read('target'), before, partitions, this.#options.appends);
+    const { commits, synced, own } = planGroup(source, await read('target'), before, partitions, appends, inherited);
     if (JSON.stringify(synced) !== JSON.stringify(before)) this.#state.set('group', [id], { offsets: synced });
     const places = own.length > 1 ? `${own[0]}, and likewise in ${own.length - 1} more` : own[0];
     const problem =
       places === undefined
         ? undefined
         : note(`group ${id} has committed in the target, and continues at offset ${places}`);
-    return { group, offsets, commits, problem };
+    return { ...translated, commits, problem: translated.problem ?? problem };
+  }
+
+  async #findInherited(
+    offsets: Offsets,
+    partitions: ReadonlyMap<string, MirroredPartition>,
+  ): Promise<Map<string, number | undefined>> {
+    const { source, target } = this.#options;
+    const { previous, current } = this.#searches;
+    const found = new Map<string, number | undefined>();
+    for (const [key, { offset }] of offsets) {
+      const stored = partitions.get(key);
+      if (!stored?.isInherited(offset)) continue;
+      const place = `${key}:${offset}`;
+      const search = current.get(place) ?? previous.get(place) ?? findInherited(source, target, stored, offset);
+      current.set(place, search);
+      search.catch(() => current.delete(place));
+      found.set(key, await search);
+    }
+    return found;
   }
 
   async #commit(result: Result): Promise<Result> {
@@ -158,11 +216,26 @@ export class GroupSync {
   }
 }
 
+function checkpointsOf(
+  group: string,
+  offsets: Offsets,
+  partitions: ReadonlyMap<string, MirroredPartition>,
+  inherited: ReadonlyMap<string, number | undefined>,
+): Checkpoint[] {
+  return [...offsets].flatMap(([key, { offset, metadata }]) => {
+    const stored = partitions.get(key);
+    const targetOffset = stored && targetOffsetOf(stored, offset, inherited);
+    if (stored === undefined || targetOffset === undefined) return [];
+    return [{ ...stored.target, group, sourceOffset: offset, targetOffset, metadata: metadata ?? '' }];
+  });
+}
+
 interface Result {
   readonly group: ListedGroup;
   /** The group's source offsets in mirrored topics, as text. */
   readonly offsets: readonly string[];
   readonly commits: readonly CommittedOffset[];
+  readonly checkpoints?: readonly Checkpoint[] | undefined;
   readonly problem?: Problem | undefined;
 }
 

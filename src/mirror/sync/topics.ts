@@ -4,23 +4,26 @@ import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
+import type { ConfigEntry } from '../../client/admin/configs.ts';
 import { createPartitions, createTopics, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
 import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { isHeartbeats, targetTopicOf } from '../mirror-maker/policy.ts';
+import { isMirrorMakerRunning } from '../mirror-maker/takeover.ts';
 import { blocked, note, type Problem, reasonOf } from '../problems.ts';
 import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
-import { type MirrorOptions, SCHEMAS_TOPIC, topicSelector } from '../settings.ts';
+import { type MirrorOptions, matcher, SCHEMAS_TOPIC, topicSelector } from '../settings.ts';
 import { COPY_AGAIN } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
 import { Adopter } from './adoption.ts';
-import { applyConfigs, keptConfigs, valueIn, wantedConfigs } from './configs.ts';
+import { applyConfigs, type Configs, keptConfigs, valueIn, wantedConfigs, wantedFlowConfigs } from './configs.ts';
 
-/** The open transaction may have records for the old topic, so only a new session can adopt the new one. */
-export class TargetReplacedError extends KtsError {}
+/** The target has changed in a way that the open transaction does not expect, so only a new session can continue. */
+export class TargetChangedError extends KtsError {}
 
 async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
   const views = (await listTopics(cluster)).flatMap(({ name }) => cluster.metadata.topic(name) ?? []);
@@ -57,20 +60,35 @@ export class TopicSync {
     this.#isSelected = topicSelector(options.selection);
   }
 
+  #targetNameOf(name: string): string {
+    return targetTopicOf(this.#options.selection.policy, name);
+  }
+
+  #wantedConfigs(entries: readonly ConfigEntry[], isCutover: boolean): Configs {
+    const { flow } = this.#options;
+    return flow === undefined ? wantedConfigs(entries, isCutover) : wantedFlowConfigs(flow, entries, isCutover);
+  }
+
   async syncTopics(): Promise<Problem[]> {
-    const [sources, targets] = await Promise.all([viewTopics(this.#options.source), viewTopics(this.#options.target)]);
+    const { target, flow } = this.#options;
+    const isCopying = this.#copier.topics.size > 0;
+    if (flow !== undefined && (await isMirrorMakerRunning(target, flow, !isCopying))) {
+      if (isCopying) throw new TargetChangedError('MirrorMaker has started');
+      return [
+        blocked(`MirrorMaker is running in the group ${flow.workerGroup}; the mirror takes over when it has stopped`),
+      ];
+    }
+    const [sources, targets] = await Promise.all([viewTopics(this.#options.source), viewTopics(target)]);
     for (const topic of this.#copier.topics.values()) {
-      if (targets.get(topic.name)?.id !== topic.targetId)
-        throw new TargetReplacedError(`${topic.name} was deleted in the target`);
+      if (targets.get(topic.targetName)?.id !== topic.targetId)
+        throw new TargetChangedError(`${topic.targetName} was deleted in the target`);
       const isInSource = sources.get(topic.name)?.id === topic.sourceId;
       if (isInSource !== topic.isInSource) this.#copier.reassign();
       topic.isInSource = isInSource;
     }
     const selected = [...sources.values()].filter(({ name, isInternal }) => !isInternal && this.#isSelected(name));
-    this.#adopter.forgetOpposites();
-    const problems = await forEachTopic(selected, 'topic', (source) =>
-      this.#syncTopic(source, targets.get(source.name)),
-    );
+    this.#adopter.forgetReads();
+    const problems = await forEachTopic(selected, 'topic', (source) => this.#syncTopic(source, targets));
     return [...problems, ...this.#notes(sources, selected, targets)];
   }
 
@@ -79,18 +97,19 @@ export class TopicSync {
     selected: readonly TopicView[],
     targets: ReadonlyMap<string, TopicView>,
   ): Problem[] {
-    const { selection, registries } = this.#options;
+    const { selection, registries, flow } = this.#options;
     const gone = this.#state
       .names('topic')
-      .filter((name) => this.#isSelected(name) && !sources.has(name) && targets.has(name));
+      .filter((name) => this.#isSelected(name) && !sources.has(name) && targets.has(this.#targetNameOf(name)));
     const wider = selected.filter(
-      ({ name, partitions }) => (targets.get(name)?.partitions.length ?? 0) > partitions.length,
+      ({ name, partitions }) => (targets.get(this.#targetNameOf(name))?.partitions.length ?? 0) > partitions.length,
     );
     const unmatched = selection.topics.filter((pattern) => {
-      const matches = topicSelector({ ...selection, topics: [pattern] });
+      const matches = matcher([pattern]);
       return !selected.some(({ name }) => matches(name));
     });
-    const lacksSchemas = sources.has(SCHEMAS_TOPIC) && registries === undefined && !this.#isSelected(SCHEMAS_TOPIC);
+    const lacksSchemas =
+      sources.has(SCHEMAS_TOPIC) && registries === undefined && flow === undefined && !this.#isSelected(SCHEMAS_TOPIC);
     const notes = [
       ...wider.map(
         ({ name }) => `${name} has more partitions in the target, so producers will place its keys differently there`,
@@ -109,11 +128,28 @@ export class TopicSync {
     return [...lost, ...notes.map(note)];
   }
 
-  async #syncTopic(source: TopicView, present: TopicView | undefined): Promise<void> {
-    const { name } = source;
+  /** Throws if the topic must not be copied. */
+  #checkTopic({ name, id }: TopicView, targets: ReadonlyMap<string, TopicView>): void {
+    const loop = this.#options.flow?.findLoop(name);
+    if (loop !== undefined)
+      throw new KtsError(
+        `${loop.join(' and ')} would copy it in a loop; exclude it in one of them, or rename the copies`,
+      );
     const entry = this.#state.get('topic', name);
-    if (entry !== undefined && entry.targetId === present?.id && entry.sourceId !== source.id)
-      throw new KtsError(`it was deleted and recreated in the source; ${COPY_AGAIN}`);
+    const copyName = entry?.targetName ?? name;
+    if (entry === undefined || entry.targetId !== targets.get(copyName)?.id) return;
+    if (copyName !== this.#targetNameOf(name))
+      throw new KtsError(`this mirror has copied it to ${copyName}; restore the earlier naming, or delete that topic`);
+    if (entry.sourceId !== id) throw new KtsError(`it was deleted and recreated in the source; ${COPY_AGAIN}`);
+  }
+
+  async #syncTopic(source: TopicView, targets: ReadonlyMap<string, TopicView>): Promise<void> {
+    this.#checkTopic(source, targets);
+    await this.#addPartitions(source, targets.get(this.#targetNameOf(source.name)));
+  }
+
+  async #addPartitions(source: TopicView, present: TopicView | undefined): Promise<void> {
+    const { name } = source;
     const known = this.#copier.topics.get(name);
     if (source.partitions.length <= (known?.partitions.length ?? 0)) return;
     const target = present ?? (await this.#create(source));
@@ -122,10 +158,16 @@ export class TopicSync {
     const places = source.partitions
       .slice(known?.partitions.length ?? 0, count)
       .map(({ partition }) => ({ topic: name, partition }));
-    if (known !== undefined && target.partitions.length < source.partitions.length) await this.#grow(source);
+    if (known !== undefined && target.partitions.length < source.partitions.length)
+      await this.#grow(target.name, source.partitions.length);
+    const startsAtEnd = this.#options.flow?.startsAtEnd === true && this.#state.get('topic', name) === undefined;
     const [sourceStarts, targetEnds] = await Promise.all([
-      findBounds(this.#options.source, places, 'start'),
-      findBounds(this.#options.target, places, 'end'),
+      findBounds(this.#options.source, places, startsAtEnd ? 'stable' : 'start'),
+      findBounds(
+        this.#options.target,
+        places.map((place) => ({ ...place, topic: target.name })),
+        'end',
+      ),
     ]);
     const added = await this.#adopter.adopt({
       source,
@@ -137,6 +179,8 @@ export class TopicSync {
     });
     const topic = known ?? {
       name,
+      targetName: target.name,
+      isHeartbeats: isHeartbeats(this.#options.selection.policy, name),
       sourceId: source.id,
       targetId: target.id,
       partitions: [],
@@ -149,14 +193,15 @@ export class TopicSync {
     for (const copy of added) topic.partitions.push(copy);
     this.#copier.topics.set(name, topic);
     this.#copier.reassign();
-    if (known === undefined) await this.#syncTopic(source, target);
+    if (known === undefined) await this.#addPartitions(source, target);
   }
 
-  async #create({ name, partitions }: TopicView): Promise<TopicView> {
+  async #create({ name: sourceName, partitions }: TopicView): Promise<TopicView> {
+    const name = this.#targetNameOf(sourceName);
     const { source, target, report } = this.#options;
     const { replicationFactor = Math.min(partitions[0]?.replicas.length || 1, target.metadata.brokers.length) } =
       this.#options;
-    const configs = wantedConfigs(await describeTopicConfigs(source, name), false);
+    const configs = this.#wantedConfigs(await describeTopicConfigs(source, sourceName), false);
     const outcomes = await createTopics(target, [{ name, partitions: partitions.length, replicationFactor, configs }]);
     throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
     if (outcomes.get(name) === null) report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
@@ -167,10 +212,10 @@ export class TopicSync {
     return created;
   }
 
-  async #grow({ name, partitions }: TopicView): Promise<void> {
+  async #grow(name: string, count: number): Promise<void> {
     const { target, report } = this.#options;
-    throwFirstError((await createPartitions(target, [{ name, count: partitions.length }])).values());
-    report(`${name} now has ${counted(partitions.length, 'partition')}`);
+    throwFirstError((await createPartitions(target, [{ name, count }])).values());
+    report(`${name} now has ${counted(count, 'partition')}`);
   }
 
   /** Also lets the partitions that wait try again. */
@@ -180,20 +225,20 @@ export class TopicSync {
   }
 
   async #syncConfigsOf(topic: TopicCopies, isCutover: boolean): Promise<void> {
-    const { source, target, report } = this.#options;
-    const { name } = topic;
+    const { source, target, flow, report } = this.#options;
+    const { name, targetName } = topic;
     const [theirs, current] = await Promise.all([
       describeTopicConfigs(source, name),
-      describeTopicConfigs(target, name),
+      describeTopicConfigs(target, targetName),
     ]);
     const entry = this.#state.get('topic', name) as TopicEntry;
-    const configs = wantedConfigs(theirs, isCutover);
+    const configs = flow?.configs.areSynced === false ? entry.configs : this.#wantedConfigs(theirs, isCutover);
     const isFirst = Object.keys(entry.configs).length === 0;
     const kept = isFirst ? keptConfigs(current, configs, this.#options.appends === true) : {};
     if (Object.keys(kept).length > 0)
-      report(`warning: ${name} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
-    const changed = await applyConfigs(target, name, current, { ...entry.configs, ...kept }, configs);
-    if (changed.length > 0) report(`changed ${changed.join(', ')} of ${name}`);
+      report(`warning: ${targetName} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
+    const changed = await applyConfigs(target, targetName, current, { ...entry.configs, ...kept }, configs);
+    if (changed.length > 0) report(`changed ${changed.join(', ')} of ${targetName}`);
     if (JSON.stringify(configs) !== JSON.stringify(entry.configs))
       this.#state.set('topic', [name], { ...entry, configs });
     const limit = changed.includes('max.message.bytes')
@@ -208,8 +253,8 @@ export class TopicSync {
     const { target, appends } = this.#options;
     for (const { stored, unexplained } of this.#copier.partitions) {
       for (const { offset, count } of appends ? [] : [...unexplained]) {
-        if ((await boundOf(target, stored, 'stable')) < offset + count) break;
-        const record = await firstRecord(target, stored, offset, offset + count);
+        if ((await boundOf(target, stored.target, 'stable')) < offset + count) break;
+        const record = await firstRecord(target, stored.target, offset, offset + count);
         unexplained.shift();
         if (record === undefined || stored.stop !== undefined) continue;
         stored.stop = { reason: 'foreign', offset: record.offset };
@@ -221,14 +266,18 @@ export class TopicSync {
     return [];
   }
 
-  /** Shrinks the mappings as the target deletes records. */
+  /** Shrinks the mappings as the target deletes records. Heartbeats are only compacted, so their mapping is not kept. */
   async prune(): Promise<Problem[]> {
     const partitions = [...this.#copier.topics.values()].flatMap((topic) =>
       topic.partitions.map(({ stored }) => stored),
     );
-    const starts = await findBounds(this.#options.target, partitions, 'start');
+    const starts = await findBounds(
+      this.#options.target,
+      partitions.map(({ target }) => target),
+      'start',
+    );
     for (const one of partitions) {
-      const start = starts.get(one.key);
+      const start = this.#copier.topics.get(one.topic)?.isHeartbeats ? one.map.targetEnd : starts.get(one.target.key);
       if (typeof start === 'number') one.prune(start);
     }
     return [];

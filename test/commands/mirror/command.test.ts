@@ -128,7 +128,7 @@ it('mirrors records, groups, ACLs and schemas with read access to the source, an
   const { exitCode, stdout } = await mirror('status', '--json', ...FROM, ...TO);
   expect([exitCode, JSON.parse(stdout).partitions]).toEqual([
     6,
-    [{ topic: 'orders', partition: 0, position: 5, lag: null, lagMs: null }],
+    [{ topic: 'orders', targetTopic: 'orders', partition: 0, position: 5, lag: null, lagMs: null }],
   ]);
   await source.restartBroker(1);
 });

@@ -1,0 +1,118 @@
+/** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
+import { join } from 'node:path';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { createLogger, type Logger } from '../../base/logger.ts';
+import { printable } from '../../base/printable.ts';
+import { Command } from '../../console/command.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
+import { withProviders } from '../../console/connection/target.ts';
+import { logDirectory } from '../../console/data-directory.ts';
+import { readPropertiesFile } from '../../console/files/properties-file.ts';
+import { reportingStart } from '../../console/nodes/reporting-start.ts';
+import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { stopExitCode } from '../../console/stop-exit-code.ts';
+import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../mirror/mirror-maker/plan.ts';
+import { targetTopicOf } from '../../mirror/mirror-maker/policy.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { Flows } from './flows.ts';
+import { mirrorMakerTable } from './options.ts';
+
+const NAME = 'the mirror';
+
+function describeFlow({ label, options: { name, selection, flow } }: FlowPlan): string {
+  const topics = `topics ${selection.topics.join(', ') || '(none)'} as ${targetTopicOf(selection.policy, 'TOPIC')}`;
+  const places = [...(flow.checkpoints ? [flow.checkpoints.name] : []), ...(flow.commitsGroups ? ['the groups'] : [])];
+  return `${label}: mirror ${name}; ${topics}; ${places.length === 0 ? 'no group offsets' : `group offsets in ${places.join(' and ')}`}`;
+}
+
+export default class MirrorMaker extends Command<void> {
+  static readonly table = mirrorMakerTable;
+  static readonly strictFailure = oneLineFailure('connect-mirror-maker');
+
+  /** `--clusters` takes all arguments up to the next option. */
+  static withNames(argv: readonly string[]): readonly string[] {
+    return argv.flatMap((argument, at) => {
+      const option = argv.findLastIndex((one, index) => index <= at && one.startsWith('-'));
+      return argv[option] === '--clusters' && at > option + 1 ? ['--clusters', argument] : [argument];
+    });
+  }
+
+  async run(): Promise<void> {
+    try {
+      await reportingStart(this.context.env, NAME, (onStarted) => this.#run(onStarted));
+    } catch (error) {
+      // The message for the shim is derived from a CommandError, which keeps the hint.
+      if (!(error instanceof KtsError) || error instanceof CommandError) throw error;
+      throw new CommandError(error.message, { stage: 'run', hint: error.hint, exitCode: error.exitCode });
+    }
+  }
+
+  async #run(onStarted: () => void): Promise<void> {
+    const { context, options } = this;
+    const [path, extra] = options.words;
+    if (path === undefined) throw usageError('missing configuration file', 'give the path of an mm2.properties file');
+    if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'give only one properties file');
+    const plan = this.#selected(planMirrorMaker(await withProviders(context, await readPropertiesFile(context, path))));
+    if (options.has('daemon') && !options.has('dry-run')) return this.#background(path);
+    const log = this.#logger();
+    for (const warning of plan.warnings) log.warn(warning);
+    using flows = await Flows.open(context, plan, log, {
+      appends: options.has('append'),
+      resumes: options.has('resume'),
+    });
+    for (const flow of plan.flows) {
+      if (options.has('dry-run')) this.print(printable(describeFlow(flow)));
+      else log.info(describeFlow(flow));
+    }
+    if (options.has('dry-run')) return;
+    const reason = await flows.run(options.value('metrics'), onStarted);
+    this.exitCode = stopExitCode(reason, EXIT.ok);
+  }
+
+  #selected(plan: MirrorMakerPlan): MirrorMakerPlan {
+    const targets = this.options.values('clusters');
+    const unknown = targets.find((alias) => !plan.aliases.includes(alias));
+    if (unknown !== undefined)
+      throw usageError(
+        `unknown cluster '${unknown}' in --clusters`,
+        `use aliases from the file: ${plan.aliases.join(' ')}`,
+      );
+    const isSelected = ({ targetAlias }: { targetAlias: string }) =>
+      targets.length === 0 || targets.includes(targetAlias);
+    const [flows, heartbeats] = [plan.flows.filter(isSelected), plan.heartbeats.filter(isSelected)];
+    if (flows.length + heartbeats.length > 0) return { ...plan, flows, heartbeats };
+    throw usageError(`no flow leads to ${targets.join(' or ')}`, '--clusters names the targets of flows');
+  }
+
+  /** It logs to stdout, as MirrorMaker does. With --dry-run, stdout is reserved for the result. */
+  #logger(): Logger {
+    const { output, runtime } = this.context;
+    const write = (line: string): void => {
+      if (this.options.has('dry-run')) output.err(line);
+      else output.out(line);
+      output.flush();
+    };
+    return createLogger({ name: 'mirror', nowMs: () => runtime.clock.nowMs(), write });
+  }
+
+  /** Runs this command again as a detached process. */
+  async #background(path: string): Promise<void> {
+    const { context, options } = this;
+    const { startInBackground } = await import('../../console/nodes/background-start.ts');
+    const given = ['clusters', 'append', 'resume', 'metrics'].flatMap((name) =>
+      options.has(name) ? [`--${name}`, ...options.values(name)] : [],
+    );
+    const logFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), 'mirrorMaker.out');
+    const args = ['mirror-maker', path, ...given];
+    await startInBackground(context, {
+      name: NAME,
+      args,
+      argv0: 'kts',
+      outputFile: logFile,
+      logFile,
+      env: context.env,
+    });
+  }
+
+  render(): void {}
+}

@@ -1,0 +1,40 @@
+/** Writes MirrorMaker's heartbeats. A failure is only reported, because the cluster may be a source that is read-only. */
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { reasonOf } from '../problems.ts';
+import { InternalWriter } from './internal-writer.ts';
+import type { HeartbeatPlan } from './plan.ts';
+import { heartbeatRecord } from './records.ts';
+
+const RETRY_MS = 30_000;
+
+export async function emitHeartbeats(
+  target: ClusterClient,
+  { label, targetAlias, policy, topic, intervalMs }: HeartbeatPlan,
+  report: (line: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const { runtime } = target;
+  const writer = new InternalWriter(target, topic);
+  let wake = (): void => undefined;
+  signal.addEventListener('abort', () => {
+    writer.close();
+    wake();
+  });
+  for (let isFailing = false; !signal.aborted; ) {
+    try {
+      await writer.write([heartbeatRecord(policy.sourceAlias, policy.targetAlias, runtime.clock.nowMs())]);
+      if (isFailing) report(`heartbeats are written to ${targetAlias} again`);
+      isFailing = false;
+    } catch (error) {
+      const way = `${label}.emit.heartbeats.enabled=false turns them off`;
+      if (!isFailing && !signal.aborted)
+        report(`warning: cannot write heartbeats to ${targetAlias}: ${reasonOf(error)}; ${way}`);
+      isFailing = true;
+    }
+    const next = Promise.withResolvers<void>();
+    wake = next.resolve;
+    const timer = runtime.timers.after(isFailing ? RETRY_MS : intervalMs, wake);
+    if (!signal.aborted) await next.promise;
+    timer.cancel();
+  }
+}
