@@ -23,6 +23,7 @@ const LONG_TESTS = [
   'test/commands/flume-ng/command.test.ts',
   'test/commands/incomplete-reads.test.ts',
   'test/commands/mirror/command.test.ts',
+  'test/commands/mirror-maker/command.test.ts',
   'test/commands/queries.test.ts',
   'test/commands/record-options.test.ts',
   'test/commands/schema-records.test.ts',

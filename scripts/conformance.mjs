@@ -13,6 +13,7 @@ import {
   FORMER_KAFKAS,
   fetchAvro,
   fetchKafka,
+  fetchMirrorMaker,
   fetchPytestPython,
   fetchSchemaPython,
   installKcat,
@@ -32,6 +33,7 @@ const files = process.argv.slice(2).filter((word) => !word.startsWith('-'));
 const mayRun = (name) => files.length === 0 || files.some((file) => file.includes(name));
 // Fetch the jars here, because Maven's repository does not support two test files doing so at once.
 if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
+if (mayRun('mirror-maker') && jars !== null) fetchMirrorMaker();
 if (mayRun('clients')) {
   const found = fetchClients();
   env.KTS_TEST_CLIENTS = JSON.stringify(found.clients);

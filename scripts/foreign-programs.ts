@@ -79,6 +79,16 @@ export function fetchFlume(): string {
   return home;
 }
 
+const MIRROR_MAKER_VERSION = '4.3.2';
+
+/** Returns the directory with the jars of MirrorMaker 2. Throws if Maven cannot fetch them. */
+export function fetchMirrorMaker(): string {
+  const pom = path.join(POMS, '..', 'mirror-maker', 'pom.xml');
+  const home = fetchJars('mirror', MIRROR_MAKER_VERSION, pom, '-DincludeScope=runtime');
+  if (home === null) throw new Error(`Maven could not fetch MirrorMaker ${MIRROR_MAKER_VERSION}`);
+  return home;
+}
+
 /** Returns the directory with the jars of Apache Avro in the version that Confluent's registry 8.3 uses, or null. */
 export function fetchAvro(): string | null {
   return fetchJars('avro', '1.12.1', path.join(POMS, '..', 'schemas', 'pom.xml'));

@@ -88,14 +88,19 @@ function listed(words: readonly string[]): string {
   return words.map((word) => `\`${word}\``).join(', ');
 }
 
-const FLUME_SCRIPT =
-  'Through the `flume-ng` script of `kts shims`, every error exits with 1, and a signal with 128 plus its number.';
+/** The scripts that do not reproduce the output of the original. */
+const OWN_SCRIPTS = new Map([
+  ['flume-ng', 'flume-ng'],
+  ['mirror-maker', 'connect-mirror-maker.sh'],
+]);
 
 /** Describes the exit codes, and how the command behaves when it is called through Kafka's script name. */
 function scriptingSection(table: ToolTable): string {
   const codes = `Exit codes: ${table.exitCodes ?? EXIT_CODES}.`;
   if (classOfTool(table.name) === undefined) return `## In scripts\n\n${codes}\n`;
-  if (table.name === 'flume-ng') return `## In scripts\n\n${codes} ${FLUME_SCRIPT}\n`;
+  const own = OWN_SCRIPTS.get(table.name);
+  if (own !== undefined)
+    return `## In scripts\n\n${codes} Through the \`${own}\` script of \`kts shims\`, every error exits with 1, and a signal with 128 plus its number.\n`;
   const script = `kafka-${table.name}.sh`.replace('kafka-zookeeper', 'zookeeper');
   const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.ktsOnly).flatMap((sub) => sub.options)];
   // Some options are ktsOnly only after a subcommand, because Kafka's tool accepts them before it.

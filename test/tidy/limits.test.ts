@@ -39,6 +39,8 @@ import {
   MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
 import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
+import { MAX_SEARCHED_OFFSETS } from '../../src/mirror/mirror-maker/inherited-offsets.ts';
+import { MAX_CLUSTERS } from '../../src/mirror/mirror-maker/plan.ts';
 import { MAX_STATUS_PROBLEMS } from '../../src/mirror/run/session.ts';
 import { MAX_WAITING as CONNECTION_RATES_MAX_WAITING } from '../../src/network/quotas/connection-rates.ts';
 import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
@@ -377,6 +379,8 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Problems in the status of a mirror | ${count(MAX_STATUS_PROBLEMS)} | The least severe are only counted, and are in the output of \`mirror run\`. |
+| Clusters in an \`mm2.properties\` file | ${count(MAX_CLUSTERS)} | The file is rejected. |
+| Offsets searched for a record that MirrorMaker has copied | ${count(MAX_SEARCHED_OFFSETS)} | The group is reported, and its offset in the target stays. |
 
 ## Metrics
 

@@ -263,7 +263,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
     ...['producer-perf-test', 'consumer-perf-test', 'share-consumer-perf-test', 'e2e-latency'],
   ],
   'runs a server': ['ui', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
-  'needs two clusters; test/mirror has their failures': ['mirror'],
+  'needs two clusters; test/mirror has their failures': ['mirror', 'mirror-maker'],
   'runs a test cluster of its own': ['chaos'],
   'manages the processes of a cluster that it has created': [
     ...['cluster start', 'cluster stop', 'cluster init', 'cluster restart'],

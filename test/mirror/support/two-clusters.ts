@@ -52,6 +52,12 @@ export async function twoClusters(options: ClusterOptions = {}) {
   });
   afterAll(() => Promise.all([source.cluster.stop(), target.cluster.stop()]));
 
+  /** Stops it after the test, before the clusters are reset. */
+  function whileRunning<Handle extends (typeof running)[number]>(handle: Handle) {
+    running.push(handle);
+    return handle;
+  }
+
   function start(more: Partial<MirrorOptions> = {}, [from, to] = [source, target] as const) {
     const lines: string[] = [];
     const mirror = new Mirror({
@@ -71,9 +77,8 @@ export async function twoClusters(options: ClusterOptions = {}) {
         return cutOver(to.connect(), { name: 'default', quietMs: 0, timeoutMs, onWaiting, isCancelled });
       },
     };
-    running.push(handle);
-    return handle;
+    return whileRunning(handle);
   }
 
-  return { source, target, start };
+  return { source, target, start, whileRunning };
 }
