@@ -39,6 +39,8 @@ class FinalError extends KtsError {}
 
 export class TakenOverError extends FinalError {}
 
+export class CutOverError extends FinalError {}
+
 export class Mirror implements SessionHost {
   readonly options: MirrorOptions;
   readonly instance: string;
@@ -121,7 +123,7 @@ export class Mirror implements SessionHost {
       });
     }
     if (status?.phase === 'cut-over' && status.instance !== this.instance && !resumes) {
-      throw new FinalError(`the mirror '${name}' was cut over`, {
+      throw new CutOverError(`the mirror '${name}' was cut over`, {
         hint: 'pass --resume to continue it',
         exitCode: EXIT.refused,
       });

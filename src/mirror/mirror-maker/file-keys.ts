@@ -80,12 +80,17 @@ export class FileKeys {
     for (const key of keys) if (this.#properties.get(key)?.trim().toLowerCase() === value) this.#read.add(key);
   }
 
-  /** Throws if an ignored key asks for a protocol that is not among those in use. */
-  checkProtocols(inUse: ReadonlySet<string>): void {
+  /** Throws if a key asks for a secure protocol, and belongs to none of the clusters. */
+  rejectIgnoredProtocol(aliases: readonly string[]): void {
     for (const key of this.#unread()) {
       const protocol = this.#properties.get(key)?.trim().toUpperCase() as string;
-      if (!key.endsWith('security.protocol') || protocol === 'PLAINTEXT' || inUse.has(protocol)) continue;
-      throw new ConfigError(`${key} applies to no cluster, so a connection would be less secure than intended`, {
+      if (
+        !key.endsWith('security.protocol') ||
+        protocol === 'PLAINTEXT' ||
+        aliases.some((alias) => key.startsWith(`${alias}.`))
+      )
+        continue;
+      throw new ConfigError(`${key} applies to no cluster, and a connection would use plaintext`, {
         hint: 'write it as ALIAS.security.protocol, with an alias from clusters',
       });
     }

@@ -5,7 +5,7 @@
 import { isRetriable } from '../../client/unreachable-error.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { SILENT_MS } from '../inspect/status.ts';
-import { Mirror, TakenOverError } from '../mirror.ts';
+import { CutOverError, Mirror, TakenOverError } from '../mirror.ts';
 import { reasonOf } from '../problems.ts';
 import type { MirrorOptions } from '../settings.ts';
 import { StateReader } from '../state/state-topic.ts';
@@ -37,6 +37,10 @@ export class FlowRunner {
       try {
         return await this.mirror.run(() => events.onStarted());
       } catch (error) {
+        if (error instanceof CutOverError) {
+          report(`warning: ${error.message}, so this flow does not run; disable it, or ${error.hint}`);
+          return 'cut-over';
+        }
         if (error instanceof TakenOverError) {
           report('another instance has taken over, so this one waits as a standby');
           // A cutover that the other instance makes is final.

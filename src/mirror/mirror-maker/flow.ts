@@ -21,6 +21,6 @@ export interface Flow {
     /** If this is false, configs are copied only to new topics. */
     readonly areSynced: boolean;
   };
-  /** Returns the flows that would bring a topic back to the source under its own name. */
+  /** Returns the flows that would copy a topic in a loop. */
   readonly findLoop: (topic: string) => readonly string[] | undefined;
 }

@@ -132,9 +132,7 @@ function planFlow(keys: FileKeys, pair: Pair, policy: ReplicationPolicy, findLoo
   const { label, sourceAlias, targetAlias } = pair;
   checkRecordsUnchanged(keys, pair);
   const ofConsumer = (name: string) =>
-    [...clientPrefixes(label, 'source', sourceAlias, 'consumer'), `${sourceAlias}.`].map(
-      (prefix) => `${prefix}${name}`,
-    );
+    clientPrefixes(label, 'source', sourceAlias, 'consumer').map((prefix) => `${prefix}${name}`);
   const ofWorker = (name: string) => [name, `${targetAlias}.${name}`];
   keys.accept([...ofConsumer('isolation.level'), 'consumer.isolation.level'], 'read_committed');
   keys.accept(ofWorker('exactly.once.source.support'), 'enabled');
@@ -226,24 +224,24 @@ function planHeartbeats(keys: FileKeys, pair: Pair, policy: ReplicationPolicy): 
   ];
 }
 
-/** Returns a function that finds the flows which bring a topic from `first` back to its source, under the same name. */
+/** Returns a function that finds the flows through which a copy of a topic would reach the flow `first` again. */
 function loopFinder(flows: readonly FlowPlan[], first: Pair): Flow['findLoop'] {
   const selectors = new Map<FlowPlan, (topic: string) => boolean>();
-  const carries = (flow: FlowPlan, topic: string): boolean => {
-    const { selection } = flow.options;
-    if (!selectors.has(flow)) selectors.set(flow, topicSelector(selection));
-    return targetTopicOf(selection.policy, topic) === topic && selectors.get(flow)?.(topic) === true;
+  const selects = (flow: FlowPlan, topic: string): boolean => {
+    if (!selectors.has(flow)) selectors.set(flow, topicSelector(flow.options.selection));
+    return selectors.get(flow)?.(topic) === true;
   };
   return (topic) => {
-    if (!flows.some((flow) => flow.label === first.label && carries(flow, topic))) return undefined;
-    const paths = new Map([[first.targetAlias, [first.label]]]);
-    for (const [alias, path] of paths) {
-      for (const flow of flows) {
-        if (flow.sourceAlias === alias && !paths.has(flow.targetAlias) && carries(flow, topic))
-          paths.set(flow.targetAlias, [...path, flow.label]);
+    const start = flows.find(({ label }) => label === first.label) as FlowPlan;
+    const reached = new Map([[start, { name: topic, path: [start.label] }]]);
+    for (const [flow, { name, path }] of reached) {
+      const copy = targetTopicOf(flow.options.selection.policy, name);
+      for (const next of flows.filter((one) => one.sourceAlias === flow.targetAlias && selects(one, copy))) {
+        if (next === start) return path;
+        if (!reached.has(next)) reached.set(next, { name: copy, path: [...path, next.label] });
       }
     }
-    return paths.get(first.sourceAlias);
+    return undefined;
   };
 }
 
@@ -278,7 +276,9 @@ export function planMirrorMaker(properties: Properties): MirrorMakerPlan {
     ...flows.flatMap(({ source, target }) => [source, target]),
     ...heartbeats.map(({ target }) => target),
   ];
-  keys.checkProtocols(new Set(clients.map((client) => client.get('security.protocol')?.toUpperCase() ?? '')));
+  const isPlaintext = (client: Properties) =>
+    (client.get('security.protocol') ?? 'PLAINTEXT').toUpperCase() === 'PLAINTEXT';
+  if (clients.some(isPlaintext)) keys.rejectIgnoredProtocol(aliases);
   const scopes = [...pairs.map(({ label }) => label), ...aliases].map((scope) => `${scope}.`);
   return { aliases, flows, heartbeats, warnings: keys.warnings(scopes) };
 }

@@ -45,8 +45,9 @@ export function isHeartbeats(policy: ReplicationPolicy | undefined, topic: strin
 function isFromTarget(policy: ReplicationPolicy, topic: string): boolean {
   const { separator, targetAlias } = policy;
   if (targetTopicOf(policy, topic) === topic) return false;
-  const hops = separator === '' ? withoutAliases(policy, topic)[0] : topic.split(separator).slice(0, -1);
-  return hops.includes(targetAlias);
+  // An alias may contain the separator.
+  if (withoutAliases(policy, topic)[0].includes(targetAlias)) return true;
+  return separator !== '' && topic.split(separator).slice(0, -1).includes(targetAlias);
 }
 
 function isInternal({ separator }: ReplicationPolicy, topic: string): boolean {
@@ -59,7 +60,9 @@ function isInternal({ separator }: ReplicationPolicy, topic: string): boolean {
 /** `isMatched` says whether the flow's patterns select the topic. */
 export function isMirrored(policy: ReplicationPolicy, topic: string, isMatched: boolean): boolean {
   if (isInternal(policy, topic) || isFromTarget(policy, topic)) return false;
-  if (!isHeartbeats(policy, topic)) return isMatched;
+  // MirrorMaker takes any prefix for an alias here, so that heartbeats from the clusters of other files travel on.
+  const hasSuffix = policy.separator !== '' && topic.endsWith(`${policy.separator}${HEARTBEATS_TOPIC}`);
+  if (!hasSuffix && !isHeartbeats(policy, topic)) return isMatched;
   // Under the same name, they would be mixed with the target's own heartbeats.
   return targetTopicOf(policy, topic) !== topic && (isMatched || policy.mirrorsHeartbeats);
 }

@@ -21,7 +21,7 @@ export async function isMirrorMakerRunning(
   needsCertainty: boolean,
 ): Promise<boolean> {
   const { found, gaps } = await listFromCoordinators(target, 'groups', {}, (silence) =>
-    listGroups(target, {}, silence),
+    listGroups(target, { states: [] }, silence),
   );
   const group = found.find(({ id }) => id === workerGroup);
   if (group === undefined && needsCertainty && gaps[0] !== undefined) throw gapError(gaps[0]);

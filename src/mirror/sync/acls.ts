@@ -1,11 +1,12 @@
 /** Creates the source's ACLs in the target, and deletes those that it has created once the source has revoked them. */
+import { KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
 import { type Acl, createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { prefixOf, type ReplicationPolicy, targetTopicOf } from '../mirror-maker/policy.ts';
+import { remoteAcls } from '../mirror-maker/remote-acls.ts';
 import { note, type Problem } from '../problems.ts';
 import type { Copier } from '../run/copier.ts';
 import { groupSelector, type MirrorOptions, type Selection, topicSelector } from '../settings.ts';
@@ -26,31 +27,16 @@ function aclSelector(selection: Selection): (acl: Acl) => boolean {
       selectors[type as keyof typeof selectors](name));
 }
 
-/**
- * Returns what MirrorMaker creates for an ACL: literal topic ACLs under the new name, which never allow writing. Denials of
- * prefixes and wildcards are added, because the copied ACLs would allow more without them.
- */
-export function remoteAcls(policy: ReplicationPolicy, { resource, entry }: Acl): Acl[] {
-  if (resource.type !== 'TOPIC') return [];
-  const [prefix, isLiteral] = [prefixOf(policy), resource.pattern === 'LITERAL'];
-  const isWildcard = isLiteral && resource.name === '*';
-  const name = isLiteral && !isWildcard ? targetTopicOf(policy, resource.name) : `${prefix}${resource.name}`;
-  if (entry.permission === 'DENY') {
-    const renamed = isWildcard && prefix !== '' ? ({ name: prefix, pattern: 'PREFIXED' } as const) : { name };
-    return [{ resource: { ...resource, ...renamed }, entry }];
-  }
-  if (!isLiteral || entry.operation === 'WRITE' || (isWildcard && prefix !== '')) return [];
-  const operation = entry.operation === 'ALL' ? 'READ' : entry.operation;
-  return [{ resource: { ...resource, name }, entry: { ...entry, operation } }];
-}
-
 /** MirrorMaker copies ACLs by default, so a flow accepts a cluster without an authorizer, and gets undefined for it. */
-async function aclsOf(cluster: ClusterClient, isOptional: boolean): Promise<Acl[] | undefined> {
+async function aclsOf(side: string, cluster: ClusterClient, isOptional: boolean): Promise<Acl[] | undefined> {
   try {
     return await describeAcls(cluster);
   } catch (error) {
-    if (isOptional && error instanceof KafkaError && error.code === ErrorCode.SECURITY_DISABLED) return undefined;
-    throw error;
+    const code = error instanceof KafkaError ? error.code : undefined;
+    if (isOptional && code === ErrorCode.SECURITY_DISABLED) return undefined;
+    if (code !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) throw error;
+    const off = isOptional ? 'set sync.topic.acls.enabled=false' : 'leave out --acls';
+    throw new KtsError(`the ${side} denies listing them; allow Describe on that cluster, or ${off}`, { cause: error });
   }
 }
 
@@ -60,17 +46,19 @@ export async function syncAcls(
   copier: Copier,
 ): Promise<Problem[]> {
   const { policy } = selection;
-  const all = await aclsOf(source, policy !== undefined);
+  const all = await aclsOf('source', source, policy !== undefined);
   if (all === undefined) return [];
-  const copiesOf = (acl: Acl): Acl[] => (policy === undefined ? [acl] : remoteAcls(policy, acl));
-  const wanted = all.filter(aclSelector(selection)).flatMap(copiesOf);
-  const present = await aclsOf(target, policy !== undefined);
+  const wanted = policy ? remoteAcls(policy, all, topicSelector(selection)) : all.filter(aclSelector(selection));
+  const granted = policy ? remoteAcls(policy, all, () => true) : all;
+  const present = await aclsOf('target', target, policy !== undefined);
   if (present === undefined)
     return wanted.length === 0
       ? []
       : [note("the target has no authorizer, so the source's ACLs do not protect the copies")];
-  const [inSource, inTarget] = [new Set(all.flatMap(copiesOf).map(keyOf)), new Set(present.map(keyOf))];
-  const missing = wanted.filter((acl) => !inTarget.has(keyOf(acl)));
+  const [inSource, inTarget] = [new Set(granted.map(keyOf)), new Set(present.map(keyOf))];
+  const missing = [...new Map(wanted.map((acl) => [keyOf(acl), acl]))].flatMap(([key, acl]) =>
+    inTarget.has(key) ? [] : [acl],
+  );
   const revoked = state.names('acl').flatMap((key): Acl[] => (inSource.has(key) ? [] : [JSON.parse(key)]));
   if (missing.length === 0 && revoked.length === 0) return [];
   // After a crash, an ACL without an entry would never be revoked.

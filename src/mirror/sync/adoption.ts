@@ -194,16 +194,18 @@ export class Adopter {
         // This mirror's own records are newer than that cutover.
         if (isKnown) continue;
         const what =
-          grown === undefined ? 'the copy has records of other producers' : `the target has a later record at ${grown}`;
+          grown === undefined
+            ? 'that mirror allowed other producers in the copy, whose records cannot be told apart'
+            : `the target has a later record at ${grown}`;
         throw new KtsError(
           `it was copied from the target, but ${what}; save what only the target has with kts export, and delete the topic there`,
         );
       }
       return places.map((place) => {
-        const { map, inherited } = earlier[place.partition] ?? {};
-        if (map === undefined) return this.#fresh(adoption, place);
-        const one = new MirroredPartition(this.#state, place, map.inverted(), map.targetEnd);
-        return Object.assign(one, { inherited: inherited && { source: inherited.target, target: inherited.source } });
+        const map = earlier[place.partition]?.map;
+        return map === undefined
+          ? this.#fresh(adoption, place)
+          : new MirroredPartition(this.#state, place, map.inverted(), map.targetEnd);
       });
     }
     return undefined;

@@ -36,8 +36,8 @@ export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean
 /** Follows MirrorMaker, which leaves out the defaults and the static broker configs of the source. */
 export function wantedFlowConfigs({ configs }: Flow, source: readonly ConfigEntry[], isCutover: boolean): Configs {
   const isExcluded = matcher(configs.excluded);
-  const wanted = source.filter(({ name, value, source: origin }) => {
-    if (value === null || isExcluded(name) || (!isCutover && DEFERRED.test(name))) return false;
+  const wanted = source.filter(({ name, value, source: origin, isReadOnly }) => {
+    if (value === null || isReadOnly || isExcluded(name) || (!isCutover && DEFERRED.test(name))) return false;
     return origin === ConfigSource.default ? configs.hasDefaults : origin !== ConfigSource.staticBroker;
   });
   return { [TIMESTAMP_TYPE]: 'CreateTime', ...Object.fromEntries(wanted.map(({ name, value }) => [name, value])) };

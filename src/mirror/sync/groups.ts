@@ -27,7 +27,7 @@ import type { MirrorState, SyncedOffsets } from '../state/state.ts';
 type Offsets = ReadonlyMap<string, CommittedOffset>;
 
 const NOT_FOUND =
-  'cannot be translated, because MirrorMaker has copied its record and one of the clusters no longer has it; let the group read on, or exclude it';
+  'cannot be translated, because MirrorMaker has copied its record, which was not found in both clusters; let the group consume past it, or exclude the group';
 
 export interface GroupPlan {
   readonly commits: readonly CommittedOffset[];
@@ -46,8 +46,9 @@ function targetOffsetOf(
 
 /**
  * An offset that the mirror has not committed only moves forward, and only when the group has moved in the source. With
- * `appends` it moves only within the records that MirrorMaker has copied, because the group would skip the records of other
- * producers. `inherited` has the translations of offsets before a takeover; one that it lacks is left alone.
+ * `appends` the group would skip the records of other producers, so only an offset that can be MirrorMaker's moves: one from
+ * before the takeover, without the leader epoch that consumers commit. `inherited` has the translations of offsets before a
+ * takeover; one that it lacks is left alone.
  */
 export function planGroup(
   source: Offsets,
@@ -66,8 +67,8 @@ export function planGroup(
     const from = Math.min(committed.offset, partition.next);
     const offset = targetOffsetOf(partition, from, inherited);
     if (offset === undefined) continue;
-    const current = target.get(partition.target.key)?.offset;
-    const mayMove = !appends || (current ?? 0) <= (partition.inherited?.target ?? -1);
+    const { offset: current, leaderEpoch } = target.get(partition.target.key) ?? {};
+    const mayMove = !appends || ((leaderEpoch ?? -1) < 0 && (current ?? 0) <= (partition.inherited?.target ?? -1));
     const [lastFrom, ...ours] = before[key] ?? ([] as readonly number[]);
     if (current === offset) synced[key] = [from, offset];
     else if (current === undefined || ours.includes(current) || (mayMove && current < offset && from !== lastFrom)) {
@@ -112,7 +113,7 @@ export class GroupSync {
 
   async sync(): Promise<Problem[]> {
     const list = (cluster: ClusterClient) =>
-      listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
+      listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, { states: [] }, silence));
     const [sources, targets] = await Promise.all([list(this.#options.source), list(this.#options.target)]);
     const problems = sources.gaps
       .slice(0, 1)

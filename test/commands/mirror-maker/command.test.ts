@@ -91,10 +91,10 @@ it('mirrors both directions without a loop, and is inspected and cut over by its
       .sort(),
   ).toEqual(['A.orders', 'orders']);
   expect(await flows.stop()).toMatchObject({ exitCode: 143, stdout: expect.stringContaining('A->B: cut over after') });
-  expect(await start().done).toMatchObject({
-    exitCode: 4,
-    stderr: expect.stringContaining("A->B: the mirror 'A-mm2' was cut over"),
-  });
+  const restarted = start(['B->A.enabled=true']);
+  await b.cluster.produce('orders', ['y']);
+  await eventually(() => a.values('B.orders')).toEqual(['x', 'y']);
+  await eventually(restarted.output).toContain("A->B: the mirror 'A-mm2' was cut over, so this flow does not run");
 });
 
 it("continues at MirrorMaker's offsets, and finds the records that it has copied", async () => {

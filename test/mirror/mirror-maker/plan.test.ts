@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { planMirrorMaker } from '../../../src/mirror/mirror-maker/plan.ts';
 import { targetTopicOf } from '../../../src/mirror/mirror-maker/policy.ts';
+import { remoteAcls } from '../../../src/mirror/mirror-maker/remote-acls.ts';
 import { groupSelector, topicSelector } from '../../../src/mirror/settings.ts';
-import { remoteAcls } from '../../../src/mirror/sync/acls.ts';
 
 const BASE = ['clusters = A, B', 'A.bootstrap.servers = a:1', 'B.bootstrap.servers = b:1', 'A->B.enabled = true'];
 const IDENTITY = 'replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy';
@@ -26,7 +26,10 @@ describe('names', () => {
         '_kts-mirror.x': null,
       },
     ],
-    [['topics=orders'], { heartbeats: 'A.heartbeats', 'B.heartbeats': null, orders2: null, 'device.heartbeats': null }],
+    [
+      ['topics=orders'],
+      { heartbeats: 'A.heartbeats', 'B.heartbeats': null, orders2: null, 'X.heartbeats': 'A.X.heartbeats' },
+    ],
     [['topics=orders', 'heartbeats.replication.enabled=false'], { heartbeats: null }],
     [['topics=x', 'A->B.topics=o.*, p', 'topics.exclude=old'], { x: null, orders: 'A.orders', p: 'A.p', old: null }],
     [
@@ -42,6 +45,7 @@ describe('names', () => {
       ['replication.policy.separator=', 'source.cluster.alias=', 'target.cluster.alias='],
       { Bills: 'Bills', heartbeats: null },
     ],
+    [['target.cluster.alias=us-west', 'replication.policy.separator=-'], { 'us-west-orders': null, 'us-x': 'A-us-x' }],
     [['replication.policy.separator='], { orders: 'Aorders', Borders: null }],
   ])('with %j', (lines, expected) => {
     const { selection } = flow(...lines).options;
@@ -58,7 +62,7 @@ describe('names', () => {
     ]).toEqual([false, true, false]);
   });
 
-  it('finds the flows that would bring a topic back under its own name', () => {
+  it('finds the flows that would copy a topic in a loop', () => {
     const ring = [
       'clusters=A,B,C',
       'C.bootstrap.servers=c:1',
@@ -73,6 +77,7 @@ describe('names', () => {
       undefined,
     ]);
     expect(flow(...ring).options.flow.findLoop('orders')).toBeUndefined();
+    expect(flow(`A->B.${IDENTITY}`, 'B->A.enabled=true').options.flow.findLoop('orders')).toEqual(['A->B', 'B->A']);
   });
 });
 
@@ -93,6 +98,11 @@ describe('settings', () => {
       [],
     ]);
     expect(plan('B->A.emit.heartbeats.enabled=FALSE').heartbeats).toHaveLength(1);
+  });
+
+  it('ignores the keys that MirrorMaker ignores', () => {
+    expect(flow('A.auto.offset.reset=latest').options.flow.startsAtEnd).toBe(false);
+    expect(plan('clusters=A,B,C', 'C.security.protocol=SSL', 'emit.heartbeats.enabled=false').flows).toHaveLength(1);
   });
 
   it("reads the worker's group and offsets topic", () => {
@@ -136,7 +146,7 @@ describe('settings', () => {
     ],
     ['B.value.converter=org.apache.kafka.connect.json.JsonConverter', 'B.value.converter is'],
     ['A->B.transforms=mask', 'A->B.transforms is set'],
-    ['a.security.protocol=SSL', 'a.security.protocol applies to no cluster'],
+    ['a.security.protocol=SSL\nB.security.protocol=SSL', 'a.security.protocol applies to no cluster'],
     [
       'A.sasl.jaas.config=one\nA.admin.sasl.jaas.config=two',
       /^A.sasl.jaas.config differs from A.admin.sasl.jaas.config, but kts has one client for each cluster$/,
@@ -147,23 +157,28 @@ describe('settings', () => {
 });
 
 it.each([
-  ['ALLOW READ LITERAL orders', 'ALLOW READ LITERAL A.orders'],
   ['ALLOW ALL LITERAL orders', 'ALLOW READ LITERAL A.orders'],
-  ['ALLOW WRITE LITERAL orders', ''],
-  ['ALLOW READ PREFIXED or', ''],
-  ['ALLOW READ LITERAL *', ''],
-  ['DENY ALL PREFIXED or', 'DENY ALL PREFIXED A.or'],
-  ['DENY READ LITERAL *', 'DENY READ PREFIXED A.'],
-])('copies the ACL %s', (given, expected) => {
-  const [permission, operation, pattern, name] = given.split(' ');
-  const acl = {
-    resource: { type: 'TOPIC', name, pattern },
-    entry: { principal: 'User:a', host: '*', operation, permission },
-  };
-  const copies = remoteAcls(flow().options.selection.policy as never, acl as never);
+  ['ALLOW WRITE LITERAL orders, ALLOW READ PREFIXED or, ALLOW READ LITERAL *', ''],
+  ['DENY READ LITERAL orders, DENY READ LITERAL B.orders, DENY READ PREFIXED B.', 'DENY READ LITERAL A.orders'],
+  ['ALLOW READ LITERAL orders, DENY WRITE LITERAL *, DENY READ PREFIXED x', 'ALLOW READ LITERAL A.orders'],
+  ['ALLOW READ LITERAL orders, DENY READ LITERAL *', 'ALLOW READ LITERAL A.orders, DENY READ LITERAL A.orders'],
+  [
+    'ALLOW READ LITERAL orders, DENY ALL PREFIXED or',
+    'ALLOW READ LITERAL A.orders, DENY READ LITERAL A.orders, DENY DESCRIBE LITERAL A.orders',
+  ],
+])('copies the ACLs %s', (given, expected) => {
+  const acls = given.split(', ').map((text) => {
+    const [permission, operation, pattern, name] = text.split(' ');
+    return {
+      resource: { type: 'TOPIC', name, pattern },
+      entry: { principal: 'User:a', host: '*', operation, permission },
+    };
+  });
+  const { selection } = flow().options;
+  const copies = remoteAcls(selection.policy as never, acls as never, topicSelector(selection));
   expect(
     copies
       .map(({ resource, entry }) => `${entry.permission} ${entry.operation} ${resource.pattern} ${resource.name}`)
-      .join(),
+      .join(', '),
   ).toBe(expected);
 });
