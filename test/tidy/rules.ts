@@ -32,7 +32,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   sources: [...SPEAKING, 'http', 'client', 'admin'],
   registry: [...SPEAKING, 'http', 'client', 'admin', 'schemas'],
   kafkajs: [...SPEAKING, 'client', 'admin'],
-  web: [...SPEAKING, 'http', 'client', 'admin', 'schemas'],
+  web: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'mirror'],
   console: [...SPEAKING, 'client', 'admin', 'schemas'],
   zookeeper: [...SPEAKING, 'client', 'admin', 'console', 'storage', 'raft', 'server'],
   testing: [...SPEAKING, ...ENGINE, 'http', 'client', 'admin', 'registry'],
@@ -65,7 +65,7 @@ export const BEYOND: Readonly<Record<string, readonly string[]>> = {
 /** The folders that each file in src/entry may import. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
-  'client.ts': [...SPEAKING, 'client', 'admin', 'sources'],
+  'client.ts': [...SPEAKING, 'client', 'admin', 'sources', 'mirror'],
   'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry'],
   'kafkajs.ts': ['runtime'],
   'kafkajs-api.ts': ['base', 'kafkajs'],

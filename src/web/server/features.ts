@@ -8,6 +8,7 @@ import { configRoutes } from './routes/configs.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { historyRoutes } from './routes/history.ts';
 import { messageRoutes } from './routes/messages.ts';
+import { mirrorRoutes } from './routes/mirrors.ts';
 import { nodeRoutes } from './routes/nodes.ts';
 import { overviewRoutes } from './routes/overview.ts';
 import { produceRoutes } from './routes/produce.ts';
@@ -21,6 +22,7 @@ import { transactionRoutes } from './routes/transactions.ts';
 export const ROUTES = [
   ...configRoutes,
   ...groupRoutes,
+  ...mirrorRoutes,
   ...nodeRoutes,
   ...overviewRoutes,
   ...topicRoutes,

@@ -11,6 +11,9 @@ import { FlowPage } from './pages/flow.tsx';
 import { GroupPage } from './pages/group.tsx';
 import { GroupsPage } from './pages/groups.tsx';
 import { SqlPage } from './pages/messages/sql.tsx';
+import { MirrorPage } from './pages/mirrors/mirror.tsx';
+import { MirrorsPage } from './pages/mirrors/mirrors.tsx';
+import { text as mirrorText } from './pages/mirrors/strings.ts';
 import { OverviewPage, WallPage } from './pages/overview.tsx';
 import { QuorumPage } from './pages/quorum.tsx';
 import { text as schemaText } from './pages/schemas/strings.ts';
@@ -50,6 +53,8 @@ export const PAGES: readonly Page[] = [
     navigation: { label: common.transactions, section: 'operate' },
     isVisible: (session) => isAllowed(session, 'view'),
   },
+  { path: 'mirrors', component: MirrorsPage, navigation: { label: mirrorText.mirrors, section: 'operate' } },
+  { path: 'mirrors/:name', component: MirrorPage },
 
   {
     path: 'sql',

@@ -239,5 +239,6 @@ export const OTHER_ROUTES: Readonly<Record<string, readonly string[]>> = {
   "reads the dashboard's data file": ['/alerts', '/alerts/undelivered', '/brokers/:broker/history'],
   "reports a job in the dashboard's memory": ['/balance', '/topics/:topic/replays'],
   'reports failures as findings, which the incident tests check': ['/diagnosis'],
+  "reads a mirror's state, whose failures the tests of the mirror routes check": ['/mirrors', '/mirrors/:name'],
   'reads a schema registry': ['/schemas', '/schemas/:subject', '/topics/:topic/schemas'],
 };

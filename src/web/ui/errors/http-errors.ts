@@ -72,6 +72,7 @@ export const HTTP_ERRORS = {
   'broker {} does not exist': 'Broker {1} 不存在',
   'broker {} is offline': 'Broker {1} 已离线',
   "group '{}' does not exist": '消费者组“{1}”不存在',
+  "mirror '{}' does not exist": '镜像“{1}”不存在',
   // Messages
   'partition {} of {} has no message at offset {}': '{2} 的分区 {1} 在偏移量 {3} 处没有消息',
   'it may have been deleted or compacted': '该消息可能已被删除或压实',

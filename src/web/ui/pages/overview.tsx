@@ -22,6 +22,7 @@ import { FiringNote } from './alerts/firing-note.tsx';
 import { BrokerTable } from './brokers.tsx';
 import { type Diagnosis, DiagnosisPanel, HealthTag } from './diagnosis/panel.tsx';
 import { FlowMap } from './flow.tsx';
+import { MirrorNote } from './mirrors/status.tsx';
 import { OutgoingStat, ThroughputChart } from './rates.tsx';
 import { formatBehind, formatUnhealthy, type Group, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
 import { text } from './strings.ts';
@@ -139,6 +140,7 @@ function OverviewView({ isWall }: { isWall: boolean }) {
       </PageHeader>
       <DiagnosisPanel resource={diagnosis} gaps={data?.gaps ?? []} isWall={isWall}>
         <FiringNote />
+        <MirrorNote />
         <SlowestGroup group={data?.slowestGroups[0]} diagnosis={diagnosis.data} />
       </DiagnosisPanel>
       {/* The panel already shows an error that both requests share. */}
