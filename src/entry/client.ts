@@ -234,6 +234,21 @@ export type { Health, WorkerHealth } from '../client/worker/health.ts';
 export type { Handler, HandlerContext, HandlerFailure, WorkerSettings } from '../client/worker/settings.ts';
 export type { Worker } from '../client/worker/worker.ts';
 export { ConfigError } from '../config/config-error.ts';
+export {
+  type CutOverMirrorOptions,
+  cutOverMirror,
+  describeMirror,
+  type MirrorCutover,
+  type MirrorNameOptions,
+  type MirrorStatus,
+  type MirrorVerification,
+  type RunningMirror,
+  type StartMirrorOptions,
+  startMirror,
+  type TranslatedOffset,
+  translateMirrorOffsets,
+  verifyMirror,
+} from '../mirror/functions.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';

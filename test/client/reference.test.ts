@@ -23,12 +23,23 @@ const EXPORTS = ['client', 'broker']
   .sort((a, b) => a.name.localeCompare(b.name, 'en'));
 const exported = (name: string) => EXPORTS.find((one) => one.name === name) as Declaration;
 
-const OBJECTS = ['Client', 'Producer', 'Transaction', 'Consumer', 'Worker', 'ShareConsumer', 'Admin', 'Broker'];
+const OBJECTS = [
+  'Client',
+  'Producer',
+  'Transaction',
+  'Consumer',
+  'Worker',
+  'ShareConsumer',
+  'Admin',
+  'RunningMirror',
+  'Broker',
+];
 /** Public only because other parts of kts use them. */
 const INTERNAL = ['cluster', 'coordinators'];
 const OTHER_OPTIONS = [
   ...['TlsSettings', 'PasswordLogin', 'TokenLogin', 'FromPropertiesOptions', 'BrokerOptions', 'NewTopic', 'NewToken'],
   ...['ElectionOptions', 'ProposalOptions', 'ReassignOptions', 'TransactionFilter', 'HandlerContext'],
+  ...['StartMirrorOptions', 'CutOverMirrorOptions'],
 ];
 
 interface OptionGroup {
@@ -127,7 +138,7 @@ function memberSection(name: string, head: readonly string[]): string[] {
 function page(): string {
   const rest = EXPORTS.filter((one) => !isDeprecated(one) && ![...OBJECTS, ...OTHER_OPTIONS].includes(one.name));
   const ofKind = (...kinds: Declaration['kind'][]) => rest.filter(({ kind }) => kinds.includes(kind));
-  const isAdminFunction = ({ parameters }: Member) => parameters?.[0] === 'admin';
+  const isAdminFunction = ({ parameters }: Member) => ['admin', 'source', 'target'].includes(parameters?.[0] ?? '');
   const fieldsOf = ({ name, members }: Declaration) =>
     /(?:Settings|Options)$/.test(name)
       ? ''
@@ -160,7 +171,7 @@ function page(): string {
       ofKind('function').filter((one) => !isAdminFunction(one)),
     ),
     '## Admin functions',
-    'Pass `client.admin` as the first argument.',
+    'Pass `client.admin` as `admin`, `source` and `target`.',
     memberTable(functionHead, ofKind('function').filter(isAdminFunction)),
     '## Errors',
     table(['Class', 'Description', 'Own fields'], ofKind('class').map(summary)),

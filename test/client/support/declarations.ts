@@ -98,6 +98,7 @@ function parameterName(parameter: string): string {
   const [declaration = '', fallback] = splitTopLevel(parameter.trim(), /^ = /);
   const [name = '', type = ''] = splitTopLevel(declaration, /^: /);
   const optional = fallback === undefined ? '' : '?';
+  if (name === 'source' || name === 'target') return name;
   if (type.endsWith('Client')) return name === 'client' && type === 'OfClient' ? name : 'admin';
   const fields = type.startsWith('{') ? [...type.matchAll(/readonly (\w+)\??:/g)].map(([, field]) => field) : [];
   if (fields.length > 0) return `{ ${fields.join(', ')} }${optional}`;
