@@ -25,6 +25,7 @@ import { verifyMirror } from './inspect/verify.ts';
 import { Mirror } from './mirror.ts';
 import { reasonOf } from './problems.ts';
 import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions } from './settings.ts';
+import { StateReader } from './state/state-topic.ts';
 
 const DEFAULT_NAME = 'default';
 const WARNING = 'warning: ';
@@ -134,6 +135,8 @@ export async function start(
   await Promise.race([started.promise, done]);
   // A program that does not await `done` must still learn that its mirror has ended.
   done.catch((error: unknown) => log(`${WARNING}${reasonOf(error)}`));
+  // The first status is readable only after its transaction marker. A failure here must not lose the handle.
+  await Promise.allSettled([new StateReader(target, name).settle()]);
   const stop = () => {
     requestStop();
     return done;
