@@ -85,7 +85,7 @@ export interface MirrorVerification extends Comparison {
   readonly outcome: 'equal' | 'different' | 'incomplete';
 }
 
-/** A result of `translateMirrorOffsets`: the given offset with its `targetOffset`, and whether it `isCopied`. */
+/** A result of `translateMirrorOffsets`: the given offset with its `targetTopic` and `targetOffset`, and whether it `isCopied`. */
 export type TranslatedOffset = Translation;
 
 const library = () => import('./library.ts');

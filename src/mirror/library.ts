@@ -29,8 +29,8 @@ import { StateReader } from './state/state-topic.ts';
 
 const DEFAULT_NAME = 'default';
 const WARNING = 'warning: ';
-/** How often a running mirror is checked for its start, and for closed clients. */
-const CHECK_MS = 50;
+/** How often a running mirror is checked for closed clients. */
+const CHECK_MS = 100;
 
 const isName = (value: unknown) => typeof value === 'string' && value !== '';
 const isRegistry = (value: unknown) => isName(isObject(value) ? value['url'] : value);
@@ -91,12 +91,11 @@ async function registriesOf({ schemaRegistries }: StartMirrorOptions): Promise<M
 async function supervise(mirror: Mirror, onStarted: () => void): RunningMirror['done'] {
   const { name, source, target } = mirror.options;
   let hasEnded = false;
-  const running = mirror.run().finally(() => {
+  const running = mirror.run(onStarted).finally(() => {
     hasEnded = true;
   });
   const check = async (): RunningMirror['done'] => {
     for (; !hasEnded; await pause(target.runtime, CHECK_MS)) {
-      if (mirror.session?.isConnected) onStarted();
       if (!source.isClosed && !target.isClosed) continue;
       mirror.isStopping = true;
       const message = `the mirror '${name}' has ended, because the client of its ${target.isClosed ? 'target' : 'source'} was closed`;

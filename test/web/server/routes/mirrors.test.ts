@@ -28,7 +28,12 @@ async function open(options: Partial<DashboardOptions> = {}) {
     site.skipMinutes(0.04);
     return get(path);
   };
-  return { site, get, getFresh };
+  const callerWith = async (role: string, limits: string) => {
+    await site.command(`set-role ${role} --allow view ${limits}`);
+    const { stdout } = await site.command(`add-token ${role} --role ${role}`);
+    return site.caller({ authorization: `Bearer ${stdout.trim()}` });
+  };
+  return { get, getFresh, callerWith };
 }
 
 async function report(name: string, status: Partial<StatusEntry>): Promise<void> {
@@ -40,10 +45,10 @@ async function report(name: string, status: Partial<StatusEntry>): Promise<void>
 }
 
 /** Leaves a stopped mirror that is 2 offsets and an hour behind in `shop`, and 1 offset in `secret`. */
-async function fallBehind(): Promise<void> {
+async function fallBehind(selection = EVERYTHING, prefix = ''): Promise<void> {
   await source.cluster.createTopics({ shop: { records: ['a'] }, secret: { records: ['a'] } });
-  const mirror = start();
-  await Promise.all(['shop', 'secret'].map((topic) => target.cluster.waitForRecords(topic, 1)));
+  const mirror = start({ selection });
+  await Promise.all(['shop', 'secret'].map((topic) => target.cluster.waitForRecords(`${prefix}${topic}`, 1)));
   await mirror.stop();
   await source.cluster.produce('shop', [{ value: 'b', timestamp: Date.now() - HOUR_MS }, 'c']);
   await source.cluster.produce('secret', ['b']);
@@ -144,12 +149,7 @@ it('shows a limited role only its own topics, and the number of problems', async
   await fallBehind();
   await report('default', { ...REPORT, sourceClusterId: source.cluster.clusterId });
   await source.cluster.createTopics(['secret-too']);
-  const { site, get } = await open({ hasAccounts: true });
-  const callerWith = async (name: string, limits: string) => {
-    await site.command(`set-role ${name} --allow view ${limits}`);
-    const { stdout } = await site.command(`add-token ${name} --role ${name}`);
-    return site.caller({ authorization: `Bearer ${stdout.trim()}` });
-  };
+  const { get, callerWith } = await open({ hasAccounts: true });
   const everything = await callerWith('everything', '--clusters *');
   await eventually(() => get('/default', everything)).toMatchObject({ ...REPORT, ...UNKNOWN, atLeast: { lag: 3 } });
 
@@ -177,4 +177,16 @@ it("leaves out the topics that the dashboard's configuration hides", async () =>
   const { get } = await open({ clusters: [clusterOf('new', target, ['secret']), clusterOf('old', source)] });
   await eventually(() => get('/default')).toMatchObject({ lag: 2, problems: [PROBLEMS[1]], partitions: { total: 1 } });
   expect(JSON.stringify(await get('/default'))).not.toContain('secret');
+});
+
+it("checks a renamed topic's names in their own clusters", async () => {
+  const aliases = { sourceAlias: 'a', targetAlias: 'b', aliases: ['a', 'b'] };
+  const policy = { ...aliases, separator: '.', isIdentity: false, mirrorsHeartbeats: false };
+  await fallBehind({ ...EVERYTHING, topics: ['shop', 'secret'], policy }, 'a.');
+  const { get, callerWith } = await open({ hasAccounts: true });
+  const caller = await callerWith('copies', '--topics a.*,shop,_kts-mirror.*');
+  await eventually(async () => (await get('/default', caller)).partitions.rows).toMatchObject([
+    { name: 'a.shop-0', topic: 'shop', targetTopic: 'a.shop', lag: 2 },
+    { name: 'a.secret-0', topic: null, targetTopic: 'a.secret', ...UNKNOWN },
+  ]);
 });
