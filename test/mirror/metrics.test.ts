@@ -1,7 +1,7 @@
 /** The metric by which an operator learns that a mirror cannot write to its target. */
 import { expect, it } from 'vitest';
 import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
-import { metricsText } from '../../src/commands/mirror/metrics.ts';
+import { metricsText } from '../../src/commands/mirror-metrics.ts';
 import { Mirror } from '../../src/mirror/mirror.ts';
 import { EVERYTHING } from '../../src/mirror/settings.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
@@ -19,7 +19,7 @@ it('is connected only while the target has accepted a write within 15 seconds', 
     ...{ name: 'default', source: source.connect(), target: client, selection: EVERYTHING, report: () => {} },
     intervals: { commitMs: 10, syncMs: 50, refreshMs: 100 },
   });
-  const connected = () => /^kts_mirror_connected (.*)$/m.exec(metricsText(mirror))?.[1];
+  const connected = () => /^kts_mirror_connected (.*)$/m.exec(metricsText([[{}, mirror]]))?.[1];
   expect(connected()).toBe('0');
   const done = mirror.run();
   try {
