@@ -7,6 +7,9 @@
 /** The class name in a Flume agent's command line, which the stop scripts of tutorials search for. */
 export const FLUME_CLASS = 'org.apache.flume.node.Application';
 
+/** The class name in MirrorMaker's command line, which stop scripts search for. */
+export const MIRROR_MAKER_CLASS = 'org.apache.kafka.connect.mirror.MirrorMaker';
+
 /** The classes of each `kafka-NAME.sh` by NAME, with the Kafka 4 class first. */
 const CLASSES: Readonly<Record<string, readonly string[]>> = {
   'server-start': ['kafka.Kafka'],
@@ -50,7 +53,7 @@ const CLASSES: Readonly<Record<string, readonly string[]>> = {
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
     'org.apache.zookeeper.server.ZooKeeperServerMain',
   ],
-  'mirror-maker': ['org.apache.kafka.connect.mirror.MirrorMaker'],
+  'mirror-maker': [MIRROR_MAKER_CLASS],
   'flume-ng': [FLUME_CLASS],
   'streams-application-reset': ['org.apache.kafka.tools.StreamsResetter', 'kafka.tools.StreamsResetter'],
 };

@@ -182,6 +182,7 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
   const [word, ...more] = typed?.includes('.') ? await commandOfClass(typed, remaining) : [typed];
   const rest = [...more, ...remaining];
   if (needsRecord(word, nodeProcesses.platform)) await recordServer(argv);
+  if (word === 'mirror' || word === 'mirror-maker') (await import('../runtime/process/small-heap.ts')).keepHeapSmall();
   const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];
   try {
     if (load === undefined) return await withoutCommand(word, rest, context, io);

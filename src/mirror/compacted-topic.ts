@@ -1,10 +1,12 @@
 /** Creates the compacted topics in which a mirror keeps state. */
 import { describeTopicIfExists } from '../admin/records/copy/target.ts';
+import { EXIT, KtsError } from '../base/kts-error.ts';
 import { throwFirstError } from '../base/throw-first.ts';
 import { createTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { waitForTopics } from '../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
+import { reasonOf } from './problems.ts';
 
 const MAX_REPLICAS = 3;
 
@@ -25,6 +27,11 @@ export async function createCompactedTopic(cluster: ClusterClient, topic: Compac
   const { replicationFactor = Math.min(MAX_REPLICAS, cluster.metadata.brokers.length) } = topic;
   const configs = { 'cleanup.policy': 'compact', ...topic.configs };
   const outcomes = await createTopics(cluster, [{ name, partitions, replicationFactor, configs }]);
+  const error = outcomes.get(name);
+  if (error?.code === ErrorCode.INVALID_REPLICATION_FACTOR) {
+    const message = `cannot create the topic ${name} with ${replicationFactor} replicas: ${reasonOf(error)}`;
+    throw new KtsError(message, { hint: 'lower the replication factor', exitCode: EXIT.refused, cause: error });
+  }
   throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
   await waitForTopics(cluster, [name]);
   return undefined;

@@ -40,7 +40,7 @@ export async function cutOver(
       await writeControl(target, name, (state) => state.set('cutover', [], request));
     }
     const isSeen = status?.phase === 'running' && status.cutover?.id === request?.id;
-    const current = (isSeen && status.cutover?.waitingFor) || 'a response from kts mirror run';
+    const current = (isSeen && status.cutover?.waitingFor) || 'a response from the mirror';
     if (current !== reason) onWaiting(current);
     reason = current;
     await pause(runtime, POLL_MS);

@@ -1,5 +1,8 @@
 /** What keeps a mirror from being complete. Each problem names its topic, partition or group. */
 import { asError } from '../base/as-error.ts';
+import { EXIT, KtsError } from '../base/kts-error.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { KafkaError } from '../protocol/kafka-error.ts';
 
 /** The most severe comes first. */
 export const PROBLEM_KINDS = ['blocked', 'lost', 'note'] as const;
@@ -15,6 +18,24 @@ export const note = (text: string): Problem => ({ kind: 'note', text });
 
 export function reasonOf(error: unknown): string {
   return asError(error).message.replace(/\.$/, '');
+}
+
+const DENIALS: readonly number[] = [
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+];
+
+export const isDenied = (error: unknown): boolean => error instanceof KafkaError && DENIALS.includes(error.code);
+
+/** A broker's denial names neither the cluster nor the operation. `permission` is such as `Create on orders`. */
+export async function needing<T>(side: 'source' | 'target', permission: string, request: Promise<T>): Promise<T> {
+  try {
+    return await request;
+  } catch (cause) {
+    if (!isDenied(cause)) throw cause;
+    throw new KtsError(`the ${side} denies ${permission}`, { exitCode: EXIT.refused, cause });
+  }
 }
 
 /** The current problems, by the step that finds them. It outlives sessions, so that each problem is reported once. */

@@ -82,7 +82,7 @@ it('copies neither a corrupt batch of the source nor later ones, until it is rep
   const mirror = start({ source: broker.connect() });
   await eventually(mirror.output).toContain('a corrupt batch of orders-0 at offset 1');
   await eventually(() => target.values('other')).toEqual(['fine']);
-  expect([[], ['first']]).toContainEqual(await target.values());
+  await eventually(target.values).toEqual(['first']);
   overwrite('s');
   expect((await mirror.cutOver()).problems).toEqual([]);
   expect(await target.values()).toEqual(['first', 'second', 'third']);

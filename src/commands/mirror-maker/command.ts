@@ -8,6 +8,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { withProviders } from '../../console/connection/target.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
+import { MIRROR_MAKER_CLASS } from '../../console/java-classes.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
@@ -80,8 +81,15 @@ export default class MirrorMaker extends Command<void> {
     const isSelected = ({ targetAlias }: { targetAlias: string }) =>
       targets.length === 0 || targets.includes(targetAlias);
     const [flows, heartbeats] = [plan.flows.filter(isSelected), plan.heartbeats.filter(isSelected)];
-    if (flows.length + heartbeats.length > 0) return { ...plan, flows, heartbeats };
-    throw usageError(`no flow leads to ${targets.join(' or ')}`, '--clusters names the targets of flows');
+    if (flows.length > 0) return { ...plan, flows, heartbeats };
+    const [problem, hint] = [`no flow leads to ${targets.join(' or ')}`, '--clusters names the targets of flows'];
+    if (heartbeats.length === 0) throw usageError(problem, hint);
+    return {
+      ...plan,
+      flows,
+      heartbeats,
+      warnings: [...plan.warnings, `${problem}, so only heartbeats are written; ${hint}`],
+    };
   }
 
   /** It logs to stdout, as MirrorMaker does. With --dry-run, stdout is reserved for the result. */
@@ -103,11 +111,11 @@ export default class MirrorMaker extends Command<void> {
       options.has(name) ? [`--${name}`, ...options.values(name)] : [],
     );
     const logFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), 'mirrorMaker.out');
-    const args = ['mirror-maker', path, ...given];
+    const args = [MIRROR_MAKER_CLASS, path, ...given];
     await startInBackground(context, {
       name: NAME,
       args,
-      argv0: 'kts',
+      argv0: 'java',
       outputFile: logFile,
       logFile,
       env: context.env,

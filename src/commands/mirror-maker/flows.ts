@@ -1,4 +1,4 @@
-/** The clients, flows and heartbeats of one process. A final error in one flow stops the others cleanly. */
+/** The clients, flows and heartbeats of one process. The process fails only if no flow can start. */
 import { addressText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -22,7 +22,7 @@ const WARNING = 'warning: ';
 function labelled(label: string, error: unknown): unknown {
   if (!(error instanceof KtsError)) return error;
   return new KtsError(`${label}: ${error.message}`, {
-    hint: error.hint,
+    hint: error.exitCode === EXIT.unreachable ? 'check the bootstrap.servers of both clusters in the file' : error.hint,
     exitCode: error.exitCode ?? EXIT.failed,
     cause: error,
   });
@@ -111,7 +111,7 @@ export class Flows {
       this.#stop.abort();
     });
     const errors: unknown[] = [];
-    const unavailable = new Set<string>();
+    const failed = new Set<string>();
     let hasStarted = false;
     const running = Array.from(this.#runners, async ([label, runner]) => {
       try {
@@ -120,9 +120,9 @@ export class Flows {
             hasStarted = true;
             onStarted();
           },
-          // A wrong address must end the start, but one cluster that is down must not stop the flows of the others.
-          onUnavailable: (error) => {
-            if (!hasStarted && unavailable.add(label).size === this.#runners.size) throw error;
+          // A wrong address must end the start, but one cluster's failure must not stop the flows of the others.
+          onFailedStart: (error) => {
+            if (!hasStarted && failed.add(label).size === this.#runners.size) throw error;
           },
         });
         const copied = counted(runner.mirror.totals.records, 'record');
@@ -137,9 +137,12 @@ export class Flows {
     if (running.length === 0) onStarted();
     await (running.length === 0 ? stopped : Promise.race([stopped, Promise.all(running)]));
     for (const runner of this.#runners.values()) runner.stop();
-    const isLate = pause(this.#context.runtime, STOP_MS, { unref: true }).then(() => true);
-    if ((await Promise.race([Promise.all(running), isLate])) === true)
-      this.#log.warn('a cluster does not respond, so the last records stay uncommitted');
+    const inSession = () => [...this.#runners].flatMap(([label, { mirror }]) => (mirror.session ? [label] : []));
+    const copying = inSession();
+    const last = [...this.#runners.keys()].map((label, at) => copying.includes(label) && running[at]);
+    await Promise.race([Promise.all(last), pause(this.#context.runtime, STOP_MS, { unref: true })]);
+    for (const label of inSession())
+      this.#log.warn(`${label}: the target does not respond, so the last records stay uncommitted`);
     release();
     await metrics?.close();
     if (errors.length > 0) throw errors[0];

@@ -77,7 +77,7 @@ export async function verify(invocation: Invocation): Promise<Result> {
     ...(oneSided === 0
       ? []
       : [
-          `Not compared, because retention or compaction has left them on one side only: ${counted(oneSided, 'record')}.`,
+          `Not compared, because retention, compaction or the mirror's start has left them on one side only: ${counted(oneSided, 'record')}.`,
         ]),
     ...(pending === 0 ? [] : [`Not compared, because they are not copied yet: ${counted(pending, 'offset')}.`]),
   ];

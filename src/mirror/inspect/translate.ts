@@ -30,7 +30,7 @@ export async function translateOffsets(
     const { topic, partition } = given;
     const stored = MirroredPartition.load(state, topic, partition);
     if (stored === undefined || state.get('topic', topic)?.targetId !== ids.get(stored.target.topic)) {
-      const hint = 'kts mirror status lists its partitions';
+      const hint = "use the source's name; kts mirror status lists the partitions";
       throw new KtsError(`the mirror '${name}' has no copy of ${topic}-${partition}`, {
         hint,
         exitCode: EXIT.notFound,
@@ -42,11 +42,8 @@ export async function translateOffsets(
       });
     return { given, stored };
   });
-  const starts = await findBounds(
-    target,
-    found.map(({ stored }) => stored.target),
-    'start',
-  );
+  const places = new Map(found.map(({ stored }) => [stored.key, stored.target]));
+  const starts = await findBounds(target, [...places.values()], 'start');
   return found.map(({ given, stored }) => {
     stored.targetStart = offsetIn(starts, stored.target);
     if (given.offset >= 0 && stored.isInherited(given.offset)) {

@@ -82,7 +82,7 @@ export class FileKeys {
 
   /** Throws if a key asks for a secure protocol, and belongs to none of the clusters. */
   rejectIgnoredProtocol(aliases: readonly string[]): void {
-    for (const key of this.#unread()) {
+    for (const key of this.unread()) {
       const protocol = this.#properties.get(key)?.trim().toUpperCase() as string;
       if (
         !key.endsWith('security.protocol') ||
@@ -100,7 +100,7 @@ export class FileKeys {
   warnings(scopes: readonly string[]): string[] {
     const idle: string[] = [];
     const unknown: string[] = [];
-    for (const key of this.#unread()) {
+    for (const key of this.unread()) {
       const name = key.slice(scopes.find((scope) => key.startsWith(scope))?.length ?? 0).replace(CLIENT_ROLE, '');
       const isKnown = [ADMIN_KEYS, CONSUMER_KEYS, PRODUCER_KEYS, this.#read].some((keys) => keys.has(name));
       if (isKnown || WITHOUT_EFFECT.test(name)) idle.push(key);
@@ -112,7 +112,7 @@ export class FileKeys {
     return [...unknown, ...(idle.length === 0 ? [] : [`set, but without effect in kts: ${idle.join(', ')}`])];
   }
 
-  #unread(): string[] {
+  unread(): string[] {
     return [...this.#properties.keys()].filter((key) => !this.#read.has(key)).sort();
   }
 }

@@ -1,6 +1,6 @@
 /** Writes MirrorMaker's heartbeats. A failure is only reported, because the cluster may be a source that is read-only. */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { reasonOf } from '../problems.ts';
+import { isDenied, reasonOf } from '../problems.ts';
 import { InternalWriter } from './internal-writer.ts';
 import type { HeartbeatPlan } from './plan.ts';
 import { heartbeatRecord } from './records.ts';
@@ -26,9 +26,9 @@ export async function emitHeartbeats(
       if (isFailing) report(`heartbeats are written to ${targetAlias} again`);
       isFailing = false;
     } catch (error) {
-      const way = `${label}.emit.heartbeats.enabled=false turns them off`;
+      const way = isDenied(error) ? `; ${label}.emit.heartbeats.enabled=false turns them off` : '';
       if (!isFailing && !signal.aborted)
-        report(`warning: cannot write heartbeats to ${targetAlias}: ${reasonOf(error)}; ${way}`);
+        report(`warning: cannot write heartbeats to ${targetAlias}: ${reasonOf(error)}${way}`);
       isFailing = true;
     }
     const next = Promise.withResolvers<void>();

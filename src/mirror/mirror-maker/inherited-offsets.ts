@@ -23,7 +23,9 @@ export async function findInherited(
   if (inherited === undefined) return stored.translate(offset);
   const [sourceEnd, targetEnd] = [await boundOf(source, stored, 'stable'), await boundOf(target, place, 'stable')];
   if (sourceEnd < inherited.source || targetEnd < inherited.target)
-    throw new KtsError(`${stored.key} or its copy has an open transaction from before the takeover`);
+    throw new KtsError(
+      `${stored.key} or its copy has an open transaction from before the takeover, which also blocks consumers until it times out`,
+    );
   // The target may be the only place where the group can still read these records, so it must not move past them.
   if ((await boundOf(source, stored, 'start')) > offset) return undefined;
   const wanted = await firstRecord(source, stored, offset, inherited.source);

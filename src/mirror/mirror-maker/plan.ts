@@ -114,7 +114,11 @@ function patterns(keys: FileKeys, pair: Pair, name: string, otherwise: readonly 
     matcher(list);
     return list;
   } catch (cause) {
-    throw invalidValue(keys.find(names)?.key as string, list.join(', '), (cause as Error).message);
+    throw invalidValue(
+      keys.find(names)?.key as string,
+      list.join(', '),
+      `${(cause as Error).message}; use names or regexes, such as .*`,
+    );
   }
 }
 
@@ -245,6 +249,12 @@ function loopFinder(flows: readonly FlowPlan[], first: Pair): Flow['findLoop'] {
   };
 }
 
+/** MirrorMaker also leaves out a flow whose `false` is followed by a comment. */
+function isEnabled(keys: FileKeys, pair: Pair): boolean {
+  const names = scoped(pair, 'enabled');
+  return !/^false\s/i.test(keys.text(names) ?? '') && keys.flag(names, false);
+}
+
 function aliasesOf(keys: FileKeys): string[] {
   const aliases = [...new Set(keys.list(['clusters']))];
   if (aliases.length === 0) throw new ConfigError('missing clusters', { hint: 'name them, as in clusters=A,B' });
@@ -269,9 +279,13 @@ export function planMirrorMaker(properties: Properties): MirrorMakerPlan {
   for (const pair of pairs) {
     const policy = policyOf(keys, pair, aliases);
     heartbeats.push(...planHeartbeats(keys, pair, policy));
-    if (keys.flag(scoped(pair, 'enabled'), false)) flows.push(planFlow(keys, pair, policy, loopFinder(flows, pair)));
+    if (isEnabled(keys, pair)) flows.push(planFlow(keys, pair, policy, loopFinder(flows, pair)));
   }
-  if (flows.length === 0) throw new ConfigError('no flow is enabled', { hint: `add ${pairs[0]?.label}.enabled=true` });
+  if (flows.length === 0) {
+    const mistyped = keys.unread().find((key) => /->[^.]*\.enabled?$/.test(key) || aliases.includes(key));
+    const hint = `add ${pairs[0]?.label}.enabled=true${mistyped === undefined ? '' : `; the key '${mistyped}' is ignored`}`;
+    throw new ConfigError('no flow is enabled', { hint });
+  }
   const clients = [
     ...flows.flatMap(({ source, target }) => [source, target]),
     ...heartbeats.map(({ target }) => target),

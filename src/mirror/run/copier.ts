@@ -10,7 +10,7 @@ import type { FetchedPartition } from '../../client/consumer/fetch/fetched-parti
 import { TruncationError } from '../../client/consumer/fetch/truncation.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import type { BulkResult } from '../../client/producer/record.ts';
-import { batchSizeAt, codecAt } from '../../protocol/batch/batch.ts';
+import { batchSizeAt, codecAt, lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { BatchBuilder } from '../../protocol/batch/batch-builder.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -150,16 +150,10 @@ export class Copier {
 
   /** Returns false if the source had nothing new. */
   async #copyNext(waitMs: number): Promise<boolean> {
-    try {
-      const fetched = await this.#consumer.nextBatches(waitMs).catch((error: unknown) => this.#onSourceError(error));
-      if (fetched === undefined) this.#onIdle();
-      else await this.#copy(fetched);
-      return fetched !== undefined;
-    } catch (error) {
-      if (!(error instanceof CorruptBatchError)) throw error;
-      this.#hold(this.#copyOf(error.topic, error.partition), reasonOf(error));
-      return true;
-    }
+    const fetched = await this.#consumer.nextBatches(waitMs).catch((error: unknown) => this.#onSourceError(error));
+    if (fetched === undefined) this.#onIdle();
+    else await this.#copy(fetched);
+    return fetched !== undefined;
   }
 
   /** A partition that can be read again may have no new record with which to show it. */
@@ -187,11 +181,16 @@ export class Copier {
     const topic = this.topics.get(fetched.topic) as TopicCopies;
     const copy = this.#copyOf(topic.name, partition);
     if (this.#isRecreated(topic, this.#consumer.stateOf(fetched)?.topicId)) return;
-    const batches = committedBatches(fetched, Number.POSITIVE_INFINITY);
+    const { batches, corruptAt } = validBatches(fetched);
     const forwarder = await this.#forwarderOf(topic);
     this.#move(copy);
     copy.obstacle = undefined;
-    let end = fetched.nextOffset;
+    let end = corruptAt ?? fetched.nextOffset;
+    if (corruptAt !== undefined)
+      this.#hold(
+        copy,
+        `the source has a corrupt batch of ${copy.stored.key} at offset ${corruptAt}; repair the replica, or skip the batch with kts delete-records`,
+      );
     for (const at of batches) {
       const tooLarge = findTooLarge(records, at, start, topic.maxBatchBytes);
       end = tooLarge?.offset ?? end;
@@ -296,6 +295,18 @@ export class Copier {
     this.#moved.clear();
     this.#totals.records += records;
     for (const { resolve } of this.#waiters.splice(0, served)) resolve();
+  }
+}
+
+/** Returns the committed batches before the first corrupt one, and the offset of that one. */
+function validBatches(fetched: FetchedPartition): { batches: number[]; corruptAt?: number } {
+  const batches: number[] = [];
+  try {
+    return { batches: committedBatches(fetched, Number.POSITIVE_INFINITY, batches) };
+  } catch (error) {
+    if (!(error instanceof CorruptBatchError)) throw error;
+    const corruptAt = Math.max(fetched.offset, error.offset);
+    return { batches: batches.filter((at) => lastOffsetAt(fetched.records, at) < corruptAt), corruptAt };
   }
 }
 

@@ -8,7 +8,7 @@ import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { FlowRecords } from '../mirror-maker/flow-records.ts';
 import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } from '../problems.ts';
 import { findBounds, offsetIn } from '../read-range.ts';
-import type { MirrorOptions } from '../settings.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions } from '../settings.ts';
 import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
 import { syncAcls } from '../sync/acls.ts';
 import { GroupSync } from '../sync/groups.ts';
@@ -47,8 +47,8 @@ export class Session {
   /** The source's offsets, and since when they have been like this. */
   #quiet: { readonly offsets: string; readonly sinceMs: number } | undefined;
   #isOver = false;
-  /** Whether the topics have been listed once. */
-  #isSynced = false;
+  /** Until when the last listing of the topics shows that the source responds. */
+  #lagDue: Deadline | undefined;
   #statusDue: Deadline | undefined;
 
   constructor(host: SessionHost, producer: Producer, state: MirrorState) {
@@ -148,7 +148,7 @@ export class Session {
 
   async #sync(): Promise<void> {
     await this.#step('topics', 'list the topics', () => this.#topics.syncTopics());
-    this.#isSynced = true;
+    this.#lagDue = new Deadline(this.#host.options.source.runtime, 2 * DEFAULT_INTERVALS.syncMs);
     await this.#step('writers', 'read the target', () => this.#topics.checkWriters());
     await this.#step('groups', 'mirror the groups', () => this.#groups.sync());
     const records = this.#flowRecords;
@@ -229,7 +229,9 @@ export class Session {
         ),
       );
     const lag = this.copier.partitions.reduce((sum, copy) => sum + (this.copier.lagOf(copy) ?? Number.NaN), 0);
-    const isMeasured = this.#isSynced && !Number.isNaN(lag) && problems.every(({ kind }) => kind !== 'blocked');
+    // The high watermarks stay as they are when the source goes down, but the passes stop.
+    const isMeasured =
+      this.#lagDue?.passed === false && !Number.isNaN(lag) && problems.every(({ kind }) => kind !== 'blocked');
     return {
       ...{ lag: isMeasured ? lag : undefined, sourceClusterId: options.source.metadata.clusterId ?? undefined },
       ...{ instance, phase, problems, selection: options.selection, atMs: options.target.runtime.clock.nowMs() },

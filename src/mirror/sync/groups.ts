@@ -5,6 +5,7 @@
  */
 import { listFromCoordinators } from '../../admin/completeness/coordinator-listing.ts';
 import { gapError } from '../../admin/completeness/gap-summary.ts';
+import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
 import {
@@ -18,7 +19,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { findInherited } from '../mirror-maker/inherited-offsets.ts';
 import type { Checkpoint } from '../mirror-maker/records.ts';
-import { blocked, note, type Problem, reasonOf } from '../problems.ts';
+import { blocked, isDenied, needing, note, type Problem, reasonOf } from '../problems.ts';
 import type { Copier } from '../run/copier.ts';
 import { groupSelector, type MirrorOptions } from '../settings.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
@@ -158,7 +159,8 @@ export class GroupSync {
     const nothing = { group, offsets: [], commits: [] };
     if (group.type === 'Share')
       return { ...nothing, problem: note(`the share group ${id} is not mirrored; reset its offsets in the target`) };
-    const read = (side: 'source' | 'target') => fetchOffsets(this.#options[side], this.#coordinators[side], id);
+    const read = (side: 'source' | 'target') =>
+      needing(side, 'Describe on it', fetchOffsets(this.#options[side], this.#coordinators[side], id));
     const source = await read('source');
     const offsets = [...source]
       .flatMap(([key, { offset }]) => (partitions.has(key) ? [`${key}=${offset}`] : []))
@@ -212,6 +214,8 @@ export class GroupSync {
     const { group, commits } = result;
     if (commits.length === 0) return result;
     const outcomes = await commitOffsets(this.#coordinators.target, group.id, commits);
+    if (outcomes.values().some(({ error }) => isDenied(error)))
+      throw new KtsError('the target denies Read on it or on its topics');
     throwFirstError(outcomes.values().map(({ error }) => error));
     return result;
   }

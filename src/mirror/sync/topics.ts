@@ -12,7 +12,7 @@ import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { isHeartbeats, targetTopicOf } from '../mirror-maker/policy.ts';
 import { isMirrorMakerRunning } from '../mirror-maker/takeover.ts';
-import { blocked, note, type Problem, reasonOf } from '../problems.ts';
+import { blocked, isDenied, needing, note, type Problem, reasonOf } from '../problems.ts';
 import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
@@ -64,6 +64,10 @@ export class TopicSync {
     return targetTopicOf(this.#options.selection.policy, name);
   }
 
+  #configsOf(side: 'source' | 'target', name: string): Promise<readonly ConfigEntry[]> {
+    return needing(side, `DescribeConfigs on ${name}`, describeTopicConfigs(this.#options[side], name));
+  }
+
   #wantedConfigs(entries: readonly ConfigEntry[], isCutover: boolean): Configs {
     const { flow } = this.#options;
     return flow === undefined ? wantedConfigs(entries, isCutover) : wantedFlowConfigs(flow, entries, isCutover);
@@ -106,7 +110,7 @@ export class TopicSync {
     );
     const unmatched = selection.topics.filter((pattern) => {
       const matches = matcher([pattern]);
-      return !selected.some(({ name }) => matches(name));
+      return !sources.keys().some(matches);
     });
     const lacksSchemas =
       sources.has(SCHEMAS_TOPIC) && registries === undefined && flow === undefined && !this.#isSelected(SCHEMAS_TOPIC);
@@ -198,11 +202,12 @@ export class TopicSync {
 
   async #create({ name: sourceName, partitions }: TopicView): Promise<TopicView> {
     const name = this.#targetNameOf(sourceName);
-    const { source, target, report } = this.#options;
+    const { target, report } = this.#options;
     const { replicationFactor = Math.min(partitions[0]?.replicas.length || 1, target.metadata.brokers.length) } =
       this.#options;
-    const configs = this.#wantedConfigs(await describeTopicConfigs(source, sourceName), false);
+    const configs = this.#wantedConfigs(await this.#configsOf('source', sourceName), false);
     const outcomes = await createTopics(target, [{ name, partitions: partitions.length, replicationFactor, configs }]);
+    if (isDenied(outcomes.get(name))) throw new KtsError(`the target denies Create on ${name}`);
     throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
     if (outcomes.get(name) === null) report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
     await waitForTopics(target, [name]);
@@ -225,11 +230,11 @@ export class TopicSync {
   }
 
   async #syncConfigsOf(topic: TopicCopies, isCutover: boolean): Promise<void> {
-    const { source, target, flow, report } = this.#options;
+    const { target, flow, report } = this.#options;
     const { name, targetName } = topic;
     const [theirs, current] = await Promise.all([
-      describeTopicConfigs(source, name),
-      describeTopicConfigs(target, targetName),
+      this.#configsOf('source', name),
+      this.#configsOf('target', targetName),
     ]);
     const entry = this.#state.get('topic', name) as TopicEntry;
     const configs = flow?.configs.areSynced === false ? entry.configs : this.#wantedConfigs(theirs, isCutover);
@@ -237,7 +242,8 @@ export class TopicSync {
     const kept = isFirst ? keptConfigs(current, configs, this.#options.appends === true) : {};
     if (Object.keys(kept).length > 0)
       report(`warning: ${targetName} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
-    const changed = await applyConfigs(target, targetName, current, { ...entry.configs, ...kept }, configs);
+    const applying = applyConfigs(target, targetName, current, { ...entry.configs, ...kept }, configs);
+    const changed = await needing('target', `AlterConfigs on ${targetName}`, applying);
     if (changed.length > 0) report(`changed ${changed.join(', ')} of ${targetName}`);
     if (JSON.stringify(configs) !== JSON.stringify(entry.configs))
       this.#state.set('topic', [name], { ...entry, configs });

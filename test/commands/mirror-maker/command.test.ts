@@ -82,7 +82,9 @@ it('mirrors both directions without a loop, and is inspected and cut over by its
     exitCode: 0,
     stdout: 'Compared 1 partition: 2 equal, 0 different.\n',
   });
-  expect((await runTool(['mirror', 'offsets', 'orders:0:0', ...TO])).stdout).toBe('A.orders:0:0\n');
+  expect((await runTool(['mirror', 'offsets', 'orders:0:0', 'orders:0:0', ...TO])).stdout).toBe(
+    'A.orders:0:0\nA.orders:0:0\n',
+  );
   expect(await b.values('mm2-offsets.A.internal')).toContain('{"offset":3}');
   expect(
     (await listTopics(b.connect()))
@@ -153,8 +155,8 @@ it('waits as a standby after another instance has taken over, and resumes when t
   await a.cluster.createTopics({ orders: { records: ['a'] } });
   const first = start();
   await b.cluster.waitForRecords('A.orders', 1);
-  const second = start();
-  await eventually(first.output).toContain('waits as a standby');
+  const second = start(['topics=orders']);
+  await eventually(first.output).toMatch(/waits as a standby.*\n.*the other instance selects other topics/);
   await a.cluster.produce('orders', ['b']);
   await b.cluster.waitForRecords('A.orders', 2);
   await second.stop();

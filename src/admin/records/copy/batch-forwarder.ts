@@ -37,10 +37,10 @@ export interface ForwarderOptions {
 
 /**
  * Returns the positions of the batches that start before `end`, without decoding records. Checksums are verified, because
- * the batches will get new ones, and batches of aborted transactions are skipped.
+ * the batches will get new ones, and batches of aborted transactions are skipped. If it throws, `batches` has those
+ * that it had found.
  */
-export function committedBatches(fetched: FetchedPartition, end: number): number[] {
-  const batches: number[] = [];
+export function committedBatches(fetched: FetchedPartition, end: number, batches: number[] = []): number[] {
   visitRecords(
     fetched,
     true,
