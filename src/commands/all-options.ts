@@ -3,6 +3,7 @@
 import type { ToolTable } from '../console/options/table.ts';
 import { aclsTable } from './acls/options.ts';
 import { applyTable } from './apply/options.ts';
+import { backupTable } from './backup/options.ts';
 import { balanceTable } from './balance/options.ts';
 import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
 import { certificatesTable } from './certificates/options.ts';
@@ -42,6 +43,7 @@ import { profileTable } from './profile/options.ts';
 import { readyTable } from './ready/options.ts';
 import { reassignPartitionsTable } from './reassign-partitions/options.ts';
 import { replicaVerificationTable } from './replica-verification/options.ts';
+import { restoreTable } from './restore/options.ts';
 import { schemaRegistryTable } from './schema-registry/options.ts';
 import { schemasTable } from './schemas/options.ts';
 import { serverStartTable } from './server-start/options.ts';
@@ -80,6 +82,8 @@ export const ALL_TABLES: readonly ToolTable[] = [
   generateTable,
   chaosTable,
   mirrorTable,
+  backupTable,
+  restoreTable,
   importTable,
   tailSourceTable,
   flumeNgTable,

@@ -234,6 +234,21 @@ export type { Health, WorkerHealth } from '../client/worker/health.ts';
 export type { Handler, HandlerContext, HandlerFailure, WorkerSettings } from '../client/worker/settings.ts';
 export type { Worker } from '../client/worker/worker.ts';
 export { ConfigError } from '../config/config-error.ts';
+export { backUp, listBackups, pruneBackups, restoreBackup, verifyBackups } from '../mirror/backup/functions.ts';
+export type {
+  BackupListing,
+  BackupOptions,
+  BackupResult,
+  BackupRunOptions,
+  BackupSelection,
+  BackupSummary,
+  ListedBackup,
+  PruneOptions,
+  PruneResult,
+  RestoredTopic,
+  RestoreOptions,
+  RestoreResult,
+} from '../mirror/backup/types.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';

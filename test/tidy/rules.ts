@@ -65,7 +65,7 @@ export const BEYOND: Readonly<Record<string, readonly string[]>> = {
 /** The folders that each file in src/entry may import. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
-  'client.ts': [...SPEAKING, 'client', 'admin', 'sources'],
+  'client.ts': [...SPEAKING, 'client', 'admin', 'sources', 'mirror'],
   'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry'],
   'kafkajs.ts': ['runtime'],
   'kafkajs-api.ts': ['base', 'kafkajs'],

@@ -142,7 +142,7 @@ function rejection(change: Change, cause: KafkaError, applied: number, total: nu
   });
 }
 
-async function send(cluster: ClusterClient, changes: readonly Change[], options: Options): Promise<void> {
+export async function sendChanges(cluster: ClusterClient, changes: readonly Change[], options: Options): Promise<void> {
   let applied = 0;
   for (const request of requestsOf(changes)) {
     const errors = await (SENDERS[request[0].type] as Sender<Change['type']>)(cluster, request, options);
@@ -160,7 +160,7 @@ export async function preparePlan(
   onDrift?: OnDrift,
 ): Promise<Plan> {
   const plan = planChanges(file, await readClusterState(cluster, file), prune, onDrift);
-  await send(cluster, plan.changes, { validateOnly: true });
+  await sendChanges(cluster, plan.changes, { validateOnly: true });
   return plan;
 }
 
@@ -179,7 +179,7 @@ async function awaitPropagation(cluster: ClusterClient, file: ClusterFile, { cha
 /** Makes the changes, and waits until a broker reports them. Stops at the first request with a rejected change. */
 export async function executePlan(cluster: ClusterClient, file: ClusterFile, plan: Plan): Promise<void> {
   if (plan.changes.length === 0) return;
-  await send(cluster, plan.changes, { validateOnly: false });
+  await sendChanges(cluster, plan.changes, { validateOnly: false });
   await awaitPropagation(cluster, file, plan).catch((error: unknown) => {
     // The changes have been made. New ACLs may deny this client the permission to see them.
     if (!(error instanceof KafkaError || error instanceof KtsError)) throw error;

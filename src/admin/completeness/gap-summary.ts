@@ -61,6 +61,13 @@ function inPlaceOrder(a: GapPlace, b: GapPlace): number {
   return byName || (a.partition ?? 0) - (b.partition ?? 0) || (a.broker ?? 0) - (b.broker ?? 0);
 }
 
+/** Names the first places, and counts the others. */
+export function placesText(places: readonly GapPlace[]): string {
+  const others = places.length - MAX_PLACES;
+  const names = places.slice(0, MAX_PLACES).map(placeText).join(', ');
+  return others <= 0 ? names : `${names} and ${others.toLocaleString('en-US')} more`;
+}
+
 /** Groups gaps by subject and reason, and describes each group in one line. */
 export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
   const kinds = Map.groupBy(gaps, ({ what, reason, errorName }) => `${what} ${reason} ${errorName}`);
@@ -68,9 +75,7 @@ export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
     const { what, reason, errorName } = list[0] as Gap;
     const distinct = [...new Map(list.map((gap) => [placeText(gap), gap])).values()].sort(inPlaceOrder);
     const places = distinct.slice(0, MAX_PLACES).map(({ what: _, reason: __, errorName: ___, ...place }) => place);
-    const others = distinct.length - places.length;
-    const names = `${places.map(placeText).join(', ')}${others === 0 ? '' : ` and ${others.toLocaleString('en-US')} more`}`;
-    const message = `${SUBJECTS[what](names)}: ${REASONS[reason]}${errorName === undefined ? '' : ` ${errorName}`}`;
+    const message = `${SUBJECTS[what](placesText(distinct))}: ${REASONS[reason]}${errorName === undefined ? '' : ` ${errorName}`}`;
     return { what, reason, ...(errorName && { errorName }), count: distinct.length, places, message };
   });
 }

@@ -24,7 +24,7 @@ import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
 import type { WriteFailures } from './write-failures.ts';
 
 const WAIT_MS = 50;
-const CONSUMER_SETTINGS = {
+export const CONSUMER_SETTINGS = {
   ...({ readCommitted: true, offsetReset: 'none', autoCommit: false, allowAutoCreate: false } as const),
   // The consumer reuses up to four response buffers of 4 MiB. Larger ones would be left to the garbage collector.
   ...{ partitionMaxBytes: 1 << 20, fetchMaxBytes: 3_800_000 },
@@ -298,7 +298,7 @@ export class Copier {
 }
 
 /** The producer splits a batch that is too large, so only a record that does not fit on its own is an obstacle. */
-function findTooLarge(
+export function findTooLarge(
   records: Buffer,
   at: number,
   start: number,

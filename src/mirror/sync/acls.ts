@@ -12,7 +12,7 @@ function keyOf({ resource: { type, name, pattern }, entry: { principal, host, op
 }
 
 /** A prefix or a wildcard may cover selected resources. It covers others too, so every denial that limits it is needed. */
-function aclSelector(selection: Selection): (acl: Acl) => boolean {
+export function aclSelector(selection: Selection): (acl: Acl) => boolean {
   const selectors = { TOPIC: topicSelector(selection), GROUP: groupSelector(selection), TRANSACTIONAL_ID: () => true };
   return ({ resource: { type, name, pattern }, entry }) =>
     type in selectors &&

@@ -63,7 +63,7 @@ export function planGroup(
   return { commits, synced, own };
 }
 
-const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
+export const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
 
 export class GroupSync {
   /** The number of groups that were in step after the last pass. */

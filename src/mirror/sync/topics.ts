@@ -22,7 +22,7 @@ import { applyConfigs, keptConfigs, valueIn, wantedConfigs } from './configs.ts'
 /** The open transaction may have records for the old topic, so only a new session can adopt the new one. */
 export class TargetReplacedError extends KtsError {}
 
-async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
+export async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
   const views = (await listTopics(cluster)).flatMap(({ name }) => cluster.metadata.topic(name) ?? []);
   return new Map(views.map((view) => [view.name, view]));
 }

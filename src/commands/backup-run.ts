@@ -1,0 +1,72 @@
+/** Runs a backup or a restore as a command: the shared options, the warnings, the progress and Ctrl-C. */
+import { EXIT, KtsError } from '../base/kts-error.ts';
+import { counted } from '../base/plural.ts';
+import { printable } from '../base/printable.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { Command, StopReason } from '../console/command.ts';
+import { usageError } from '../console/command-error.ts';
+import { connectAdmin } from '../console/connection/connect.ts';
+import { lineStart } from '../console/output.ts';
+import type { ParsedOptions } from '../console/parser/parsed-options.ts';
+import { startProgress } from '../console/progress.ts';
+import { stopExitCode } from '../console/stop-exit-code.ts';
+import type { BackupRunOptions, BackupSelection } from '../mirror/backup/types.ts';
+
+type Host = Pick<Command<unknown>, 'context' | 'options' | 'exitCode'>;
+
+export function directoryOf({ words }: ParsedOptions): string {
+  const [directory, extra] = words;
+  if (!directory) throw usageError('missing backup directory', 'name it as the argument');
+  if (extra !== undefined)
+    throw usageError(`unexpected argument '${extra}'`, 'name one directory; --topic selects topics');
+  return directory;
+}
+
+export function report({ context: { output } }: Pick<Host, 'context'>, line: string): void {
+  output.err(`${lineStart(output)}kts: ${printable(line)}\n`);
+}
+
+function selectionOf(options: ParsedOptions): BackupSelection {
+  const given = (name: string) => (options.has(name) ? options.values(name) : undefined);
+  if (options.has('no-groups') && options.has('group')) throw usageError('--no-groups cannot be combined with --group');
+  return {
+    ...{ topics: given('topic'), excludedTopics: given('exclude-topic'), excludedGroups: given('exclude-group') },
+    groups: options.has('no-groups') ? [] : given('group'),
+  };
+}
+
+/** Reports what the result lacks, and sets the exit code for that. */
+export async function runWithCluster<Result extends { readonly missing: readonly string[] }>(
+  host: Host,
+  clientId: string,
+  work: (cluster: ClusterClient, options: BackupRunOptions) => Promise<Result>,
+): Promise<Result> {
+  const { context, options } = host;
+  const given = { directory: directoryOf(options), ...selectionOf(options), acls: options.has('acls') };
+  const cluster = await connectAdmin(context, options, 'missing --bootstrap-server', { clientId });
+  const stop = new AbortController();
+  const release = context.onStop((reason) => stop.abort(reason));
+  let records = 0;
+  const spinner = startProgress(context, () => (records === 0 ? 'checking' : `${counted(records, 'record')} written`));
+  try {
+    const result = await work(cluster, {
+      ...given,
+      signal: stop.signal,
+      onWarning: (line) => report(host, `warning: ${line}`),
+      onProgress: (count) => {
+        records = count;
+      },
+    });
+    for (const line of result.missing) report(host, `incomplete: ${line}`);
+    if (result.missing.length > 0) host.exitCode = EXIT.partial;
+    return result;
+  } catch (error) {
+    if (!stop.signal.aborted || !(error instanceof KtsError)) throw error;
+    const exitCode = stopExitCode(stop.signal.reason as StopReason, EXIT.failed);
+    throw new KtsError(error.message, { hint: error.hint ?? 'nothing was changed', exitCode, cause: error });
+  } finally {
+    spinner.stop();
+    release();
+    cluster.close();
+  }
+}

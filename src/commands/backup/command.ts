@@ -1,0 +1,117 @@
+/** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
+import { parseSpan } from '../../admin/records/time.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
+import { sizeText } from '../../base/size-text.ts';
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { connectRegistry } from '../../console/connection/registry.ts';
+import { countText } from '../../console/show/quantity.ts';
+import type { Column, Shown } from '../../console/show/shown.ts';
+import { listBackupsIn, pruneBackupsIn } from '../../mirror/backup/inspect.ts';
+import type { BackupSummary, ListedBackup } from '../../mirror/backup/types.ts';
+import { directoryOf, report, runWithCluster } from '../backup-run.ts';
+import { backupTable } from './options.ts';
+
+interface Result {
+  readonly lines: readonly string[];
+  readonly shown: Shown;
+}
+
+const MARKS = { complete: 'good', incomplete: 'warn', corrupt: 'bad' } as const;
+const COLUMNS: readonly Column[] = [
+  { head: 'ID', key: 'id', right: true, mark: () => 'name' },
+  { head: 'TIME', key: 'time' },
+  { head: 'KIND', key: 'kind' },
+  { head: 'TOPICS', key: 'topics', right: true },
+  { head: 'GROUPS', key: 'groups', right: true },
+  { head: 'RECORDS', key: 'records', right: true, format: countText },
+  { head: 'SIZE', key: 'bytes', right: true, format: sizeText },
+  { head: 'STATE', key: 'state', mark: (state) => MARKS[state as keyof typeof MARKS] },
+];
+
+const kindOf = ({ id, full }: BackupSummary) => (id === full ? 'full' : 'incremental');
+
+function dataOf<Summary extends BackupSummary>({ atMs, ...summary }: Summary) {
+  return { ...summary, time: new Date(atMs).toISOString(), complete: summary.missing.length === 0 };
+}
+
+function rowOf({ id, summary, fault }: ListedBackup) {
+  if (summary === null) return [id, null, null, null, null, null, null, 'corrupt'];
+  const { time, topics, groups, records, bytes, complete } = dataOf(summary);
+  const state = fault !== null ? 'corrupt' : complete ? 'complete' : 'incomplete';
+  return [id, time, kindOf(summary), topics.length, groups, records, bytes, state];
+}
+
+export default class BackupCommand extends Command<Result> {
+  static readonly table = backupTable;
+
+  run(): Promise<Result> {
+    const { subcommand } = this.options;
+    if (subcommand === 'create') return this.#create();
+    return subcommand === 'prune' ? this.#prune() : this.#list(subcommand === 'verify');
+  }
+
+  #fullEveryMs(): number | undefined {
+    const text = this.options.value('full-every');
+    const ms = text === undefined ? undefined : parseSpan(text);
+    if (text === undefined || (ms !== undefined && ms > 0)) return ms;
+    throw usageError(`invalid --full-every '${text}'`, 'use a duration with a unit, such as 12h or 7d');
+  }
+
+  async #create(): Promise<Result> {
+    const own = { full: this.options.has('full'), fullEveryMs: this.#fullEveryMs() };
+    const { createBackup } = await import('../../mirror/backup/create/create.ts');
+    const result = await runWithCluster(this, 'kts-backup', async (cluster, options) =>
+      createBackup(cluster, await connectRegistry(this.context), { ...options, ...own }),
+    );
+    const { id, topics, groups, records, bytes, hasAcls, hasSchemas, missing } = result;
+    const parts = [
+      ...[counted(records, kindOf(result) === 'full' ? 'record' : 'new record'), counted(topics.length, 'topic')],
+      ...[counted(groups, 'group'), ...(hasAcls ? ['ACLs'] : []), ...(hasSchemas ? ['schemas'] : [])],
+    ];
+    const kind = `${kindOf(result)}${missing.length > 0 ? ', incomplete' : ''}`;
+    const line = `Created backup ${id} (${kind}, ${sizeText(bytes)}): ${parts.join(', ')}.`;
+    return { lines: [line], shown: { data: dataOf(result), sheets: [] } };
+  }
+
+  async #list(isThorough: boolean): Promise<Result> {
+    const { backups, faults } = await listBackupsIn(this.context.runtime.files, directoryOf(this.options), isThorough);
+    for (const fault of faults) report(this, fault);
+    if (faults.length > 0) this.exitCode = EXIT.failed;
+    const rows = backups.map(rowOf);
+    const table = [COLUMNS.map(({ head }) => head), ...rows];
+    const verdict = isThorough && faults.length === 0 ? ['All checksums match.'] : [];
+    const data = {
+      backups: backups.map(({ id, summary, fault }) => ({ id, ...(summary && dataOf(summary)), fault })),
+      faults,
+    };
+    return {
+      lines: [...table.map((row) => row.map((cell) => cell ?? 'unknown').join('\t')), ...verdict],
+      shown: { data, sheets: [{ columns: COLUMNS, rows, ...(verdict[0] && { note: verdict[0] }) }] },
+    };
+  }
+
+  async #prune(): Promise<Result> {
+    const { context, options } = this;
+    const [directory, keep, dryRun] = [directoryOf(options), options.integer('keep'), options.has('dry-run')];
+    if (keep === undefined)
+      throw usageError('missing --keep', 'add the number of full backups to keep, such as --keep 4');
+    const result = await pruneBackupsIn(context.runtime.files, { directory, keep, dryRun });
+    const { removed, kept, bytes, warnings } = result;
+    for (const line of warnings) report(this, `warning: ${line}`);
+    const ids = removed.length === 1 ? `backup ${removed[0]}` : `backups ${removed[0]} to ${removed.at(-1)}`;
+    const what = removed.length === 0 ? 'nothing' : `${ids} (${sizeText(bytes)})`;
+    const rest = counted(kept.length, 'backup');
+    const line = dryRun ? `Would remove ${what}, and keep ${rest}.` : `Removed ${what}, and kept ${rest}.`;
+    return { lines: [line], shown: { data: { dryRun, ...result }, sheets: [] } };
+  }
+
+  render({ lines }: Result): void {
+    for (const line of lines) this.print(line);
+  }
+
+  override async show({ shown }: Result): Promise<Shown> {
+    return shown;
+  }
+}

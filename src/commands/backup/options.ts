@@ -1,0 +1,56 @@
+/** The options of `kts backup`. */
+import { SELECTION } from '../../console/options/backups.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  type OptionRow,
+  OUTPUT,
+  SCHEMA_REGISTRY,
+  SUMMARY_OUTPUT,
+  type Subcommand,
+  tool,
+  value,
+} from '../../console/options/table.ts';
+
+const ktsOnly = true;
+const HELP = flag('--help', 'show this help', { short: '-h' });
+const DIRECTORY = { name: 'DIR', help: 'the directory of the backups' };
+
+function subcommand(name: string, summary: string, options: readonly OptionRow[]): Subcommand {
+  return { name, summary, options: [HELP, ...options], exclusive: [], ktsOnly, word: DIRECTORY };
+}
+
+export const backupTable = tool({
+  name: 'backup',
+  parser: 'argparse4j',
+  summary: 'back up topics, configs and group offsets into a directory, incrementally',
+  options: [HELP],
+  subcommands: [
+    subcommand('create', 'add a backup with the records since the previous one', [
+      ...SELECTION,
+      flag('--acls', 'also back up the ACLs of topics, groups and transactional ids', { ktsOnly }),
+      { ...SCHEMA_REGISTRY, help: 'also back up the schemas of this registry' },
+      flag('--full', 'read all records again, so that the backup needs no earlier one', { ktsOnly }),
+      value('--full-every', 'DURATION', 'make a full backup if the last one is this old, such as 7d', { ktsOnly }),
+      { ...BOOTSTRAP, required: false },
+      COMMAND_CONFIG,
+      SUMMARY_OUTPUT,
+    ]),
+    subcommand('list', 'show the backups, without reading their records', [OUTPUT]),
+    subcommand('verify', 'compare every file with its checksums', [OUTPUT]),
+    subcommand('prune', 'remove old backups, after verifying those that are kept', [
+      value('--keep', 'N', 'the number of full backups to keep, each with its increments', { ktsOnly, type: 'int32' }),
+      DRY_RUN,
+      SUMMARY_OUTPUT,
+    ]),
+  ],
+  exitCodes: '6 if a new backup is incomplete, and 1 if list or verify finds a corrupt or missing backup',
+  examples: [
+    { what: 'back up everything', line: 'kts backup create backups --full-every 7d' },
+    { what: 'back up some topics', line: "kts backup create backups --topic 'orders.*'" },
+    { what: 'check the files', line: 'kts backup verify backups' },
+    { what: 'keep four full backups', line: 'kts backup prune backups --keep 4' },
+  ],
+});

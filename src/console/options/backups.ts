@@ -1,0 +1,13 @@
+/** The options with which `kts backup create` and `kts restore` select topics and groups. */
+import { flag, type OptionRow, value } from './table.ts';
+
+const patterns = (name: string, help: string) =>
+  value(name, 'PATTERN', `${help} that match this name or regex; may be repeated`, { ktsOnly: true, many: true });
+
+export const SELECTION: readonly OptionRow[] = [
+  patterns('--topic', 'only the topics'),
+  patterns('--exclude-topic', 'leave out the topics'),
+  patterns('--group', 'only the groups'),
+  patterns('--exclude-group', 'leave out the groups'),
+  flag('--no-groups', 'leave out all groups', { ktsOnly: true }),
+];

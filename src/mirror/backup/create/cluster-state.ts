@@ -1,0 +1,97 @@
+/** Reads everything that a backup stores apart from records. A part that cannot be read becomes a gap or an omission. */
+import { listFromCoordinators } from '../../../admin/completeness/coordinator-listing.ts';
+import { causeOfError, type Gap } from '../../../admin/completeness/gap.ts';
+import { describeTopicConfigs, portableConfigs } from '../../../admin/records/topic-settings.ts';
+import { KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
+import { fetchOffsets, listGroups } from '../../../client/admin/groups.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
+import { reasonOf } from '../../problems.ts';
+import { groupSelector } from '../../settings.ts';
+import { aclSelector } from '../../sync/acls.ts';
+import { valueIn, wantedConfigs } from '../../sync/configs.ts';
+import type { Run } from '../run.ts';
+import type { GroupEntry, Omission, TopicEntry } from '../store/manifest.ts';
+
+export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
+  readonly partitionCount: number;
+  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the configs are unknown. */
+  readonly tombstoneMs: number | undefined;
+}
+
+export class SourceState {
+  readonly gaps: Gap[] = [];
+  readonly omissions: Omission[] = [];
+  readonly #cluster: ClusterClient;
+  readonly #run: Run;
+
+  constructor(cluster: ClusterClient, run: Run) {
+    this.#cluster = cluster;
+    this.#run = run;
+  }
+
+  #omit(what: string, error: unknown, topic?: string): undefined {
+    if (!(error instanceof KafkaError || error instanceof KtsError)) throw error;
+    this.omissions.push({ text: `${what} were not read: ${reasonOf(error)}`, ...(topic && { topic }) });
+  }
+
+  async topic({ name, id, partitions }: TopicView): Promise<SourceTopic> {
+    const entries = await describeTopicConfigs(this.#cluster, name).catch((error: unknown) =>
+      this.#omit(`the configs of ${name}`, error, name),
+    );
+    const configs = entries === undefined ? {} : wantedConfigs(entries, true);
+    const local = Object.entries(portableConfigs(entries ?? [])).filter(([key]) => !(key in configs));
+    const isCompacted = configs['cleanup.policy']?.includes('compact');
+    const tombstoneMs =
+      entries && (isCompacted ? Number(valueIn(entries, 'delete.retention.ms') ?? 0) : Number.POSITIVE_INFINITY);
+    // A partition has additional replicas while it is being reassigned.
+    const replicationFactor = Math.min(...new Set(partitions.map(({ replicas }) => replicas.length || 1)));
+    const localConfigs = Object.fromEntries(local);
+    return { name, id, replicationFactor, configs, localConfigs, partitionCount: partitions.length, tombstoneMs };
+  }
+
+  async groups(topics: ReadonlySet<string>): Promise<GroupEntry[]> {
+    const cluster = this.#cluster;
+    const { selection } = this.#run;
+    if (selection.groups.length === 0) return [];
+    const isSelected = groupSelector(selection);
+    const listing = await listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
+    this.gaps.push(...listing.gaps);
+    const selected = listing.found.filter(({ id }) => isSelected(id));
+    const { share = [], others = [] } = Object.groupBy(selected, ({ type }) => (type === 'Share' ? 'share' : 'others'));
+    const shareIds = share.map(({ id }) => id);
+    this.#run.warnOf(shareIds, 'share group', (names) => `the offsets of ${names} are not backed up`);
+    const coordinators = new Coordinators(cluster);
+    const groups = await mapConcurrently(others.map(({ id }) => id).sort(), async (id): Promise<GroupEntry> => {
+      this.#run.throwIfStopped();
+      try {
+        const committed = [...(await fetchOffsets(cluster, coordinators, id)).values()];
+        const wanted = committed.filter(({ topic }) => topics.has(topic));
+        return { id, offsets: wanted.map((one) => [one.topic, one.partition, one.offset, one.metadata]) };
+      } catch (error) {
+        this.gaps.push({ what: 'offsets', group: id, ...causeOfError(error) });
+        return { id, offsets: [] };
+      }
+    });
+    return groups.filter(({ offsets }) => offsets.length > 0);
+  }
+
+  async acls(): Promise<Acl[] | undefined> {
+    const all = await describeAcls(this.#cluster).catch((error: unknown) => this.#omit('the ACLs', error));
+    return all?.filter(aclSelector(this.#run.selection));
+  }
+
+  /** Returns the text that `kts schemas export` would write. */
+  async schemas(registry: RegistryClient): Promise<string | undefined> {
+    const { exportSchemas } = await import('../../../admin/schemas/export.ts');
+    return exportSchemas(registry).then(
+      (file) => `${JSON.stringify(file)}\n`,
+      (error: unknown) => this.#omit('the schemas', error),
+    );
+  }
+}

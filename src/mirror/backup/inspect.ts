@@ -1,0 +1,133 @@
+/** Lists and verifies the backups in a directory, and removes old ones. None of it needs a cluster. */
+
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { named } from './run.ts';
+import { BackupDirectory } from './store/directory.ts';
+import { CorruptBackupError, explainingFileErrors, isFileError } from './store/errors.ts';
+import { type Manifest, missingIn, type SealedManifest } from './store/manifest.ts';
+import type { BackupListing, BackupSummary, ListedBackup, PruneOptions, PruneResult } from './types.ts';
+
+export function summaryOf(directory: BackupDirectory, manifest: Manifest): BackupSummary {
+  const { id, full, atMs, clusterId, topics, groups, records, acls, schemas } = manifest;
+  return {
+    ...{ id, full, atMs, clusterId, topics: topics.map(({ name }) => name), groups: groups.length },
+    ...{ records: records.count, bytes: directory.bytesOf(id), hasAcls: acls !== null, hasSchemas: schemas !== null },
+    missing: missingIn(manifest),
+  };
+}
+
+/** Returns why a step has found a backup unusable. A lack of permission says nothing about the backup. */
+async function faultOf(step: () => Promise<void> | void): Promise<string | undefined> {
+  try {
+    await step();
+    return undefined;
+  } catch (error) {
+    if (error instanceof CorruptBackupError || (isFileError(error) && error.code === 'EIO')) return error.message;
+    throw error;
+  }
+}
+
+async function checkRecords(directory: BackupDirectory, manifest: Manifest, isThorough: boolean): Promise<void> {
+  directory.checkSize(manifest);
+  if (isThorough) for await (const block of directory.blocks(manifest)) await block.batches();
+}
+
+/** Examines consecutive backups. A fault in the records of one also makes the increments after it unusable. */
+async function examine(directory: BackupDirectory, ids: readonly number[], isThorough: boolean) {
+  const listed: ListedBackup[] = [];
+  let previous: { readonly manifest: SealedManifest | undefined; readonly brokenAt: number | undefined } | undefined;
+  for (const id of ids) {
+    const before = listed.at(-1)?.id === id - 1 ? previous : undefined;
+    let manifest: SealedManifest | undefined;
+    const own = await faultOf(() => {
+      manifest = directory.manifest(id);
+      if (before?.manifest !== undefined) directory.checkLink(before.manifest, manifest);
+      return checkRecords(directory, manifest, isThorough);
+    });
+    const inherited = manifest?.full === id ? undefined : before === undefined ? id - 1 : before.brokenAt;
+    const fault =
+      own ??
+      (inherited === undefined ? undefined : `backup ${id} needs backup ${inherited}, which is corrupt or missing`) ??
+      (await faultOf(() => void directory.schemas(manifest as Manifest)));
+    listed.push({ id, summary: manifest === undefined ? null : summaryOf(directory, manifest), fault: fault ?? null });
+    previous = { manifest, brokenAt: own === undefined ? inherited : id };
+  }
+  return listed;
+}
+
+/** Checks the manifests, the chains and the sizes of the files, and with `isThorough` also every record. */
+export function listBackupsIn(files: Files, path: string, isThorough: boolean): Promise<BackupListing> {
+  return explainingFileErrors('read', path, () => list(BackupDirectory.open(files, path), isThorough));
+}
+
+async function list(directory: BackupDirectory, isThorough: boolean): Promise<BackupListing> {
+  const faults: string[] = [];
+  const { first, last } = directory.tolerantIndex(({ message }) => faults.push(message));
+  const ids = directory.ids();
+  let expected = first;
+  for (const id of [...ids.filter((one) => one >= first), last + 1]) {
+    if (id === expected + 1) faults.push(`backup ${expected} is missing from ${directory.path}`);
+    else if (id > expected) faults.push(`backups ${expected} to ${id - 1} are missing from ${directory.path}`);
+    expected = id + 1;
+  }
+  const backups = await examine(directory, ids, isThorough);
+  return { backups, faults: [...faults, ...backups.flatMap(({ fault }) => fault ?? [])] };
+}
+
+/** No other backup could have read the records that had been deleted, or those behind an open transaction. */
+function hasAllReadable({ gaps, omissions }: Manifest): boolean {
+  const isUnreadable = gaps.map(({ reason }) => reason === 'records-deleted' || reason === 'open-transaction');
+  return omissions.length === 0 && isUnreadable.every(Boolean);
+}
+
+/** Returns the first backup of the oldest chain to keep. Only chains that pass verification and are complete count. */
+async function findOldestKept(
+  directory: BackupDirectory,
+  backups: readonly ListedBackup[],
+  keep: number,
+  warnings: string[],
+): Promise<number> {
+  const chains = [...Map.groupBy(backups, ({ summary }) => summary?.full)].reverse();
+  let counted = 0;
+  for (const [full, members] of chains) {
+    if (full === undefined) continue;
+    const ids = members.map(({ id }) => id);
+    const fault = (await examine(directory, ids, true)).find((one) => one.fault !== null)?.fault;
+    const reason = fault ?? (ids.some((id) => hasAllReadable(directory.manifest(id))) ? null : 'it is incomplete');
+    if (reason !== null) warnings.push(`the full backup ${full} does not count towards those to keep: ${reason}`);
+    else if (++counted === keep) return full;
+  }
+  return 0;
+}
+
+async function prune(directory: BackupDirectory, { keep, dryRun }: PruneOptions): Promise<PruneResult> {
+  const { backups } = await list(directory, false);
+  const warnings: string[] = [];
+  const first = await findOldestKept(directory, backups, keep, warnings);
+  const { old = [], kept = [] } = Object.groupBy(backups, ({ id }) => (id < first ? 'old' : 'kept'));
+  const topicsOf = (some: readonly ListedBackup[]) => new Set(some.flatMap(({ summary }) => summary?.topics ?? []));
+  const gone = [...topicsOf(old).difference(topicsOf(kept))];
+  if (gone.length > 0) warnings.push(`none of the backups that are kept has ${named(gone, 'topic')}`);
+  const bytes = old.reduce((sum, { id }) => sum + directory.bytesOf(id), 0);
+  const index = directory.tolerantIndex(() => {});
+  if (!dryRun && (old.length > 0 || first > index.first)) {
+    // The newest go first, so that an interruption leaves no increment without the backups that it needs. The index is
+    // written last, because the disk may be full.
+    for (const { id } of old.toReversed()) await directory.remove(id);
+    await directory.writeIndex({ ...index, first });
+  }
+  return { removed: old.map(({ id }) => id), kept: kept.map(({ id }) => id), bytes, warnings };
+}
+
+export function pruneBackupsIn(files: Files, options: PruneOptions): Promise<PruneResult> {
+  const { directory: path, keep, dryRun } = options;
+  return explainingFileErrors(dryRun ? 'read' : 'write', path, () => {
+    if (!Number.isInteger(keep) || keep < 1)
+      throw new KtsError(`the number of full backups to keep must be 1 or greater, not ${keep}`, {
+        exitCode: EXIT.usage,
+      });
+    const directory = BackupDirectory.open(files, path);
+    return dryRun ? prune(directory, options) : directory.exclusively(() => prune(directory, options));
+  });
+}

@@ -1,0 +1,123 @@
+/**
+ * Decides which backups a restore reads. A point in time lies between two backups. The earlier one decides which topics
+ * and records existed, so that a deletion after that time is undone, and the later one adds the records up to the time.
+ */
+import { compareNames } from '../../../admin/topics/partition-list.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { named } from '../run.ts';
+import type { BackupDirectory } from '../store/directory.ts';
+import { type GroupEntry, type Manifest, missingIn, type TopicEntry } from '../store/manifest.ts';
+import type { RestoreOptions } from '../types.ts';
+
+/** The offsets of a partition to restore, and the backups whose records files have them. */
+export interface PartitionSource {
+  readonly start: number;
+  readonly end: number;
+  readonly firstBackup: number;
+  readonly lastBackup: number;
+}
+
+export interface TopicSource extends Omit<TopicEntry, 'partitions'> {
+  readonly partitions: readonly (PartitionSource | undefined)[];
+}
+
+export const timeText = (ms: number): string => new Date(ms).toISOString();
+
+function topicIn({ id }: Manifest, topic: TopicEntry): TopicSource {
+  const partitions = topic.partitions.map((entry) =>
+    entry === null ? undefined : { start: entry.start, end: entry.end, firstBackup: entry.since, lastBackup: id },
+  );
+  return { ...topic, partitions };
+}
+
+export class RestorePoint {
+  /** The backup with the schemas, the ACLs and the latest records. */
+  readonly newest: Manifest;
+  readonly topics: readonly TopicSource[];
+  readonly #earlier: Manifest | undefined;
+  readonly #untilMs: number | undefined;
+  /** The topics of which the newest backup does not continue every partition. */
+  readonly #ended = new Set<string>();
+
+  constructor(newest: Manifest, earlier?: Manifest, untilMs?: number) {
+    this.newest = newest;
+    this.#earlier = earlier;
+    this.#untilMs = untilMs;
+    const later = new Map(newest.topics.map((topic) => [topic.name, topic]));
+    const topics = new Map(newest.topics.map((topic) => [topic.name, topicIn(newest, topic)]));
+    for (const topic of earlier?.topics ?? [])
+      topics.set(topic.name, this.#join(topicIn(earlier as Manifest, topic), later.get(topic.name)));
+    this.topics = [...topics.values()].sort((a, b) => compareNames(a.name, b.name));
+  }
+
+  static find(directory: BackupDirectory, { backup, untilMs }: RestoreOptions): RestorePoint {
+    const ids = directory.ids();
+    const { first, last } = backup === undefined ? directory.index() : directory.tolerantIndex(() => {});
+    if (backup !== undefined && !ids.includes(backup) && !(backup >= first && backup <= last)) {
+      const hint = `see kts backup list ${directory.path}`;
+      throw new KtsError(`${directory.path} has no backup ${backup}`, { hint, exitCode: EXIT.notFound });
+    }
+    let newest = directory.manifest(backup ?? last);
+    if (untilMs === undefined) return new RestorePoint(newest);
+    while (newest.atMs > untilMs && (newest.id > first || ids.includes(newest.id - 1))) {
+      const earlier = directory.manifest(newest.id - 1);
+      if (earlier.atMs < untilMs) return new RestorePoint(newest, earlier, untilMs);
+      newest = earlier;
+    }
+    return new RestorePoint(newest, undefined, untilMs);
+  }
+
+  #join(topic: TopicSource, later: TopicEntry | undefined): TopicSource {
+    if (later?.id !== topic.id) {
+      this.#ended.add(topic.name);
+      return topic;
+    }
+    const partitions = topicIn(this.newest, later).partitions.map((next, partition) => {
+      const source = topic.partitions[partition];
+      if (source === undefined || next === undefined) return source ?? next;
+      if (!later.partitions[partition]?.isTruncated)
+        return { ...source, end: Math.max(source.end, next.end), lastBackup: next.lastBackup };
+      this.#ended.add(topic.name);
+      return source;
+    });
+    return { ...topic, partitions };
+  }
+
+  /** Each offset comes from the newest backup that has one for the log that is restored. */
+  groups(): GroupEntry[] {
+    const topics = new Map(this.topics.map((topic) => [topic.name, topic]));
+    const groups = new Map<string, Map<string, GroupEntry['offsets'][number]>>();
+    for (const manifest of [this.#earlier ?? [], this.newest].flat()) {
+      for (const { id, offsets } of manifest.groups) {
+        const merged = groups.get(id) ?? new Map();
+        groups.set(id, merged);
+        for (const offset of offsets) {
+          const [topic, partition] = offset;
+          if (manifest.id <= (topics.get(topic)?.partitions[partition]?.lastBackup ?? 0))
+            merged.set(`${topic} ${partition}`, offset);
+        }
+      }
+    }
+    return [...groups].map(([id, offsets]) => ({ id, offsets: [...offsets.values()] }));
+  }
+
+  /** What the backups lack of these topics. Deleted records are found by the scan, which sees whether they matter. */
+  missing(topics: ReadonlySet<string>, hasGroups: boolean): string[] {
+    const { id, atMs, gaps, omissions } = this.newest;
+    const lacking = missingIn({
+      gaps: gaps.filter(({ what, reason, topic = '' }) =>
+        what === 'records' ? reason !== 'records-deleted' && topics.has(topic) : hasGroups,
+      ),
+      omissions: [this.#earlier?.omissions ?? [], omissions].flat().filter(({ topic = '' }) => topics.has(topic)),
+    });
+    const lines = [...new Set(lacking)].map((line) => `when backup ${id} was made, ${line}`);
+    const ended = [...this.#ended.intersection(topics)];
+    if (this.#earlier !== undefined && ended.length > 0) {
+      const after = `${timeText(this.#earlier.atMs)} are unknown`;
+      lines.push(`the records of ${named(ended, 'topic')} after ${after}, because backup ${id} does not continue them`);
+    }
+    if (this.#untilMs !== undefined && this.#untilMs > atMs)
+      lines.push(`the records after ${timeText(atMs)} are unknown, because backup ${id} was made then`);
+    return lines;
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Restores topics from a directory of backups. Everything that can be checked is checked before the first write, and
+ * every step can be repeated, so that an interrupted restore continues when it is run again with `resume`.
+ */
+import { sendChanges } from '../../../admin/apply/execute.ts';
+import { aclSubject, type Change } from '../../../admin/apply/plan.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { counted } from '../../../base/plural.ts';
+import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
+import { isUnreachable } from '../../../client/unreachable-error.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
+import { reasonOf } from '../../problems.ts';
+import { aclSelector } from '../../sync/acls.ts';
+import { named, Run } from '../run.ts';
+import { BackupDirectory } from '../store/directory.ts';
+import { explainingFileErrors, isFileError } from '../store/errors.ts';
+import { type Manifest, missingIn } from '../store/manifest.ts';
+import type { RestoreOptions, RestoreResult } from '../types.ts';
+import { GroupRestore } from './groups.ts';
+import { isUnfinished, writeRecords } from './record-writer.ts';
+import { RestorePoint } from './restore-point.ts';
+import { type ScannedTopic, scanRecords } from './scan.ts';
+import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
+import {
+  applyFinalConfigs,
+  checkPresentRecords,
+  checkRecords,
+  inspectTopics,
+  openForRecords,
+  topicCreations,
+} from './topics.ts';
+
+function lacks({ id }: Manifest, what: string, option: string): KtsError {
+  const hint = `choose a backup that has them with --backup, or leave out ${option}`;
+  return new KtsError(`backup ${id} has no ${what}`, { hint, exitCode: EXIT.notFound });
+}
+
+/** An ACL of one topic follows the topic's new name. Denials come first, so that no step allows more than the backup. */
+async function planAcls(cluster: ClusterClient, manifest: Manifest, topics: readonly NamedTopic[], run: Run) {
+  if (manifest.acls === null) throw lacks(manifest, 'ACLs', '--acls');
+  const names = new Map(topics.map(({ name, source }) => [source.name, name]));
+  const isSelected = aclSelector(run.selection);
+  const wanted = manifest.acls.flatMap((acl): Acl[] => {
+    const { resource } = acl;
+    const name = resource.type === 'TOPIC' && resource.pattern === 'LITERAL' ? names.get(resource.name) : undefined;
+    if (name !== undefined) return [{ ...acl, resource: { ...resource, name } }];
+    return isSelected(acl) ? [acl] : [];
+  });
+  const present = new Set((await describeAcls(cluster)).map(aclSubject));
+  return ['DENY', 'ALLOW']
+    .flatMap((permission) => wanted.filter(({ entry }) => entry.permission === permission))
+    .map((acl): Change => ({ type: 'createAcl', action: 'create', subject: aclSubject(acl), acl, settings: [] }))
+    .filter(({ subject }) => !present.has(subject));
+}
+
+/** Returns a step that imports the schemas, and returns the number of new versions. */
+async function planSchemas(directory: BackupDirectory, manifest: Manifest, registry: RegistryClient, run: Run) {
+  const text = directory.schemas(manifest);
+  if (text === undefined) throw lacks(manifest, 'schemas', '--schema-registry');
+  const { parseSchemaExport } = await import('../../../admin/schemas/export.ts');
+  const { importSchemas } = await import('../../../admin/schemas/import.ts');
+  const file = parseSchemaExport(text, `the schema file of backup ${manifest.id}`);
+  return async (isDryRun: boolean): Promise<number> =>
+    (await importSchemas(registry, file, { isDryRun, warn: (line) => run.warn(line) })).imported;
+}
+
+/** Adds the way out to a failure after the first write. */
+function interruption(error: unknown, backup: number, records: number): unknown {
+  const isExpected = error instanceof KtsError || error instanceof KafkaError;
+  if (!isExpected && !isUnreachable(error) && !isFileError(error)) return error;
+  const message = `the restore is incomplete after ${counted(records, 'record')}: ${reasonOf(error)}`;
+  const hint = `continue by adding --resume --backup ${backup} to the same command`;
+  return new KtsError(message, { hint, exitCode: EXIT.partial, cause: error });
+}
+
+async function writeTopics(
+  cluster: ClusterClient,
+  directory: BackupDirectory,
+  topics: readonly ScannedTopic[],
+  run: Run,
+): Promise<void> {
+  await sendChanges(cluster, topicCreations(topics, false), { validateOnly: false });
+  await waitForTopics(
+    cluster,
+    topics.map(({ name }) => name),
+  );
+  const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
+  await mapConcurrently(unfinished, (topic) => openForRecords(cluster, topic));
+  await writeRecords(cluster, directory, unfinished, run);
+}
+
+async function restoreFrom(
+  cluster: ClusterClient,
+  registry: RegistryClient | undefined,
+  options: RestoreOptions,
+): Promise<RestoreResult> {
+  const run = new Run(options);
+  const directory = BackupDirectory.open(cluster.runtime.files, options.directory);
+  const point = RestorePoint.find(directory, options);
+  const { newest } = point;
+  const selected = nameTopics(selectTopics(directory, point, run, options), options);
+  const sourceNames = new Set(selected.map(({ source }) => source.name));
+  const entries = selectGroups(point, sourceNames, run, options);
+
+  const targets = await inspectTopics(cluster, selected, run, options);
+  const groups = new GroupRestore(cluster, entries, options.overwriteOffsets === true);
+  await groups.checkMembers();
+  const acls = options.acls ? await planAcls(cluster, newest, selected, run) : [];
+  const importSchemas = registry && (await planSchemas(directory, newest, registry, run));
+  const schemas = (await importSchemas?.(true)) ?? 0;
+  if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
+  if (!registry && newest.schemas)
+    run.warn('the backup has schemas, which are not restored; add --schema-registry URL');
+  const nowMs = cluster.runtime.clock.nowMs();
+  const { topics, holes } = await scanRecords({ directory, run, nowMs }, targets, entries, options);
+  await checkPresentRecords(cluster, topics);
+  await groups.checkOffsets(topics);
+  for (const isFinal of [true, false])
+    await sendChanges(cluster, topicCreations(topics, isFinal), { validateOnly: true });
+  checkRecords(topics, run);
+  run.throwIfStopped();
+
+  const missing = point.missing(sourceNames, run.selection.groups.length > 0);
+  missing.push(...missingIn({ gaps: holes, omissions: [] }));
+  let failures = new Map<string, string>();
+  try {
+    if (!options.dryRun) {
+      await importSchemas?.(false);
+      await writeTopics(cluster, directory, topics, run);
+      failures = await groups.commit(topics);
+      await mapConcurrently(topics, (topic) => applyFinalConfigs(cluster, topic));
+      // ACLs come last, because they may revoke the permissions that the other steps need.
+      await sendChanges(cluster, acls, { validateOnly: false });
+    }
+  } catch (error) {
+    throw interruption(error, newest.id, run.records);
+  }
+  for (const [reason, ids] of Map.groupBy(failures.keys(), (id) => failures.get(id)))
+    missing.push(`the offsets of ${named(ids, 'group')} were not restored: ${reason}; try again with --resume`);
+  const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
+  return {
+    ...{ backup: newest.id, atMs: newest.atMs },
+    topics: topics.map(({ name, source, partitions }) => {
+      const records = sum(partitions.map(({ scan }) => scan.records));
+      return { name, source: source.name, partitions: partitions.length, records };
+    }),
+    resumedRecords: sum(topics.flatMap(({ present = [] }) => present)),
+    groups: entries.map(({ id }) => id).filter((id) => !failures.has(id)),
+    ...{ acls: acls.length, schemas, missing, warnings: run.warnings },
+  };
+}
+
+export async function restore(
+  cluster: ClusterClient,
+  registry: RegistryClient | undefined,
+  options: RestoreOptions,
+): Promise<RestoreResult> {
+  const { untilMs = 0, replicationFactor = 1 } = options;
+  if (!Number.isFinite(untilMs)) throw new KtsError(`invalid point in time ${untilMs}`, { exitCode: EXIT.usage });
+  if (!Number.isInteger(replicationFactor) || replicationFactor < 1)
+    throw new KtsError(`the replication factor must be 1 or greater, not ${replicationFactor}`, {
+      exitCode: EXIT.usage,
+    });
+  return explainingFileErrors('read', options.directory, () => restoreFrom(cluster, registry, options));
+}

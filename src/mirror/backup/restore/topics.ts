@@ -1,0 +1,177 @@
+/**
+ * The topics of a restore. While records are written, a topic has configs that accept and keep all of them. It gets the
+ * configs of the backup afterwards.
+ */
+import type { Change } from '../../../admin/apply/plan.ts';
+import { describeTopicConfigs } from '../../../admin/records/topic-settings.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { counted } from '../../../base/plural.ts';
+import { ConfigSource } from '../../../client/admin/configs.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { partitionKey } from '../../../client/offsets.ts';
+import { findBounds, firstRecord, offsetIn } from '../../read-range.ts';
+import { applyConfigs, type Configs, valueIn } from '../../sync/configs.ts';
+import { viewTopics } from '../../sync/topics.ts';
+import { named, type Run } from '../run.ts';
+import type { RestoreOptions } from '../types.ts';
+import { fingerprintOf } from './partition-scan.ts';
+import { limitOf, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
+import type { NamedTopic } from './selection.ts';
+
+const UNLIMITED = '9223372036854775807';
+const [BEFORE, AFTER, DIFFERENCE] = ['before', 'after', 'difference'].map((side) => `message.timestamp.${side}.max.ms`);
+const TIMESTAMP_LIMITS = [BEFORE, AFTER, DIFFERENCE] as string[];
+const MIN_ISR = 'min.insync.replicas';
+const ELSEWHERE = 'restore under another name with --rename or --prefix';
+
+const refusal = (message: string, hint: string) => new KtsError(message, { hint, exitCode: EXIT.refused });
+
+/** Tiered storage and vendors' features may not exist in the target, and too few replicas would reject all writes. */
+function fitsTarget([key, value]: readonly [string, string], replicationFactor: number): boolean {
+  return key === MIN_ISR ? Number(value) <= replicationFactor : key === 'unclean.leader.election.enable';
+}
+
+/** Throws if a topic exists and may not be continued. */
+export async function inspectTopics(
+  cluster: ClusterClient,
+  topics: readonly NamedTopic[],
+  run: Run,
+  options: RestoreOptions,
+): Promise<TargetTopic[]> {
+  const views = await viewTopics(cluster);
+  const existing = topics.filter(({ name }) => views.has(name));
+  if (existing.length > 0 && !options.resume) {
+    const names = existing.map(({ name }) => name);
+    const hint = `${ELSEWHERE}, delete what is in the way, or continue an interrupted restore with --resume`;
+    throw refusal(`the cluster already has ${named(names, 'topic')}`, hint);
+  }
+  const places = existing.flatMap(({ name, source }) => {
+    const count = views.get(name)?.partitions.length ?? 0;
+    if (count === source.partitions.length)
+      return source.partitions.map((_, partition) => ({ topic: name, partition }));
+    const message = `${name} has ${counted(count, 'partition')}, but ${source.partitions.length} in the backup`;
+    throw refusal(message, `delete the topic, or ${ELSEWHERE}`);
+  });
+  const ends = await findBounds(cluster, places, 'end');
+  const brokers = cluster.metadata.brokers.length;
+  const dropped = new Map<string, string[]>();
+  const targets = topics.map(({ name, source }): TargetTopic => {
+    const view = views.get(name);
+    const replicationFactor =
+      view?.partitions[0]?.replicas.length ?? options.replicationFactor ?? Math.min(source.replicationFactor, brokers);
+    const local = Object.entries(source.localConfigs).filter((entry) => fitsTarget(entry, replicationFactor));
+    const configs = { ...source.configs, ...Object.fromEntries(local), ...options.configs };
+    for (const key of Object.keys(source.localConfigs))
+      if (!(key in configs)) dropped.set(key, [...(dropped.get(key) ?? []), name]);
+    const present = view && source.partitions.map((_, partition) => offsetIn(ends, { topic: name, partition }));
+    return { name, source, replicationFactor, configs, present };
+  });
+  const reduced = targets.filter(
+    (topic) => options.replicationFactor === undefined && topic.replicationFactor < topic.source.replicationFactor,
+  );
+  run.warnOf(
+    reduced.map(({ name }) => name),
+    'topic',
+    (names) =>
+      `the replication factor of ${names} is lower than in the backup; the cluster has ${counted(brokers, 'broker')}`,
+  );
+  for (const [key, owners] of dropped)
+    run.warnOf(owners, 'topic', (names) => `${key} of ${names} may not suit this cluster, and is not restored`);
+  return targets;
+}
+
+/**
+ * Throws unless each existing partition ends with the record that the restore puts at that offset. A record that is
+ * missing, repeated or foreign would have shifted it.
+ */
+export async function checkPresentRecords(cluster: ClusterClient, topics: readonly ScannedTopic[]): Promise<void> {
+  const started = topics.flatMap(({ partitions }) => partitions.filter(({ present }) => present > 0));
+  await mapConcurrently(started, async ({ topic: { name }, partition, present, scan }) => {
+    const last = await firstRecord(cluster, { topic: name, partition }, present - 1, present);
+    // Retention may have emptied a partition that was finished.
+    if (last === undefined ? present === scan.records : fingerprintOf(last) === scan.lastPresent?.fingerprint) return;
+    throw refusal(
+      `the records in ${partitionKey(name, partition)} are not the first records of this restore`,
+      `repeat the options and the --backup of the interrupted restore, delete the topic, or ${ELSEWHERE}`,
+    );
+  });
+}
+
+/** Throws for records that no temporary config can admit, and warns of those that the final configs would not. */
+export function checkRecords(topics: readonly ScannedTopic[], run: Run): void {
+  for (const one of topics.flatMap(({ partitions }) => partitions)) {
+    if (one.scan.keyless === undefined) continue;
+    const message = `the record at offset ${one.scan.keyless} of ${sourceKey(one)} has no key, which a compacted topic rejects`;
+    throw refusal(message, 'restore that topic with --config cleanup.policy=delete');
+  }
+  const warn = (count: (topic: ScannedTopic) => number, line: (records: string, names: string) => string) => {
+    const names = topics.filter((topic) => count(topic) > 0).map(({ name }) => name);
+    const records = topics.reduce((sum, topic) => sum + count(topic), 0);
+    run.warnOf(names, 'topic', (text) => line(counted(records, 'record'), text));
+  };
+  warn(
+    ({ expired }) => expired,
+    (records, names) =>
+      `retention will delete at least ${records} of ${names} soon after the restore; to keep them, add --config retention.ms=-1`,
+  );
+  warn(
+    ({ partitions }) => partitions.reduce((sum, { scan }) => sum + scan.stragglers, 0),
+    (records, names) =>
+      `the timestamps of ${names} are out of order, so the cut also leaves out ${records} before that time`,
+  );
+  warn(
+    (topic) => Number(topic.neededBytes > limitOf(topic)),
+    (_, names) => `max.message.bytes of ${names} is raised during the restore, because a record is larger`,
+  );
+}
+
+function loadingConfigs(topic: ScannedTopic): Configs {
+  return {
+    ...Object.fromEntries(Object.entries(topic.configs).filter(([key]) => !TIMESTAMP_LIMITS.includes(key))),
+    'message.timestamp.type': 'CreateTime',
+    ...(topic.expired > 0 && { 'retention.ms': '-1' }),
+    ...(topic.neededBytes > limitOf(topic) && { 'max.message.bytes': String(topic.neededBytes) }),
+  };
+}
+
+/** With `isFinal`, the topics have their final configs, for the brokers to validate. */
+export function topicCreations(topics: readonly ScannedTopic[], isFinal: boolean): Change[] {
+  return topics.flatMap((one): Change[] => {
+    const { name, replicationFactor, partitions, present } = one;
+    const configs = isFinal ? one.configs : loadingConfigs(one);
+    const topic = { name, partitions: partitions.length, replicationFactor, configs };
+    const settings = Object.entries(configs).map(([key, to]) => ({ name: key, from: null, to }));
+    return present ? [] : [{ type: 'createTopic', action: 'create', subject: `topic ${name}`, topic, settings }];
+  });
+}
+
+/** A broker learns of a config shortly after the controller has acknowledged it. */
+async function untilApplied(cluster: ClusterClient, name: string, configs: Configs): Promise<void> {
+  const deadline = cluster.deadline();
+  for (let attempt = 0; !deadline.passed; attempt++) {
+    const current = await describeTopicConfigs(cluster, name);
+    if (Object.entries(configs).every(([key, value]) => valueIn(current, key) === value)) return;
+    await cluster.pause(attempt, deadline);
+  }
+}
+
+/** The timestamp limits are lifted only now, because they may be broker defaults, and their names depend on its version. */
+export async function openForRecords(cluster: ClusterClient, topic: ScannedTopic): Promise<void> {
+  const current = await describeTopicConfigs(cluster, topic.name);
+  const hasFuture = topic.newestMs > cluster.runtime.clock.nowMs();
+  const limits = TIMESTAMP_LIMITS.filter((key) => valueIn(current, key) !== undefined && (key !== AFTER || hasFuture));
+  const loading = { ...loadingConfigs(topic), ...Object.fromEntries(limits.map((key) => [key, UNLIMITED])) };
+  const changed = await applyConfigs(cluster, topic.name, current, {}, loading);
+  const awaited = Object.entries(loading).filter(([key]) => changed.includes(key) && /message\./.test(key));
+  if (awaited.length > 0) await untilApplied(cluster, topic.name, Object.fromEntries(awaited));
+}
+
+export async function applyFinalConfigs(cluster: ClusterClient, { name, configs }: ScannedTopic): Promise<void> {
+  const current = await describeTopicConfigs(cluster, name);
+  const lifted = current.filter(
+    ({ name: key, value, source }) =>
+      source === ConfigSource.topic && TIMESTAMP_LIMITS.includes(key) && value === UNLIMITED,
+  );
+  await applyConfigs(cluster, name, current, Object.fromEntries(lifted.map((one) => [one.name, UNLIMITED])), configs);
+}

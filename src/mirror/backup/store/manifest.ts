@@ -1,0 +1,184 @@
+/**
+ * The manifest of a backup: the state of the cluster, and the offsets that the records files cover. It contains no file
+ * names, so it cannot refer to anything outside of the directory. docs/internals/backup-format.md describes the format.
+ */
+import { GAP_REASONS, GAP_SUBJECTS, type Gap } from '../../../admin/completeness/gap.ts';
+import { placesText, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
+import { isObject } from '../../../base/is-object.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { MAX_DATE_MS } from '../../../base/time-zone.ts';
+import type { Acl } from '../../../client/admin/acls.ts';
+import { topicNameProblem } from '../../../protocol/topic-name.ts';
+import { cryptoModule } from '../../../runtime/modules/builtin-modules.ts';
+import type { Configs } from '../../sync/configs.ts';
+import { corruptFile } from './errors.ts';
+
+const FORMAT = 'kts-backup';
+const FORMAT_VERSION = 1;
+
+export interface PartitionEntry {
+  /** The log start offset when the backup was made. */
+  readonly start: number;
+  /** The offset after the last one that has been read. */
+  readonly end: number;
+  /** The backup that read the partition from its start. The records are in that backup and the following ones. */
+  readonly since: number;
+  /** No record at or after `end` had been committed at this time. */
+  readonly readAtMs: number;
+  /** Identifies the batch before `end`, so that the next backup notices if the log has been replaced. */
+  readonly last?: { readonly crc: number; readonly epoch: number } | undefined;
+  /** The log does not continue the one in the previous backup. */
+  readonly isTruncated?: true | undefined;
+}
+
+export interface TopicEntry {
+  readonly name: string;
+  readonly id: string;
+  readonly replicationFactor: number;
+  readonly configs: Configs;
+  /** The overrides that depend on a cluster's size or storage. */
+  readonly localConfigs: Configs;
+  /** Null for a partition that could not be read. */
+  readonly partitions: readonly (PartitionEntry | null)[];
+}
+
+export interface GroupEntry {
+  readonly id: string;
+  readonly offsets: readonly (readonly [topic: string, partition: number, offset: number, metadata: string])[];
+}
+
+/** Something other than records and offsets that a backup lacks. */
+export interface Omission {
+  readonly text: string;
+  readonly topic?: string;
+}
+
+export interface Manifest {
+  readonly id: number;
+  /** The full backup that this one builds on, or its own id. */
+  readonly full: number;
+  /** The checksum of the previous backup's manifest. Null in a full backup. */
+  readonly previous: string | null;
+  readonly clusterId: string | null;
+  /** The time just before the end offsets were read. */
+  readonly atMs: number;
+  /** `salt` is part of the checksums in the records file, and ties the file to this manifest. */
+  readonly records: { readonly salt: string; readonly bytes: number; readonly count: number };
+  readonly schemas: { readonly sha256: string; readonly bytes: number } | null;
+  readonly topics: readonly TopicEntry[];
+  readonly groups: readonly GroupEntry[];
+  readonly acls: readonly Acl[] | null;
+  readonly gaps: readonly Gap[];
+  readonly omissions: readonly Omission[];
+}
+
+/** The backups that a directory should have. Without it, the loss of the newest backup would go unnoticed. */
+export interface Index {
+  readonly first: number;
+  readonly last: number;
+}
+
+export function sha256(content: Uint8Array | string): string {
+  return cryptoModule().createHash('sha256').update(content).digest('hex');
+}
+
+/** Returns one line for each kind of thing that is missing. */
+export function missingIn({ gaps, omissions }: Pick<Manifest, 'gaps' | 'omissions'>): string[] {
+  const { deleted = [], others = [] } = Object.groupBy(gaps, ({ reason }) =>
+    reason === 'records-deleted' ? 'deleted' : 'others',
+  );
+  return [
+    ...(deleted.length === 0 ? [] : [`records of ${placesText(deleted)} were deleted before a backup could read them`]),
+    ...summarizeGaps(others).map(({ message }) => message),
+    ...omissions.map(({ text }) => text),
+  ];
+}
+
+const headOf = (checksum: string) =>
+  `${JSON.stringify({ format: FORMAT, version: FORMAT_VERSION, sha256: checksum })}\n`;
+
+/** Returns two lines of JSON: the format with the checksum of the second line, and the content. */
+export function seal(content: Manifest | Index): string {
+  const body = `${JSON.stringify(content)}\n`;
+  return headOf(sha256(body)) + body;
+}
+
+function parseJson(bytes: Buffer): unknown {
+  try {
+    return JSON.parse(bytes.toString());
+  } catch {
+    return undefined;
+  }
+}
+
+function unseal(path: string, bytes: Buffer, isValid: Check): { content: unknown; checksum: string } {
+  const bodyAt = bytes.indexOf('\n') + 1;
+  const [head, body] = [bytes.subarray(0, bodyAt), bytes.subarray(bodyAt)];
+  const fields = parseJson(head);
+  const version = isObject(fields) && fields['format'] === FORMAT ? fields['version'] : undefined;
+  if (typeof version === 'number' && version !== FORMAT_VERSION) {
+    const message = `${path} has format version ${version}, which this kts cannot read`;
+    throw new KtsError(message, { hint: 'upgrade kts', exitCode: EXIT.refused });
+  }
+  const checksum = sha256(body);
+  if (head.toString() !== headOf(checksum)) throw corruptFile(path, 'its checksum does not match');
+  const content = parseJson(body);
+  if (!isValid(content)) throw corruptFile(path, 'it has an invalid field');
+  return { content, checksum };
+}
+
+type Check = (value: unknown) => boolean;
+
+const text: Check = (value) => typeof value === 'string';
+const integer: Check = Number.isSafeInteger;
+const count: Check = (value) => integer(value) && (value as number) >= 0;
+const time: Check = (value) => count(value) && (value as number) <= MAX_DATE_MS;
+const configs: Check = (value) => isObject(value) && Object.values(value).every(text);
+const topicName: Check = (value) => text(value) && topicNameProblem(value as string) === null;
+const oneOf = (values: readonly unknown[]) => (value: unknown) => values.includes(value);
+const nullable = (check: Check) => (value: unknown) => value === null || check(value);
+const optional = (check: Check) => (value: unknown) => value === undefined || check(value);
+const list = (check: Check) => (value: unknown) => Array.isArray(value) && value.every(check);
+const tuple = (checks: readonly Check[]) => (value: unknown) =>
+  Array.isArray(value) && checks.every((check, at) => check(value[at]));
+
+function object(checks: Readonly<Record<string, Check>>): Check {
+  const entries = Object.entries(checks);
+  return (value) => isObject(value) && entries.every(([key, check]) => check(value[key]));
+}
+
+const PARTITION = object({
+  ...{ start: count, end: count, since: count, readAtMs: time },
+  last: optional(object({ crc: count, epoch: integer })),
+});
+const TOPIC = object({
+  ...{ name: topicName, id: text, replicationFactor: count, configs, localConfigs: configs },
+  partitions: list(nullable(PARTITION)),
+});
+const ACL = object({
+  resource: object({ type: text, name: text, pattern: text }),
+  entry: object({ principal: text, host: text, operation: text, permission: text }),
+});
+const MANIFEST = object({
+  ...{ id: count, full: count, previous: nullable(text), clusterId: nullable(text), atMs: time },
+  records: object({ salt: text, bytes: count, count }),
+  schemas: nullable(object({ sha256: text, bytes: count })),
+  topics: list(TOPIC),
+  groups: list(object({ id: text, offsets: list(tuple([topicName, count, count, text])) })),
+  acls: nullable(list(ACL)),
+  gaps: list(object({ what: oneOf(GAP_SUBJECTS), reason: oneOf(GAP_REASONS), topic: optional(text) })),
+  omissions: list(object({ text, topic: optional(text) })),
+});
+
+export interface SealedManifest extends Manifest {
+  readonly checksum: string;
+}
+
+export function parseManifest(path: string, bytes: Buffer): SealedManifest {
+  const { content, checksum } = unseal(path, bytes, MANIFEST);
+  return { ...(content as Manifest), checksum };
+}
+
+export function parseIndex(path: string, bytes: Buffer): Index {
+  return unseal(path, bytes, object({ first: count, last: count })).content as Index;
+}

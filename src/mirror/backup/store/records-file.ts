@@ -1,0 +1,95 @@
+/**
+ * The records file of a backup: a sequence of blocks, each with the committed batches of one partition as the broker
+ * sent them. Headers and payloads have separate checksums, so that a reader can skip the blocks of other partitions.
+ */
+import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
+import { CODEC, compress, decompress } from '../../../protocol/compression/compression.ts';
+import { ScratchBuffer } from '../../../protocol/compression/scratch-buffer.ts';
+import { MAX_TOPIC_NAME_LENGTH } from '../../../protocol/topic-name.ts';
+import { cryptoModule } from '../../../runtime/modules/builtin-modules.ts';
+import type { FileHandle } from '../../../runtime/runtime.ts';
+import { corruptFile } from './errors.ts';
+import type { Manifest } from './manifest.ts';
+
+const ZSTD_LEVEL = 1;
+/** Positions in a header. The topic's name follows the fixed fields, and the header's checksum follows the name. */
+const AT = { from: 0, to: 8, partition: 16, rawBytes: 20, storedBytes: 24, digest: 28, nameLength: 60, name: 61 };
+const CHECK_BYTES = 8;
+const MAX_HEADER_BYTES = AT.name + MAX_TOPIC_NAME_LENGTH + CHECK_BYTES;
+
+/** A block has all committed records from offset `from` up to `to`. Its first batch may start earlier. */
+export interface BlockRange extends TopicPartition {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Block extends BlockRange {
+  /** Reads and checks the batches. They are valid until the next block is requested. */
+  batches(): Promise<Buffer>;
+}
+
+const digestOf = (bytes: Uint8Array): Buffer => cryptoModule().createHash('sha256').update(bytes).digest();
+
+/** A block that has been moved, or that comes from another backup, fails this check. */
+function checkOf(salt: string, position: number, fields: Buffer): Buffer {
+  return digestOf(Buffer.concat([Buffer.from(`${salt}:${position}:`), fields])).subarray(0, CHECK_BYTES);
+}
+
+export class RecordsWriter {
+  readonly #file: FileHandle;
+  readonly salt: string;
+  bytes = 0;
+
+  constructor(file: FileHandle, salt: string) {
+    this.#file = file;
+    this.salt = salt;
+  }
+
+  append({ topic, partition, from, to }: BlockRange, batches: Buffer): void {
+    const payload = compress(CODEC.zstd, ZSTD_LEVEL, batches);
+    const fields = Buffer.alloc(AT.name + topic.length);
+    fields.writeBigUInt64BE(BigInt(from), AT.from);
+    fields.writeBigUInt64BE(BigInt(to), AT.to);
+    fields.writeUInt32BE(partition, AT.partition);
+    fields.writeUInt32BE(batches.length, AT.rawBytes);
+    fields.writeUInt32BE(payload.length, AT.storedBytes);
+    digestOf(payload).copy(fields, AT.digest);
+    fields.writeUInt8(topic.length, AT.nameLength);
+    fields.write(topic, AT.name, 'latin1');
+    this.#file.writevSync([fields, checkOf(this.salt, this.bytes, fields), payload], this.bytes);
+    this.bytes += fields.length + CHECK_BYTES + payload.length;
+  }
+}
+
+/** Yields the blocks in order, and closes the file. */
+export async function* readBlocks(file: FileHandle, { salt, bytes }: Manifest['records']): AsyncGenerator<Block> {
+  const header = Buffer.alloc(MAX_HEADER_BYTES);
+  const scratch = new ScratchBuffer();
+  let stored = Buffer.alloc(0);
+  try {
+    for (let position = 0; position < bytes; ) {
+      const length = await file.read(header, 0, header.length, position);
+      const checkAt = AT.name + header.readUInt8(AT.nameLength);
+      const check = header.subarray(checkAt, Math.min(length, checkAt + CHECK_BYTES));
+      const [payloadAt, size] = [position + checkAt + CHECK_BYTES, header.readUInt32BE(AT.storedBytes)];
+      if (!checkOf(salt, position, header.subarray(0, checkAt)).equals(check) || payloadAt + size > bytes)
+        throw corruptFile(file.path, `the checksum of the block at byte ${position} does not match`);
+      const [topic, partition] = [header.toString('latin1', AT.name, checkAt), header.readUInt32BE(AT.partition)];
+      const [from, to] = [Number(header.readBigUInt64BE(AT.from)), Number(header.readBigUInt64BE(AT.to))];
+      const batches = async (): Promise<Buffer> => {
+        if (stored.length < size) stored = Buffer.allocUnsafeSlow(size);
+        const payload = stored.subarray(0, await file.read(stored, 0, size, payloadAt));
+        if (!digestOf(payload).equals(header.subarray(AT.digest, AT.nameLength))) {
+          const place = `${partitionKey(topic, partition)} (offsets ${from} to ${to - 1})`;
+          throw corruptFile(file.path, `the checksum of the records of ${place} does not match`);
+        }
+        const raw = decompress(CODEC.zstd, payload, Math.max(1, header.readUInt32BE(AT.rawBytes)), scratch);
+        return Buffer.from(raw.buffer, raw.byteOffset, raw.length);
+      };
+      yield { topic, partition, from, to, batches };
+      position = payloadAt + size;
+    }
+  } finally {
+    file.close();
+  }
+}
