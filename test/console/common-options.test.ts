@@ -51,6 +51,7 @@ const RULES: readonly Rule[] = [
       ...each('it needs a shell on each host', 'cluster init', 'cluster restart', 'cluster rolling-restart'),
       ...each('it needs a shell on each host', 'cluster logs', 'cluster exec'),
       ...each('it works on local files', 'dump-log', 'ui-access', 'shims', 'certificates create', 'certificates show'),
+      ...each('it works on local files', 'backup list', 'backup verify', 'backup prune'),
       ...each('it works on local files', 'storage info', 'storage format'),
       ...each('it needs no cluster', 'completion', 'storage random-uuid'),
       ...each('it needs no cluster', 'storage version-mapping', 'storage feature-dependencies'),
@@ -99,7 +100,7 @@ const RULES: readonly Rule[] = [
       ...each('it waits by itself', 'ready', 'cluster doctor'),
       ...each('it is interactive', 'metadata-shell'),
       ...each('its result does not change', 'cluster cluster-id', 'schemas check', 'schemas diff'),
-      ...each('it makes a change', 'schemas register', 'schemas compatibility', 'balance'),
+      ...each('it makes a change', 'schemas register', 'schemas compatibility', 'balance', 'backup create'),
     },
   },
 ];
@@ -134,6 +135,7 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   ...each('--to-bootstrap-server target:9092', 'mirror run', 'mirror status', 'mirror verify'),
   sql: 'select*from(t)',
   apply: '--export',
+  ...each('backups', 'backup create', 'restore'),
 };
 const NOT_RUN = {
   ...NO_CLIENT,

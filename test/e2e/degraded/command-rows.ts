@@ -264,6 +264,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   ],
   'runs a server': ['ui', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
   'needs two clusters; test/mirror has their failures': ['mirror'],
+  'needs a directory of backups; test/mirror/backup has their failures': ['backup', 'restore'],
   'runs a test cluster of its own': ['chaos'],
   'manages the processes of a cluster that it has created': [
     ...['cluster start', 'cluster stop', 'cluster init', 'cluster restart'],

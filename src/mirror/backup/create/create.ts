@@ -132,8 +132,11 @@ class Backup {
         atMs - previous.readAtMs >= (tombstoneMs ?? Number.POSITIVE_INFINITY) * TOMBSTONE_SHARE;
       const rereads = this.#history.base === undefined || mayMissTombstones;
       const mayBeCompacted = tombstoneMs !== Number.POSITIVE_INFINITY;
-      if (previous !== undefined) this.#state.gaps.push(...deletedRecords(bounds, previous.end, bounds.start));
-      const read = new PartitionRead({ ...bounds, topicId, backup, previous, rereads, mayBeCompacted });
+      const known = this.#previous.get(source.name);
+      const isNew = known !== undefined && (known.id !== topicId || bounds.partition >= known.partitions.length);
+      this.#state.gaps.push(...deletedRecords(bounds, isNew ? 0 : (previous?.end ?? bounds.start), bounds.start));
+      const leaderEpoch = this.#cluster.metadata.partition(bounds.topic, bounds.partition)?.leaderEpoch ?? -1;
+      const read = new PartitionRead({ ...bounds, leaderEpoch, topicId, backup, previous, rereads, mayBeCompacted });
       reads.set(partitionText(read), read);
     }
     return reads;
@@ -183,7 +186,10 @@ export async function createBackup(
       run.warn('the cluster has schemas, which are not backed up; add --schema-registry URL');
     const draft = directory.draft(history.index);
     try {
-      const writer = new RecordsWriter(draft.records, randomUuid((size) => cluster.runtime.random.bytes(size)));
+      const writer = new RecordsWriter(
+        draft.records,
+        randomUuid((size) => cluster.runtime.random.bytes(size)),
+      );
       const backup = new Backup(cluster, run, history);
       const { manifest, schemas } = await backup.write(views, writer, options.acls === true, registry);
       run.throwIfStopped();

@@ -12,6 +12,8 @@ export interface ReadPlan extends TopicPartition {
   readonly start: number;
   readonly end: number;
   readonly highWatermark: number;
+  /** The current leader epoch, or -1 if it is unknown. */
+  readonly leaderEpoch: number;
   /** The partition in the previous backup, unless the topic has been recreated since. */
   readonly previous: PartitionEntry | undefined;
   /** Reads from the log start offset, even if the log continues the previous backup's. */
@@ -42,7 +44,9 @@ export class PartitionRead implements TopicPartition {
     this.next = Math.max(start, this.#base?.end ?? 0);
     this.#last = this.next === this.#base?.end ? this.#base.last : undefined;
     this.isUnchecked = previous?.last !== undefined && start < previous.end && previous.end <= this.end;
-    if (previous !== undefined && plan.highWatermark < previous.end) this.restart();
+    // The epoch goes back if the brokers were restored from a snapshot of their disks.
+    const isEpochOlder = plan.leaderEpoch >= 0 && plan.leaderEpoch < (previous?.last?.epoch ?? -1);
+    if (isEpochOlder || plan.highWatermark < (previous?.end ?? 0)) this.restart();
   }
 
   get isFinished(): boolean {

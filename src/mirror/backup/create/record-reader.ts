@@ -31,11 +31,16 @@ import type { RecordsWriter } from '../store/records-file.ts';
 import type { PartitionRead } from './partition-read.ts';
 
 const WAIT_MS = 100;
+/** After this many API timeouts without any record, a backup ends even if the leaders respond, and releases its lock. */
+const IDLE_TIMEOUTS = 5;
 /** A read that has an end never waits for new records. */
 const SETTINGS = { ...CONSUMER_SETTINGS, fetchMaxWaitMs: 20 };
 
 const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition);
-const markAt = (records: Buffer, at: number) => ({ crc: crcAt(records, at), epoch: partitionLeaderEpochAt(records, at) });
+const markAt = (records: Buffer, at: number) => ({
+  crc: crcAt(records, at),
+  epoch: partitionLeaderEpochAt(records, at),
+});
 
 export class RecordReader {
   readonly #cluster: ClusterClient;
@@ -58,15 +63,20 @@ export class RecordReader {
 
   async read(reads: readonly PartitionRead[]): Promise<void> {
     const consumer = this.#consumer;
+    const idleMs = IDLE_TIMEOUTS * this.#cluster.settings.apiTimeoutMs;
     const stalls = new StallWatch(this.#cluster);
     try {
       const open = reads.filter(({ isFinished }) => !isFinished);
       for (const read of open) this.#unfinished.set(keyOf(read), read);
       consumer.assign(open.map((read) => ({ topic: read.topic, partition: read.partition, ...read.position })));
-      while (this.#unfinished.size > 0) {
+      const unfinished = () => [...this.#unfinished.values()];
+      for (let deadline = this.#cluster.deadline(idleMs); this.#unfinished.size > 0; ) {
         this.#run.throwIfStopped();
-        if (await this.#readNext()) stalls.onRecords();
-        else for (const gap of stalls.onIdle(() => [...this.#unfinished.values()])) this.#giveUp(gap, gap);
+        if (await this.#readNext()) {
+          stalls.onRecords();
+          deadline = this.#cluster.deadline(idleMs);
+        } else if (deadline.passed) for (const read of unfinished()) this.#giveUp(read, { reason: 'pending' });
+        else for (const gap of stalls.onIdle(unfinished)) this.#giveUp(gap, gap);
       }
     } finally {
       consumer.abort();

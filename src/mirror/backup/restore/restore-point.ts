@@ -116,6 +116,16 @@ export class RestorePoint {
       const after = `${timeText(this.#earlier.atMs)} are unknown`;
       lines.push(`the records of ${named(ended, 'topic')} after ${after}, because backup ${id} does not continue them`);
     }
+    const shortened = this.topics.filter(
+      ({ name, partitions }) => topics.has(name) && partitions.some((one) => (one?.start ?? 0) > 0),
+    );
+    if (this.#earlier === undefined && (this.#untilMs ?? atMs) < atMs && shortened.length > 0) {
+      const names = named(
+        shortened.map(({ name }) => name),
+        'topic',
+      );
+      lines.push(`the oldest backup was made after that time, when records of ${names} had already been deleted`);
+    }
     if (this.#untilMs !== undefined && this.#untilMs > atMs)
       lines.push(`the records after ${timeText(atMs)} are unknown, because backup ${id} was made then`);
     return lines;

@@ -122,6 +122,14 @@ async function restoreFrom(
   for (const isFinal of [true, false])
     await sendChanges(cluster, topicCreations(topics, isFinal), { validateOnly: true });
   checkRecords(topics, run);
+  if ((options.untilMs ?? newest.atMs) < newest.atMs) {
+    const compacted = selected.filter(({ source }) => source.configs['cleanup.policy']?.includes('compact'));
+    run.warnOf(
+      compacted.map(({ name }) => name),
+      'topic',
+      (names) => `compaction may have removed values and tombstones that ${names} had at that time`,
+    );
+  }
   run.throwIfStopped();
 
   const missing = point.missing(sourceNames, run.selection.groups.length > 0);

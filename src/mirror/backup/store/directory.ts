@@ -2,7 +2,7 @@
  * A directory of backups. Each backup is a numbered folder that appears by a rename once all of its files are synced,
  * and never changes afterwards. Writers hold a lock. Readers take none, so that they work on read-only media.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../../runtime/files/private-files.ts';
 import type { FileHandle, Files } from '../../../runtime/runtime.ts';
@@ -138,7 +138,10 @@ export class BackupDirectory {
     const files = this.#files;
     if (files.statSync(this.path)?.isDirectory === false)
       throw new KtsError(`${this.path} is not a directory`, { hint: 'name a directory', exitCode: EXIT.usage });
+    const missing: string[] = [];
+    for (let at = this.path; at !== dirname(at) && files.statSync(at) === null; at = dirname(at)) missing.push(at);
     makePrivateDirectory(files, this.path);
+    for (const created of missing) files.syncDirectorySync(dirname(created));
     const path = join(this.path, LOCK);
     const lock = files.lockSync(path);
     if (lock === null) {

@@ -1,0 +1,19 @@
+/** Fixed seeds of the backups' simulation. `node test/simulation/backup/run.ts 1 500` runs more. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { PartitionScan } from '../../../src/mirror/backup/restore/partition-scan.ts';
+import { outside } from '../../support/sim/outside.ts';
+import { runBackupSeed } from './scenario.ts';
+
+it.each(['1', '2'])('keeps every reported backup, and restores each record once, with seed %s', (seed) =>
+  outside(() => {
+    const { failure, ...counts } = runBackupSeed(seed);
+    expect(failure).toBeNull();
+    expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
+  }),
+);
+
+it('detects offsets that are not translated', () => {
+  const spy = vi.spyOn(PartitionScan.prototype, 'translate').mockImplementation((offset) => offset);
+  onTestFinished(() => spy.mockRestore());
+  return outside(() => expect(runBackupSeed('1').failure).toMatch(/the target has .* instead of/));
+});
