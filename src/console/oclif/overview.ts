@@ -28,7 +28,6 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     lines: [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
       ['configs --describe orders', 'configs; also kts acls, kts apply, kts balance'],
-      ['backup create DIR', 'back up topics and groups; also kts restore'],
       ['ui', 'run the dashboard; also kts ui-access, kts top'],
       ['profile set NAME …', "save a cluster's address and credentials"],
     ],

@@ -52,8 +52,12 @@ export class Run {
     this.#options.onProgress?.(this.#records);
   }
 
+  get signal(): AbortSignal | undefined {
+    return this.#options.signal;
+  }
+
   throwIfStopped(): void {
-    const { signal } = this.#options;
+    const { signal } = this;
     if (signal?.aborted) throw new KtsError('stopped', { cause: signal.reason });
   }
 }

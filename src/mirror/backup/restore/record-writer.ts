@@ -10,6 +10,7 @@ import { partitionKey } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type { BulkResult } from '../../../client/producer/record.ts';
 import { batchSizeAt, nextOffsetAt } from '../../../protocol/batch/batch.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { reasonOf } from '../../problems.ts';
 import type { Run } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
@@ -17,6 +18,8 @@ import { readChunks } from './chunks.ts';
 import { type ScannedPartition, type ScannedTopic, sourceKey } from './scan.ts';
 
 const SETTINGS = { bufferBytes: 16 << 20, batchBytes: BATCH_BYTES, lingerMs: 0, allowAutoCreate: false };
+/** How long a stop waits for the batches in flight. */
+const STOP_MS = 3_000;
 
 export const isUnfinished = ({ present, scan }: ScannedPartition): boolean => present < scan.records;
 
@@ -58,6 +61,14 @@ export async function writeRecords(
   const unfinished = topics.flatMap(({ partitions }) => partitions.filter(isUnfinished));
   const remainders = new Map(unfinished.map((one) => [sourceKey(one), remainderOf(one)]));
   const forwarders = new Map<ScannedTopic, BatchForwarder>();
+  let timer: TimerHandle | undefined;
+  const onStop = (): void => {
+    timer = cluster.runtime.timers.after(STOP_MS, () => {
+      failure ??= new KtsError('stopped while the cluster did not acknowledge the records');
+      producer.abort(failure);
+    });
+  };
+  run.signal?.addEventListener('abort', onStop);
   try {
     for await (const { partition: one, batches, start, end } of readChunks(directory, remainders, run)) {
       const forwarder = forwarders.get(one.topic) ?? (await openForwarder(one.topic));
@@ -76,6 +87,8 @@ export async function writeRecords(
     if (failure === undefined) await producer.flush().catch(() => {});
     throw first;
   } finally {
+    run.signal?.removeEventListener('abort', onStop);
+    timer?.cancel();
     producer.abort(new KtsError('the restore has ended'));
   }
 }

@@ -1,8 +1,9 @@
 /** Backups of a cluster that changes or fails between and during them. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { createPartitions } from '../../../../src/client/admin/topics.ts';
+import { ClusterClient } from '../../../../src/client/cluster/cluster-client.ts';
 import { backUp as backUpCluster, listBackups } from '../../../../src/entry/client.ts';
 import { BackupDirectory } from '../../../../src/mirror/backup/store/directory.ts';
 import { type PartitionEntry, seal } from '../../../../src/mirror/backup/store/manifest.ts';
@@ -140,6 +141,20 @@ it.each([
   expect((await backUp()).missing).toEqual([]);
   expect((await restore()).missing).toEqual([]);
   expect(await target.unread('billing')).toEqual(['b']);
+});
+
+it('gives up on a partition whose fetches keep failing', async () => {
+  await orders('a');
+  const fault = await cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' });
+  let skippedMs = 0;
+  const clock = { nowMs: () => Date.now(), monotonicMs: () => performance.now() + skippedMs };
+  const settings = { bootstrapServers: cluster.bootstrapServers };
+  const client = new ClusterClient({ runtime: { ...nodeRuntime, clock }, settings });
+  onTestFinished(() => client.close());
+  const running = backUpCluster({ cluster: client }, { directory });
+  await fault.wait();
+  skippedMs = 3_600_000;
+  expect((await running).missing).toEqual([expect.stringContaining('orders-0 (offsets 0 to 0) were not read')]);
 });
 
 it('rejects another cluster, an empty selection and a second writer', async () => {

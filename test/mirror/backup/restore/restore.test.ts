@@ -148,6 +148,15 @@ it('continues after a stop and after a rejected write, without duplicates', asyn
   expect(await target.cluster.waitForCommit('billing', 'orders')).toBe(39);
 });
 
+it('can be stopped while the cluster accepts no records', async () => {
+  await orders('a');
+  await backUp();
+  const fault = await target.cluster.addFault({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
+  const stop = new AbortController();
+  void fault.wait().then(() => stop.abort());
+  await rejects(restore({ signal: stop.signal }), 6, 'incomplete after 0 records: stopped');
+});
+
 it('stops when another producer writes to the topic', async () => {
   await orders('a', 'b');
   await backUp();
