@@ -112,10 +112,15 @@ async function prune(directory: BackupDirectory, { keep, dryRun }: PruneOptions)
   const bytes = old.reduce((sum, { id }) => sum + directory.bytesOf(id), 0);
   const index = directory.tolerantIndex(() => {});
   if (!dryRun && (old.length > 0 || first > index.first)) {
-    // The newest go first, so that an interruption leaves no increment without the backups that it needs. The index is
-    // written last, because the disk may be full.
+    const writeIndex = () => directory.writeIndex({ ...index, first: Math.max(first, index.first) });
+    // The index comes first, so that an interruption does not look like a loss. On a full disk it must wait for space.
+    const isIndexed = await writeIndex().then(
+      () => true,
+      () => false,
+    );
+    // The newest go first, so that an interruption leaves no increment without the backups that it needs.
     for (const { id } of old.toReversed()) await directory.remove(id);
-    await directory.writeIndex({ ...index, first });
+    if (!isIndexed) await writeIndex();
   }
   return { removed: old.map(({ id }) => id), kept: kept.map(({ id }) => id), bytes, warnings };
 }

@@ -28,5 +28,5 @@ it('restores a deleted cluster from a full and an incremental backup, and its co
   const consumer = client.consumer({ groupId: 'aborted', offsetReset: 'none' });
   consumer.subscribe(['orders']);
   const { value: next } = await consumer[Symbol.asyncIterator]().next();
-  expect(String(next.value)).toBe('d1');
+  expect(String(next?.value)).toBe('d1');
 });
