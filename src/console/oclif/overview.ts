@@ -20,7 +20,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
       ['topics --create orders', 'create, --list or --describe; also kts generate'],
       ['console-producer orders', 'send stdin; kts console-consumer reads records'],
       ['tail -f orders', 'follow records; search with kts grep, kts sql'],
-      ['copy orders backup', 'also kts mirror, kts export, kts import'],
+      ['copy orders orders-2', 'also kts mirror, kts backup, kts restore'],
     ],
   },
   {
@@ -29,7 +29,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
       ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
       ['configs --describe orders', 'configs; also kts acls, kts apply, kts balance'],
       ['ui', 'run the dashboard; also kts ui-access, kts top'],
-      ['profile set NAME …', "save a cluster's address and credentials"],
+      ['profile set NAME …', "save a cluster's address; also kts completion"],
     ],
   },
 ];
