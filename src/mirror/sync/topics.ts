@@ -25,7 +25,7 @@ import { applyConfigs, type Configs, keptConfigs, valueIn, wantedConfigs, wanted
 /** The target has changed in a way that the open transaction does not expect, so only a new session can continue. */
 export class TargetChangedError extends KtsError {}
 
-async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
+export async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
   const views = (await listTopics(cluster)).flatMap(({ name }) => cluster.metadata.topic(name) ?? []);
   return new Map(views.map((view) => [view.name, view]));
 }
