@@ -14,15 +14,15 @@ type Pages = Readonly<Record<string, string>>;
  * only other commands use. That saves about a tenth of their time, and adds about 1 MB per group to the package.
  */
 const QUICK: Readonly<Record<string, readonly string[]>> = {
-  admin: ['topics', 'consumer-groups', 'configs', 'groups', 'get-offsets', 'ready'],
+  admin: ['topics', 'consumer-groups', 'configs', 'groups', 'get-offsets', 'ready', 'storage'],
   console: ['console-producer', 'console-consumer'],
-  files: ['storage', 'dump-log', 'metadata-shell', 'cluster'],
 };
 /** These workers run the same code as `kts ui` and `kts schema-registry`, so they share its chunks. */
 const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worker'];
 
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
 const PAGES = path.join(SOURCE, 'console', 'oclif', 'pages.ts');
+const NOT_BUNDLED = "Promise.reject(new Error('$1 is not in this bundle'))";
 
 const commandFile = (name: string): string => path.join(SOURCE, 'commands', name, 'command.ts');
 const workerFile = (name: string): string => path.join(SOURCE, `${name}.ts`);
@@ -68,13 +68,19 @@ function buildQuickGroup(group: string, names: readonly string[], allPages: Page
     resolveId: (id) => (sources.has(id) ? id : null),
     load: (id) => sources.get(id),
   };
-  const withoutCommands = (table: string) =>
-    table.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, "Promise.reject(new Error('$1 is not in this bundle'))");
+  const withoutCommands = (table: string) => table.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, NOT_BUNDLED);
+  // Only a command line without a known command needs these, and bin/kts.js gives it to the bundle of all commands.
+  const withoutOverview = (start: string) =>
+    start.replace(
+      /import\('[^']*\/(all-options|installed|show-help|suggest-command|java-programs)\.ts'\)/g,
+      NOT_BUNDLED,
+    );
+  const trim = (text: string, file: string) => (file === entryFile('start') ? withoutOverview(text) : text);
   return buildSplitBundle({
     entries: Object.fromEntries(names.map((name) => [`quick/${name}`, idOf(name)])),
     chunkPrefix: `quick/${group}/`,
     frequent: names.map((name) => [idOf(name)]),
-    rewrite: (text, file) => (file === TABLE ? withoutCommands(text) : rewrite(text, file, pages)),
+    rewrite: (text, file) => (file === TABLE ? withoutCommands(text) : rewrite(trim(text, file), file, pages)),
     define: { __KTS_QUICK__: 'true' },
     plugins: [entries],
   });

@@ -17,7 +17,9 @@ function copyReachable(from: string, to: string, entries: readonly string[]): vo
   for (const name of names) {
     const text = fs.readFileSync(path.join(from, `${name}.d.ts`), 'utf8');
     for (const [, , imported] of text.matchAll(RELATIVE_IMPORT)) names.add(path.join(path.dirname(name), imported!));
-    writeFile(path.join(to, `${name}.d.cts`), text.replace(RELATIVE_IMPORT, '$1$2.cjs$1'));
+    // The types of the protocol's messages nest so deeply that indentation is most of their size.
+    const indented = text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+    writeFile(path.join(to, `${name}.d.cts`), indented.replace(RELATIVE_IMPORT, '$1$2.cjs$1'));
   }
 }
 

@@ -31,21 +31,30 @@ export async function cutOver(
   const deadline = new Deadline(runtime, timeoutMs);
   let request: CutoverEntry | undefined;
   let reason = '';
-  do {
-    const status = await readStatus();
-    if (status?.phase === 'cut-over') return { ...status, wasFinished: reason === '' };
-    if (status?.phase === 'running' && status.instance !== request?.instance) {
-      const id = randomUuid((size) => runtime.random.bytes(size));
-      request = { id, quietMs, timeoutMs: deadline.leftMs, instance: status.instance };
-      await writeControl(target, name, (state) => state.set('cutover', [], request));
-    }
-    const isSeen = status?.phase === 'running' && status.cutover?.id === request?.id;
-    const current = (isSeen && status.cutover?.waitingFor) || 'a response from the mirror';
-    if (current !== reason) onWaiting(current);
-    reason = current;
-    await pause(runtime, POLL_MS);
-  } while (!deadline.passed && !isCancelled?.());
-  if (request !== undefined) await writeControl(target, name, (state) => state.set('cutover', [], undefined));
+  const withdraw = async (): Promise<void> => {
+    if (request !== undefined) await writeControl(target, name, (state) => state.set('cutover', [], undefined));
+  };
+  try {
+    do {
+      const status = await readStatus();
+      if (status?.phase === 'cut-over') return { ...status, wasFinished: reason === '' };
+      if (status?.phase === 'running' && status.instance !== request?.instance) {
+        const id = randomUuid((size) => runtime.random.bytes(size));
+        request = { id, quietMs, timeoutMs: deadline.leftMs, instance: status.instance };
+        await writeControl(target, name, (state) => state.set('cutover', [], request));
+      }
+      const isSeen = status?.phase === 'running' && status.cutover?.id === request?.id;
+      const current = (isSeen && status.cutover?.waitingFor) || 'a response from the mirror';
+      if (current !== reason) onWaiting(current);
+      reason = current;
+      await pause(runtime, POLL_MS);
+    } while (!deadline.passed && !isCancelled?.());
+  } catch (error) {
+    // A caller that sees a failure expects the mirror to keep running.
+    await Promise.allSettled([withdraw()]);
+    throw error;
+  }
+  await withdraw();
   for (const grace = new Deadline(runtime, WITHDRAWAL_MS); ; await pause(runtime, POLL_MS)) {
     const status = await readStatus();
     if (status?.phase === 'cut-over') return { ...status, wasFinished: false };

@@ -4,6 +4,7 @@ import { type FoundOffsets, lookUpOffsets } from '../admin/completeness/offset-l
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { Consumer } from '../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../client/consumer/record.ts';
+import type { ConsumerSettings } from '../client/consumer/settings.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
@@ -16,6 +17,8 @@ const SETTINGS = {
   allowAutoCreate: false,
   fetchMaxWaitMs: 20,
 } as const;
+/** A broker returns the first batch even if it is larger. */
+const FIRST_BATCH = { partitionMaxBytes: 32 * 1024 };
 
 /** `stable` is the last stable offset, and `end` is the high watermark. */
 type Bound = 'start' | 'stable' | 'end';
@@ -47,9 +50,10 @@ export async function* readRange(
   { topic, partition }: TopicPartition,
   start: number,
   end: number,
+  settings: Partial<ConsumerSettings> = {},
 ): AsyncGenerator<readonly ConsumerRecord[]> {
   if (start >= end) return;
-  const consumer = new Consumer<Buffer, Buffer>(cluster, SETTINGS);
+  const consumer = new Consumer<Buffer, Buffer>(cluster, { ...SETTINGS, ...settings });
   try {
     consumer.assign([{ topic, partition, offset: start }]);
     for (let position = start, deadline = cluster.deadline(); position < end; ) {
@@ -69,7 +73,12 @@ export async function* readRange(
   }
 }
 
-export async function firstRecord(...range: Parameters<typeof readRange>): Promise<ConsumerRecord | undefined> {
-  for await (const [first] of readRange(...range)) return first;
+export async function firstRecord(
+  cluster: ClusterClient,
+  place: TopicPartition,
+  start: number,
+  end: number,
+): Promise<ConsumerRecord | undefined> {
+  for await (const [first] of readRange(cluster, place, start, end, FIRST_BATCH)) return first;
   return undefined;
 }

@@ -286,3 +286,13 @@ it('waits for an open transaction and for members in the source, and leaves a gr
   ]);
   expect([await target.values(), await target.unread('moved')]).toEqual([['a', 'b'], []]);
 });
+
+it('withdraws the request of a cutover that fails', async () => {
+  const mirror = await mirrored();
+  const fail = () => {
+    throw new Error('the caller has failed');
+  };
+  await expect(mirror.cutOver(TIMEOUT_MS, fail)).rejects.toThrow('the caller has failed');
+  const records = await target.cluster.read('_kts-mirror.default', { partition: 1 });
+  expect(records.findLast(({ key }) => key === '["cutover"]')?.value).toBeNull();
+});

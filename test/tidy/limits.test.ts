@@ -39,6 +39,7 @@ import {
   MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
 import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
+import { MAX_MATCH_MS } from '../../src/mirror/inspect/status.ts';
 import { MAX_SEARCHED_OFFSETS } from '../../src/mirror/mirror-maker/inherited-offsets.ts';
 import { MAX_CLUSTERS } from '../../src/mirror/mirror-maker/plan.ts';
 import { MAX_STATUS_PROBLEMS } from '../../src/mirror/run/session.ts';
@@ -379,6 +380,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Problems in the status of a mirror | ${count(MAX_STATUS_PROBLEMS)} | The least severe are only counted, and are in the output of \`mirror run\`. |
+| Time to match a mirror's patterns for its status | ${count(MAX_MATCH_MS)} ms | The status fails, and the dashboard shows the mirror as unreadable. |
 | Clusters in an \`mm2.properties\` file | ${count(MAX_CLUSTERS)} | The file is rejected. |
 | Offsets searched for a record that MirrorMaker has copied | ${count(MAX_SEARCHED_OFFSETS)} | The group is reported, and its offset in the target stays. |
 

@@ -1,7 +1,9 @@
 /** Reports how far a mirror is behind. The positions come from the target, so they are known while the source is down. */
+import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { runWithTimeLimit } from '../../runtime/scheduling/time-limit.ts';
 import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { type Problem, reasonOf } from '../problems.ts';
 import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
@@ -12,6 +14,7 @@ import { StateReader } from '../state/state-topic.ts';
 
 /** A running mirror writes its status every few seconds. */
 export const SILENT_MS = 30_000;
+export const MAX_MATCH_MS = 1_000;
 
 export interface PartitionStatus {
   readonly topic: string;
@@ -42,29 +45,31 @@ export interface MirrorStatus {
   readonly unknown: readonly string[];
 }
 
-function inspectedTopics(state: MirrorState): (name: string) => boolean {
+/** The patterns come from the state topic, so anybody who may write to it could otherwise stall the dashboard. */
+function inspectedAmong(names: readonly string[], state: MirrorState): string[] {
+  if (names.length === 0) return [];
   const selection = state.get('status')?.selection ?? EVERYTHING;
-  const isSelected = topicSelector(selection);
-  return (name) => isSelected(name) && !isHeartbeats(selection.policy, name);
+  const select = () => names.filter(topicSelector(selection)).filter((name) => !isHeartbeats(selection.policy, name));
+  const selected = runWithTimeLimit(select, MAX_MATCH_MS);
+  if (selected !== undefined) return selected;
+  throw new KtsError(`the mirror's patterns take more than ${MAX_MATCH_MS} ms to match`, { hint: 'simplify them' });
 }
 
 /** Returns the partitions of the topics that the mirror's latest run has selected. */
 export function selectedPartitions(state: MirrorState): MirroredPartition[] {
-  const isSelected = inspectedTopics(state);
-  return state
-    .names('topic')
-    .filter(isSelected)
+  return inspectedAmong(state.names('topic'), state)
     .sort()
     .flatMap((topic) => MirroredPartition.loadAll(state, topic));
 }
 
 /** Names the selected topics of the source that the state does not cover. `topics` must be the client's latest listing. */
 export function unstartedTopics(source: ClusterClient, topics: readonly ListedTopic[], state: MirrorState): string[] {
-  const isSelected = inspectedTopics(state);
   const isStarted = (name: string) =>
     state.get('partition', name, (source.metadata.topic(name)?.partitions.length ?? 1) - 1) !== undefined;
-  const unstarted = topics.filter(({ name, isInternal }) => !isInternal && isSelected(name) && !isStarted(name));
-  return unstarted.map(({ name }) => `${name} has partitions that the mirror has not started to copy`);
+  const unstarted = topics.flatMap(({ name, isInternal }) => (isInternal || isStarted(name) ? [] : [name]));
+  return inspectedAmong(unstarted, state).map(
+    (name) => `${name} has partitions that the mirror has not started to copy`,
+  );
 }
 
 export async function mirrorStatus(source: ClusterClient, target: ClusterClient, name: string): Promise<MirrorStatus> {

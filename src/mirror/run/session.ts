@@ -4,6 +4,7 @@
  */
 import { counted } from '../../base/plural.ts';
 import type { Producer } from '../../client/producer/producer.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { FlowRecords } from '../mirror-maker/flow-records.ts';
 import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } from '../problems.ts';
@@ -19,6 +20,8 @@ import { Copier, type Totals } from './copier.ts';
 /** How often the mirror looks for a cutover request, and checks the source during a cutover. */
 const TICK_MS = 250;
 const SILENT_TARGET_MS = 15_000;
+/** How long a stop waits for the step that is in progress. */
+const LAST_STEP_MS = 2_000;
 /** The status is one record. */
 export const MAX_STATUS_PROBLEMS = 100;
 
@@ -74,7 +77,8 @@ export class Session {
     const control = async (): Promise<'stopped' | 'cut-over'> => {
       await this.#writeStatus();
       onStarted();
-      const phase = await Promise.race([this.#syncLoop(), this.#statusLoop()]);
+      const syncing = this.#syncLoop();
+      const phase = await Promise.race([syncing, this.#statusLoop()]);
       this.#isOver = true;
       // The last commit has this status, so that no record is copied after a cutover has become visible.
       this.#state.set('status', [], this.#status(phase));
@@ -83,6 +87,7 @@ export class Session {
       await this.#flowRecords?.writeLastPositions().catch((error: unknown) => {
         this.#host.options.report(`warning: cannot store the last positions for MirrorMaker: ${reasonOf(error)}`);
       });
+      await waitAtMost(this.#host.options.target.runtime.timers, LAST_STEP_MS, Promise.allSettled([syncing]));
       return phase;
     };
     const controlling = control();

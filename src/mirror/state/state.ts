@@ -3,7 +3,7 @@
  * with the kind of its value. Every value has the format's version in `v`.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import type { Problem } from '../problems.ts';
+import { PROBLEM_KINDS, type Problem } from '../problems.ts';
 import type { Selection } from '../settings.ts';
 import type { Chunk } from './offset-map.ts';
 
@@ -91,6 +91,19 @@ export interface StateRecord {
 
 const keyOf = (kind: Kind, key: readonly unknown[]): string => JSON.stringify([kind, ...key]);
 
+/** The dashboard shows the status of any topic that is named like a state topic. */
+function isStatus({ atMs, phase, groups, lag = 0, sourceClusterId = '', problems }: Record<string, unknown>): boolean {
+  const isProblem = (one: Partial<Problem> | null) =>
+    typeof one?.text === 'string' && PROBLEM_KINDS.some((kind) => kind === one.kind);
+  return (
+    [atMs, groups, lag].every(Number.isFinite) &&
+    typeof sourceClusterId === 'string' &&
+    ['running', 'stopped', 'cut-over'].includes(phase as string) &&
+    Array.isArray(problems) &&
+    problems.every(isProblem)
+  );
+}
+
 export class MirrorState {
   readonly #values = new Map<string, object>();
   readonly #changed = new Map<string, Kind>();
@@ -138,7 +151,7 @@ export class MirrorState {
       return;
     }
     const value = text.startsWith(`{"v":${VERSION}`) ? JSON.parse(text) : undefined;
-    if (value?.v !== VERSION) {
+    if (value?.v !== VERSION || (key === keyOf('status', []) && !isStatus(value))) {
       throw new KtsError(`the topic ${topic} has a record that this version of kts cannot read`, {
         hint: 'upgrade kts, or choose another name for the mirror',
         exitCode: EXIT.refused,

@@ -26,8 +26,15 @@ export class MirrorAccess {
     this.source = sources.find(({ name }) => access.can('view', { cluster: name }));
     this.#inTarget = access;
     this.#inSource = this.source && new Access(access.identity, this.source.name, this.source.policy.hiddenTopics);
-    this.#hiddenTopics = [cluster, ...sources].flatMap(({ policy }) => policy.hiddenTopics ?? []);
-    const seesSource = sources.length === 0 || this.#inSource?.can('view', WHOLE_CLUSTER) === true;
+    // While an id is unknown, a cluster may be the source, so its restrictions apply too.
+    const candidates = [...clusters.values()].filter(
+      (other) => other !== cluster && (sourceClusterId === null || other.client.metadata.clusterId === null),
+    );
+    this.#hiddenTopics = [cluster, ...sources, ...candidates].flatMap(({ policy }) => policy.hiddenTopics ?? []);
+    const seesWhole = ({ name, policy }: Cluster) =>
+      new Access(access.identity, name, policy.hiddenTopics).can('view', WHOLE_CLUSTER);
+    const seesSource =
+      sources.length === 0 ? candidates.every(seesWhole) : this.#inSource?.can('view', WHOLE_CLUSTER) === true;
     // The records of the state topic have the same names.
     const readsState = access.can('read-messages', { topic: stateTopic });
     this.#seesAllNames = access.can('view', WHOLE_CLUSTER) && (seesSource || readsState);

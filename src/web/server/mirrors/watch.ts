@@ -33,6 +33,7 @@ export class MirrorWatch {
   readonly #positions: SharedResult<Reading>;
   readonly #lags = new Map<ClusterClient, SharedResult<Reading>>();
   #reader: StateReader | undefined;
+  #failure: Reading | undefined;
   #idleTimer: TimerHandle | undefined;
 
   constructor(target: ClusterClient, name: string) {
@@ -45,7 +46,10 @@ export class MirrorWatch {
 
   /** Reads only what the mirror reports about itself, so the status may lack the partitions. */
   async summary(): Promise<Reading> {
-    return (await this.#summary.recent(MAX_STATE_AGE_MS)) ?? LOADING;
+    // A failure stays until the next result, because a read that times out takes longer than the age limit.
+    const reading = (await this.#summary.recent(MAX_STATE_AGE_MS)) ?? this.#failure ?? LOADING;
+    this.#failure = reading.outcome === 'unreadable' ? reading : undefined;
+    return reading;
   }
 
   /** Reads the partitions too, but not their lags. */

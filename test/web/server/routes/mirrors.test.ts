@@ -6,6 +6,7 @@ import type { StatusEntry } from '../../../../src/mirror/state/state.ts';
 import { createStateTopic, writeControl } from '../../../../src/mirror/state/state-topic.ts';
 import type { DashboardOptions } from '../../../../src/web/server/dashboard.ts';
 import { twoClusters } from '../../../mirror/support/two-clusters.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { eventually, TIMEOUT_MS } from '../../../testing/support/shared-cluster.ts';
 import { type Caller, startSite } from '../access/support.ts';
 
@@ -189,4 +190,28 @@ it("checks a renamed topic's names in their own clusters", async () => {
     { name: 'a.shop-0', topic: 'shop', targetTopic: 'a.shop', lag: 2 },
     { name: 'a.secret-0', topic: null, targetTopic: 'a.secret', ...UNKNOWN },
   ]);
+});
+
+it('applies the restrictions of a cluster that has not responded, because it may be the source', async () => {
+  await report('default', {
+    sourceClusterId: 'other',
+    problems: [{ kind: 'lost', text: 'secret-0 has lost records' }],
+  });
+  const down = {
+    name: 'old',
+    settings: { bootstrapServers: `127.0.0.1:${await freePort()}` },
+    policy: { hiddenTopics: ['secret'] },
+  };
+  const { get } = await open({ clusters: [clusterOf('new', target), down] });
+  await eventually(() => get('/default')).toMatchObject({ problemCounts: { lost: 1 }, problems: [] });
+});
+
+it('shows a mirror with a malformed status or a slow pattern as unreadable', async () => {
+  await report('malformed', { problems: {} as never });
+  await report('slow', { selection: { ...EVERYTHING, topics: ['(a+)+'] } });
+  const entry = { sourceId: '', targetId: '', partitions: 1, configs: {} };
+  await writeControl(target.connect(), 'slow', (state) => state.set('topic', [`${'a'.repeat(60)}b`], entry));
+  const { get } = await open();
+  await eventually(() => get('')).toMatchObject({ mirrors: [{ phase: 'unreadable' }, { name: 'slow' }] });
+  await eventually(() => get('/slow')).toMatchObject({ failure: expect.stringContaining('patterns take more than') });
 });
