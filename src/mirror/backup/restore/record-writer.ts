@@ -12,6 +12,7 @@ import type { BulkResult } from '../../../client/producer/record.ts';
 import { batchSizeAt, nextOffsetAt } from '../../../protocol/batch/batch.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { reasonOf } from '../../problems.ts';
+import { findBounds, offsetIn } from '../../read-range.ts';
 import type { Run } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
 import { readChunks } from './chunks.ts';
@@ -91,4 +92,19 @@ export async function writeRecords(
     timer?.cancel();
     producer.abort(new KtsError('the restore has ended'));
   }
+}
+
+/**
+ * Throws if a log has lost records that it had acknowledged, for example in an unclean leader election. The producer
+ * continues after such a loss, and the groups' offsets would then skip records.
+ */
+export async function checkEndOffsets(cluster: ClusterClient, topics: readonly ScannedTopic[]): Promise<void> {
+  const places = topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partition, scan }) => ({ topic: name, partition, expected: scan.records })),
+  );
+  const ends = await findBounds(cluster, places, 'end');
+  const short = places.find((place) => offsetIn(ends, place) < place.expected);
+  if (short === undefined) return;
+  const end = `ends at offset ${offsetIn(ends, short)} instead of ${short.expected}`;
+  throw new KtsError(`${partitionKey(short.topic, short.partition)} has lost records, and ${end}`);
 }

@@ -21,7 +21,7 @@ import { explainingFileErrors, isFileError } from '../store/errors.ts';
 import { type Manifest, missingIn } from '../store/manifest.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
 import { GroupRestore } from './groups.ts';
-import { isUnfinished, writeRecords } from './record-writer.ts';
+import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
 import { RestorePoint } from './restore-point.ts';
 import { type ScannedTopic, scanRecords } from './scan.ts';
 import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
@@ -91,6 +91,7 @@ async function writeTopics(
   const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
   await mapConcurrently(unfinished, (topic) => openForRecords(cluster, topic));
   await writeRecords(cluster, directory, unfinished, run);
+  await checkEndOffsets(cluster, topics);
 }
 
 async function restoreFrom(

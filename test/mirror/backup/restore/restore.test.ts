@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { describeTopicConfigs } from '../../../../src/admin/records/topic-settings.ts';
 import { alterConfigs, ConfigSource, ResourceType } from '../../../../src/client/admin/configs.ts';
+import { deleteTopics } from '../../../../src/client/admin/topics.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { connect } from '../../../../src/entry/client.ts';
 import { boundOf, readRange } from '../../../../src/mirror/read-range.ts';
@@ -166,6 +167,20 @@ it('stops when another producer writes to the topic', async () => {
   await target.cluster.produce('orders', ['foreign']);
   await fault.remove();
   await failing;
+});
+
+it('commits no offsets if the cluster has lost acknowledged records', async () => {
+  await cluster.createTopics({ orders: { records: ['a', 'b'] } });
+  await source.commit('billing', 1);
+  await backUp();
+  const fault = await target.cluster.addFault({ api: 'ListOffsets', error: 'NOT_LEADER_OR_FOLLOWER' });
+  const failing = rejects(restore(), 6, 'orders-0 has lost records, and ends at offset 0 instead of 2');
+  await fault.wait();
+  await deleteTopics(target.connect(), ['orders']);
+  await target.cluster.createTopics({ orders: {} });
+  await fault.remove();
+  await failing;
+  expect(await target.unread('billing')).toBe('no commit');
 });
 
 it('cuts each partition before its first later record, and limits the groups to the cut', async () => {
