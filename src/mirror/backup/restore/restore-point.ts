@@ -4,6 +4,7 @@
  */
 import { compareNames } from '../../../admin/topics/partition-list.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import type { Acl } from '../../../client/admin/acls.ts';
 import { named } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
 import { type GroupEntry, type Manifest, missingIn, type TopicEntry } from '../store/manifest.ts';
@@ -81,6 +82,12 @@ export class RestorePoint {
       return source;
     });
     return { ...topic, partitions };
+  }
+
+  /** The earlier backup's denials are included, because they may have been deleted together with a restored topic. */
+  acls(): Acl[] | undefined {
+    const denials = this.#earlier?.acls?.filter(({ entry }) => entry.permission === 'DENY') ?? [];
+    return this.newest.acls?.concat(denials);
   }
 
   /** Each offset comes from the newest backup that has one for the log that is restored. */

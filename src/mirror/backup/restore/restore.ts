@@ -3,23 +3,22 @@
  * every step can be repeated, so that an interrupted restore continues when it is run again with `resume`.
  */
 import { sendChanges } from '../../../admin/apply/execute.ts';
-import { aclSubject, type Change } from '../../../admin/apply/plan.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { counted } from '../../../base/plural.ts';
-import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
+import { describeAcls } from '../../../client/admin/acls.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
 import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
-import { aclSelector } from '../../sync/acls.ts';
 import { named, Run } from '../run.ts';
 import { BackupDirectory } from '../store/directory.ts';
 import { explainingFileErrors, isFileError } from '../store/errors.ts';
 import { type Manifest, missingIn } from '../store/manifest.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
+import { planAcls } from './acls.ts';
 import { GroupRestore } from './groups.ts';
 import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
 import { RestorePoint } from './restore-point.ts';
@@ -39,22 +38,11 @@ function lacks({ id }: Manifest, what: string, option: string): KtsError {
   return new KtsError(`backup ${id} has no ${what}`, { hint, exitCode: EXIT.notFound });
 }
 
-/** An ACL of one topic follows the topic's new name. Denials come first, so that no step allows more than the backup. */
-async function planAcls(cluster: ClusterClient, manifest: Manifest, topics: readonly NamedTopic[], run: Run) {
-  if (manifest.acls === null) throw lacks(manifest, 'ACLs', '--acls');
+async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: readonly NamedTopic[], run: Run) {
+  const acls = point.acls();
+  if (acls === undefined) throw lacks(point.newest, 'ACLs', '--acls');
   const names = new Map(topics.map(({ name, source }) => [source.name, name]));
-  const isSelected = aclSelector(run.selection);
-  const wanted = manifest.acls.flatMap((acl): Acl[] => {
-    const { resource } = acl;
-    const name = resource.type === 'TOPIC' && resource.pattern === 'LITERAL' ? names.get(resource.name) : undefined;
-    if (name !== undefined) return [{ ...acl, resource: { ...resource, name } }];
-    return isSelected(acl) ? [acl] : [];
-  });
-  const present = new Set((await describeAcls(cluster)).map(aclSubject));
-  return ['DENY', 'ALLOW']
-    .flatMap((permission) => wanted.filter(({ entry }) => entry.permission === permission))
-    .map((acl): Change => ({ type: 'createAcl', action: 'create', subject: aclSubject(acl), acl, settings: [] }))
-    .filter(({ subject }) => !present.has(subject));
+  return planAcls(acls, await describeAcls(cluster), names, run);
 }
 
 /** Returns a step that imports the schemas, and returns the number of new versions. */
@@ -110,7 +98,7 @@ async function restoreFrom(
   const targets = await inspectTopics(cluster, selected, run, options);
   const groups = new GroupRestore(cluster, entries, options.overwriteOffsets === true);
   await groups.checkMembers();
-  const acls = options.acls ? await planAcls(cluster, newest, selected, run) : [];
+  const aclSteps = options.acls ? await missingAcls(cluster, point, selected, run) : [];
   const importSchemas = registry && (await planSchemas(directory, newest, registry, run));
   const schemas = (await importSchemas?.(true)) ?? 0;
   if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
@@ -143,7 +131,7 @@ async function restoreFrom(
       failures = await groups.commit(topics);
       await mapConcurrently(topics, (topic) => applyFinalConfigs(cluster, topic));
       // ACLs come last, because they may revoke the permissions that the other steps need.
-      await sendChanges(cluster, acls, { validateOnly: false });
+      for (const step of aclSteps) await sendChanges(cluster, step, { validateOnly: false });
     }
   } catch (error) {
     throw interruption(error, newest.id, run.records);
@@ -159,7 +147,7 @@ async function restoreFrom(
     }),
     resumedRecords: sum(topics.flatMap(({ present = [] }) => present)),
     groups: entries.map(({ id }) => id).filter((id) => !failures.has(id)),
-    ...{ acls: acls.length, schemas, missing, warnings: run.warnings },
+    ...{ acls: aclSteps.flat().length, schemas, missing, warnings: run.warnings },
   };
 }
 
