@@ -108,6 +108,13 @@ export class RestorePoint {
     return [...groups].map(([id, offsets]) => ({ id, offsets: [...offsets.values()] }));
   }
 
+  /** Whether a partition was first read after the point in time, when its first records had been deleted. */
+  #mayStartLate({ name, partitions }: TopicSource): boolean {
+    if (this.#untilMs === undefined || this.#untilMs >= this.newest.atMs) return false;
+    const earlier = this.#earlier?.topics.find((topic) => topic.name === name);
+    return partitions.some((source, partition) => (source?.start ?? 0) > 0 && !earlier?.partitions[partition]);
+  }
+
   /** What the backups lack of these topics. Deleted records are found by the scan, which sees whether they matter. */
   missing(topics: ReadonlySet<string>, hasGroups: boolean): string[] {
     const { id, atMs, gaps, omissions } = this.newest;
@@ -123,15 +130,15 @@ export class RestorePoint {
       const after = `${timeText(this.#earlier.atMs)} are unknown`;
       lines.push(`the records of ${named(ended, 'topic')} after ${after}, because backup ${id} does not continue them`);
     }
-    const shortened = this.topics.filter(
-      ({ name, partitions }) => topics.has(name) && partitions.some((one) => (one?.start ?? 0) > 0),
-    );
-    if (this.#earlier === undefined && (this.#untilMs ?? atMs) < atMs && shortened.length > 0) {
+    const shortened = this.topics.filter((topic) => topics.has(topic.name) && this.#mayStartLate(topic));
+    if (shortened.length > 0) {
       const names = named(
         shortened.map(({ name }) => name),
         'topic',
       );
-      lines.push(`the oldest backup was made after that time, when records of ${names} had already been deleted`);
+      lines.push(
+        `records of ${names} had already been deleted when backup ${id} was made, and no earlier backup has them`,
+      );
     }
     if (this.#untilMs !== undefined && this.#untilMs > atMs)
       lines.push(`the records after ${timeText(atMs)} are unknown, because backup ${id} was made then`);

@@ -209,6 +209,16 @@ it('is incomplete for a time before the oldest backup, if records had been delet
   expect(missing).toEqual([expect.stringContaining('records of topic orders had already been deleted')]);
 });
 
+it('is incomplete for a topic that is newer than the earlier backup, if the later one lacks its first records', async () => {
+  await cluster.createTopics({ other: {} });
+  const untilMs = (await backUp()).atMs + 1;
+  await cluster.createTopics({ orders: { records: [{ value: 'a', timestamp: untilMs }] } });
+  await deleteRecords(1);
+  await backUp();
+  const { missing } = await restore({ untilMs });
+  expect(missing).toEqual([expect.stringContaining('records of topic orders had already been deleted')]);
+});
+
 it.each([false, true])('undoes deletions after the point in time (the later backup is full: %s)', async (full) => {
   await cluster.createTopics({ orders: { records: ['a', 'b'] }, gone: { records: ['g', 'h'] } });
   await source.commit('billing', 1, 'gone');
