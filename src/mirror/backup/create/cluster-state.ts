@@ -9,6 +9,8 @@ import { fetchOffsets, listGroups } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { toKafkaError } from '../../../client/error-text.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
@@ -22,6 +24,30 @@ export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
   /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the configs are unknown. */
   readonly tombstoneMs: number | undefined;
+}
+
+/** Throws if a selected topic cannot be described, because a backup without the topic would look complete. */
+export async function listSourceTopics(
+  cluster: ClusterClient,
+  isSelected: (name: string) => boolean,
+  run: Run,
+): Promise<Map<string, TopicView>> {
+  const deadline = cluster.deadline();
+  for (let attempt = 0; ; attempt++) {
+    const { topics } = await cluster.refresh(null, { operation: 'listTopics' });
+    const views = topics
+      .flatMap(({ name }) => cluster.metadata.topic(name ?? '') ?? [])
+      .filter(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const failed = views.find(({ name, errorCode }) => errorCode !== ErrorCode.NONE && isSelected(name));
+    if (failed === undefined) return new Map(views.map((view) => [view.name, view]));
+    const cause = toKafkaError(failed.errorCode);
+    if (!cause.retriable || deadline.passed) {
+      const hint = 'try again, or leave the topic out with --exclude-topic';
+      throw new KtsError(`cannot describe topic ${failed.name}: ${reasonOf(cause)}`, { hint, cause });
+    }
+    await cluster.pause(attempt, deadline);
+    run.throwIfStopped();
+  }
 }
 
 export class SourceState {

@@ -143,6 +143,15 @@ it.each([
   expect(await target.unread('billing')).toEqual(['b']);
 });
 
+it('does not mistake a topic whose metadata has an error for a deleted one', async () => {
+  await cluster.createTopics({ orders: { records: ['a'] }, other: {} });
+  const rule = { api: 'Metadata', topic: 'orders' };
+  await cluster.addFault({ ...rule, error: 'LEADER_NOT_AVAILABLE', times: 2 });
+  expect(await backUp()).toMatchObject({ topics: ['orders', 'other'], records: 1, missing: [] });
+  await cluster.addFault({ ...rule, error: 'UNKNOWN_SERVER_ERROR' });
+  await expect(backUp()).rejects.toThrow('cannot describe topic orders');
+});
+
 it('gives up on a partition whose fetches keep failing', async () => {
   await orders('a');
   const fault = await cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' });
