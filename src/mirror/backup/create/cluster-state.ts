@@ -22,7 +22,7 @@ import type { GroupEntry, Omission, TopicEntry } from '../store/manifest.ts';
 
 export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
-  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the configs are unknown. */
+  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the policy is unknown. */
   readonly tombstoneMs: number | undefined;
 }
 
@@ -66,18 +66,20 @@ export class SourceState {
     this.omissions.push({ text: `${what} were not read: ${reasonOf(error)}`, ...(topic && { topic }) });
   }
 
-  async topic({ name, id, partitions }: TopicView): Promise<SourceTopic> {
+  /** A topic whose configs cannot be read keeps those of `previous`, its entry in the previous backup. */
+  async topic({ name, id, partitions }: TopicView, previous: TopicEntry | undefined): Promise<SourceTopic> {
     const entries = await describeTopicConfigs(this.#cluster, name).catch((error: unknown) =>
       this.#omit(`the configs of ${name}`, error, name),
     );
-    const configs = entries === undefined ? {} : wantedConfigs(entries, true);
+    const kept = entries === undefined && previous?.id === id ? previous : undefined;
+    const configs = entries === undefined ? (kept?.configs ?? {}) : wantedConfigs(entries, true);
     const local = Object.entries(portableConfigs(entries ?? [])).filter(([key]) => !(key in configs));
-    const isCompacted = configs['cleanup.policy']?.includes('compact');
-    const tombstoneMs =
-      entries && (isCompacted ? Number(valueIn(entries, 'delete.retention.ms') ?? 0) : Number.POSITIVE_INFINITY);
+    const tombstoneMs = configs['cleanup.policy']?.includes('compact')
+      ? Number(valueIn(entries ?? [], 'delete.retention.ms') ?? 0)
+      : entries && Number.POSITIVE_INFINITY;
     // A partition has additional replicas while it is being reassigned.
     const replicationFactor = Math.min(...new Set(partitions.map(({ replicas }) => replicas.length || 1)));
-    const localConfigs = Object.fromEntries(local);
+    const localConfigs = kept?.localConfigs ?? Object.fromEntries(local);
     return { name, id, replicationFactor, configs, localConfigs, partitionCount: partitions.length, tombstoneMs };
   }
 

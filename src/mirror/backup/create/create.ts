@@ -47,7 +47,7 @@ class Backup {
   async write(views: readonly TopicView[], writer: RecordsWriter, hasAcls: boolean, registry?: RegistryClient) {
     const [cluster, run, state] = [this.#cluster, this.#run, this.#state];
     const { index, base, previous } = this.#history;
-    const sources = await mapConcurrently(views, (view) => state.topic(view));
+    const sources = await mapConcurrently(views, (view) => state.topic(view, this.#previous.get(view.name)));
     const acls = hasAcls ? await state.acls() : undefined;
     const groups = await state.groups(new Set(views.map(({ name }) => name)));
     const atMs = cluster.runtime.clock.nowMs();

@@ -106,6 +106,25 @@ it('continues a compacted topic whose last batch was compacted, unless a tombsto
   expect(await target.values('brief')).not.toContain('b');
 });
 
+it('keeps the previous configs of a topic whose configs cannot be read, and misses none of its tombstones', async () => {
+  const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '0' };
+  await cluster.createTopics({ orders: { configs, records: [{ key: 'a', value: 'a' }] } });
+  await backUp();
+  await cluster.produce('orders', [
+    { key: 'a', value: null },
+    { key: 'b', value: 'b' },
+  ]);
+  await cluster.runCompaction('orders');
+  await cluster.runCompaction('orders');
+  const fault = await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await backUp();
+  await fault.remove();
+  expect(new BackupDirectory(nodeRuntime.files, directory).manifest(2).topics[0]?.configs).toMatchObject(configs);
+  await backUp();
+  await restore();
+  expect(await target.values()).not.toContain('a');
+});
+
 it('ends at an open transaction, says so, and continues there', async () => {
   await orders('a');
   await cluster.produce('orders', ['open'], { transaction: 'open', transactionalId: 'slow' });
