@@ -1,7 +1,7 @@
 /** Selects the topics and groups of a restore, and gives the topics their new names. */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { TOPIC_NAME_HINT, topicNameProblem, unifyCollisionChars } from '../../../protocol/topic-name.ts';
-import { EVERYTHING, groupSelector, topicSelector } from '../../settings.ts';
+import { EVERYTHING, groupSelector, matcher, topicSelector } from '../../settings.ts';
 import type { Run } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
 import { CorruptBackupError } from '../store/errors.ts';
@@ -41,7 +41,7 @@ export function selectTopics(
     throw new KtsError(message, { hint, exitCode: EXIT.notFound });
   }
   const isIncluded = patterns === undefined ? () => true : topicSelector(run.selection);
-  const isExcluded = topicSelector({ ...EVERYTHING, topics: run.selection.excludedTopics });
+  const isExcluded = matcher(run.selection.excludedTopics);
   const selected = point.topics.filter(({ name }) => isIncluded(name) && !isExcluded(name));
   if (selected.length > 0) return selected;
   throw new KtsError(`all topics of backup ${point.newest.id} are excluded`, { exitCode: EXIT.usage });
@@ -56,7 +56,7 @@ export function selectGroups(point: RestorePoint, topics: ReadonlySet<string>, r
     throw new KtsError(`backup ${point.newest.id} has no group that matches '${pattern}'`, { exitCode: EXIT.notFound });
   }
   const isIncluded = options.groups === undefined ? () => true : groupSelector(run.selection);
-  const isExcluded = groupSelector({ ...EVERYTHING, groups: run.selection.excludedGroups });
+  const isExcluded = matcher(run.selection.excludedGroups);
   return all
     .filter(({ id }) => isIncluded(id) && !isExcluded(id))
     .map(({ id, offsets }): GroupEntry => ({ id, offsets: offsets.filter(([topic]) => topics.has(topic)) }))

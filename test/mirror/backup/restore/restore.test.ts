@@ -121,6 +121,16 @@ it("replaces a group's offsets only on request, and never while it has members",
   expect(await restore({ prefix: 'x.', excludedGroups: ['bill.*'] })).toMatchObject({ groups: [] });
 });
 
+it('excludes internal topics and groups by pattern', async () => {
+  await cluster.createTopics({ orders: { records: ['a'] }, __own: {} });
+  await source.commit('connect-sink', 1);
+  await backUp({ topics: ['orders', '__own'], groups: ['connect-sink'] });
+  expect(await restore({ excludedTopics: ['_.*'], excludedGroups: ['connect-.*'] })).toMatchObject({
+    topics: [{ name: 'orders' }],
+    groups: [],
+  });
+});
+
 it('reports a group whose commit fails', async () => {
   await orders('a');
   await source.commit('billing', 1);
