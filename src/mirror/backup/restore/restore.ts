@@ -21,7 +21,7 @@ import type { RestoreOptions, RestoreResult } from '../types.ts';
 import { planAcls } from './acls.ts';
 import { GroupRestore } from './groups.ts';
 import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
-import { RestorePoint } from './restore-point.ts';
+import { RestorePoint, timeText } from './restore-point.ts';
 import { type ScannedTopic, scanRecords } from './scan.ts';
 import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
 import {
@@ -56,12 +56,13 @@ async function planSchemas(directory: BackupDirectory, manifest: Manifest, regis
     (await importSchemas(registry, file, { isDryRun, warn: (line) => run.warn(line) })).imported;
 }
 
-/** Adds the way out to a failure after the first write. */
-function interruption(error: unknown, backup: number, records: number): unknown {
+/** Adds a hint to a failure after the first write. It names the point in time, because an age would move with each attempt. */
+function interruption(error: unknown, backup: number, untilMs: number | undefined, records: number): unknown {
   const isExpected = error instanceof KtsError || error instanceof KafkaError;
   if (!isExpected && !isUnreachable(error) && !isFileError(error)) return error;
   const message = `the restore is incomplete after ${counted(records, 'record')}: ${reasonOf(error)}`;
-  const hint = `continue by adding --resume --backup ${backup} to the same command`;
+  const until = untilMs === undefined ? '' : ` --until ${timeText(untilMs)}`;
+  const hint = `continue by running the same command with --resume --backup ${backup}${until}`;
   return new KtsError(message, { hint, exitCode: EXIT.partial, cause: error });
 }
 
@@ -134,7 +135,7 @@ async function restoreFrom(
       for (const step of aclSteps) await sendChanges(cluster, step, { validateOnly: false });
     }
   } catch (error) {
-    throw interruption(error, newest.id, run.records);
+    throw interruption(error, newest.id, options.untilMs, run.records);
   }
   for (const [reason, ids] of Map.groupBy(failures.keys(), (id) => failures.get(id)))
     missing.push(`the offsets of ${named(ids, 'group')} were not restored: ${reason}; try again with --resume`);
@@ -157,7 +158,8 @@ export async function restore(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const { untilMs = 0, replicationFactor = 1 } = options;
-  if (!Number.isFinite(untilMs)) throw new KtsError(`invalid point in time ${untilMs}`, { exitCode: EXIT.usage });
+  if (Number.isNaN(new Date(untilMs).getTime()))
+    throw new KtsError(`invalid point in time ${untilMs}`, { exitCode: EXIT.usage });
   if (!Number.isInteger(replicationFactor) || replicationFactor < 1)
     throw new KtsError(`the replication factor must be 1 or greater, not ${replicationFactor}`, {
       exitCode: EXIT.usage,

@@ -149,7 +149,7 @@ it('continues after a stop and after a rejected write, without duplicates', asyn
   const stop = new AbortController();
   await expect(restore({ signal: stop.signal, onProgress: () => stop.abort() })).rejects.toMatchObject({
     exitCode: 6,
-    hint: 'continue by adding --resume --backup 1 to the same command',
+    hint: 'continue by running the same command with --resume --backup 1',
   });
   const fault = await target.cluster.addFault({ api: 'Produce', error: 'POLICY_VIOLATION', times: 1 });
   await rejects(restore({ resume: true }), 6, 'cannot write orders-0');
@@ -157,6 +157,14 @@ it('continues after a stop and after a rejected write, without duplicates', asyn
   expect((await restore({ resume: true })).resumedRecords).toBeGreaterThan(0);
   expect((await target.values()).map((value) => Number.parseInt(String(value), 10))).toEqual([...values.keys()]);
   expect(await target.cluster.waitForCommit('billing', 'orders')).toBe(39);
+});
+
+it('names the point in time with which to continue', async () => {
+  await orders('a');
+  const untilMs = (await backUp()).atMs;
+  await target.cluster.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
+  const hint = expect.stringContaining(`--resume --backup 1 --until ${new Date(untilMs).toISOString()}`);
+  await expect(restore({ untilMs })).rejects.toMatchObject({ hint });
 });
 
 it('can be stopped while the cluster accepts no records', async () => {
