@@ -109,6 +109,13 @@ async function prune(directory: BackupDirectory, { keep, dryRun }: PruneOptions)
   const topicsOf = (some: readonly ListedBackup[]) => new Set(some.flatMap(({ summary }) => summary?.topics ?? []));
   const gone = [...topicsOf(old).difference(topicsOf(kept))];
   if (gone.length > 0) warnings.push(`none of the backups that are kept has ${named(gone, 'topic')}`);
+  for (const [what, key] of [
+    ['ACLs', 'hasAcls'],
+    ['schemas', 'hasSchemas'],
+  ] as const) {
+    const has = ({ summary }: ListedBackup) => summary?.[key];
+    if (old.some(has) && !kept.some(has)) warnings.push(`none of the backups that are kept has ${what}`);
+  }
   const bytes = old.reduce((sum, { id }) => sum + directory.bytesOf(id), 0);
   const index = directory.tolerantIndex(() => {});
   if (!dryRun && (old.length > 0 || first > index.first)) {

@@ -104,7 +104,7 @@ export interface PruneResult {
   readonly kept: readonly number[];
   /** The size of the removed backups. */
   readonly bytes: number;
-  /** Full backups that did not count, and topics that only the removed backups had. */
+  /** Full backups that did not count, and the topics, ACLs and schemas that only the removed backups had. */
   readonly warnings: readonly string[];
 }
 

@@ -113,3 +113,11 @@ it('does not count a corrupt or an incomplete chain among those to keep', async 
     warnings: [expect.stringMatching(/backup 4 .* incomplete/), expect.stringMatching(/backup 3 .* is corrupt/)],
   });
 });
+
+it('warns before it prunes the only backup with ACLs', async () => {
+  await history('FF');
+  const { checksum: _, ...manifest } = new BackupDirectory(nodeRuntime.files, directory).manifest(1);
+  fs.writeFileSync(fileOf(1, 'manifest.jsonl'), seal({ ...manifest, acls: [] }));
+  const { warnings } = await pruneBackups({ directory, keep: 1, dryRun: true });
+  expect(warnings).toEqual(['none of the backups that are kept has ACLs']);
+});
