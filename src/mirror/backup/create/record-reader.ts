@@ -21,6 +21,7 @@ import {
   partitionLeaderEpochAt,
   recordCountAt,
 } from '../../../protocol/batch/batch.ts';
+import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { ScratchBuffer } from '../../../protocol/compression/scratch-buffer.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -41,6 +42,14 @@ const markAt = (records: Buffer, at: number) => ({
   crc: crcAt(records, at),
   epoch: partitionLeaderEpochAt(records, at),
 });
+
+/** The log start offset may be inside a batch. */
+function countFrom(records: Buffer, at: number, from: number): number {
+  if (baseOffsetAt(records, at) >= from) return recordCountAt(records, at);
+  let count = 0;
+  for (const cursor = RecordCursor.open(records, at); cursor.next(); ) if (cursor.offset >= from) count++;
+  return count;
+}
 
 export class RecordReader {
   readonly #cluster: ClusterClient;
@@ -109,7 +118,7 @@ export class RecordReader {
       const batches = committedBatches({ ...fetched, offset: range.from }, range.to);
       const parts = batches.map((at) => records.subarray(at, at + batchSizeAt(records, at)));
       this.#writer.append({ topic: read.topic, partition: read.partition, ...range }, this.#scratch.concat(parts));
-      this.#run.addRecords(batches.reduce((sum, at) => sum + recordCountAt(records, at), 0));
+      this.#run.addRecords(batches.reduce((sum, at) => sum + countFrom(records, at, range.from), 0));
       let last = 0;
       forEachBatch(records, (_, at) => {
         if (baseOffsetAt(records, at) < range.to) last = at;

@@ -20,7 +20,7 @@ it('reports records that were deleted between two backups, and restores deleted 
   await cluster.produce('orders', ['c', 'd', 'e']);
   await deleteRecords(3);
   const lost = ['records of orders-0 (offsets 2 to 2) were deleted before a backup could read them'];
-  expect(await backUp()).toMatchObject({ missing: lost });
+  expect(await backUp()).toMatchObject({ records: 2, missing: lost });
   expect(await restore()).toMatchObject({ missing: [] });
   expect(await target.values()).toEqual(['d', 'e']);
   expect(await restore({ includeDeleted: true, prefix: 'all.' })).toMatchObject({ missing: lost });
