@@ -117,14 +117,19 @@ export class RestorePoint {
 
   /** What the backups lack of these topics. Deleted records are found by the scan, which sees whether they matter. */
   missing(topics: ReadonlySet<string>, hasGroups: boolean): string[] {
-    const { id, atMs, gaps, omissions } = this.newest;
-    const lacking = missingIn({
-      gaps: gaps.filter(({ what, reason, topic = '' }) =>
-        what === 'records' ? reason !== 'records-deleted' && topics.has(topic) : hasGroups,
-      ),
-      omissions: [this.#earlier?.omissions ?? [], omissions].flat().filter(({ topic = '' }) => topics.has(topic)),
-    });
-    const lines = [...new Set(lacking)].map((line) => `when backup ${id} was made, ${line}`);
+    const { id, atMs } = this.newest;
+    const gaps = this.newest.gaps.filter(({ what, reason, topic = '' }) =>
+      what === 'records' ? reason !== 'records-deleted' && topics.has(topic) : hasGroups,
+    );
+    const inEarlier = new Set(this.#earlier?.topics.map(({ name }) => name));
+    const lacking = (manifest: Manifest, ownGaps: Manifest['gaps'], configured: ReadonlySet<string>) => {
+      const omissions = manifest.omissions.filter(({ topic = '' }) => configured.has(topic));
+      return missingIn({ gaps: ownGaps, omissions }).map((line) => `when backup ${manifest.id} was made, ${line}`);
+    };
+    const lines = [
+      ...(this.#earlier === undefined ? [] : lacking(this.#earlier, [], topics)),
+      ...lacking(this.newest, gaps, topics.difference(inEarlier)),
+    ];
     const ended = [...this.#ended.intersection(topics)];
     if (this.#earlier !== undefined && ended.length > 0) {
       const after = `${timeText(this.#earlier.atMs)} are unknown`;

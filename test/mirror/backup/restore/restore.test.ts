@@ -237,6 +237,16 @@ it('is incomplete for a topic that is newer than the earlier backup, if the late
   expect(missing).toEqual([expect.stringContaining('records of topic orders had already been deleted')]);
 });
 
+it('reports unread configs only for the backup from which a point in time takes them', async () => {
+  await orders('a');
+  const fault = await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const untilMs = (await backUp()).atMs + 1;
+  await backUp();
+  await fault.remove();
+  const { missing } = await restore({ untilMs, dryRun: true });
+  expect(missing).toEqual([expect.stringMatching(/^when backup 1 was made, the configs of orders were not read/)]);
+});
+
 it.each([false, true])('undoes deletions after the point in time (the later backup is full: %s)', async (full) => {
   await cluster.createTopics({ orders: { records: ['a', 'b'] }, gone: { records: ['g', 'h'] } });
   await source.commit('billing', 1, 'gone');
