@@ -9,6 +9,8 @@ import { fetchOffsets, listGroups } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { toKafkaError } from '../../../client/error-text.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
@@ -20,8 +22,32 @@ import type { GroupEntry, Omission, TopicEntry } from '../store/manifest.ts';
 
 export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
-  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the configs are unknown. */
+  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the policy is unknown. */
   readonly tombstoneMs: number | undefined;
+}
+
+/** Throws if a selected topic cannot be described, because a backup without the topic would look complete. */
+export async function listSourceTopics(
+  cluster: ClusterClient,
+  isSelected: (name: string) => boolean,
+  run: Run,
+): Promise<Map<string, TopicView>> {
+  const deadline = cluster.deadline();
+  for (let attempt = 0; ; attempt++) {
+    const { topics } = await cluster.refresh(null, { operation: 'listTopics' });
+    const views = topics
+      .flatMap(({ name }) => cluster.metadata.topic(name ?? '') ?? [])
+      .filter(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const failed = views.find(({ name, errorCode }) => errorCode !== ErrorCode.NONE && isSelected(name));
+    if (failed === undefined) return new Map(views.map((view) => [view.name, view]));
+    const cause = toKafkaError(failed.errorCode);
+    if (!cause.retriable || deadline.passed) {
+      const hint = 'try again, or leave the topic out with --exclude-topic';
+      throw new KtsError(`cannot describe topic ${failed.name}: ${reasonOf(cause)}`, { hint, cause });
+    }
+    await cluster.pause(attempt, deadline);
+    run.throwIfStopped();
+  }
 }
 
 export class SourceState {
@@ -40,18 +66,20 @@ export class SourceState {
     this.omissions.push({ text: `${what} were not read: ${reasonOf(error)}`, ...(topic && { topic }) });
   }
 
-  async topic({ name, id, partitions }: TopicView): Promise<SourceTopic> {
+  /** A topic whose configs cannot be read keeps those of `previous`, its entry in the previous backup. */
+  async topic({ name, id, partitions }: TopicView, previous: TopicEntry | undefined): Promise<SourceTopic> {
     const entries = await describeTopicConfigs(this.#cluster, name).catch((error: unknown) =>
       this.#omit(`the configs of ${name}`, error, name),
     );
-    const configs = entries === undefined ? {} : wantedConfigs(entries, true);
+    const kept = entries === undefined && previous?.id === id ? previous : undefined;
+    const configs = entries === undefined ? (kept?.configs ?? {}) : wantedConfigs(entries, true);
     const local = Object.entries(portableConfigs(entries ?? [])).filter(([key]) => !(key in configs));
-    const isCompacted = configs['cleanup.policy']?.includes('compact');
-    const tombstoneMs =
-      entries && (isCompacted ? Number(valueIn(entries, 'delete.retention.ms') ?? 0) : Number.POSITIVE_INFINITY);
+    const tombstoneMs = configs['cleanup.policy']?.includes('compact')
+      ? Number(valueIn(entries ?? [], 'delete.retention.ms') ?? 0)
+      : entries && Number.POSITIVE_INFINITY;
     // A partition has additional replicas while it is being reassigned.
     const replicationFactor = Math.min(...new Set(partitions.map(({ replicas }) => replicas.length || 1)));
-    const localConfigs = Object.fromEntries(local);
+    const localConfigs = kept?.localConfigs ?? Object.fromEntries(local);
     return { name, id, replicationFactor, configs, localConfigs, partitionCount: partitions.length, tombstoneMs };
   }
 

@@ -14,7 +14,6 @@ import type { TopicView } from '../../../client/cluster/metadata.ts';
 import { OffsetSpec, partitionKey } from '../../../client/offsets.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { groupSelector, SCHEMAS_TOPIC, topicSelector } from '../../settings.ts';
-import { viewTopics } from '../../sync/topics.ts';
 import { summaryOf } from '../inspect.ts';
 import { Run } from '../run.ts';
 import { BackupDirectory } from '../store/directory.ts';
@@ -22,7 +21,7 @@ import { explainingFileErrors } from '../store/errors.ts';
 import { type Manifest, type PartitionEntry, sha256, type TopicEntry } from '../store/manifest.ts';
 import { RecordsWriter } from '../store/records-file.ts';
 import type { BackupOptions, BackupResult } from '../types.ts';
-import { SourceState, type SourceTopic } from './cluster-state.ts';
+import { listSourceTopics, SourceState, type SourceTopic } from './cluster-state.ts';
 import { type History, readHistory } from './history.ts';
 import { PartitionRead } from './partition-read.ts';
 import { RecordReader } from './record-reader.ts';
@@ -48,7 +47,7 @@ class Backup {
   async write(views: readonly TopicView[], writer: RecordsWriter, hasAcls: boolean, registry?: RegistryClient) {
     const [cluster, run, state] = [this.#cluster, this.#run, this.#state];
     const { index, base, previous } = this.#history;
-    const sources = await mapConcurrently(views, (view) => state.topic(view));
+    const sources = await mapConcurrently(views, (view) => state.topic(view, this.#previous.get(view.name)));
     const acls = hasAcls ? await state.acls() : undefined;
     const groups = await state.groups(new Set(views.map(({ name }) => name)));
     const atMs = cluster.runtime.clock.nowMs();
@@ -169,7 +168,7 @@ export async function createBackup(
   const isSelected = topicSelector(run.selection);
   groupSelector(run.selection);
   const directory = new BackupDirectory(cluster.runtime.files, options.directory);
-  const all = await viewTopics(cluster);
+  const all = await listSourceTopics(cluster, isSelected, run);
   const views = [...all.values()].filter(({ name, isInternal }) => !isInternal && isSelected(name));
   const names = views.sort((a, b) => compareNames(a.name, b.name)).map(({ name }) => name);
   const unmatched = run.unmatched(names).map((pattern) => `no topic that the client may describe matches '${pattern}'`);

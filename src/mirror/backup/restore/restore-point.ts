@@ -4,6 +4,7 @@
  */
 import { compareNames } from '../../../admin/topics/partition-list.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import type { Acl } from '../../../client/admin/acls.ts';
 import { named } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
 import { type GroupEntry, type Manifest, missingIn, type TopicEntry } from '../store/manifest.ts';
@@ -83,6 +84,12 @@ export class RestorePoint {
     return { ...topic, partitions };
   }
 
+  /** The earlier backup's denials are included, because they may have been deleted together with a restored topic. */
+  acls(): Acl[] | undefined {
+    const denials = this.#earlier?.acls?.filter(({ entry }) => entry.permission === 'DENY') ?? [];
+    return this.newest.acls?.concat(denials);
+  }
+
   /** Each offset comes from the newest backup that has one for the log that is restored. */
   groups(): GroupEntry[] {
     const topics = new Map(this.topics.map((topic) => [topic.name, topic]));
@@ -101,30 +108,42 @@ export class RestorePoint {
     return [...groups].map(([id, offsets]) => ({ id, offsets: [...offsets.values()] }));
   }
 
+  /** Whether a partition was first read after the point in time, when its first records had been deleted. */
+  #mayStartLate({ name, partitions }: TopicSource): boolean {
+    if (this.#untilMs === undefined || this.#untilMs >= this.newest.atMs) return false;
+    const earlier = this.#earlier?.topics.find((topic) => topic.name === name);
+    return partitions.some((source, partition) => (source?.start ?? 0) > 0 && !earlier?.partitions[partition]);
+  }
+
   /** What the backups lack of these topics. Deleted records are found by the scan, which sees whether they matter. */
   missing(topics: ReadonlySet<string>, hasGroups: boolean): string[] {
-    const { id, atMs, gaps, omissions } = this.newest;
-    const lacking = missingIn({
-      gaps: gaps.filter(({ what, reason, topic = '' }) =>
-        what === 'records' ? reason !== 'records-deleted' && topics.has(topic) : hasGroups,
-      ),
-      omissions: [this.#earlier?.omissions ?? [], omissions].flat().filter(({ topic = '' }) => topics.has(topic)),
-    });
-    const lines = [...new Set(lacking)].map((line) => `when backup ${id} was made, ${line}`);
+    const { id, atMs } = this.newest;
+    const gaps = this.newest.gaps.filter(({ what, reason, topic = '' }) =>
+      what === 'records' ? reason !== 'records-deleted' && topics.has(topic) : hasGroups,
+    );
+    const inEarlier = new Set(this.#earlier?.topics.map(({ name }) => name));
+    const lacking = (manifest: Manifest, ownGaps: Manifest['gaps'], configured: ReadonlySet<string>) => {
+      const omissions = manifest.omissions.filter(({ topic = '' }) => configured.has(topic));
+      return missingIn({ gaps: ownGaps, omissions }).map((line) => `when backup ${manifest.id} was made, ${line}`);
+    };
+    const lines = [
+      ...(this.#earlier === undefined ? [] : lacking(this.#earlier, [], topics)),
+      ...lacking(this.newest, gaps, topics.difference(inEarlier)),
+    ];
     const ended = [...this.#ended.intersection(topics)];
     if (this.#earlier !== undefined && ended.length > 0) {
       const after = `${timeText(this.#earlier.atMs)} are unknown`;
       lines.push(`the records of ${named(ended, 'topic')} after ${after}, because backup ${id} does not continue them`);
     }
-    const shortened = this.topics.filter(
-      ({ name, partitions }) => topics.has(name) && partitions.some((one) => (one?.start ?? 0) > 0),
-    );
-    if (this.#earlier === undefined && (this.#untilMs ?? atMs) < atMs && shortened.length > 0) {
+    const shortened = this.topics.filter((topic) => topics.has(topic.name) && this.#mayStartLate(topic));
+    if (shortened.length > 0) {
       const names = named(
         shortened.map(({ name }) => name),
         'topic',
       );
-      lines.push(`the oldest backup was made after that time, when records of ${names} had already been deleted`);
+      lines.push(
+        `records of ${names} had already been deleted when backup ${id} was made, and no earlier backup has them`,
+      );
     }
     if (this.#untilMs !== undefined && this.#untilMs > atMs)
       lines.push(`the records after ${timeText(atMs)} are unknown, because backup ${id} was made then`);

@@ -3,26 +3,25 @@
  * every step can be repeated, so that an interrupted restore continues when it is run again with `resume`.
  */
 import { sendChanges } from '../../../admin/apply/execute.ts';
-import { aclSubject, type Change } from '../../../admin/apply/plan.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { counted } from '../../../base/plural.ts';
-import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
+import { describeAcls } from '../../../client/admin/acls.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
 import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
-import { aclSelector } from '../../sync/acls.ts';
 import { named, Run } from '../run.ts';
 import { BackupDirectory } from '../store/directory.ts';
 import { explainingFileErrors, isFileError } from '../store/errors.ts';
 import { type Manifest, missingIn } from '../store/manifest.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
+import { planAcls } from './acls.ts';
 import { GroupRestore } from './groups.ts';
-import { isUnfinished, writeRecords } from './record-writer.ts';
-import { RestorePoint } from './restore-point.ts';
+import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
+import { RestorePoint, timeText } from './restore-point.ts';
 import { type ScannedTopic, scanRecords } from './scan.ts';
 import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
 import {
@@ -39,22 +38,11 @@ function lacks({ id }: Manifest, what: string, option: string): KtsError {
   return new KtsError(`backup ${id} has no ${what}`, { hint, exitCode: EXIT.notFound });
 }
 
-/** An ACL of one topic follows the topic's new name. Denials come first, so that no step allows more than the backup. */
-async function planAcls(cluster: ClusterClient, manifest: Manifest, topics: readonly NamedTopic[], run: Run) {
-  if (manifest.acls === null) throw lacks(manifest, 'ACLs', '--acls');
+async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: readonly NamedTopic[], run: Run) {
+  const acls = point.acls();
+  if (acls === undefined) throw lacks(point.newest, 'ACLs', '--acls');
   const names = new Map(topics.map(({ name, source }) => [source.name, name]));
-  const isSelected = aclSelector(run.selection);
-  const wanted = manifest.acls.flatMap((acl): Acl[] => {
-    const { resource } = acl;
-    const name = resource.type === 'TOPIC' && resource.pattern === 'LITERAL' ? names.get(resource.name) : undefined;
-    if (name !== undefined) return [{ ...acl, resource: { ...resource, name } }];
-    return isSelected(acl) ? [acl] : [];
-  });
-  const present = new Set((await describeAcls(cluster)).map(aclSubject));
-  return ['DENY', 'ALLOW']
-    .flatMap((permission) => wanted.filter(({ entry }) => entry.permission === permission))
-    .map((acl): Change => ({ type: 'createAcl', action: 'create', subject: aclSubject(acl), acl, settings: [] }))
-    .filter(({ subject }) => !present.has(subject));
+  return planAcls(acls, await describeAcls(cluster), names, run);
 }
 
 /** Returns a step that imports the schemas, and returns the number of new versions. */
@@ -68,12 +56,13 @@ async function planSchemas(directory: BackupDirectory, manifest: Manifest, regis
     (await importSchemas(registry, file, { isDryRun, warn: (line) => run.warn(line) })).imported;
 }
 
-/** Adds the way out to a failure after the first write. */
-function interruption(error: unknown, backup: number, records: number): unknown {
+/** Adds a hint to a failure after the first write. It names the point in time, because an age would move with each attempt. */
+function interruption(error: unknown, backup: number, untilMs: number | undefined, records: number): unknown {
   const isExpected = error instanceof KtsError || error instanceof KafkaError;
   if (!isExpected && !isUnreachable(error) && !isFileError(error)) return error;
   const message = `the restore is incomplete after ${counted(records, 'record')}: ${reasonOf(error)}`;
-  const hint = `continue by adding --resume --backup ${backup} to the same command`;
+  const until = untilMs === undefined ? '' : ` --until ${timeText(untilMs)}`;
+  const hint = `continue by running the same command with --resume --backup ${backup}${until}`;
   return new KtsError(message, { hint, exitCode: EXIT.partial, cause: error });
 }
 
@@ -91,6 +80,7 @@ async function writeTopics(
   const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
   await mapConcurrently(unfinished, (topic) => openForRecords(cluster, topic));
   await writeRecords(cluster, directory, unfinished, run);
+  await checkEndOffsets(cluster, topics);
 }
 
 async function restoreFrom(
@@ -109,7 +99,7 @@ async function restoreFrom(
   const targets = await inspectTopics(cluster, selected, run, options);
   const groups = new GroupRestore(cluster, entries, options.overwriteOffsets === true);
   await groups.checkMembers();
-  const acls = options.acls ? await planAcls(cluster, newest, selected, run) : [];
+  const aclSteps = options.acls ? await missingAcls(cluster, point, selected, run) : [];
   const importSchemas = registry && (await planSchemas(directory, newest, registry, run));
   const schemas = (await importSchemas?.(true)) ?? 0;
   if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
@@ -142,10 +132,10 @@ async function restoreFrom(
       failures = await groups.commit(topics);
       await mapConcurrently(topics, (topic) => applyFinalConfigs(cluster, topic));
       // ACLs come last, because they may revoke the permissions that the other steps need.
-      await sendChanges(cluster, acls, { validateOnly: false });
+      for (const step of aclSteps) await sendChanges(cluster, step, { validateOnly: false });
     }
   } catch (error) {
-    throw interruption(error, newest.id, run.records);
+    throw interruption(error, newest.id, options.untilMs, run.records);
   }
   for (const [reason, ids] of Map.groupBy(failures.keys(), (id) => failures.get(id)))
     missing.push(`the offsets of ${named(ids, 'group')} were not restored: ${reason}; try again with --resume`);
@@ -158,7 +148,7 @@ async function restoreFrom(
     }),
     resumedRecords: sum(topics.flatMap(({ present = [] }) => present)),
     groups: entries.map(({ id }) => id).filter((id) => !failures.has(id)),
-    ...{ acls: acls.length, schemas, missing, warnings: run.warnings },
+    ...{ acls: aclSteps.flat().length, schemas, missing, warnings: run.warnings },
   };
 }
 
@@ -168,7 +158,8 @@ export async function restore(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const { untilMs = 0, replicationFactor = 1 } = options;
-  if (!Number.isFinite(untilMs)) throw new KtsError(`invalid point in time ${untilMs}`, { exitCode: EXIT.usage });
+  if (Number.isNaN(new Date(untilMs).getTime()))
+    throw new KtsError(`invalid point in time ${untilMs}`, { exitCode: EXIT.usage });
   if (!Number.isInteger(replicationFactor) || replicationFactor < 1)
     throw new KtsError(`the replication factor must be 1 or greater, not ${replicationFactor}`, {
       exitCode: EXIT.usage,

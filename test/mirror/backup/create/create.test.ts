@@ -20,7 +20,7 @@ it('reports records that were deleted between two backups, and restores deleted 
   await cluster.produce('orders', ['c', 'd', 'e']);
   await deleteRecords(3);
   const lost = ['records of orders-0 (offsets 2 to 2) were deleted before a backup could read them'];
-  expect(await backUp()).toMatchObject({ missing: lost });
+  expect(await backUp()).toMatchObject({ records: 2, missing: lost });
   expect(await restore()).toMatchObject({ missing: [] });
   expect(await target.values()).toEqual(['d', 'e']);
   expect(await restore({ includeDeleted: true, prefix: 'all.' })).toMatchObject({ missing: lost });
@@ -106,6 +106,25 @@ it('continues a compacted topic whose last batch was compacted, unless a tombsto
   expect(await target.values('brief')).not.toContain('b');
 });
 
+it('keeps the previous configs of a topic whose configs cannot be read, and misses none of its tombstones', async () => {
+  const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '0' };
+  await cluster.createTopics({ orders: { configs, records: [{ key: 'a', value: 'a' }] } });
+  await backUp();
+  await cluster.produce('orders', [
+    { key: 'a', value: null },
+    { key: 'b', value: 'b' },
+  ]);
+  await cluster.runCompaction('orders');
+  await cluster.runCompaction('orders');
+  const fault = await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await backUp();
+  await fault.remove();
+  expect(new BackupDirectory(nodeRuntime.files, directory).manifest(2).topics[0]?.configs).toMatchObject(configs);
+  await backUp();
+  await restore();
+  expect(await target.values()).not.toContain('a');
+});
+
 it('ends at an open transaction, says so, and continues there', async () => {
   await orders('a');
   await cluster.produce('orders', ['open'], { transaction: 'open', transactionalId: 'slow' });
@@ -141,6 +160,15 @@ it.each([
   expect((await backUp()).missing).toEqual([]);
   expect((await restore()).missing).toEqual([]);
   expect(await target.unread('billing')).toEqual(['b']);
+});
+
+it('does not mistake a topic whose metadata has an error for a deleted one', async () => {
+  await cluster.createTopics({ orders: { records: ['a'] }, other: {} });
+  const rule = { api: 'Metadata', topic: 'orders' };
+  await cluster.addFault({ ...rule, error: 'LEADER_NOT_AVAILABLE', times: 2 });
+  expect(await backUp()).toMatchObject({ topics: ['orders', 'other'], records: 1, missing: [] });
+  await cluster.addFault({ ...rule, error: 'UNKNOWN_SERVER_ERROR' });
+  await expect(backUp()).rejects.toThrow('cannot describe topic orders');
 });
 
 it('gives up on a partition whose fetches keep failing', async () => {

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { describeTopicConfigs } from '../../../../src/admin/records/topic-settings.ts';
 import { alterConfigs, ConfigSource, ResourceType } from '../../../../src/client/admin/configs.ts';
+import { deleteTopics } from '../../../../src/client/admin/topics.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { connect } from '../../../../src/entry/client.ts';
 import { boundOf, readRange } from '../../../../src/mirror/read-range.ts';
@@ -120,6 +121,16 @@ it("replaces a group's offsets only on request, and never while it has members",
   expect(await restore({ prefix: 'x.', excludedGroups: ['bill.*'] })).toMatchObject({ groups: [] });
 });
 
+it('excludes internal topics and groups by pattern', async () => {
+  await cluster.createTopics({ orders: { records: ['a'] }, __own: {} });
+  await source.commit('connect-sink', 1);
+  await backUp({ topics: ['orders', '__own'], groups: ['connect-sink'] });
+  expect(await restore({ excludedTopics: ['_.*'], excludedGroups: ['connect-.*'] })).toMatchObject({
+    topics: [{ name: 'orders' }],
+    groups: [],
+  });
+});
+
 it('reports a group whose commit fails', async () => {
   await orders('a');
   await source.commit('billing', 1);
@@ -138,7 +149,7 @@ it('continues after a stop and after a rejected write, without duplicates', asyn
   const stop = new AbortController();
   await expect(restore({ signal: stop.signal, onProgress: () => stop.abort() })).rejects.toMatchObject({
     exitCode: 6,
-    hint: 'continue by adding --resume --backup 1 to the same command',
+    hint: 'continue by running the same command with --resume --backup 1',
   });
   const fault = await target.cluster.addFault({ api: 'Produce', error: 'POLICY_VIOLATION', times: 1 });
   await rejects(restore({ resume: true }), 6, 'cannot write orders-0');
@@ -146,6 +157,14 @@ it('continues after a stop and after a rejected write, without duplicates', asyn
   expect((await restore({ resume: true })).resumedRecords).toBeGreaterThan(0);
   expect((await target.values()).map((value) => Number.parseInt(String(value), 10))).toEqual([...values.keys()]);
   expect(await target.cluster.waitForCommit('billing', 'orders')).toBe(39);
+});
+
+it('names the point in time with which to continue', async () => {
+  await orders('a');
+  const untilMs = (await backUp()).atMs;
+  await target.cluster.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
+  const hint = expect.stringContaining(`--resume --backup 1 --until ${new Date(untilMs).toISOString()}`);
+  await expect(restore({ untilMs })).rejects.toMatchObject({ hint });
 });
 
 it('can be stopped while the cluster accepts no records', async () => {
@@ -166,6 +185,20 @@ it('stops when another producer writes to the topic', async () => {
   await target.cluster.produce('orders', ['foreign']);
   await fault.remove();
   await failing;
+});
+
+it('commits no offsets if the cluster has lost acknowledged records', async () => {
+  await cluster.createTopics({ orders: { records: ['a', 'b'] } });
+  await source.commit('billing', 1);
+  await backUp();
+  const fault = await target.cluster.addFault({ api: 'ListOffsets', error: 'NOT_LEADER_OR_FOLLOWER' });
+  const failing = rejects(restore(), 6, 'orders-0 has lost records, and ends at offset 0 instead of 2');
+  await fault.wait();
+  await deleteTopics(target.connect(), ['orders']);
+  await target.cluster.createTopics({ orders: {} });
+  await fault.remove();
+  await failing;
+  expect(await target.unread('billing')).toBe('no commit');
 });
 
 it('cuts each partition before its first later record, and limits the groups to the cut', async () => {
@@ -192,6 +225,26 @@ it('is incomplete for a time before the oldest backup, if records had been delet
   await deleteRecords(1);
   const { missing } = await restore({ untilMs: (await backUp()).atMs - 1 });
   expect(missing).toEqual([expect.stringContaining('records of topic orders had already been deleted')]);
+});
+
+it('is incomplete for a topic that is newer than the earlier backup, if the later one lacks its first records', async () => {
+  await cluster.createTopics({ other: {} });
+  const untilMs = (await backUp()).atMs + 1;
+  await cluster.createTopics({ orders: { records: [{ value: 'a', timestamp: untilMs }] } });
+  await deleteRecords(1);
+  await backUp();
+  const { missing } = await restore({ untilMs });
+  expect(missing).toEqual([expect.stringContaining('records of topic orders had already been deleted')]);
+});
+
+it('reports unread configs only for the backup from which a point in time takes them', async () => {
+  await orders('a');
+  const fault = await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const untilMs = (await backUp()).atMs + 1;
+  await backUp();
+  await fault.remove();
+  const { missing } = await restore({ untilMs, dryRun: true });
+  expect(missing).toEqual([expect.stringMatching(/^when backup 1 was made, the configs of orders were not read/)]);
 });
 
 it.each([false, true])('undoes deletions after the point in time (the later backup is full: %s)', async (full) => {
