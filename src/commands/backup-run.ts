@@ -30,7 +30,7 @@ function selectionOf(options: ParsedOptions): BackupSelection {
   const given = (name: string) => (options.has(name) ? options.values(name) : undefined);
   if (options.has('no-groups') && options.has('group')) throw usageError('--no-groups cannot be combined with --group');
   return {
-    ...{ topics: given('topic'), excludedTopics: given('exclude-topic'), excludedGroups: given('exclude-group') },
+    ...{ topics: given('topic'), excludeTopics: given('exclude-topic'), excludeGroups: given('exclude-group') },
     groups: options.has('no-groups') ? [] : given('group'),
   };
 }

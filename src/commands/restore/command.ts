@@ -64,7 +64,7 @@ export default class Restore extends Command<RestoreResult> {
       const label = name === source ? name : `${name} (from ${source})`;
       this.print(`  ${label}: ${counted(records, 'record')} in ${counted(partitions, 'partition')}`);
     }
-    if (resumedRecords > 0) this.print(`The topics already had ${counted(resumedRecords, 'record')} of these.`);
+    if (resumedRecords > 0) this.print(`An earlier attempt had written ${counted(resumedRecords, 'record')}.`);
   }
 
   override async show({ atMs, ...result }: RestoreResult): Promise<Shown> {

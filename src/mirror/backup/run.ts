@@ -1,7 +1,7 @@
 /** What a backup and a restore share while they run: the selection, the warnings and the request to stop. */
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { EVERYTHING, type Selection, topicSelector } from '../settings.ts';
+import { EVERYTHING, groupSelector, type Selection, topicSelector } from '../settings.ts';
 import type { BackupRunOptions } from './types.ts';
 
 /** `topic orders`, or `12 topics (a, b, …)`. */
@@ -19,8 +19,8 @@ export class Run {
     const {
       topics = EVERYTHING.topics,
       groups = EVERYTHING.groups,
-      excludedTopics = [],
-      excludedGroups = [],
+      excludeTopics: excludedTopics = [],
+      excludeGroups: excludedGroups = [],
     } = options;
     this.selection = { topics, groups, excludedTopics, excludedGroups };
     this.#options = options;
@@ -34,6 +34,12 @@ export class Run {
   unmatched(names: readonly string[]): string[] {
     return (this.#options.topics ?? []).filter(
       (pattern) => !names.some(topicSelector({ ...EVERYTHING, topics: [pattern] })),
+    );
+  }
+
+  unmatchedGroups(ids: readonly string[]): string[] {
+    return (this.#options.groups ?? []).filter(
+      (pattern) => !ids.some(groupSelector({ ...EVERYTHING, groups: [pattern] })),
     );
   }
 

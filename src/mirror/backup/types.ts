@@ -5,11 +5,11 @@ export interface BackupSelection {
   /** Defaults to all topics. */
   readonly topics?: readonly string[] | undefined;
   /** Topics to leave out. */
-  readonly excludedTopics?: readonly string[] | undefined;
+  readonly excludeTopics?: readonly string[] | undefined;
   /** Defaults to all groups. An empty list selects none. */
   readonly groups?: readonly string[] | undefined;
   /** Groups to leave out. */
-  readonly excludedGroups?: readonly string[] | undefined;
+  readonly excludeGroups?: readonly string[] | undefined;
 }
 
 /** The options that `backUp` and `restoreBackup` share. */

@@ -5,8 +5,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
-import { createPartitions, createTopics, listTopics } from '../../client/admin/topics.ts';
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { createPartitions, createTopics } from '../../client/admin/topics.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
 import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -19,16 +18,12 @@ import type { TopicCopies } from '../run/partition-copy.ts';
 import { type MirrorOptions, matcher, SCHEMAS_TOPIC, topicSelector } from '../settings.ts';
 import { COPY_AGAIN } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
+import { viewTopics } from '../view-topics.ts';
 import { Adopter } from './adoption.ts';
 import { applyConfigs, type Configs, keptConfigs, valueIn, wantedConfigs, wantedFlowConfigs } from './configs.ts';
 
 /** The target has changed in a way that the open transaction does not expect, so only a new session can continue. */
 export class TargetChangedError extends KtsError {}
-
-export async function viewTopics(cluster: ClusterClient): Promise<Map<string, TopicView>> {
-  const views = (await listTopics(cluster)).flatMap(({ name }) => cluster.metadata.topic(name) ?? []);
-  return new Map(views.map((view) => [view.name, view]));
-}
 
 /** Runs `work` for each topic, and turns its failure into a problem. */
 async function forEachTopic<Topic extends { readonly name: string }>(
@@ -82,7 +77,10 @@ export class TopicSync {
         blocked(`MirrorMaker is running in the group ${flow.workerGroup}; the mirror takes over when it has stopped`),
       ];
     }
-    const [sources, targets] = await Promise.all([viewTopics(this.#options.source), viewTopics(target)]);
+    const [sources, targets] = await Promise.all([
+      viewTopics(this.#options.source, this.#isSelected),
+      viewTopics(target),
+    ]);
     for (const topic of this.#copier.topics.values()) {
       if (targets.get(topic.targetName)?.id !== topic.targetId)
         throw new TargetChangedError(`${topic.targetName} was deleted in the target`);

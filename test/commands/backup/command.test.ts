@@ -66,7 +66,7 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
       /^Restored 1 topic, 1 group, 3 ACLs, 1 schema version \(backup 1 of .*\)\.\n {2}copy \(from orders\): 2 records in 1 partition\n$/,
     ),
     stderr:
-      'kts: warning: the replication factor of topic copy is lower than in the backup; the cluster has 1 broker\n',
+      'kts: warning: the replication factor of topic copy is lower than in the backup; the cluster has 1 running broker, and kts reassign-partitions adds replicas later\n',
     exitCode: 0,
   });
   expect([valuesOf(await target.read('copy')), await target.waitForCommit('g', 'copy')]).toEqual([['a', 'b'], 1]);

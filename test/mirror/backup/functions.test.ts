@@ -30,3 +30,8 @@ it('restores a deleted cluster from a full and an incremental backup, and its co
   const { value: next } = await consumer[Symbol.asyncIterator]().next();
   expect(String(next?.value)).toBe('d1');
 });
+
+it('rejects an unknown or invalid option before it changes anything', async () => {
+  await expect(restore({ dryrun: true } as never)).rejects.toThrow(/dryrun.*dryRun/s);
+  await expect(backUp({ topics: 'orders' } as never)).rejects.toThrow('a list of names or regexes');
+});

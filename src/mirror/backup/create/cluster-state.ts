@@ -9,8 +9,6 @@ import { fetchOffsets, listGroups } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
-import { toKafkaError } from '../../../client/error-text.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
@@ -18,36 +16,12 @@ import { groupSelector } from '../../settings.ts';
 import { aclSelector } from '../../sync/acls.ts';
 import { valueIn, wantedConfigs } from '../../sync/configs.ts';
 import type { Run } from '../run.ts';
-import type { GroupEntry, Omission, TopicEntry } from '../store/manifest.ts';
+import type { GroupEntry, Manifest, Omission, TopicEntry } from '../store/manifest.ts';
 
 export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
   /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the policy is unknown. */
   readonly tombstoneMs: number | undefined;
-}
-
-/** Throws if a selected topic cannot be described, because a backup without the topic would look complete. */
-export async function listSourceTopics(
-  cluster: ClusterClient,
-  isSelected: (name: string) => boolean,
-  run: Run,
-): Promise<Map<string, TopicView>> {
-  const deadline = cluster.deadline();
-  for (let attempt = 0; ; attempt++) {
-    const { topics } = await cluster.refresh(null, { operation: 'listTopics' });
-    const views = topics
-      .flatMap(({ name }) => cluster.metadata.topic(name ?? '') ?? [])
-      .filter(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    const failed = views.find(({ name, errorCode }) => errorCode !== ErrorCode.NONE && isSelected(name));
-    if (failed === undefined) return new Map(views.map((view) => [view.name, view]));
-    const cause = toKafkaError(failed.errorCode);
-    if (!cause.retriable || deadline.passed) {
-      const hint = 'try again, or leave the topic out with --exclude-topic';
-      throw new KtsError(`cannot describe topic ${failed.name}: ${reasonOf(cause)}`, { hint, cause });
-    }
-    await cluster.pause(attempt, deadline);
-    run.throwIfStopped();
-  }
 }
 
 export class SourceState {
@@ -83,7 +57,7 @@ export class SourceState {
     return { name, id, replicationFactor, configs, localConfigs, partitionCount: partitions.length, tombstoneMs };
   }
 
-  async groups(topics: ReadonlySet<string>): Promise<GroupEntry[]> {
+  async groups(topics: ReadonlySet<string>, previous: Manifest | undefined): Promise<GroupEntry[]> {
     const cluster = this.#cluster;
     const { selection } = this.#run;
     if (selection.groups.length === 0) return [];
@@ -91,6 +65,17 @@ export class SourceState {
     const listing = await listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
     this.gaps.push(...listing.gaps);
     const selected = listing.found.filter(({ id }) => isSelected(id));
+    if (listing.gaps.length === 0) {
+      const ids = new Set(listing.found.map(({ id }) => id));
+      for (const pattern of this.#run.unmatchedGroups([...ids]))
+        this.#run.warn(`no group that the client may describe matches '${pattern}'`);
+      const gone = previous?.groups.flatMap(({ id }) => (isSelected(id) && !ids.has(id) ? [id] : [])) ?? [];
+      this.#run.warnOf(
+        gone,
+        'group',
+        (names) => `the cluster no longer lists ${names}; backup ${previous?.id} has the previous offsets`,
+      );
+    }
     const { share = [], others = [] } = Object.groupBy(selected, ({ type }) => (type === 'Share' ? 'share' : 'others'));
     const shareIds = share.map(({ id }) => id);
     this.#run.warnOf(shareIds, 'share group', (names) => `the offsets of ${names} are not backed up`);

@@ -11,7 +11,7 @@ import { Producer } from '../../../client/producer/producer.ts';
 import type { BulkResult } from '../../../client/producer/record.ts';
 import { batchSizeAt, nextOffsetAt } from '../../../protocol/batch/batch.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
-import { reasonOf } from '../../problems.ts';
+import { isDenied, reasonOf } from '../../problems.ts';
 import { findBounds, offsetIn } from '../../read-range.ts';
 import type { Run } from '../run.ts';
 import type { BackupDirectory } from '../store/directory.ts';
@@ -48,7 +48,9 @@ export async function writeRecords(
       failure =
         error === null
           ? new KtsError(`another producer has written to ${key}; stop it, and delete the topic`)
-          : new KtsError(`cannot write ${key}: ${reasonOf(error)}`, { cause: error });
+          : new KtsError(`cannot write ${key}: ${isDenied(error) ? 'allow Write on the topic' : reasonOf(error)}`, {
+              cause: error,
+            });
       producer.abort(failure);
     };
     const onForwarded = (partition: number, _: number, count: number): void => {

@@ -133,7 +133,9 @@ export class RestorePoint {
     const ended = [...this.#ended.intersection(topics)];
     if (this.#earlier !== undefined && ended.length > 0) {
       const after = `${timeText(this.#earlier.atMs)} are unknown`;
-      lines.push(`the records of ${named(ended, 'topic')} after ${after}, because backup ${id} does not continue them`);
+      lines.push(
+        `the records of ${named(ended, 'topic')} after ${after}, because backup ${id} no longer has these logs`,
+      );
     }
     const shortened = this.topics.filter((topic) => topics.has(topic.name) && this.#mayStartLate(topic));
     if (shortened.length > 0) {

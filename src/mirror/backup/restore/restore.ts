@@ -12,7 +12,7 @@ import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
 import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
-import { reasonOf } from '../../problems.ts';
+import { needing, reasonOf } from '../../problems.ts';
 import { named, Run } from '../run.ts';
 import { BackupDirectory } from '../store/directory.ts';
 import { explainingFileErrors, isFileError } from '../store/errors.ts';
@@ -42,7 +42,12 @@ async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: 
   const acls = point.acls();
   if (acls === undefined) throw lacks(point.newest, 'ACLs', '--acls');
   const names = new Map(topics.map(({ name, source }) => [source.name, name]));
-  return planAcls(acls, await describeAcls(cluster), names, run);
+  const present = await describeAcls(cluster).catch((cause: unknown) => {
+    if (!(cause instanceof KafkaError) || cause.retriable) throw cause;
+    const hint = 'nothing was changed; leave out --acls to restore the rest';
+    throw new KtsError(`cannot read the cluster's ACLs: ${reasonOf(cause)}`, { hint, exitCode: EXIT.refused, cause });
+  });
+  return planAcls(acls, present, names, run);
 }
 
 /** Returns a step that imports the schemas, and returns the number of new versions. */
@@ -66,6 +71,9 @@ function interruption(error: unknown, backup: number, untilMs: number | undefine
   return new KtsError(message, { hint, exitCode: EXIT.partial, cause: error });
 }
 
+const configuring = ({ name }: ScannedTopic, step: Promise<void>): Promise<void> =>
+  needing('target', `DescribeConfigs or AlterConfigs on ${name}`, step);
+
 async function writeTopics(
   cluster: ClusterClient,
   directory: BackupDirectory,
@@ -78,7 +86,7 @@ async function writeTopics(
     topics.map(({ name }) => name),
   );
   const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
-  await mapConcurrently(unfinished, (topic) => openForRecords(cluster, topic));
+  await mapConcurrently(unfinished, (topic) => configuring(topic, openForRecords(cluster, topic)));
   await writeRecords(cluster, directory, unfinished, run);
   await checkEndOffsets(cluster, topics);
 }
@@ -113,6 +121,8 @@ async function restoreFrom(
     await sendChanges(cluster, topicCreations(topics, isFinal), { validateOnly: true });
   checkRecords(topics, run);
   if ((options.untilMs ?? newest.atMs) < newest.atMs) {
+    if (topics.every(({ partitions }) => partitions.every(({ scan }) => scan.records === 0)))
+      run.warn(`the backup has no record up to ${timeText(options.untilMs as number)}; check --until`);
     const compacted = selected.filter(({ source }) => source.configs['cleanup.policy']?.includes('compact'));
     run.warnOf(
       compacted.map(({ name }) => name),
@@ -130,7 +140,7 @@ async function restoreFrom(
       await importSchemas?.(false);
       await writeTopics(cluster, directory, topics, run);
       failures = await groups.commit(topics);
-      await mapConcurrently(topics, (topic) => applyFinalConfigs(cluster, topic));
+      await mapConcurrently(topics, (topic) => configuring(topic, applyFinalConfigs(cluster, topic)));
       // ACLs come last, because they may revoke the permissions that the other steps need.
       for (const step of aclSteps) await sendChanges(cluster, step, { validateOnly: false });
     }

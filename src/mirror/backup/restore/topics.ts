@@ -12,7 +12,7 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { findBounds, firstRecord, offsetIn } from '../../read-range.ts';
 import { applyConfigs, type Configs, valueIn } from '../../sync/configs.ts';
-import { viewTopics } from '../../sync/topics.ts';
+import { viewTopics } from '../../view-topics.ts';
 import { named, type Run } from '../run.ts';
 import type { RestoreOptions } from '../types.ts';
 import { fingerprintOf } from './partition-scan.ts';
@@ -43,7 +43,7 @@ export async function inspectTopics(
   const existing = topics.filter(({ name }) => views.has(name));
   if (existing.length > 0 && !options.resume) {
     const names = existing.map(({ name }) => name);
-    const hint = `${ELSEWHERE}, delete what is in the way, or continue an interrupted restore with --resume`;
+    const hint = `${ELSEWHERE}, delete the existing topics, or continue an interrupted restore with --resume`;
     throw refusal(`the cluster already has ${named(names, 'topic')}`, hint);
   }
   const places = existing.flatMap(({ name, source }) => {
@@ -74,7 +74,7 @@ export async function inspectTopics(
     reduced.map(({ name }) => name),
     'topic',
     (names) =>
-      `the replication factor of ${names} is lower than in the backup; the cluster has ${counted(brokers, 'broker')}`,
+      `the replication factor of ${names} is lower than in the backup; the cluster has ${counted(brokers, 'running broker')}, and kts reassign-partitions adds replicas later`,
   );
   for (const [key, owners] of dropped)
     run.warnOf(owners, 'topic', (names) => `${key} of ${names} may not suit this cluster, and is not restored`);

@@ -8,6 +8,7 @@ import { backUp as backUpCluster, listBackups } from '../../../../src/entry/clie
 import { BackupDirectory } from '../../../../src/mirror/backup/store/directory.ts';
 import { type PartitionEntry, seal } from '../../../../src/mirror/backup/store/manifest.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
+import { runTool } from '../../../support/run-tool.ts';
 import { backups } from '../support/backups.ts';
 
 const { source, target, directory, fileOf, backUp, restore, deleteRecords, deleteTopic, corrupt } = await backups();
@@ -233,4 +234,15 @@ it('makes a full backup when the last one is old enough', async () => {
   await backUp();
   expect(await backUp({ fullEveryMs: 3_600_000 })).toMatchObject({ id: 2, full: 1 });
   expect(await backUp({ fullEveryMs: 0 })).toMatchObject({ id: 3, full: 3, records: 1 });
+});
+
+it('warns of a group that is gone, and of a group pattern that matches nothing', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] } });
+  await source.commit('billing', 1);
+  await backUp();
+  await runTool(['consumer-groups', '--delete', '--group', 'billing', '-b', source.cluster.bootstrapServers]);
+  expect((await backUp({ groups: ['bill.*'] })).warnings).toEqual([
+    "no group that the client may describe matches 'bill.*'",
+    'the cluster no longer lists group billing; backup 1 has the previous offsets',
+  ]);
 });

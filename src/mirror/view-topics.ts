@@ -1,0 +1,36 @@
+/** Lists a cluster's topics with their partitions, without mistaking a topic that has an error for a deleted one. */
+import { KtsError } from '../base/kts-error.ts';
+import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { TopicView } from '../client/cluster/metadata.ts';
+import { toKafkaError } from '../client/error-text.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { reasonOf } from './problems.ts';
+
+/** Throws if a required topic cannot be described. Other topics with an error are left out. */
+export async function viewTopics(
+  cluster: ClusterClient,
+  isRequired: (name: string) => boolean = () => false,
+  beforeRetry?: () => void,
+): Promise<Map<string, TopicView>> {
+  const deadline = cluster.deadline();
+  for (let attempt = 0; ; attempt++) {
+    const { topics } = await cluster.refresh(null, { operation: 'listTopics' });
+    const failed = topics.find(
+      ({ name, errorCode }) =>
+        errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isRequired(name ?? ''),
+    );
+    if (failed === undefined) {
+      const listed = topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+      return new Map(
+        listed.flatMap(({ name }) => cluster.metadata.topic(name ?? '') ?? []).map((view) => [view.name, view]),
+      );
+    }
+    const cause = toKafkaError(failed.errorCode);
+    if (!cause.retriable || deadline.passed) {
+      const hint = 'try again, or leave the topic out with --exclude-topic';
+      throw new KtsError(`cannot describe topic ${failed.name}: ${reasonOf(cause)}`, { hint, cause });
+    }
+    await cluster.pause(attempt, deadline);
+    beforeRetry?.();
+  }
+}
