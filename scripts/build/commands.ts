@@ -69,10 +69,10 @@ function buildQuickGroup(group: string, names: readonly string[], allPages: Page
     load: (id) => sources.get(id),
   };
   const withoutCommands = (table: string) => table.replace(/import\('\.\/([\w-]+)\/command\.ts'\)/g, NOT_BUNDLED);
-  // Only a command line without a known command needs these, and bin/kts.js gives it to the bundle of all commands.
+  // Only other commands, or a command line without a known one, need these.
   const withoutOverview = (start: string) =>
     start.replace(
-      /import\('[^']*\/(all-options|installed|show-help|suggest-command|java-programs)\.ts'\)/g,
+      /import\('[^']*\/(all-options|installed|show-help|suggest-command|java-programs|small-heap)\.ts'\)/g,
       NOT_BUNDLED,
     );
   const trim = (text: string, file: string) => (file === entryFile('start') ? withoutOverview(text) : text);

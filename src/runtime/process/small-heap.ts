@@ -2,10 +2,11 @@
 import process from 'node:process';
 import v8 from 'node:v8';
 
-/** By default the young generation grows to 64 MB, and the old one to four times its live data. */
-const FLAGS = ['--semi-space-growth-factor=1', '--heap-growing-percent=50'];
-
+/**
+ * By default the old generation grows to four times its live data before it is collected. The young generation is left
+ * alone, because a small one halves the rate of a mirror.
+ */
 export function keepHeapSmall(): void {
-  if (process.versions['bun'] !== undefined || process.versions['deno'] !== undefined) return;
-  for (const flag of FLAGS) v8.setFlagsFromString(flag);
+  if (process.versions['bun'] === undefined && process.versions['deno'] === undefined)
+    v8.setFlagsFromString('--heap-growing-percent=30');
 }
