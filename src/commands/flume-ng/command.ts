@@ -1,12 +1,13 @@
 /** `kts flume-ng agent`: runs a Flume agent file until it is stopped, and restarts the agent when the file changes. */
 import { dirname, resolve } from 'node:path';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { causeText, createLogger, type Logger } from '../../base/logger.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
 import { printable } from '../../base/printable.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';
 import { Command, type StopReason } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { asCommandError, oneLineFailure } from '../../console/one-line-failure.ts';
+import { serviceLogger } from '../../console/service-logger.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { versionText } from '../../console/version-text.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -61,9 +62,7 @@ export default class FlumeNg extends Command<void> {
         for (const flow of (await plan(this.#read(path))).flows) this.print(printable(describeFlow(flow)));
       else await this.#runAgent(path, host, plan);
     } catch (error) {
-      // The message for the shim is derived from a CommandError, which keeps the hint.
-      if (!(error instanceof KtsError) || error instanceof CommandError) throw error;
-      throw new CommandError(error.message, { stage: 'run', hint: error.hint, exitCode: error.exitCode });
+      throw asCommandError(error);
     }
   }
 
@@ -84,19 +83,8 @@ export default class FlumeNg extends Command<void> {
       ...{ runtime, env, workingDirectory, homeDirectory, hostname },
       systemProperties: properties,
       moduleDirectories: [...new Set([dirname(path), ...conf])],
-      log: this.#logger(),
+      log: serviceLogger(this.context, 'flume', this.options.has('dry-run')),
     };
-  }
-
-  /** A running agent logs to stdout, as Flume does. With --dry-run, stdout is reserved for the result. */
-  #logger(): Logger {
-    const { output, runtime } = this.context;
-    const write = (line: string): void => {
-      if (this.options.has('dry-run')) output.err(line);
-      else output.out(line);
-      output.flush();
-    };
-    return createLogger({ name: 'flume', nowMs: () => runtime.clock.nowMs(), write });
   }
 
   #read(path: string): Buffer {

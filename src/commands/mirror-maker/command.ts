@@ -1,16 +1,16 @@
 /** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
 import { join } from 'node:path';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { createLogger, type Logger } from '../../base/logger.ts';
+import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { usageError } from '../../console/command-error.ts';
 import { withProviders } from '../../console/connection/target.ts';
 import { logDirectory } from '../../console/data-directory.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import { MIRROR_MAKER_CLASS } from '../../console/java-classes.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { asCommandError, oneLineFailure } from '../../console/one-line-failure.ts';
+import { serviceLogger } from '../../console/service-logger.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../mirror/mirror-maker/plan.ts';
 import { targetTopicOf } from '../../mirror/mirror-maker/policy.ts';
@@ -42,9 +42,7 @@ export default class MirrorMaker extends Command<void> {
     try {
       await reportingStart(this.context.env, NAME, (onStarted) => this.#run(onStarted));
     } catch (error) {
-      // The message for the shim is derived from a CommandError, which keeps the hint.
-      if (!(error instanceof KtsError) || error instanceof CommandError) throw error;
-      throw new CommandError(error.message, { stage: 'run', hint: error.hint, exitCode: error.exitCode });
+      throw asCommandError(error);
     }
   }
 
@@ -55,7 +53,7 @@ export default class MirrorMaker extends Command<void> {
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'give only one properties file');
     const plan = this.#selected(planMirrorMaker(await withProviders(context, await readPropertiesFile(context, path))));
     if (options.has('daemon') && !options.has('dry-run')) return this.#background(path);
-    const log = this.#logger();
+    const log = serviceLogger(this.context, 'mirror', this.options.has('dry-run'));
     for (const warning of plan.warnings) log.warn(warning);
     using flows = await Flows.open(context, plan, log, {
       appends: options.has('append'),
@@ -90,17 +88,6 @@ export default class MirrorMaker extends Command<void> {
       heartbeats,
       warnings: [...plan.warnings, `${problem}, so only heartbeats are written; ${hint}`],
     };
-  }
-
-  /** It logs to stdout, as MirrorMaker does. With --dry-run, stdout is reserved for the result. */
-  #logger(): Logger {
-    const { output, runtime } = this.context;
-    const write = (line: string): void => {
-      if (this.options.has('dry-run')) output.err(line);
-      else output.out(line);
-      output.flush();
-    };
-    return createLogger({ name: 'mirror', nowMs: () => runtime.clock.nowMs(), write });
   }
 
   /** Runs this command again as a detached process. */

@@ -4,7 +4,7 @@ import v8 from 'node:v8';
 
 /**
  * By default the old generation grows to four times its live data before it is collected. The young generation is left
- * alone, because a small one halves the rate of a mirror.
+ * alone, because a small one costs a mirror a third more CPU time.
  */
 export function keepHeapSmall(): void {
   if (process.versions['bun'] === undefined && process.versions['deno'] === undefined)
