@@ -5,7 +5,17 @@ import { KtsError } from '../base/kts-error.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { describeValue } from '../client/describe-value.ts';
 import { checkFields } from '../client/options/check-options.ts';
-import { callable, checkList, custom, flag, listOf, type OptionTable, text, whole } from '../client/options/option.ts';
+import {
+  abortSignal,
+  callable,
+  checkList,
+  custom,
+  flag,
+  listOf,
+  type OptionTable,
+  text,
+  whole,
+} from '../client/options/option.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { emitWarning } from '../runtime/process/warnings.ts';
 import { pause } from '../runtime/scheduling/deadline.ts';
@@ -23,19 +33,17 @@ import { mirrorStatus } from './inspect/status.ts';
 import { type SourceOffset, type Translation, translateOffsets } from './inspect/translate.ts';
 import { verifyMirror } from './inspect/verify.ts';
 import { Mirror } from './mirror.ts';
-import { reasonOf } from './problems.ts';
+import { reasonOf, WARNING } from './problems.ts';
 import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions } from './settings.ts';
 import { StateReader } from './state/state-topic.ts';
 
 const DEFAULT_NAME = 'default';
-const WARNING = 'warning: ';
 /** How often a running mirror is checked for closed clients. */
 const CHECK_MS = 100;
 
 const isName = (value: unknown) => typeof value === 'string' && value !== '';
 const isRegistry = (value: unknown) => isName(isObject(value) ? value['url'] : value);
 const PATTERNS = listOf('a list of names or regexes, as strings', isName);
-const SIGNAL = custom('an AbortSignal', (value) => value instanceof AbortSignal);
 
 const NAME_OPTIONS: OptionTable<MirrorNameOptions> = { name: text() };
 const START_OPTIONS: OptionTable<StartMirrorOptions> = {
@@ -60,14 +68,14 @@ const START_OPTIONS: OptionTable<StartMirrorOptions> = {
   ),
   append: flag(),
   resume: flag(),
-  signal: SIGNAL,
+  signal: abortSignal(),
   log: callable('(line) => console.log(line)'),
 };
 const CUTOVER_OPTIONS: OptionTable<CutOverMirrorOptions> = {
   ...NAME_OPTIONS,
   quietMs: whole(0),
   timeoutMs: whole(1),
-  signal: SIGNAL,
+  signal: abortSignal(),
   onWaiting: callable('(reason) => console.log(reason)'),
 };
 

@@ -13,6 +13,9 @@ export interface Problem {
   readonly text: string;
 }
 
+/** Starts the reported lines that are not mere changes. */
+export const WARNING = 'warning: ';
+
 export const blocked = (text: string): Problem => ({ kind: 'blocked', text });
 export const note = (text: string): Problem => ({ kind: 'note', text });
 
@@ -55,6 +58,6 @@ export class Problems {
   set(step: string, problems: readonly Problem[]): void {
     const known = new Set(this.#byStep.get(step)?.map(({ text }) => text));
     this.#byStep.set(step, problems);
-    for (const { text } of problems) if (!known.has(text)) this.#report(`warning: ${text}`);
+    for (const { text } of problems) if (!known.has(text)) this.#report(`${WARNING}${text}`);
   }
 }

@@ -57,6 +57,10 @@ export function custom(expected: string, accepts: (value: unknown) => boolean, .
   return option(expected, accepts, aliases);
 }
 
+export function abortSignal(): Option {
+  return custom('an AbortSignal', (value) => value instanceof AbortSignal);
+}
+
 export function listOf(expected: string, accepts: (entry: unknown) => boolean, ...aliases: string[]): Option {
   return option(expected, (value) => Array.isArray(value) && value.every(accepts), aliases);
 }

@@ -4,26 +4,25 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { CommandContext, StopReason } from '../../console/command.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { type ProducerPlan, producerPlan } from '../../console/producer/producer-settings.ts';
 import { FlowRunner } from '../../mirror/mirror-maker/flow-runner.ts';
 import { emitHeartbeats } from '../../mirror/mirror-maker/heartbeats.ts';
 import type { MirrorMakerPlan } from '../../mirror/mirror-maker/plan.ts';
-import { reasonOf } from '../../mirror/problems.ts';
+import { reasonOf, WARNING } from '../../mirror/problems.ts';
 import type { MirrorOptions } from '../../mirror/settings.ts';
-import { pause } from '../../runtime/scheduling/deadline.ts';
 import { metricsText } from '../mirror-metrics.ts';
 
 /** How long a stop waits for the last commits. */
 const STOP_MS = 5_000;
-const WARNING = 'warning: ';
 
 function labelled(label: string, error: unknown): unknown {
   if (!(error instanceof KtsError)) return error;
   return new KtsError(`${label}: ${error.message}`, {
     hint: error.exitCode === EXIT.unreachable ? 'check the bootstrap.servers of both clusters in the file' : error.hint,
-    exitCode: error.exitCode ?? EXIT.failed,
+    exitCode: error.exitCode,
     cause: error,
   });
 }
@@ -137,12 +136,11 @@ export class Flows {
     if (running.length === 0) onStarted();
     await (running.length === 0 ? stopped : Promise.race([stopped, Promise.all(running)]));
     for (const runner of this.#runners.values()) runner.stop();
-    const inSession = () => [...this.#runners].flatMap(([label, { mirror }]) => (mirror.session ? [label] : []));
-    const copying = inSession();
-    const last = [...this.#runners.keys()].map((label, at) => copying.includes(label) && running[at]);
-    await Promise.race([Promise.all(last), pause(this.#context.runtime, STOP_MS, { unref: true })]);
-    for (const label of inSession())
-      this.#log.warn(`${label}: the target does not respond, so the last records stay uncommitted`);
+    const runners = [...this.#runners.values()];
+    const committing = running.filter((_, at) => runners[at]?.mirror.session !== undefined);
+    await waitAtMost(this.#context.runtime.timers, STOP_MS, Promise.all(committing));
+    for (const [label, { mirror }] of this.#runners)
+      if (mirror.session) this.#log.warn(`${label}: the target does not respond, so the last records stay uncommitted`);
     release();
     await metrics?.close();
     if (errors.length > 0) throw errors[0];

@@ -2,7 +2,16 @@
 import { requireOption } from '../../admin/option-checks.ts';
 import { isObject } from '../../base/is-object.ts';
 import { checkFields } from '../../client/options/check-options.ts';
-import { callable, custom, flag, listOf, type OptionTable, text, whole } from '../../client/options/option.ts';
+import {
+  abortSignal,
+  callable,
+  custom,
+  flag,
+  listOf,
+  type OptionTable,
+  text,
+  whole,
+} from '../../client/options/option.ts';
 import type { BackupOptions, BackupRunOptions, PruneOptions, RestoreOptions } from './types.ts';
 
 const isText = (value: unknown): boolean => typeof value === 'string';
@@ -18,7 +27,7 @@ const SHARED: OptionTable<BackupRunOptions> = {
   ...{
     acls: flag(),
     schemaRegistry: text(),
-    signal: custom('an AbortSignal', (value) => value instanceof AbortSignal),
+    signal: abortSignal(),
   },
   onWarning: callable('(line) => console.error(line)'),
   onProgress: callable('(records) => console.log(records)'),

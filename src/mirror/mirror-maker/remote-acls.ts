@@ -4,13 +4,12 @@
  * ACLs would allow more without it. No ACL reaches beyond the copies.
  */
 import type { Acl } from '../../client/admin/acls.ts';
+import { coversTopic } from '../covers-topic.ts';
 import { type ReplicationPolicy, targetTopicOf } from './policy.ts';
 
 type Operation = Acl['entry']['operation'];
 
 const isBroad = ({ resource }: Acl): boolean => resource.pattern !== 'LITERAL' || resource.name === '*';
-const covers = ({ resource }: Acl, topic: string): boolean =>
-  resource.pattern !== 'PREFIXED' || topic.startsWith(resource.name);
 
 /** A denial of all operations would also lock out the mirror, so it is narrowed to those that are allowed or implied. */
 function deniedOperations(denied: Operation, allowed: Operation): Operation[] {
@@ -39,7 +38,7 @@ export function remoteAcls(
     const denials = broadDenials
       .filter(
         (denial) =>
-          covers(denial, name) &&
+          coversTopic(denial, name) &&
           (denial.entry.principal === entry.principal || [denial.entry.principal, entry.principal].includes('User:*')),
       )
       .flatMap((denial) =>

@@ -1,14 +1,12 @@
 /** Finds out whether MirrorMaker has stopped, and how far it had copied. */
-import { listFromCoordinators } from '../../admin/completeness/coordinator-listing.ts';
 import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { describeTopicIfExists } from '../../admin/records/copy/target.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
-import { listGroups } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey } from '../../client/offsets.ts';
+import { hasMembers, listGroupStates } from '../list-groups.ts';
 import { findBounds, offsetIn, readRange } from '../read-range.ts';
-import { hasMembers } from '../sync/groups.ts';
 import type { Flow } from './flow.ts';
 import { nextOffsetIn, placeIn } from './records.ts';
 
@@ -20,9 +18,7 @@ export async function isMirrorMakerRunning(
   { workerGroup }: Flow,
   needsCertainty: boolean,
 ): Promise<boolean> {
-  const { found, gaps } = await listFromCoordinators(target, 'groups', {}, (silence) =>
-    listGroups(target, { states: [] }, silence),
-  );
+  const { found, gaps } = await listGroupStates(target);
   const group = found.find(({ id }) => id === workerGroup);
   if (group === undefined && needsCertainty && gaps[0] !== undefined) throw gapError(gaps[0]);
   return group !== undefined && hasMembers(group);

@@ -3,20 +3,13 @@
  * mirror skips it, and the coordinator rejects a commit from outside. Each commit is recorded in the state first, so that
  * the mirror can tell its own offsets from those that somebody else has committed in the target.
  */
-import { listFromCoordinators } from '../../admin/completeness/coordinator-listing.ts';
 import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
-import {
-  type CommittedOffset,
-  commitOffsets,
-  fetchOffsets,
-  type ListedGroup,
-  listGroups,
-} from '../../client/admin/groups.ts';
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { type CommittedOffset, commitOffsets, fetchOffsets, type ListedGroup } from '../../client/admin/groups.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { hasMembers, listGroupStates } from '../list-groups.ts';
 import { findInherited } from '../mirror-maker/inherited-offsets.ts';
 import type { Checkpoint } from '../mirror-maker/records.ts';
 import { blocked, isDenied, needing, note, type Problem, reasonOf } from '../problems.ts';
@@ -82,8 +75,6 @@ export function planGroup(
   return { commits, synced, own };
 }
 
-export const hasMembers = ({ state }: ListedGroup): boolean => !['', 'Empty', 'Dead'].includes(state);
-
 export class GroupSync {
   /** The number of groups that were in step after the last pass. */
   inStep = 0;
@@ -113,9 +104,8 @@ export class GroupSync {
   }
 
   async sync(): Promise<Problem[]> {
-    const list = (cluster: ClusterClient) =>
-      listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, { states: [] }, silence));
-    const [sources, targets] = await Promise.all([list(this.#options.source), list(this.#options.target)]);
+    const { source, target } = this.#options;
+    const [sources, targets] = await Promise.all([listGroupStates(source), listGroupStates(target)]);
     const problems = sources.gaps
       .slice(0, 1)
       .map((gap) => blocked(`groups of the source may be missing: ${reasonOf(gapError(gap))}`));

@@ -1,14 +1,11 @@
 /** Plans the ACLs of a restore. A topic's new name must not lift a denial, or allow more without a warning. */
 import { aclSubject, type Change } from '../../../admin/apply/plan.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
+import { coversTopic } from '../../covers-topic.ts';
 import { aclSelector } from '../../sync/acls.ts';
 import type { Run } from '../run.ts';
 
 const isDenial = ({ entry }: Acl): boolean => entry.permission === 'DENY';
-
-function covers({ resource: { type, name, pattern } }: Acl, topic: string): boolean {
-  return type === 'TOPIC' && (pattern === 'PREFIXED' ? topic.startsWith(name) : name === '*' || name === topic);
-}
 
 function creationOf(acl: Acl): Change {
   return { type: 'createAcl', action: 'create', subject: aclSubject(acl), acl, settings: [] };
@@ -31,7 +28,7 @@ export function planAcls(
   const wanted = acls.flatMap((acl): Acl[] => {
     const { type, name, pattern } = acl.resource;
     if (isDenial(acl)) {
-      const escaping = renames.filter(([from, to]) => covers(acl, from) && !covers(acl, to));
+      const escaping = renames.filter(([from, to]) => coversTopic(acl, from) && !coversTopic(acl, to));
       return [acl, ...escaping.map(([, to]) => forTopic(acl, to))];
     }
     if (type === 'TOPIC' && pattern === 'LITERAL') {
@@ -42,7 +39,9 @@ export function planAcls(
     return isSelected(acl) ? [acl] : [];
   });
   const prefixes = wanted.filter((acl) => !isDenial(acl) && acl.resource.pattern === 'PREFIXED');
-  const exposed = renames.filter(([from, to]) => prefixes.some((acl) => covers(acl, to) && !covers(acl, from)));
+  const exposed = renames.filter(([from, to]) =>
+    prefixes.some((acl) => coversTopic(acl, to) && !coversTopic(acl, from)),
+  );
   run.warnOf(
     exposed.map(([, to]) => to),
     'topic',
