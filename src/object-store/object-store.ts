@@ -1,0 +1,57 @@
+/**
+ * The interface of a store for immutable objects, such as an S3 bucket or a directory. The simulator implements it too.
+ *
+ * Invariants: an object is visible completely or not at all, and no method blocks the event loop. Every method ends in
+ * bounded time, after its own retries, and rejects only with an ObjectStoreError or with the error of its source.
+ */
+
+/** The content of an object that is read in parts while it is uploaded. A part may be read more than once. */
+export interface ObjectSource {
+  readonly size: number;
+  /** Fills `target` with the bytes from `position` on. A rejection aborts the upload. */
+  read(target: Uint8Array, position: number): Promise<void>;
+}
+
+export interface StoredObject {
+  readonly key: string;
+  readonly size: number;
+}
+
+/** Keys are relative to the store's location, and use `/` as their separator. */
+export interface ObjectStore {
+  /** The store's URL for messages. It holds no secret. */
+  readonly location: string;
+  /** Creates or replaces an object. Resolves once the store has durably stored exactly these bytes. */
+  put(key: string, content: ObjectSource | Uint8Array): Promise<void>;
+  /** Fills `target` with the object's bytes from `position` on. An object that ends earlier is `corrupt`. */
+  read(key: string, target: Uint8Array, position: number): Promise<void>;
+  /** Returns a whole object. One that is larger than `maxBytes` is `corrupt`. */
+  get(key: string, maxBytes: number): Promise<Buffer>;
+  sizeOf(key: string): Promise<number>;
+  /** Lists the objects whose keys start with `prefix`, in the order of their keys. Pages are requested on demand. */
+  list(prefix: string): AsyncIterable<StoredObject>;
+  /** A missing object is not an error. */
+  remove(key: string): Promise<void>;
+  /** Removes what interrupted calls of `put`, in any process, have left behind for keys that start with `prefix`. */
+  abortUploads(prefix: string): Promise<void>;
+  /** Rejects the calls in flight and all later ones, and releases connections. */
+  close(): void;
+}
+
+/**
+ * `missing`: the object does not exist. `corrupt`: it does not have the expected size or checksum. `rejected`: the
+ * store will fail the same way until an operator acts, for example because of a missing bucket or a denied request.
+ * `unavailable`: any other failure, which may pass.
+ */
+export type StoreFailure = 'missing' | 'corrupt' | 'rejected' | 'unavailable';
+
+/** The message is one line that names the object or the store, and holds no secret. */
+export class ObjectStoreError extends Error {
+  override readonly name = 'ObjectStoreError';
+  readonly failure: StoreFailure;
+
+  constructor(failure: StoreFailure, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.failure = failure;
+  }
+}
