@@ -1,5 +1,5 @@
 /** The built-in partitioners. They differ only in the hash of the key. */
-import { murmur2 } from '../../client/producer/partitioner.ts';
+import { murmur2 } from '../../base/murmur2.ts';
 import { nodeRandom } from '../../runtime/node/node-time.ts';
 import type { ICustomPartitioner } from '../types/producer.ts';
 

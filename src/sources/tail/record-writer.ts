@@ -4,12 +4,12 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import { murmur2 } from '../../base/murmur2.ts';
 import type { Newlines } from '../../base/newlines.ts';
 import { ignoreRejection } from '../../client/ignore-rejection.ts';
 import type { NewRecord } from '../../client/producer/accumulator.ts';
 import { batchSizeBound, type EncodedHeader } from '../../client/producer/batch-writer.ts';
 import { encodeHeaders } from '../../client/producer/headers.ts';
-import { murmur2 } from '../../client/producer/partitioner.ts';
 import { ScratchBuffers } from '../../client/producer/scratch-buffers.ts';
 import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import type { Group } from './file-groups.ts';

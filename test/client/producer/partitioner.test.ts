@@ -1,6 +1,7 @@
 /** Keys go where the Java client sends them. */
 import { describe, expect, it } from 'vitest';
-import { murmur2, partitionForKey } from '../../../src/client/producer/partitioner.ts';
+import { murmur2 } from '../../../src/base/murmur2.ts';
+import { partitionForKey } from '../../../src/client/producer/partitioner.ts';
 
 describe('murmur2', () => {
   // From Kafka's own UtilsTest.
