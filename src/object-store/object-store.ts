@@ -34,6 +34,8 @@ export interface ObjectStore {
   remove(key: string): Promise<void>;
   /** Removes what interrupted calls of `put`, in any process, have left behind for keys that start with `prefix`. */
   abortUploads(prefix: string): Promise<void>;
+  /** Creates the store itself if that is safe without an operator. Only `checkStore` calls it. */
+  prepare?(): Promise<void>;
   /** Rejects the calls in flight and all later ones, and releases connections. */
   close(): void;
 }

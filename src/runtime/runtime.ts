@@ -147,6 +147,20 @@ export interface FileSystem {
  */
 export type OpenMode = 'r' | 'rw' | 'create' | 'new';
 
+/** File system calls that never block the event loop, for a mount that may be slow or hang, such as NFS. */
+export interface PooledFileCalls {
+  open(path: string, mode: OpenMode): Promise<FileHandle>;
+  stat(path: string): Promise<Pick<FileStat, 'size' | 'isDirectory'> | null>;
+  list(directory: string): Promise<string[]>;
+  rename(from: string, to: string): Promise<void>;
+  /** Removes a file, but never a directory. */
+  unlink(path: string): Promise<void>;
+  /** Creates only the last component of the path. May reject with EEXIST. */
+  makeDirectory(path: string): Promise<void>;
+  /** Rejects unless the directory is empty. */
+  removeDirectory(path: string): Promise<void>;
+}
+
 /** File system access. Methods throw Node's system errors, with a `code` such as ENOENT, ENOSPC or EIO. */
 export interface Files {
   openSync(path: string, mode: OpenMode): FileHandle;
@@ -179,6 +193,8 @@ export interface Files {
    * thread pool for other disks still complete.
    */
   addDisk?(directory: string): () => void;
+  /** Absent if the files are simulated or wrapped, in which case the caller uses the synchronous methods. */
+  pooledCalls?(): PooledFileCalls;
   chmodSync(path: string, mode: number): void;
   /** Whether the paths are real files on Windows, where access control lists apply instead of modes. */
   hasAccessLists?(): boolean;

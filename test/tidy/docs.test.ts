@@ -90,7 +90,7 @@ it('draws the imports that the code has', () => {
     .trim()
     .split('\n')
     .flatMap((line) => {
-      const [sources = [], targets = []] = line.split(/(?:-- ".*" )?-->/).map((side) => side.match(/\w+/g) ?? []);
+      const [sources = [], targets = []] = line.split(/(?:-- ".*" )?-->/).map((side) => side.match(/[\w-]+/g) ?? []);
       return sources.flatMap((from) => targets.map((to) => ({ from, to })));
     });
   const leadsTo = (start: string, end: string): boolean =>

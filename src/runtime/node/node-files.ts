@@ -15,6 +15,7 @@ import type {
   FileStat,
   Files,
   OpenMode,
+  PooledFileCalls,
   ThreadedWrite,
   WriteRequest,
 } from '../runtime.ts';
@@ -293,7 +294,33 @@ function reportedOpenFileLimit(): unknown {
   }
 }
 
+function pooledCalls(): PooledFileCalls {
+  const inPool =
+    <Rest extends unknown[], T>(call: (path: string, ...rest: Rest) => Promise<T>) =>
+    (path: string, ...rest: Rest) =>
+      callOnDisk(path, () => call(path, ...rest), null);
+  const open = (path: string, mode: OpenMode) =>
+    new Promise<FileHandle>((resolve, reject) => {
+      fs.open(path, FLAGS[mode], 0o644, (error, fd) => (error ? reject(error) : resolve(new NodeFileHandle(path, fd))));
+    });
+  const stat = (path: string) =>
+    fs.promises.stat(path).then(
+      (found) => ({ size: found.size, isDirectory: found.isDirectory() }),
+      (error) => (isMissing(error) ? null : Promise.reject(error)),
+    );
+  return {
+    open: inPool(open),
+    stat: inPool(stat),
+    list: inPool((path) => fs.promises.readdir(path)),
+    rename: inPool(fs.promises.rename),
+    unlink: inPool(fs.promises.unlink),
+    makeDirectory: inPool((path) => fs.promises.mkdir(path)),
+    removeDirectory: inPool(fs.promises.rmdir),
+  };
+}
+
 class NodeFiles implements Files {
+  readonly pooledCalls = pooledCalls;
   readonly fileSystemOf = fileSystemOf;
   readonly addDisk = addDisk;
   #openFileLimit: number | null | undefined;

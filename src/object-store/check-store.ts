@@ -1,0 +1,41 @@
+/** Checks that a store does everything that its users rely on, before any data depends on it. */
+import type { Random } from '../runtime/runtime.ts';
+import { type ObjectStore, ObjectStoreError } from './object-store.ts';
+
+const PROBE_BYTES = 64;
+const RANGE_START = 16;
+const RANGE_END = 48;
+
+/** Writes, reads, lists and removes a probe object. Rejects with an ObjectStoreError that says what to do. */
+export async function checkStore(store: ObjectStore, random: Random): Promise<void> {
+  // Each probe has its own key, because the nodes of a cluster may start at the same time.
+  const key = `.kts-probe-${Buffer.from(random.bytes(8)).toString('hex')}`;
+  await store.prepare?.();
+  const content = random.bytes(PROBE_BYTES);
+  await store.put(key, content);
+  try {
+    await checkProbe(store, key, content);
+  } catch (error) {
+    await store.remove(key).catch(() => {});
+    const isLost = error instanceof ObjectStoreError && error.failure === 'missing';
+    throw isLost ? unsuitable(store, 'does not have an object that was just written') : error;
+  }
+  await store.remove(key);
+}
+
+async function checkProbe(store: ObjectStore, key: string, content: Uint8Array): Promise<void> {
+  const range = Buffer.alloc(RANGE_END - RANGE_START);
+  await store.read(key, range, RANGE_START);
+  if (!range.equals(content.subarray(RANGE_START, RANGE_END))) {
+    throw unsuitable(store, 'returned other bytes than were written');
+  }
+  let isListed = false;
+  for await (const object of store.list(key)) isListed ||= object.key === key && object.size === PROBE_BYTES;
+  if (!isListed) throw unsuitable(store, 'does not list an object that was just written');
+  // Needs a permission of its own, whose absence would otherwise show only after a crash.
+  await store.abortUploads(key);
+}
+
+function unsuitable({ location }: ObjectStore, problem: string): ObjectStoreError {
+  return new ObjectStoreError('rejected', `${location} ${problem}; use a store with read-after-write consistency`);
+}
