@@ -13,6 +13,7 @@ import {
   type KtsBrokerValues,
   METRICS_HOST,
   METRICS_PORT,
+  REMOTE_STORAGE_URL,
   STALL_TIMEOUT,
 } from './keys/kts-keys.ts';
 import {
@@ -204,6 +205,11 @@ export class BrokerConfig extends KeyedValues {
   get metricsAddress(): { readonly host: string; readonly port: number } | null {
     const port = this[METRICS_PORT];
     return port < 0 ? null : { host: this[METRICS_HOST], port };
+  }
+
+  /** Whether tiered storage (KIP-405) is enabled. A controller then accepts tiered topics, and a broker needs a store. */
+  get hasRemoteStorage(): boolean {
+    return this['remote.log.storage.system.enable'] || this[REMOTE_STORAGE_URL] !== null;
   }
 
   get controlledShutdownEnable(): boolean {

@@ -14,6 +14,7 @@ import { isIneffective } from './keys/ineffective-keys.ts';
 import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
 import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
 import { isSecretKey } from './keys/secret-keys.ts';
+import { pluginKey } from './keys/tiered-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
 import { unsupportedRestriction } from './rules/access-restrictions.ts';
 import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
@@ -29,7 +30,7 @@ export interface ConfigReport {
 }
 
 /** The prefixes of plugin settings, which are not reported as unknown. */
-const PLUGIN_PREFIX = /^(rlmm\.config\.|rsm\.config\.|config\.providers\.|metric\.reporters\.|kafka\.metrics\.)/;
+const PLUGIN_PREFIX = /^(config\.providers\.|metric\.reporters\.|kafka\.metrics\.)/;
 
 /** Keys that Kafka's authorizer reads although KafkaConfig does not define them. */
 export const AUTHORIZER_KEYS = new Set(['super.users', 'allow.everyone.if.no.acl.found']);
@@ -48,6 +49,7 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
   const warnings = [...literalValues(known), ...config.values.repeatedEntries()];
   for (const name of [...config.values.given.keys()].filter((key) => explicit.has(key)).sort()) {
     const row = brokerKey(name);
+    const plugin = pluginKey(name, config);
     if (row !== undefined) {
       const text = config.values.given.get(name) as string;
       // An unsupported restriction stops the start, so it needs no warning.
@@ -57,6 +59,11 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
       if (config['authorizer.class.name'] === '') withoutEffect.push(name);
     } else if (KEYS_BEFORE_KAFKA_4.test(name)) {
       warnings.push(`${name} is ignored: it was removed in Kafka 4 together with ZooKeeper`);
+    } else if (plugin !== undefined) {
+      // A controller may share its file with the brokers. An unknown key of the storage plugin stops a broker's start.
+      if (!config.isBroker) continue;
+      if (!config.hasRemoteStorage || plugin.use === 'ignored') withoutEffect.push(name);
+      else if (plugin.use === 'unknown' && plugin.plugin === 'metadata') unknown.push({ name, nearest: undefined });
     } else if (!PLUGIN_PREFIX.test(name)) {
       unknown.push({ name, nearest: nearestKey(name) });
     }

@@ -39,6 +39,20 @@ export interface TopicConfig {
   readonly compressionGzipLevel: number;
   readonly compressionLz4Level: number;
   readonly compressionZstdLevel: number;
+  /**
+   * Whether the topic's records may be in remote storage, even if this node has no store. As in Kafka, internal and
+   * compacted topics are never tiered.
+   */
+  readonly isTiered: boolean;
+  /** -1 means unlimited. The config's -2 is resolved to `retentionMs`. */
+  readonly localRetentionMs: number;
+  /** A negative value means unlimited. The config's -2 is resolved to `retentionBytes`. */
+  readonly localRetentionBytes: number;
+  readonly remoteCopyDisabled: boolean;
+  /** 0 copies at once, whatever `remoteCopyLagBytes` is. -1 stands for `localRetentionMs`. */
+  readonly remoteCopyLagMs: number;
+  /** 0 copies at once, whatever `remoteCopyLagMs` is. -1 stands for `localRetentionBytes`. */
+  readonly remoteCopyLagBytes: number;
 }
 
 /** The config source ids of DescribeConfigs. */
@@ -108,6 +122,8 @@ const KEEP_ALL_RECORDS: ReadonlyMap<string, string> = new Map([
   ['cleanup.policy', ''],
   ['retention.ms', '-1'],
   ['retention.bytes', '-1'],
+  ['local.retention.ms', '-1'],
+  ['local.retention.bytes', '-1'],
   ['delete.retention.ms', '9223372036854775807'],
   ['min.compaction.lag.ms', '9223372036854775807'],
 ]);
@@ -134,25 +150,37 @@ function reader(overrides: ReadonlyMap<string, string>, config: BrokerConfig, dy
   return read as Read;
 }
 
+const NEVER_TIERED: ReadonlySet<string> = new Set([
+  '__cluster_metadata',
+  '__consumer_offsets',
+  '__remote_log_metadata',
+  '__share_group_state',
+  '__transaction_state',
+]);
+
+/** Without `topic`, the settings are those of a topic that is not internal. */
 export function topicConfig(
   config: BrokerConfig,
   overrides: ReadonlyMap<string, string> = new Map(),
   dynamic: DynamicBrokerConfigs = NO_DYNAMIC_CONFIGS,
+  topic = '',
 ): TopicConfig {
   const read = reader(overrides, config, dynamic);
   const number = (name: NamesOf<TopicValues, number>): number => bounded(read(name));
   const policies = read('cleanup.policy');
   // The active segment is never compacted, so it must roll within max.compaction.lag.ms.
   const isCompacted = policies.includes('compact');
-  const retentionMs = number('retention.ms');
+  const retentionMs = Math.max(number('retention.ms'), -1);
+  const retentionBytes = number('retention.bytes');
+  const localOr = (local: number, total: number): number => (local === -2 ? total : local);
   return {
     segmentBytes: bounded(read('internal.segment.bytes') ?? read('segment.bytes')),
     segmentMs: isCompacted ? Math.min(number('segment.ms'), number('max.compaction.lag.ms')) : number('segment.ms'),
     segmentJitterMs: number('segment.jitter.ms'),
     segmentIndexBytes: number('segment.index.bytes'),
     indexIntervalBytes: number('index.interval.bytes'),
-    retentionMs: retentionMs < 0 ? -1 : retentionMs,
-    retentionBytes: number('retention.bytes'),
+    retentionMs,
+    retentionBytes,
     cleanupPolicy: { delete: policies.includes('delete'), compact: isCompacted },
     flushMessages: number('flush.messages'),
     flushMs: number('flush.ms'),
@@ -173,6 +201,12 @@ export function topicConfig(
     compressionGzipLevel: number('compression.gzip.level'),
     compressionLz4Level: number('compression.lz4.level'),
     compressionZstdLevel: number('compression.zstd.level'),
+    isTiered: isTiered(overrides) && !isCompacted && !NEVER_TIERED.has(topic),
+    localRetentionMs: localOr(number('local.retention.ms'), retentionMs),
+    localRetentionBytes: localOr(number('local.retention.bytes'), retentionBytes),
+    remoteCopyDisabled: read('remote.log.copy.disable'),
+    remoteCopyLagMs: number('remote.copy.lag.ms'),
+    remoteCopyLagBytes: number('remote.copy.lag.bytes'),
   };
 }
 

@@ -8,7 +8,7 @@ import { throttledPartitions } from '../replication/replication-quota.ts';
 
 export function effectiveTopicConfig(config: BrokerConfig, image: MetadataImage, topic: string): EffectiveTopicConfig {
   const overrides = topicConfigs(image, topic);
-  const merged = topicConfig(config, overrides, dynamicBrokerConfigs(image, config.nodeId));
+  const merged = topicConfig(config, overrides, dynamicBrokerConfigs(image, config.nodeId), topic);
   return {
     log: merged,
     settings: {

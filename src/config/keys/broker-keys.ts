@@ -4,17 +4,17 @@ import { quorumBootstrapServers, quorumVoters } from '../quorum-voters.ts';
 import { atLeast, between, gzipLevel, list, nonEmpty, nonNull, oneOf, oneOfIgnoringCase } from '../validators.ts';
 
 const ROWS = [
-  key('remote.log.storage.system.enable', 'BOOLEAN', 'false', 'MEDIUM'),
-  key('remote.log.storage.manager.impl.prefix', 'STRING', 'rsm.config.', 'MEDIUM', { valid: nonEmpty }),
-  key('remote.log.metadata.manager.impl.prefix', 'STRING', 'rlmm.config.', 'MEDIUM', { valid: nonEmpty }),
-  key('remote.log.storage.manager.class.name', 'STRING', null, 'MEDIUM', { valid: nonEmpty }),
+  key('remote.log.storage.system.enable', 'BOOLEAN', 'false', 'MEDIUM', { effect: true }),
+  key('remote.log.storage.manager.impl.prefix', 'STRING', 'rsm.config.', 'MEDIUM', { valid: nonEmpty, effect: true }),
+  key('remote.log.metadata.manager.impl.prefix', 'STRING', 'rlmm.config.', 'MEDIUM', { valid: nonEmpty, effect: true }),
+  key('remote.log.storage.manager.class.name', 'STRING', null, 'MEDIUM', { valid: nonEmpty, effect: true }),
   key('remote.log.storage.manager.class.path', 'STRING', null, 'MEDIUM'),
   key(
     'remote.log.metadata.manager.class.name',
     'STRING',
     'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager',
     'MEDIUM',
-    { valid: nonEmpty },
+    { valid: nonEmpty, effect: true },
   ),
   key('remote.log.metadata.manager.class.path', 'STRING', null, 'MEDIUM'),
   key('remote.log.metadata.manager.listener.name', 'STRING', null, 'MEDIUM', { valid: nonEmpty }),
@@ -43,10 +43,18 @@ const ROWS = [
   key('remote.log.manager.task.retry.jitter', 'DOUBLE', '0.2', 'LOW', { valid: between(0, 0.5), internal: true }),
   key('remote.log.reader.threads', 'INT', '10', 'MEDIUM', { valid: atLeast(1), update: 'cluster-wide' }),
   key('remote.log.reader.max.pending.tasks', 'INT', '100', 'MEDIUM', { valid: atLeast(1) }),
-  key('log.local.retention.ms', 'LONG', '-2', 'MEDIUM', { valid: atLeast(-2), update: 'cluster-wide' }),
-  key('log.local.retention.bytes', 'LONG', '-2', 'MEDIUM', { valid: atLeast(-2), update: 'cluster-wide' }),
-  key('log.remote.copy.lag.ms', 'LONG', '0', 'MEDIUM', { valid: atLeast(-1), update: 'cluster-wide' }),
-  key('log.remote.copy.lag.bytes', 'LONG', '-1', 'MEDIUM', { valid: atLeast(-1), update: 'cluster-wide' }),
+  key('log.local.retention.ms', 'LONG', '-2', 'MEDIUM', { valid: atLeast(-2), effect: true, update: 'cluster-wide' }),
+  key('log.local.retention.bytes', 'LONG', '-2', 'MEDIUM', {
+    valid: atLeast(-2),
+    effect: true,
+    update: 'cluster-wide',
+  }),
+  key('log.remote.copy.lag.ms', 'LONG', '0', 'MEDIUM', { valid: atLeast(-1), effect: true, update: 'cluster-wide' }),
+  key('log.remote.copy.lag.bytes', 'LONG', '-1', 'MEDIUM', {
+    valid: atLeast(-1),
+    effect: true,
+    update: 'cluster-wide',
+  }),
   key('remote.log.manager.copy.max.bytes.per.second', 'LONG', '9223372036854775807', 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',

@@ -384,23 +384,26 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'delegation.token.expiry.check.interval.ms': 'How often expired delegation tokens are removed.',
 
   // Tiered storage
-  'remote.log.storage.system.enable': 'Whether tiered storage is enabled.',
-  'remote.log.storage.manager.class.name': 'The Java class of the remote storage manager.',
-  'remote.log.storage.manager.class.path': 'The class path of the remote storage manager.',
-  'remote.log.storage.manager.impl.prefix': 'The prefix of the keys that are passed to the remote storage manager.',
+  'remote.log.storage.system.enable':
+    'Whether tiered storage is enabled. Set it on brokers and controllers. kts.remote.storage.url also enables it.',
+  'remote.log.storage.manager.class.name':
+    'The storage plugin whose keys and object layout the broker uses. kts implements io.aiven.kafka.tieredstorage.RemoteStorageManager with its S3 and file backends, and does not start with another class.',
+  'remote.log.storage.manager.class.path': 'The class path of the storage plugin. kts needs no jars.',
+  'remote.log.storage.manager.impl.prefix':
+    "The prefix of the storage plugin's keys. A key that kts can neither apply nor safely ignore stops the start.",
   'remote.log.metadata.manager.class.name':
-    'The Java class of the remote log metadata manager, which tracks remote segments.',
-  'remote.log.metadata.manager.class.path': 'The class path of the remote log metadata manager.',
+    'The class that tracks remote segments. kts implements the default, which uses the topic __remote_log_metadata, and does not start with another class.',
+  'remote.log.metadata.manager.class.path': 'The class path of the remote log metadata manager. kts needs no jars.',
   'remote.log.metadata.manager.impl.prefix':
-    'The prefix of the keys that are passed to the remote log metadata manager.',
+    "The prefix of the metadata manager's keys. kts applies remote.log.metadata.topic.num.partitions, replication.factor, min.isr and retention.ms when it creates the topic. The common.client, producer, consumer and admin keys have no effect, because kts uses the inter-broker listener.",
   'remote.log.metadata.manager.listener.name':
-    'The listener through which the remote log metadata manager connects to the brokers.',
+    "The listener through which Kafka's clients reach __remote_log_metadata. kts reaches the topic as a broker, over the inter-broker listener.",
   'remote.log.metadata.custom.metadata.max.bytes': 'The maximum size of the custom metadata of a remote segment.',
   'remote.log.index.file.cache.total.size.bytes': 'The local disk space for cached indexes of remote segments.',
   'remote.log.manager.thread.pool.size': 'The number of threads that track which tiered partitions this broker leads.',
-  'remote.log.manager.copier.thread.pool.size': 'The number of threads that copy segments to remote storage.',
+  'remote.log.manager.copier.thread.pool.size': 'The maximum number of segments that the broker uploads at a time.',
   'remote.log.manager.expiration.thread.pool.size':
-    'The number of threads that delete expired segments from remote storage.',
+    'The maximum number of remote segments that the broker deletes at a time.',
   'remote.log.manager.follower.thread.pool.size':
     'The number of threads that track the remote segments of follower partitions.',
   'remote.log.manager.task.interval.ms':
@@ -416,15 +419,15 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'remote.fetch.max.wait.ms': 'How long a fetch waits for remote storage.',
   'remote.list.offsets.request.timeout.ms': 'How long a ListOffsets request waits for remote storage.',
   'log.local.retention.ms':
-    'How long segments are kept locally if they are also in remote storage. -2 uses the overall retention time.',
+    'How long a tiered topic keeps segments locally. A segment is deleted only after it was copied. -2 uses the total retention time, and -1 means forever.',
   'log.local.retention.bytes':
-    'The maximum local size of a log whose segments are also in remote storage. -2 uses the overall retention size.',
+    'The maximum local size of a tiered partition. A segment is deleted only after it was copied. -2 uses the total retention size, and -1 means unlimited.',
   'log.remote.copy.lag.ms':
-    'The age at which a closed segment is copied to remote storage. -1 waits until local retention would delete it.',
+    "The age of a closed segment's largest timestamp at which the segment is copied to remote storage; a timestamp in the future counts as old enough. Reaching either this lag or the lag in bytes is sufficient, so 0 in either copies at once. -1 uses the local retention time, and never applies if that is unlimited.",
   'log.remote.copy.lag.bytes':
-    'How many bytes must follow a closed segment before it is copied to remote storage. -1 waits until local retention would delete it.',
+    'How many bytes of the local log, including the active segment, must follow a closed segment before it is copied to remote storage. Reaching either this lag or the lag in time is sufficient, so 0 in either copies at once. -1 uses the local retention size, and never applies if that is unlimited.',
   'follower.fetch.last.tiered.offset.enable':
-    'Whether a new follower starts fetching after the last offset in remote storage.',
+    "Whether an empty follower (log end offset 0) of a tiered partition starts at the leader's earliest offset that awaits upload, instead of at the leader's local log start. It applies when the leader reports the fetch offset as out of range or moved to tiered storage.",
 
   // Keys of the authorizer, and keys that only kts has
   'super.users': 'The principals that are allowed every operation, separated by semicolons.',
@@ -448,6 +451,9 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'The port of the web dashboard that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
   'kts.schema.registry.port':
     'The port of the schema registry that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
+  'kts.remote.storage.url':
+    'The store for tiered storage, such as s3://bucket/prefix or file:///mnt/archive. It enables tiered storage, so set it on controllers too. It must not contain credentials.',
+  'kts.remote.read.cache.bytes': 'The memory for chunks of remote segments. At least 8388608 (8 MiB).',
   'kts.client.metrics': 'Whether the broker receives the metrics that clients push (KIP-714).',
   'kts.streams.topology.descriptions':
     'Whether the broker stores the topology descriptions of Kafka Streams applications (KIP-1331).',

@@ -8,6 +8,7 @@ import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
 import { threadedListeners, usesTls } from '../threaded-listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
+import { needsRemoteStorage } from './tiered-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
 const LISTENER_KEYS = ['max.connections', 'max.connection.creation.rate'];
@@ -37,6 +38,7 @@ export function isIneffective(name: string, text: string, config: BrokerConfig):
   const base = withoutListenerPrefix(name);
   if (TOKEN_KEYS.test(base) && nodeConnections(config).some((connection) => fetchesTokens(name, connection)))
     return false;
+  if (needsRemoteStorage(name) && !config.hasRemoteStorage) return true;
   if (name === 'num.network.threads') return threadedListeners(config).length === 0;
   const isTlsKey = base.startsWith('ssl.');
   if (base === name) return !row.effect || (isTlsKey && !config.listeners.some(usesTls));

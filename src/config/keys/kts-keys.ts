@@ -1,8 +1,9 @@
 /**
  * Keys that only kts defines. DescribeConfigs omits their defaults, because tools compare its response with Kafka's.
  */
+import { ConfigError } from '../config-error.ts';
 import { type ConfigKeys, configKeys, key, type Validator, type ValuesOf } from '../config-key.ts';
-import { atLeast, between, oneOf } from '../validators.ts';
+import { atLeast, between, nonEmpty, oneOf } from '../validators.ts';
 
 /**
  * Treats a node as dead as soon as its connections close and its listener refuses a new one. The node is then fenced,
@@ -64,6 +65,25 @@ export const ZERO_COPY = 'kts.zero.copy';
 /** Which listeners use network threads: `auto` (where they pay), `always` or `never`. */
 export const NETWORK_THREADS = 'kts.network.threads.mode';
 
+/** The store of tiered storage. Setting it enables tiered storage, for which Kafka needs a plugin. */
+export const REMOTE_STORAGE_URL = 'kts.remote.storage.url';
+
+/** The memory for chunks of remote segments. */
+export const REMOTE_READ_CACHE = 'kts.remote.read.cache.bytes';
+
+/** User info, in which an AWS secret may have unescaped slashes, or a parameter that is named like a secret. */
+const URL_SECRET = /^[^/]*@|\/\/[^/]*(?::.*)?@|[?&][^=&]*(?:secret|password|token|key|credential|signature)[^=&]*=/is;
+
+/** The URL appears in logs and in DescribeConfigs, so a node never accepts one that holds a secret. */
+const storeUrl: Validator = (name, value, text) => {
+  nonEmpty(name, value, text);
+  const unescaped = text.replace(/%(2f|3a|40)/gi, decodeURIComponent);
+  if (text.startsWith('file:///') || !URL_SECRET.test(unescaped)) return;
+  throw new ConfigError(`${name} must not contain credentials`, {
+    hint: 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or use an AWS profile or role',
+  });
+};
+
 const stallTimeout: Validator = (name, value, text) => {
   if (value !== -1) atLeast(1000)(name, value, text);
 };
@@ -87,6 +107,8 @@ const ROWS = [
   key(UI_CLIENT_CONFIG, 'STRING', null, 'MEDIUM', { effect: true, internal: true }),
   key(UI_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
   key(SCHEMA_REGISTRY_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
+  key(REMOTE_STORAGE_URL, 'STRING', null, 'MEDIUM', { valid: storeUrl, effect: true, internal: true }),
+  key(REMOTE_READ_CACHE, 'LONG', '50331648', 'LOW', { valid: atLeast(8_388_608), effect: true, internal: true }),
 ] as const;
 
 export type KtsBrokerValues = ValuesOf<typeof ROWS>;

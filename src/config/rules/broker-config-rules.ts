@@ -2,6 +2,7 @@
 import type { BrokerConfig } from '../broker-config.ts';
 import { ConfigError, ILLEGAL_ARGUMENT, requireConfig } from '../config-error.ts';
 import type { Endpoint } from '../listeners.ts';
+import { checkTieredNode } from './tiered-rules.ts';
 
 function setText(values: Iterable<string | number>): string {
   return [...values].join(',');
@@ -181,4 +182,5 @@ export function checkBrokerConfig(config: BrokerConfig): void {
   if (config.isBroker) checkBrokerListeners(config);
   checkConnections(config);
   checkEarlyStart(config);
+  checkTieredNode(config);
 }

@@ -6,12 +6,13 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { assignorNames } from '../assignors.ts';
 import { BrokerConfig } from '../broker-config.ts';
 import { ConfigError } from '../config-error.ts';
-import { type ConfigKey, type ConfigKeys, parseValue, REQUIRED } from '../config-key.ts';
+import { type ConfigKey, type ConfigKeys, canonicalText, parseValue, REQUIRED } from '../config-key.ts';
 import {
   brokerKey,
   type DynamicBrokerConfigs,
   isPerBroker,
   mergedConfigs,
+  NO_DYNAMIC_CONFIGS,
   STORE_KEYS,
   withDynamicConfigs,
   withoutListenerPrefix,
@@ -23,6 +24,7 @@ import { TOPIC_KEYS } from '../keys/topic-keys.ts';
 import { isTiered, topicValue } from '../topic-config.ts';
 import { unappliedRestriction } from './access-restrictions.ts';
 import { checkThreadCounts, rejectReconfiguration } from './thread-counts.ts';
+import { checkAlteredTieredDefaults, checkTieredTopic } from './tiered-rules.ts';
 
 const INVALID_CONFIG = 40;
 const INVALID_REQUEST = 42;
@@ -97,14 +99,11 @@ export class ConfigRules {
   checkTopic(overrides: Overrides): void {
     rejectUnknownKeys(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
     invalidConfig(() => this.#parseTopic(overrides), INVALID_CONFIG);
-    if (isTiered(overrides)) {
-      throw new KafkaError(
-        INVALID_CONFIG,
-        'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-      );
-    }
-    const lag = (name: string): number =>
-      Number(topicValue(name, overrides, this.#config, { node: new Map(), cluster: new Map() }).text);
+    const text = (name: string): string => {
+      const given = topicValue(name, overrides, this.#config, NO_DYNAMIC_CONFIGS).text as string;
+      return canonicalText(TOPIC_KEYS.get(name) as ConfigKey, given);
+    };
+    const lag = (name: string): number => Number(text(name));
     const [min, max] = [lag('min.compaction.lag.ms'), lag('max.compaction.lag.ms')];
     if (min > max) {
       throw new KafkaError(
@@ -112,6 +111,7 @@ export class ConfigRules {
         `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`,
       );
     }
+    if (isTiered(overrides)) invalidConfig(() => checkTieredTopic(this.#config, text), INVALID_CONFIG);
   }
 
   checkGroup(overrides: Overrides): void {
@@ -204,6 +204,7 @@ export class ConfigRules {
     invalidConfig(() => {
       const next = mergedConfigs(this.#config, after);
       checkThreadCounts(withDynamicConfigs(this.#config, before), next);
+      checkAlteredTieredDefaults(next);
       this.#checkListeners(next);
     }, INVALID_REQUEST);
   }
