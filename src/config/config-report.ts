@@ -11,9 +11,9 @@ import type { Properties } from './config-values.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { CONTROLLER_ONLY_KEYS, usesEnsemble } from './keys/controller-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
-import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
+import { KTS_BROKER_KEYS, REMOTE_STORAGE_URL } from './keys/kts-keys.ts';
 import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
-import { isSecretKey } from './keys/secret-keys.ts';
+import { hasCredentials, isSecretKey } from './keys/secret-keys.ts';
 import { pluginKey } from './keys/tiered-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
 import { unsupportedRestriction } from './rules/access-restrictions.ts';
@@ -85,6 +85,11 @@ export function hasPrintableValue(name: string): boolean {
   if (isSecretKey(name) || row?.type === 'PASSWORD') return false;
   const isOld = KEYS_BEFORE_KAFKA_4.test(name) || OLD_LISTENER_KEYS.includes(name);
   return row !== undefined || isOld || AUTHORIZER_KEYS.has(name) || /^config\.providers\.[^.]+\.class$/.test(name);
+}
+
+/** Like `hasPrintableValue`, for a property that has not been validated yet. */
+export function isPrintableProperty(name: string, value: string): boolean {
+  return hasPrintableValue(name) && !(name === REMOTE_STORAGE_URL && hasCredentials(value));
 }
 
 /** As in Kafka, the key without a prefix does not apply to SASL_SSL listeners, which users rarely expect. */

@@ -70,8 +70,8 @@ export interface ConfigLayers {
  * Validates configs. The methods throw a KafkaError with the code and message for the response, usually INVALID_CONFIG.
  */
 export interface TopicConfigValidator {
-  /** `overrides` holds all overrides that the topic would have after the change. */
-  checkTopic(overrides: ReadonlyMap<string, string>): void;
+  /** `overrides` holds all overrides that the topic would have after the change. `dynamic` provides defaults. */
+  checkTopic(overrides: ReadonlyMap<string, string>, dynamic: Omit<ConfigLayers, 'topic'>): void;
   checkGroup(overrides: ReadonlyMap<string, string>): void;
   checkClientMetrics(overrides: ReadonlyMap<string, string>): void;
   /** Reports whether the config is a list, which APPEND and SUBTRACT require. `type` is a ConfigResourceType. */

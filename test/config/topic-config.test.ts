@@ -93,7 +93,7 @@ describe('configReport', () => {
         'log.cleanup.policy': 'delete,delete',
       }),
     );
-    expect(report.withoutEffect).toEqual(['num.io.threads']);
+    expect(report.withoutEffect).toEqual(['num.io.threads', 'rsm.config.anything']);
     expect(report.unknown).toEqual([
       { name: 'eplica.lag.time.max.ms', nearest: 'replica.lag.time.max.ms' },
       { name: 'log.retention.hour', nearest: 'log.retention.hours' },

@@ -1,5 +1,6 @@
 /** The node's settings for tiered storage, from `kts.remote.storage.url` or from the keys of Aiven's plugin. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { checkStaticTieredDefaults } from '../../config/rules/tiered-rules.ts';
 import type { StoreLocation } from '../../object-store/store-location.ts';
 import { configuredStore } from './configured-store.ts';
 import { PluginKeys } from './plugin-keys.ts';
@@ -24,8 +25,12 @@ export interface TieredSettings {
 const DEFAULT_CHUNK_BYTES = 4 * 1024 * 1024;
 const MAX_CHUNK_BYTES = 2 ** 30 - 1;
 
-/** Throws a ConfigError if the properties name no store, or ask for something that kts does not implement. */
+/**
+ * `config` is the static configuration. Throws a ConfigError if it is invalid, names no store, or asks for something that
+ * kts does not implement.
+ */
 export function tieredSettings(config: BrokerConfig): TieredSettings {
+  checkStaticTieredDefaults(config);
   checkManagerClasses(config);
   const keys = new PluginKeys(config, 'storage');
   const store = configuredStore(config, keys);

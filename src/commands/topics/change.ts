@@ -132,7 +132,10 @@ function newTopic(name: string, options: ParsedOptions, isStrict: boolean): NewT
   };
 }
 
-async function configHint({ configs = {} }: NewTopic): Promise<string> {
+async function configHint({ configs = {} }: NewTopic, { message }: Error): Promise<string> {
+  if (message.includes('Tiered Storage functionality is disabled')) {
+    return 'to enable it in kts, add kts.remote.storage.url=s3://BUCKET/PREFIX to the properties of all brokers and controllers, and restart them';
+  }
   const { unknownKey } = await import('../../admin/configs/known-configs.ts');
   const near = (await unknownKey('topics', Object.keys(configs)))?.near;
   return near === undefined
@@ -163,7 +166,7 @@ export async function create(
     [ErrorCode.TOPIC_ALREADY_EXISTS]: 'pass --if-not-exists to ignore this error',
     [ErrorCode.INVALID_REPLICATION_FACTOR]:
       '--replication-factor cannot exceed the number of brokers that accept new replicas',
-    [ErrorCode.INVALID_CONFIG]: await configHint(topic),
+    [ErrorCode.INVALID_CONFIG]: await configHint(topic, error),
     // The same code also reports a valid name that collides with an existing topic.
     [ErrorCode.INVALID_TOPIC_EXCEPTION]: topicNameProblem(name) === null ? undefined : TOPIC_NAME_HINT,
   });

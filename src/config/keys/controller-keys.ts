@@ -41,6 +41,9 @@ export const CONTROLLER_START_KEYS: readonly string[] = [
   'controller.quota.window.size.seconds',
 ];
 
+/** The controller accepts tiered topics only with this key. */
+const REMOTE_STORAGE = 'remote.log.storage.system.enable';
+
 const TOPIC_DEFAULT_KEYS = new Set([...TOPIC_SYNONYMS.values()].flat().map(({ name }) => name));
 
 /** Reports whether the node's controllers replace a ZooKeeper, or it is such a controller. */
@@ -51,12 +54,17 @@ export function usesEnsemble({ controllerListenerNames, isBroker }: BrokerConfig
 
 /** The controller also validates and describes topic and group configs against the brokers' defaults and bounds. */
 export function isControllerKey(name: string): boolean {
-  return CLUSTER_KEYS.has(name) || TOPIC_DEFAULT_KEYS.has(name) || /^group\.(?:consumer|share|streams)\./.test(name);
+  if (CLUSTER_KEYS.has(name) || TOPIC_DEFAULT_KEYS.has(name) || name === REMOTE_STORAGE) return true;
+  return /^group\.(?:consumer|share|streams)\./.test(name);
 }
 
 /** Returns the controller keys that the node's file sets, with their values as Kafka prints them. */
-export function controllerSettings({ values }: BrokerConfig): Properties {
+export function controllerSettings({ values, hasRemoteStorage }: BrokerConfig): Properties {
   const names = [...values.given.keys()].filter((name) => isControllerKey(name) && values.keys.has(name));
   const textOf = (name: string) => (values.keys.get(name)?.type === 'PASSWORD' ? null : values.canonical(name));
-  return new Map(names.sort().map((name) => [name, textOf(name) ?? (values.given.get(name) as string)]));
+  const settings = new Map(names.sort().map((name) => [name, textOf(name) ?? (values.given.get(name) as string)]));
+  // The store's URL implies this key. `false` is left out, because earlier controllers reject a report with the key.
+  if (hasRemoteStorage) settings.set(REMOTE_STORAGE, 'true');
+  else settings.delete(REMOTE_STORAGE);
+  return settings;
 }

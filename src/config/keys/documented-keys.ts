@@ -408,6 +408,10 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'The number of threads that track the remote segments of follower partitions.',
   'remote.log.manager.task.interval.ms':
     'How often the broker checks for segments to copy to or delete from remote storage.',
+  'remote.log.manager.task.retry.backoff.ms':
+    'The initial backoff after a failed copy or deletion of a remote segment.',
+  'remote.log.manager.task.retry.backoff.max.ms':
+    'The maximum backoff after failed copies or deletions of remote segments.',
   'remote.log.manager.copy.max.bytes.per.second': 'The maximum rate of copying to remote storage.',
   'remote.log.manager.copy.quota.window.num': 'The number of samples kept for the remote copy quota.',
   'remote.log.manager.copy.quota.window.size.seconds': 'The duration of each sample for the remote copy quota.',
@@ -427,7 +431,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'log.remote.copy.lag.bytes':
     'How many bytes of the local log, including the active segment, must follow a closed segment before it is copied to remote storage. Reaching either this lag or the lag in time is sufficient, so 0 in either copies at once. -1 uses the local retention size, and never applies if that is unlimited.',
   'follower.fetch.last.tiered.offset.enable':
-    "Whether an empty follower (log end offset 0) of a tiered partition starts at the leader's earliest offset that awaits upload, instead of at the leader's local log start. It applies when the leader reports the fetch offset as out of range or moved to tiered storage.",
+    "Whether an empty follower (log end offset 0) of a tiered partition starts at the leader's earliest offset that awaits upload, instead of at the leader's local log start. It applies when the leader reports the fetch offset as out of range or moved to tiered storage. If the leader reports no such offset, the follower starts at the local log start if nothing is only remote, and otherwise retries.",
 
   // Keys of the authorizer, and keys that only kts has
   'super.users': 'The principals that are allowed every operation, separated by semicolons.',

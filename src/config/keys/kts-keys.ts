@@ -4,6 +4,7 @@
 import { ConfigError } from '../config-error.ts';
 import { type ConfigKeys, configKeys, key, type Validator, type ValuesOf } from '../config-key.ts';
 import { atLeast, between, nonEmpty, oneOf } from '../validators.ts';
+import { hasCredentials } from './secret-keys.ts';
 
 /**
  * Treats a node as dead as soon as its connections close and its listener refuses a new one. The node is then fenced,
@@ -71,14 +72,10 @@ export const REMOTE_STORAGE_URL = 'kts.remote.storage.url';
 /** The memory for chunks of remote segments. */
 export const REMOTE_READ_CACHE = 'kts.remote.read.cache.bytes';
 
-/** User info, in which an AWS secret may have unescaped slashes, or a parameter that is named like a secret. */
-const URL_SECRET = /^[^/]*@|\/\/[^/]*(?::.*)?@|[?&][^=&]*(?:secret|password|token|key|credential|signature)[^=&]*=/is;
-
 /** The URL appears in logs and in DescribeConfigs, so a node never accepts one that holds a secret. */
 const storeUrl: Validator = (name, value, text) => {
   nonEmpty(name, value, text);
-  const unescaped = text.replace(/%(2f|3a|40)/gi, decodeURIComponent);
-  if (text.startsWith('file:///') || !URL_SECRET.test(unescaped)) return;
+  if (!hasCredentials(text)) return;
   throw new ConfigError(`${name} must not contain credentials`, {
     hint: 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or use an AWS profile or role',
   });

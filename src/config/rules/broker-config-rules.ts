@@ -1,8 +1,8 @@
 /** Constraints that involve several keys: those of KafkaConfig, with its messages, and the limits of kts itself. */
 import type { BrokerConfig } from '../broker-config.ts';
 import { ConfigError, ILLEGAL_ARGUMENT, requireConfig } from '../config-error.ts';
+import { REMOTE_STORAGE_URL } from '../keys/kts-keys.ts';
 import type { Endpoint } from '../listeners.ts';
-import { checkTieredNode } from './tiered-rules.ts';
 
 function setText(values: Iterable<string | number>): string {
   return [...values].join(',');
@@ -170,6 +170,14 @@ function checkEarlyStart(config: BrokerConfig): void {
   }
 }
 
+function checkRemoteStorage(config: BrokerConfig): void {
+  const enable = 'remote.log.storage.system.enable';
+  if (config[REMOTE_STORAGE_URL] === null || config[enable] || !config.values.isGiven(enable)) return;
+  throw new ConfigError(`${REMOTE_STORAGE_URL} cannot be combined with ${enable}=false`, {
+    hint: `remove ${enable} to use tiered storage, or ${REMOTE_STORAGE_URL} to run without it`,
+  });
+}
+
 export function checkBrokerConfig(config: BrokerConfig): void {
   if (config.nodeId !== config['broker.id']) {
     throw new ConfigError('You must set `node.id` to the same value as `broker.id`.', {
@@ -182,5 +190,5 @@ export function checkBrokerConfig(config: BrokerConfig): void {
   if (config.isBroker) checkBrokerListeners(config);
   checkConnections(config);
   checkEarlyStart(config);
-  checkTieredNode(config);
+  checkRemoteStorage(config);
 }

@@ -95,12 +95,12 @@ export class ConfigRules {
     this.#checkListeners = checkListeners;
   }
 
-  /** `overrides` are all the overrides that the topic would have after the change. */
-  checkTopic(overrides: Overrides): void {
+  /** `overrides` are all the overrides that the topic would have after the change. `dynamic` provides defaults. */
+  checkTopic(overrides: Overrides, dynamic: DynamicBrokerConfigs = NO_DYNAMIC_CONFIGS): void {
     rejectUnknownKeys(TOPIC_KEYS, overrides, INVALID_CONFIG, 'Unknown topic config name');
     invalidConfig(() => this.#parseTopic(overrides), INVALID_CONFIG);
     const text = (name: string): string => {
-      const given = topicValue(name, overrides, this.#config, NO_DYNAMIC_CONFIGS).text as string;
+      const given = topicValue(name, overrides, this.#config, dynamic).text as string;
       return canonicalText(TOPIC_KEYS.get(name) as ConfigKey, given);
     };
     const lag = (name: string): number => Number(text(name));
@@ -203,8 +203,9 @@ export class ConfigRules {
   checkReconfiguration(before: DynamicBrokerConfigs, after: DynamicBrokerConfigs): void {
     invalidConfig(() => {
       const next = mergedConfigs(this.#config, after);
-      checkThreadCounts(withDynamicConfigs(this.#config, before), next);
-      checkAlteredTieredDefaults(next);
+      const current = withDynamicConfigs(this.#config, before);
+      checkThreadCounts(current, next);
+      checkAlteredTieredDefaults(current, next);
       this.#checkListeners(next);
     }, INVALID_REQUEST);
   }

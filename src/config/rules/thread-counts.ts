@@ -13,6 +13,10 @@ const POOLS = [
   'num.recovery.threads.per.data.dir',
   'background.threads',
   'num.network.threads',
+  'remote.log.reader.threads',
+  'remote.log.manager.copier.thread.pool.size',
+  'remote.log.manager.expiration.thread.pool.size',
+  'remote.log.manager.follower.thread.pool.size',
 ] as const;
 const CLEANERS = 'log.cleaner.threads';
 

@@ -1,14 +1,14 @@
 /** The constraints between the keys of tiered storage (KIP-405), in Kafka's order and with Kafka's messages. */
 import type { BrokerConfig } from '../broker-config.ts';
 import { ConfigError, invalidValue } from '../config-error.ts';
-import { REMOTE_STORAGE_URL } from '../keys/kts-keys.ts';
+import { TOPIC_SYNONYMS } from '../keys/topic-keys.ts';
+import { rejectReconfiguration } from './thread-counts.ts';
 
 /** Returns the value of a topic key, as Kafka prints it. */
 export type TopicText = (name: string) => string;
 
 type Unit = 'bytes' | 'ms';
 
-const SYSTEM_ENABLE = 'remote.log.storage.system.enable';
 const UNLIMITED = -1n;
 const SAME_AS_TOTAL = -2n;
 
@@ -87,22 +87,31 @@ function defaultsOf(config: BrokerConfig): TopicText {
 
 /**
  * Validates the defaults that result from a dynamic change. As in Kafka, this does not depend on whether tiered storage
- * is enabled. Throws a ConfigError.
+ * is enabled, and applies only if the default of a topic key changes.
  */
-export function checkAlteredTieredDefaults(config: BrokerConfig): void {
-  const limits = [limitsOf(defaultsOf(config), 'ms', 'log.'), limitsOf(defaultsOf(config), 'bytes', 'log.')];
-  limits.forEach(checkLocalRetention);
-  limits.forEach(checkCopyLag);
+export function checkAlteredTieredDefaults(before: BrokerConfig, after: BrokerConfig): void {
+  const isChanged = (name: string): boolean => before.values.canonical(name) !== after.values.canonical(name);
+  if (![...TOPIC_SYNONYMS.values()].flat().some(({ name }) => after.values.keys.has(name) && isChanged(name))) return;
+  const limits = [limitsOf(defaultsOf(after), 'ms', 'log.'), limitsOf(defaultsOf(after), 'bytes', 'log.')];
+  try {
+    limits.forEach(checkLocalRetention);
+    limits.forEach(checkCopyLag);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    rejectReconfiguration(error.message);
+  }
 }
 
-/** Validates a node's configuration. Like Kafka, it names the topic keys and does not check the copy lag. */
-export function checkTieredNode(config: BrokerConfig): void {
-  if (!config.hasRemoteStorage) return;
-  if (config.values.isGiven(SYSTEM_ENABLE) && !config[SYSTEM_ENABLE]) {
-    throw new ConfigError(`${REMOTE_STORAGE_URL} cannot be combined with ${SYSTEM_ENABLE}=false`, {
-      hint: `remove ${SYSTEM_ENABLE} to use tiered storage, or ${REMOTE_STORAGE_URL} to run without it`,
-    });
+/** Validates the defaults in the file of a broker with tiered storage. As in Kafka, the copy lag is not checked. */
+export function checkStaticTieredDefaults(config: BrokerConfig): void {
+  for (const unit of ['bytes', 'ms'] as const) {
+    try {
+      checkLocalRetention(limitsOf(defaultsOf(config), unit));
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      // Kafka's message names the topic keys.
+      const hint = `set log.local.retention.${unit} to -2, or to at most log.retention.${unit}`;
+      throw new ConfigError(error.message, { hint });
+    }
   }
-  if (!config.isBroker) return;
-  for (const unit of ['bytes', 'ms'] as const) checkLocalRetention(limitsOf(defaultsOf(config), unit));
 }

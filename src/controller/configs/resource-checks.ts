@@ -2,6 +2,7 @@
  * Validates a config resource's name, its existence and its new values. Throws the KafkaError to return to the client.
  */
 import { isTiered } from '../../config/topic-config.ts';
+import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
 import { MV, metadataVersionName } from '../../metadata/features.ts';
 import {
   type ConfigMap,
@@ -63,11 +64,16 @@ export function checkExists({ image, config }: OperationContext, { resourceType,
   }
 }
 
+/** As in Kafka, the defaults are this controller's, including its dynamic configs. */
+export function checkTopicConfigs({ configRules, image, config }: OperationContext, overrides: ConfigMap): void {
+  configRules.checkTopic(overrides, dynamicBrokerConfigs(image, config.nodeId));
+}
+
 export function checkContent(context: OperationContext, resource: Resource, overrides: ConfigMap): void {
   const { configRules } = context;
   switch (resource.resourceType) {
     case ConfigResourceType.TOPIC:
-      configRules.checkTopic(overrides);
+      checkTopicConfigs(context, overrides);
       return;
     case ConfigResourceType.BROKER:
       // Only the broker can validate its own configs. It validates the requests that it forwards, and ignores invalid
@@ -82,7 +88,7 @@ export function checkContent(context: OperationContext, resource: Resource, over
   }
 }
 
-/** Brokers of Apache Kafka may hold tiered topics. Turning tiering off would silently hide their remote records. */
+/** Turning tiering off would silently hide the topic's remote records. */
 export function checkRemoteRecordsAreKept(before: ConfigMap, after: ConfigMap): void {
   if (!isTiered(before) || isTiered(after)) return;
   if (after.get('remote.log.delete.on.disable')?.trim().toLowerCase() === 'true') return;

@@ -16,7 +16,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CreateTopicsRequest } from '../../protocol/messages/create-topics.ts';
 import { checkTopicName, hasCollisionChars, unifyCollisionChars } from '../../protocol/topic-name.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
-import { checkValueSizes } from '../configs/resource-checks.ts';
+import { checkTopicConfigs, checkValueSizes } from '../configs/resource-checks.ts';
 import {
   type CountPartitions,
   MAX_RECORDS_PER_USER_OPERATION,
@@ -174,7 +174,7 @@ function topicOverrides(context: OperationContext, topic: CreatableTopic): Map<s
     fail(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${nulls.join(',')}`);
   }
   checkValueSizes(overrides.values());
-  if (overrides.size > 0) context.configRules.checkTopic(overrides);
+  if (overrides.size > 0) checkTopicConfigs(context, overrides);
   return overrides;
 }
 
