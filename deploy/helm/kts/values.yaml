@@ -62,6 +62,20 @@ storage:
   # Defaults to the cluster's default class.
   className: ''
 
+tieredStorage:
+  # s3://BUCKET/PREFIX. Setting it lets topics with remote.storage.enable=true keep their old records in that bucket.
+  url: ''
+  # The URL of an S3-compatible service. Defaults to AWS.
+  endpoint: ''
+  region: ''
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Leave it empty to use the role of the service account.
+  secretName: ''
+
+# The nodes get their own service account if tieredStorage.url or an annotation is set.
+serviceAccount:
+  # For example, `eks.amazonaws.com/role-arn: arn:aws:iam::ACCOUNT:role/ROLE` (IRSA).
+  annotations: {}
+
 # A memory limit also limits the page cache, from which consumers are served.
 resources:
   requests: { cpu: 500m, memory: 512Mi }

@@ -87,6 +87,26 @@ function createSecrets(): void {
   kubectl('create secret generic ui --from-literal=admin-password=first-password');
 }
 
+/** Checks the values of tiered storage, and installs a release with them. Its pod is validated, but not run. */
+function installTiered(): void {
+  const tiered = (values: string) => `tiered --set=replicas=1,controllers=1,${values}`;
+  const url = 'tieredStorage.url=s3://logs/prod';
+  for (const values of ['tieredStorage.url=', 'tieredStorage=null,serviceAccount=null']) {
+    assert.doesNotMatch(helm(`template ${tiered(values)}`), /remote|AWS_|kind: ServiceAccount|serviceAccountName/);
+  }
+  assert.throws(() => helm(`template ${tiered('tieredStorage.secretName=s3')}`), /need tieredStorage.url/);
+  assert.throws(() => helm(`template ${tiered('tieredStorage.url=/mnt/remote')}`), /must start with s3:/);
+  assert.throws(() => helm(`template ${tiered('tieredStorage.url=s3://a:b@logs')}`), /must not contain credentials/);
+  const store = 'tieredStorage.endpoint=http://s3:8333,tieredStorage.region=eu-west-1,tieredStorage.secretName=s3';
+  const rendered = helm(`template ${tiered(`${url},${store}`)}`);
+  assert.ok(rendered.includes('kts.remote.storage.url=s3://logs/prod?endpoint=http://s3:8333&region=eu-west-1\n'));
+  assert.match(rendered, /secretKeyRef: \{ name: "s3", key: AWS_SECRET_ACCESS_KEY \}/);
+  helm(`install ${tiered(`${url},${store},serviceAccount.annotations.eks\\.amazonaws\\.com/role-arn=role`)}`);
+  const account = kubectl('get statefulset tiered-kts -o jsonpath={.spec.template.spec.serviceAccountName}');
+  const { metadata } = JSON.parse(kubectl(`get serviceaccount ${account} -o json`));
+  assert.equal(metadata.annotations['eks.amazonaws.com/role-arn'], 'role');
+}
+
 /** Installs the chart, and keeps the resources as the server stores them. */
 function install(): void {
   createSecrets();
@@ -108,6 +128,7 @@ function install(): void {
   };
   for (const text of ['9223372036854775807', '9007199254740991', '-1', '0.5']) assert.equal(withNumber(text), text);
   assert.throws(() => withNumber('9007199254740993'), /log.roll.ms in config exactly/);
+  installTiered();
   helm('install plain --set=replicas=1,controllers=1,metrics.enabled=false');
   helm(`install kts --set=${SECURED},replicas=4,config.log\\.retention\\.ms=604800000`);
   assert.throws(() => helm(`upgrade kts --set=${SECURED},replicas=5,controllers=5`), /cannot be changed/);

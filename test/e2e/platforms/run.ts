@@ -102,6 +102,8 @@ const CHECKS: Readonly<Record<string, () => unknown>> = {
   image: () => checkImage(quick, !args.includes('--no-pull')),
   compose() {
     needNamespaces();
+    need(works('which', 'wget'), 'wget');
+    condaInstall(['weed'], ['seaweedfs']);
     isolated('compose.ts');
   },
   kubernetes() {

@@ -67,6 +67,19 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
+{{/* The parentheses allow for the values of a release that was installed by an earlier chart, which lack these keys. */}}
+{{- define "kts.hasServiceAccount" -}}
+{{ if or (.Values.tieredStorage).url (.Values.serviceAccount).annotations }}true{{ end }}
+{{- end }}
+
+{{- define "kts.storeUrl" -}}
+{{- $url := .url }}
+{{- range $name, $value := pick . "endpoint" "region" }}
+{{- if $value }}{{ $url = printf "%s%s%s=%s" $url (ternary "&" "?" (contains "?" $url)) $name $value }}{{ end }}
+{{- end }}
+{{- $url }}
+{{- end }}
+
 {{/* Secrets are read from their mounted files, so that none appears in the ConfigMap. */}}
 {{- define "kts.secretFiles" -}}
 {{- if or .Values.tls.secretName .Values.sasl.secretName }}
@@ -109,6 +122,11 @@ transaction.state.log.replication.factor={{ $factor }}
 transaction.state.log.min.isr={{ $minIsr }}
 share.coordinator.state.topic.replication.factor={{ $factor }}
 share.coordinator.state.topic.min.isr={{ $minIsr }}
+{{- if (.Values.tieredStorage).url }}
+kts.remote.storage.url={{ include "kts.storeUrl" .Values.tieredStorage }}
+rlmm.config.remote.log.metadata.topic.replication.factor={{ $factor }}
+rlmm.config.remote.log.metadata.topic.min.isr={{ $minIsr }}
+{{- end }}
 {{- if .Values.metrics.enabled }}
 kts.metrics.host=0.0.0.0
 kts.metrics.port={{ .Values.metrics.port }}

@@ -7,6 +7,17 @@
 {{- if and .Values.sasl.users (not .Values.sasl.secretName) }}
 {{- fail "sasl.users needs sasl.secretName" }}
 {{- end }}
+{{- with .Values.tieredStorage }}
+{{- if and (or .endpoint .region .secretName) (not .url) }}
+{{- fail "tieredStorage.endpoint, region and secretName need tieredStorage.url" }}
+{{- end }}
+{{- if and .url (not (hasPrefix "s3://" .url)) }}
+{{- fail "tieredStorage.url must start with s3://, because the pods share no directory" }}
+{{- end }}
+{{- if and .url (contains "@" (include "kts.storeUrl" .)) }}
+{{- fail "tieredStorage.url and endpoint must not contain credentials; set tieredStorage.secretName instead" }}
+{{- end }}
+{{- end }}
 {{- /* The pod's variables and the chart's listener keys take precedence over these keys. */}}
 {{- $ineffective := dict
   "ssl.client.auth" "set tls.clientAuth instead"

@@ -25,6 +25,10 @@ spec:
         app.kubernetes.io/component: node
       annotations:
         checksum/config: {{ include "kts.serverProperties" . | sha256sum | quote }}
+        {{- with (.Values.serviceAccount).annotations }}
+        {{- /* A pod gets its role when it is created. */}}
+        checksum/service-account: {{ toJson . | sha256sum | quote }}
+        {{- end }}
         {{- if .Values.metrics.enabled }}
         prometheus.io/scrape: 'true'
         prometheus.io/port: {{ .Values.metrics.port | quote }}
@@ -32,6 +36,9 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "kts.pod" . | nindent 6 }}
+      {{- if include "kts.hasServiceAccount" . }}
+      serviceAccountName: {{ include "kts.name" . }}
+      {{- end }}
       terminationGracePeriodSeconds: {{ add .Values.terminationGracePeriodSeconds $stopWait }}
       topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
       affinity:
@@ -69,6 +76,11 @@ spec:
               value: CLIENT://{{ $host }}:{{ $ports.client }},INTERNAL://{{ $host }}:{{ $ports.internal }}
             - { name: CLUSTER_ID, value: {{ include "kts.clusterId" . | quote }} }
             - { name: HOME, value: /tmp }
+            {{- with $secret := (.Values.tieredStorage).secretName }}
+            {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+            - { name: {{ . }}, valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: {{ . }} } } }
+            {{- end }}
+            {{- end }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             {{- range $name, $port := $ports }}
