@@ -16,6 +16,7 @@ import {
   fetchMirrorMaker,
   fetchPytestPython,
   fetchSchemaPython,
+  fetchSeaweed,
   installKcat,
 } from './foreign-programs.ts';
 
@@ -53,6 +54,11 @@ if (mayRun('test-cluster')) {
   const python = fetchPytestPython();
   if (python !== null) env.KTS_TEST_PYTEST_PYTHON = python;
   else leftOut.push('the pytest fixtures: they need python3 with venv, and pip once');
+}
+if (mayRun('s3') || mayRun('tiered')) {
+  const weed = fetchSeaweed();
+  if (weed !== null) env.KTS_TEST_WEED = weed;
+  else leftOut.push('SeaweedFS: it needs weed on the PATH, or micromamba once');
 }
 // These run only when they are named, because their libraries are large.
 const HEAVY_APPLICATIONS = ['flink', 'spring'];

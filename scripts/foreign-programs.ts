@@ -89,6 +89,19 @@ export function fetchMirrorMaker(): string {
   return home;
 }
 
+const SEAWEEDFS_VERSION = '4.18';
+
+/** Returns the `weed` program of SeaweedFS, an S3 server, from the PATH or from conda-forge. Null without micromamba. */
+export function fetchSeaweed(): string | null {
+  if (runs('weed', 'version')) return 'weed';
+  const home = installed(`seaweedfs-${SEAWEEDFS_VERSION}`, (target) => {
+    const args = ['create', '-q', '-y', '-p', target, '-c', 'conda-forge', `seaweedfs=${SEAWEEDFS_VERSION}`];
+    fs.rmSync(target, { recursive: true, force: true });
+    return spawnSync('micromamba', args, { stdio: ['ignore', 2, 2], timeout: 600_000 }).status === 0;
+  });
+  return home && path.join(home, 'bin', 'weed');
+}
+
 /** Returns the directory with the jars of Apache Avro in the version that Confluent's registry 8.3 uses, or null. */
 export function fetchAvro(): string | null {
   return fetchJars('avro', '1.12.1', path.join(POMS, '..', 'schemas', 'pom.xml'));

@@ -57,7 +57,7 @@ export async function buildSharedFile(
 export async function buildCommonJs(): Promise<string[]> {
   const outdir = path.join(DIST, 'cjs');
   // These are included, because they have no CommonJS build.
-  const isIncluded = (name: string) => name === 'jose' || name.startsWith('@peculiar/');
+  const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name) || name.startsWith('@peculiar/');
   const external = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
   const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'testing'];
   const { written, inputs } = await buildSharedFile('library', entries, { outdir, external });

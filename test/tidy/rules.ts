@@ -109,6 +109,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/asn1-schema': ['commands', 'security'],
   '@peculiar/asn1-x509': ['commands', 'security'],
   'jose/jws/compact/verify': ['security'],
+  aws4fetch: ['object-store'],
+  '@rgrove/parse-xml': ['object-store'],
   diff: ['schemas'],
   hono: ['web'],
   'hono/cookie': ['web'],

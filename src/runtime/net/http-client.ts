@@ -10,6 +10,8 @@ import type { ClientTls } from '../runtime.ts';
 export interface HttpProxy {
   readonly host: string;
   readonly port: number;
+  /** The value of the Proxy-Authorization header. */
+  readonly authorization?: string | undefined;
 }
 
 /** How to reach a server. */
@@ -49,7 +51,7 @@ interface HttpRequest {
 }
 
 /** Some firewalls reject requests that have no User-Agent. */
-const USER_AGENT = { 'user-agent': 'kts' };
+export const USER_AGENT = { 'user-agent': 'kts' };
 export const MAX_BYTES = 1024 * 1024;
 /** Java's default for `http.maxRedirects`. */
 export const MAX_REDIRECTS = 20;
@@ -135,13 +137,7 @@ async function send({ url, method, headers, body }: HttpRequest, transport: Tran
   const options: RequestOptions = { method, headers, signal };
   if (url.protocol !== 'https:') {
     const { request } = await import('node:http');
-    const viaProxy = proxy && {
-      hostname: proxy.host,
-      port: proxy.port,
-      path: url.href,
-      headers: { ...headers, host: url.host },
-    };
-    return responseTo(request(url, { ...options, ...viaProxy }), body);
+    return responseTo(request(url, { ...options, ...(proxy && viaProxy(url, headers, proxy)) }), body);
   }
   const [{ request }, { connect }, { clientOptions }] = await Promise.all([
     import('node:https'),
@@ -163,9 +159,20 @@ function responseTo(request: ClientRequest, body: string): Promise<IncomingMessa
   });
 }
 
-async function openTunnel(authority: string, { host, port }: HttpProxy, signal: AbortSignal): Promise<Socket> {
+function proxyHeaders({ authorization }: HttpProxy): Record<string, string> {
+  return authorization === undefined ? {} : { 'proxy-authorization': authorization };
+}
+
+/** Returns the options that send a request without TLS through a proxy. */
+export function viaProxy(url: URL, headers: HttpRequest['headers'], proxy: HttpProxy): RequestOptions {
+  const all = { ...headers, host: url.host, ...proxyHeaders(proxy) };
+  return { hostname: proxy.host, port: proxy.port, path: url.href, headers: all };
+}
+
+export async function openTunnel(authority: string, proxy: HttpProxy, signal: AbortSignal): Promise<Socket> {
   const { request } = await import('node:http');
-  const headers = { host: authority, ...USER_AGENT };
+  const { host, port } = proxy;
+  const headers = { host: authority, ...USER_AGENT, ...proxyHeaders(proxy) };
   return new Promise((resolve, reject) => {
     request({ host, port, method: 'CONNECT', path: authority, headers, signal })
       .on('connect', ({ statusCode }, socket) => {

@@ -1,0 +1,152 @@
+/** The settings that AWS's tools take from the environment and from the shared `config` and `credentials` files. */
+import { join } from 'node:path';
+import { asError } from '../../base/as-error.ts';
+import { printable } from '../../base/printable.ts';
+import type { HttpProxy } from '../../runtime/net/http-client.ts';
+import type { Processes } from '../../runtime/process/processes.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { ObjectStoreError } from '../object-store.ts';
+import { isEndpoint, isRegion } from '../store-location.ts';
+
+export type AwsEnvironment = Pick<Processes, 'env' | 'homeDirectory'>;
+type Section = Map<string, string>;
+
+export const rejected = (message: string): ObjectStoreError => new ObjectStoreError('rejected', printable(message));
+
+export function isLoopback(hostname: string): boolean {
+  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
+/** An indented key below an empty one, as in a `services` section, is returned as `outer.inner`. */
+function parseSections(text: string): Map<string, Section> {
+  const sections = new Map<string, Section>();
+  let section: Section | undefined;
+  let outer: { readonly key: string; readonly indent: number } | undefined;
+  for (const line of text.split(/\r?\n/).map((each) => each.replace(/(?:^|\s)[#;].*/, ''))) {
+    const name = /^\s*\[(.*)\]/.exec(line)?.[1]?.trim().replace(/\s+/, ' ');
+    if (name !== undefined) {
+      [section, outer] = [sections.get(name) ?? new Map(), undefined];
+      sections.set(name, section);
+    }
+    const [, { length: indent } = '', key, value = ''] = /^(\s*)([\w-]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
+    if (key === undefined) continue;
+    if (outer !== undefined && indent <= outer.indent) outer = undefined;
+    if (value === '') outer ??= { key, indent };
+    else section?.set(outer === undefined ? key.toLowerCase() : `${outer.key}.${key}`, value);
+  }
+  return sections;
+}
+
+/** Reads each file at most once, and only if a value is needed from it. Invalid settings throw a `rejected` error. */
+export class AwsSettings {
+  readonly #environment: AwsEnvironment;
+  readonly #files: Files;
+  readonly #sections = new Map<string, Map<string, Section>>();
+
+  constructor(environment: AwsEnvironment, files: Files) {
+    this.#environment = environment;
+    this.#files = files;
+  }
+
+  /** An empty variable counts as absent. */
+  variable(name: string): string | undefined {
+    return this.#environment.env[name]?.trim() || undefined;
+  }
+
+  get profileName(): string {
+    return this.variable('AWS_PROFILE') ?? 'default';
+  }
+
+  /** Returns the keys of the selected profile, or undefined if neither file has that profile. */
+  profile(): Section | undefined {
+    const name = this.profileName;
+    const config = this.#shared('AWS_CONFIG_FILE', 'config');
+    const found = [
+      config.get(`profile ${name}`) ?? (name === 'default' ? config.get(name) : undefined),
+      this.#shared('AWS_SHARED_CREDENTIALS_FILE', 'credentials').get(name),
+    ].filter((section) => section !== undefined);
+    return found.length === 0 ? undefined : new Map(found.flatMap((section) => [...section]));
+  }
+
+  region(): string | undefined {
+    const region = this.variable('AWS_REGION') ?? this.variable('AWS_DEFAULT_REGION') ?? this.profile()?.get('region');
+    if (region === undefined || isRegion(region)) return region;
+    throw rejected(`invalid AWS region '${region}' in the environment or the profile; use a name such as eu-west-1`);
+  }
+
+  endpoint(service: 's3' | 'sts'): string | undefined {
+    const variable = `AWS_ENDPOINT_URL_${service.toUpperCase()}`;
+    const inServices = () =>
+      this.#shared('AWS_CONFIG_FILE', 'config').get(`services ${this.profile()?.get('services')}`);
+    const endpoint =
+      this.variable(variable) ??
+      this.variable('AWS_ENDPOINT_URL') ??
+      inServices()?.get(`${service}.endpoint_url`) ??
+      this.profile()?.get('endpoint_url');
+    if (endpoint === undefined || isEndpoint(endpoint)) return endpoint;
+    throw rejected(`${variable}, AWS_ENDPOINT_URL or the profile's endpoint_url must be an http:// or https:// URL`);
+  }
+
+  /** Returns the CAs to trust instead of Node's. */
+  caBundle(): string | undefined {
+    const path = this.variable('AWS_CA_BUNDLE') ?? this.profile()?.get('ca_bundle');
+    return path && this.readFile(path, 'the CA bundle');
+  }
+
+  /** Follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY. A loopback address is always reached directly. */
+  proxyFor({ protocol, hostname, host }: URL): HttpProxy | undefined {
+    const either = (name: string) => this.variable(name.toLowerCase()) ?? this.variable(name);
+    const name = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
+    const text = either(name);
+    if (text === undefined || isLoopback(hostname)) return undefined;
+    const excluded = (either('NO_PROXY') ?? '').toLowerCase().match(/[^\s,]+/g) ?? [];
+    const matches = (domain: string) => [hostname, host].some((each) => `.${each}`.endsWith(`.${domain}`));
+    if (excluded.some((entry) => entry === '*' || matches(entry.replace(/^\*?\./, '')))) return undefined;
+    const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+    if (url?.protocol !== 'http:') throw rejected(`${name} must have the form http://HOST:PORT`);
+    const login = `${url.username}:${url.password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+      String.fromCharCode(Number.parseInt(hex, 16)),
+    );
+    const authorization = url.username === '' ? undefined : `Basic ${btoa(login)}`;
+    return { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80), authorization };
+  }
+
+  readFile(path: string, what: string): string {
+    try {
+      return this.#files.readFileSync(path.replace(/^~(?=[\\/])/, () => this.#environment.homeDirectory)).toString();
+    } catch (cause) {
+      const { code, message } = asError(cause) as Error & { code?: string };
+      throw Object.assign(rejected(`cannot read ${what} ${path}: ${code ?? message}`), { code });
+    }
+  }
+
+  #shared(variable: string, name: string): Map<string, Section> {
+    const sections = this.#sections.get(name) ?? parseSections(this.#sharedText(variable, name));
+    this.#sections.set(name, sections);
+    return sections;
+  }
+
+  #sharedText(variable: string, name: string): string {
+    const given = this.variable(variable);
+    try {
+      return this.readFile(given ?? join(this.#environment.homeDirectory, '.aws', name), `AWS's ${name} file`);
+    } catch (error) {
+      // A service often runs with a home directory that it may not enter.
+      const absent = ['ENOENT', 'ENOTDIR', ...(given === undefined && !this.#seesHome() ? ['EACCES'] : [])];
+      if (absent.includes((error as { code: string }).code)) return '';
+      throw error;
+    }
+  }
+
+  #seesHome(): boolean {
+    try {
+      return this.#files.statSync(join(this.#environment.homeDirectory, '.aws')) !== null;
+    } catch {
+      return false;
+    }
+  }
+}
+
+export function awsEndpoint(service: string, region: string): string {
+  return `https://${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+}
