@@ -34,6 +34,9 @@ const SIZES = [1 << 14, 1 << 20, 1 << 27];
 /** Bounds the memory for one response, however many partitions a broker leads. */
 const MAX_RESPONSE_BYTES = 8 << 20;
 
+/** A broker returns no records at all while it loads them from remote storage. */
+const REMOTE_WAIT = { ms: 1_000, count: 2 };
+
 export function placeKey({ topic, partition, offset }: RecordPlace): string {
   return `${partitionKey(topic, partition)}@${offset}`;
 }
@@ -74,6 +77,8 @@ interface Search extends TopicPartition {
   offset: number;
   /** An index into `SIZES`. */
   attempt: number;
+  /** How often the search has waited for the broker to load records from remote storage. */
+  waits: number;
 }
 
 export interface RecordTimes {
@@ -92,7 +97,8 @@ async function fetchOnce(
 ): Promise<Search[]> {
   const maxBytes = SIZES[searches[0]?.attempt ?? 0] as number;
   const count = Math.ceil(MAX_RESPONSE_BYTES / maxBytes);
-  const options = { node, maxBytes, maxWaitMs: 0, errors };
+  const isWaiting = searches.slice(0, count).some(({ waits }) => waits > 0 && waits <= REMOTE_WAIT.count);
+  const options = { node, maxBytes, maxWaitMs: isWaiting ? REMOTE_WAIT.ms : 0, errors };
   const responses = await fetchReplicas(cluster, searches.slice(0, count), options).catch((error: unknown) => {
     if (!isUnreachable(error) || cluster.isClosed) throw error;
   });
@@ -101,10 +107,12 @@ async function fetchOnce(
       errors.set(partitionKey(topic, partition), ErrorCode.REQUEST_TIMED_OUT);
     return [];
   }
+  const isEmpty = responses.values().every(({ records }) => records.length === 0);
   return searches.filter((search, index) => {
     if (index >= count) return true;
     const records = responses.get(partitionKey(search.topic, search.partition))?.records;
     if (records === undefined) return false;
+    if (isEmpty && ++search.waits <= REMOTE_WAIT.count) return true;
     const bytes = Buffer.from(records.buffer, records.byteOffset, records.length);
     const time = timeIn(bytes, search.offset);
     // A response can end after a marker although records follow: in the next segment, or in a batch that did not fit.
@@ -154,7 +162,7 @@ async function runSearches(cluster: ClusterClient, searches: readonly Search[], 
 export async function timesOfRecords(cluster: ClusterClient, ranges: readonly RecordRange[]): Promise<RecordTimes> {
   const found: RecordTimes = { times: new Map(), errors: new Map() };
   const unique = new Map(ranges.map((range) => [placeKey(range), range]));
-  const searches = [...unique].map(([key, range]): Search => ({ ...range, key, attempt: 0 }));
+  const searches = [...unique].map(([key, range]): Search => ({ ...range, key, attempt: 0, waits: 0 }));
   await runSearches(cluster, searches, found);
   const isOutOfRange = ({ topic, partition }: Search) =>
     found.errors.get(partitionKey(topic, partition)) === ErrorCode.OFFSET_OUT_OF_RANGE;

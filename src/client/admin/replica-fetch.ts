@@ -16,6 +16,7 @@ const LAST_VERSION = 14;
 
 export interface ReplicaRecords {
   readonly highWatermark: number;
+  readonly lastStableOffset?: number;
   /** Record batches. The last one may be truncated. */
   readonly records: Uint8Array;
   /** Returned only with `readCommitted`. */
@@ -58,10 +59,18 @@ export async function fetchReplicas(
   }
   for (const { topic, topicId, partitions } of responses) {
     const name = topic !== '' ? topic : (cluster.metadata.topicName(topicId) ?? '');
-    for (const { partitionIndex, errorCode, highWatermark, records, abortedTransactions } of partitions) {
+    for (const {
+      partitionIndex,
+      errorCode,
+      highWatermark,
+      lastStableOffset,
+      records,
+      abortedTransactions,
+    } of partitions) {
       const bytes = (records ?? new Uint8Array()) as Uint8Array;
       const aborted = abortedTransactions ?? [];
-      if (errorCode === 0) found.set(partitionKey(name, partitionIndex), { highWatermark, records: bytes, aborted });
+      if (errorCode === 0)
+        found.set(partitionKey(name, partitionIndex), { highWatermark, lastStableOffset, records: bytes, aborted });
       else errors?.set(partitionKey(name, partitionIndex), errorCode);
     }
   }

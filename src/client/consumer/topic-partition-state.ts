@@ -45,6 +45,8 @@ export class TopicPartitionState implements TopicPartition {
   /** After an error, the partition is not retried before this time. */
   retryAtMs = 0;
   failures = 0;
+  /** The latest error with which the leader failed to read records. It applies while `fetchOffset` is that offset. */
+  unreadable: { readonly errorCode: number; readonly offset: number | undefined; readonly count: number } | undefined;
 
   constructor({ topic, partition }: TopicPartition) {
     this.topic = topic;

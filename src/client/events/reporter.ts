@@ -30,6 +30,8 @@ export interface ReporterOptions {
   readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
   /** Called whenever a write is retried because its partition has too few in-sync replicas. */
   readonly onTooFewReplicas?: ((partition: TopicPartition) => void) | undefined;
+  /** Called whenever a fetch is retried because the leader keeps failing to read the records. */
+  readonly onUnreadable?: ((partition: TopicPartition, errorName: string) => void) | undefined;
   /** An address that has not responded for this long is reported, while the client keeps waiting. */
   readonly slowMs?: number;
 }
@@ -194,6 +196,15 @@ export class Reporter {
     const { clientId } = this.#options;
     this.reportProblem(about, reason, errorRow(code).retriable ? '; retrying' : '');
     publish('kts:client:unavailable', () => ({ clientId, topic, partition, reason }));
+  }
+
+  unreadable(place: TopicPartition, code: number): void {
+    this.reportProblem(`records of ${place.topic}-${place.partition}`, errorName(code), '; retrying');
+    this.#options.onUnreadable?.(place, errorName(code));
+  }
+
+  readable({ topic, partition }: TopicPartition): void {
+    this.resolved(`records of ${topic}-${partition}`, 'readable again');
   }
 
   // ---- producers ----

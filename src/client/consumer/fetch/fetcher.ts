@@ -17,6 +17,7 @@ import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';
+import { isUnreadable } from '../../unreadable.ts';
 import type { ConsumerSettings, OffsetReset } from '../settings.ts';
 import { type OffsetAndEpoch, TopicPartitionState } from '../topic-partition-state.ts';
 import { type Chunk, FetchBuffer } from './fetch-buffer.ts';
@@ -28,6 +29,9 @@ import { checkPositions, truncated } from './truncation.ts';
 
 /** The offset that ListOffsets returns for a time after the last record. */
 export const NO_RECORD = -1;
+
+/** The number of failed reads of one offset after which the failure is reported. */
+const UNREADABLE_AFTER = 3;
 
 export interface StartOffset extends TopicPartition {
   /**
@@ -498,6 +502,8 @@ export class Fetcher {
       return undefined;
     }
     state.fetchOffset = end.offset;
+    if (state.unreadable !== undefined) this.#cluster.reporter.readable(state);
+    state.unreadable = undefined;
     const { topic, partition } = state;
     const lag = Math.max(0, data.highWatermark - end.offset);
     const { groupId } = this.#options.settings;
@@ -525,7 +531,16 @@ export class Fetcher {
       return;
     }
     this.#postpone(state);
-    if (!errorRow(errorCode).retriable && errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR) {
+    // As in Kafka's consumer, corrupt records fail the poll, because no retry repairs them.
+    if (errorCode === ErrorCode.CORRUPT_MESSAGE) {
+      const { topic, partition, fetchOffset } = state;
+      const text = `The broker cannot read offset ${fetchOffset} of ${topic}-${partition}, because its segment or remote object is missing or corrupt`;
+      // The records before that offset are delivered first.
+      if (fetchOffset === state.position?.offset) this.#fail(toKafkaError(errorCode, text, { topic, partition }));
+      return;
+    }
+    if (isUnreadable(errorCode)) this.#noteUnreadable(state, errorCode);
+    else if (!errorRow(errorCode).retriable) {
       this.#fail(toKafkaError(errorCode, null, { topic: state.topic, partition: state.partition }));
       return;
     }
@@ -538,6 +553,17 @@ export class Fetcher {
         currentLeader.leaderEpoch,
       );
     if (!hasNewLeader) void this.#update(state.topic);
+  }
+
+  /** A log directory that has just failed causes one such error before the leader moves, so only a repeat is reported. */
+  #noteUnreadable(state: TopicPartitionState, errorCode: number): void {
+    const { topic, partition, fetchOffset: offset, unreadable } = state;
+    state.unreadable = {
+      errorCode,
+      offset,
+      count: unreadable !== undefined && unreadable.offset === offset ? unreadable.count + 1 : 1,
+    };
+    if (state.unreadable.count >= UNREADABLE_AFTER) this.#cluster.reporter.unreadable({ topic, partition }, errorCode);
   }
 
   #outOfRange(state: TopicPartitionState): void {
