@@ -19,8 +19,11 @@ import { Coordinators } from '../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import type { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
+import type { Listing } from './completeness/gap.ts';
 import type { Diagnosis } from './diagnosis/finding.ts';
 import type { DiagnoseOptions } from './diagnosis/observe.ts';
+import type { TieredPartition } from './tiered/tiered-partition.ts';
+import type { TieredStorageOptions } from './tiered/tiered-storage.ts';
 
 const nodes = () => import('../client/admin/nodes.ts');
 const shareGroups = () => import('../client/admin/share-groups.ts');
@@ -36,6 +39,19 @@ const transactions = () => import('../client/admin/transactions.ts');
  */
 export async function diagnoseCluster({ cluster }: AdminClient, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   return (await import('./diagnosis/observe.ts')).observeCluster(cluster, options);
+}
+
+// ---- tiered storage ----
+
+/**
+ * Returns the local and remote sizes, offsets and unfinished uploads of each partition that has tiered storage. The
+ * remote figures need the Read permission on `__remote_log_metadata`. `gaps` says which figures are unknown, and why.
+ */
+export async function describeTieredStorage(
+  { cluster }: AdminClient,
+  options: TieredStorageOptions = {},
+): Promise<Listing<TieredPartition>> {
+  return (await import('./tiered/tiered-storage.ts')).describeTieredStorage(cluster, options);
 }
 
 // ---- transactions ----

@@ -84,6 +84,7 @@ export {
   describeProducers,
   describeShareGroup,
   describeStreamsGroup,
+  describeTieredStorage,
   describeTransaction,
   diagnoseCluster,
   expireDelegationToken,
@@ -133,6 +134,8 @@ export {
   type RecordPredicate,
 } from '../admin/record-functions.ts';
 export type { QueryResult } from '../admin/records/sql/query.ts';
+export type { TieredPartition } from '../admin/tiered/tiered-partition.ts';
+export type { TieredStorageOptions } from '../admin/tiered/tiered-storage.ts';
 export { type ElectionOptions, type ElectionResult, runLeaderElection } from '../admin/topics/elections.ts';
 export { addPartitions, findUnhealthyTopics, type PartitionProblem, type TopicStatus } from '../admin/topics/topics.ts';
 export { KtsError } from '../base/kts-error.ts';

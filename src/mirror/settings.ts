@@ -1,5 +1,6 @@
 /** What a mirror copies, and how often it checks for changes. */
 import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
+import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
 import { javaPattern } from '../base/java/pattern.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -81,7 +82,8 @@ function selector(included: readonly string[], excluded: readonly string[], skip
 
 /** Throws if a pattern is invalid. */
 export function topicSelector({ topics, excludedTopics, policy }: Selection): (name: string) => boolean {
-  const excluded = [...excludedTopics, `\\Q${STATE_TOPIC_PREFIX}\\E.*`];
+  // The metadata of tiered storage refers to the topic ids and objects of its own cluster.
+  const excluded = [...excludedTopics, REMOTE_METADATA_TOPIC, `\\Q${STATE_TOPIC_PREFIX}\\E.*`];
   if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS);
   const isMatched = selector(topics, excluded, []);
   return (name) => isMirrored(policy, name, isMatched(name));

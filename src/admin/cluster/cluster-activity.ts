@@ -4,6 +4,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { gapsOf, type Measured, measured, sumOf } from '../completeness/measured.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
+import { isInternalTopic, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import { ClusterSampler, currentTopics, type Rates } from './cluster-sampler.ts';
 import { quorumGaps, quorumLeader } from './quorum-watch.ts';
 
@@ -35,6 +36,8 @@ export interface ClusterActivity {
   readonly total: Rates;
   /** The lag of all groups together, including those that could not be listed. */
   readonly lag: Measured;
+  /** The sizes are those on the disks, so some topics may be larger. */
+  readonly hasTieredStorage?: boolean;
   /** Everything that is missing from this sample. */
   readonly gaps: readonly Gap[];
 }
@@ -57,7 +60,9 @@ export class ActivityWatch {
 
   async sample({ filter, isFinal = false }: ActivityOptions = {}): Promise<ClusterActivity> {
     const cluster = this.#cluster;
-    const views = (await currentTopics(cluster)).filter(({ isInternal }) => !isInternal);
+    const listed = await currentTopics(cluster);
+    const views = listed.filter((topic) => !isInternalTopic(topic));
+    const hasTieredStorage = listed.some(({ name }) => name === REMOTE_METADATA_TOPIC);
     const controllerWaitMs = isFinal ? 2 * cluster.settings.apiTimeoutMs : CONTROLLER_MS;
     const sample = await this.#sampler.sample(views, { filter, controllerWaitMs });
     const { groups, quorum, ratesOf } = sample;
@@ -79,6 +84,14 @@ export class ActivityWatch {
     const lag = sumOf([...groups.found.map((group) => group.lag), ...groups.gaps.map(measured)]);
     const ages = groups.found.flatMap(({ behindMs }) => gapsOf(behindMs));
     const gaps = [...quorumGaps(quorum), ...gapsOf(total.messagesPerSecond, total.sizeBytes, lag), ...ages];
-    return { brokers: brokers.sort((a, b) => a.id - b.id), topics, groups: groups.found, total, lag, gaps };
+    return {
+      brokers: brokers.sort((a, b) => a.id - b.id),
+      topics,
+      groups: groups.found,
+      total,
+      lag,
+      gaps,
+      hasTieredStorage,
+    };
   }
 }

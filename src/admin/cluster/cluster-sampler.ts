@@ -18,7 +18,7 @@ export interface Rates {
   readonly messagesPerSecond: Measured;
   /** Unknown in the first sample, and while old segments are being deleted. */
   readonly bytesPerSecond: Measured;
-  /** The size on the leaders. */
+  /** The size on the leaders' disks, without remote storage. */
   readonly sizeBytes: Measured;
 }
 
@@ -143,18 +143,24 @@ export class ClusterSampler {
 }
 
 /** Describes the log directories of the live brokers. A gap without a broker applies to all of them. */
-async function liveDirectories(cluster: ClusterClient): Promise<Listing<LogDirectory>> {
+export async function liveDirectories(
+  cluster: ClusterClient,
+  topics?: readonly string[],
+): Promise<Listing<LogDirectory>> {
   const gaps: Gap[] = [];
   const leaveOut = (broker: number, error: unknown) => gaps.push({ what: 'size', broker, ...causeOfError(error) });
   try {
-    return { found: await describeLogDirs(cluster, { leaveOut }), gaps };
+    return { found: await describeLogDirs(cluster, { leaveOut, ...(topics && { topics }) }), gaps };
   } catch (error) {
     return { found: [], gaps: [{ what: 'size', ...causeOfError(error) }] };
   }
 }
 
 /** Returns a function that looks up the size of a partition on its leader. */
-function sizesOnLeaders({ found, gaps }: Listing<LogDirectory>): (topic: string, view: PartitionView) => number | Gap {
+export function sizesOnLeaders({
+  found,
+  gaps,
+}: Listing<LogDirectory>): (topic: string, view: PartitionView) => number | Gap {
   const sizes = new Map<string, number>();
   for (const { brokerId, replicas } of found) {
     for (const { topic, partition, sizeBytes, isFuture } of replicas) {

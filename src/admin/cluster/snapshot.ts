@@ -14,6 +14,9 @@ import { explainUnlistedGroup } from '../completeness/coordinator-listing.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { exact, type Measured, measured, sumOf } from '../completeness/measured.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
+import { type RemoteState, remoteFigure } from '../tiered/tiered-partition.ts';
+import { TieredWatch } from '../tiered/tiered-watch.ts';
+import { isInternalTopic, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import {
   type ClusterSample,
   ClusterSampler,
@@ -27,9 +30,12 @@ import { controllerGaps, type QuorumSample } from './quorum-watch.ts';
 
 /** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
 const SCHEMAS_TOPIC = '_schemas';
+const REMOTE_WAIT_MS = 2_000;
 
 export interface PartitionSnapshot extends PartitionSample {
   readonly startOffset: number | Gap;
+  /** Present if the topic has tiered storage. `sizeBytes` is then only the local part. */
+  readonly tiered?: RemoteState | undefined;
 }
 
 export interface TopicSnapshot extends Rates {
@@ -40,6 +46,8 @@ export interface TopicSnapshot extends Rates {
   /** The metadata may be outdated, because there is no active controller or a leader does not respond. */
   readonly isHealthUnknown: boolean;
   readonly messages: Measured;
+  /** Present if the topic has tiered storage. */
+  readonly remoteBytes?: Measured | undefined;
 }
 
 export interface BrokerSnapshot {
@@ -91,24 +99,32 @@ function recordCount({ startOffset, highWatermark }: PartitionSnapshot): Measure
 export class SnapshotBuilder {
   readonly #client: ClusterClient;
   readonly #sampler: ClusterSampler;
+  readonly #tiered: TieredWatch;
   readonly #isShown: (topic: string) => boolean;
 
-  constructor(client: ClusterClient, hiddenTopics: readonly string[] = []) {
+  /** `remoteWaitMs` limits how long one snapshot reads the metadata of tiered storage. */
+  constructor(client: ClusterClient, hiddenTopics: readonly string[] = [], remoteWaitMs = REMOTE_WAIT_MS) {
     const hidden = new Set(hiddenTopics);
     this.#isShown = (topic) => !hidden.has(topic);
     this.#client = client;
     this.#sampler = new ClusterSampler(client);
+    this.#tiered = new TieredWatch(client, remoteWaitMs);
   }
 
   /** For each `watched` name that is not listed, the snapshot says whether it was deleted or is inaccessible. */
   async build(watched: Names): Promise<Snapshot> {
     const client = this.#client;
-    const views = (await currentTopics(client)).filter(({ name }) => this.#isShown(name));
+    const listed = await currentTopics(client);
+    const views = listed.filter(({ name }) => this.#isShown(name));
     const atMs = client.runtime.clock.nowMs();
-    const [starts, sample, described] = await Promise.all([
+    const [starts, sample, described, remoteStates] = await Promise.all([
       sampleOffsets(client, views, OffsetSpec.earliest),
       this.#sampler.sample(views),
       optional(describeCluster(client, { includeFenced: true })),
+      this.#tiered.sample(
+        views,
+        listed.some(({ name }) => name === REMOTE_METADATA_TOPIC),
+      ),
     ]);
     const { quorum } = sample;
     const hasNoController = controllerGaps(quorum).length > 0;
@@ -117,18 +133,21 @@ export class SnapshotBuilder {
       const partitions = sampled.map((one) => ({
         ...one,
         startOffset: starts.get(partitionKey(name, one.partition)) as number | Gap,
+        ...(remoteStates.size > 0 && { tiered: remoteStates.get(partitionKey(name, one.partition)) }),
       }));
+      const remoteSizes = partitions.flatMap(({ tiered }) => (tiered ? [remoteFigure(tiered, 'bytes')] : []));
       const hasSilentLeader = partitions.some(
         ({ highWatermark: end }) => typeof end === 'object' && end.reason === 'unreachable',
       );
       topics.set(name, {
         name,
         id,
-        isInternal: isInternal || name === SCHEMAS_TOPIC,
+        isInternal: isInternalTopic({ name, isInternal }) || name === SCHEMAS_TOPIC,
         partitions,
         isHealthUnknown: hasNoController || hasSilentLeader,
         messages: sumOf(partitions.map(recordCount)),
         ...sample.ratesOf(sampled),
+        ...(remoteSizes.length > 0 && { remoteBytes: sumOf(remoteSizes) }),
       });
     }
     const brokers = this.#brokers(described?.nodes ?? [], sample);

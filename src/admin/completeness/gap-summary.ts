@@ -22,6 +22,7 @@ const SUBJECTS: Readonly<Record<Gap['what'], (places: string) => string>> = {
   lag: (places) => `the lag of ${places} is unknown`,
   'lag-age': (places) => `the age of the unread records of ${places} is unknown`,
   size: (places) => `the log sizes of ${places} are unknown`,
+  'remote-size': (places) => `the remote size of ${places} cannot be read from __remote_log_metadata`,
   groups: (places) => `the groups of ${places} are not listed`,
   transactions: (places) => `the transactions of ${places} are not listed`,
   quorum: () => 'the state of the metadata quorum is unknown',
@@ -44,6 +45,8 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'records-deleted': 'they were deleted during the read',
   'no-schema': 'the registry does not have their schema',
   'no-registry': 'the request for their schema failed',
+  'no-remote-metadata': 'that topic is missing or lacks some segments',
+  unreadable: 'the broker cannot read the records from remote storage or its disk, and returned',
   error: 'the broker returned',
 };
 

@@ -3,6 +3,7 @@
  * failure returns one, so that no caller has to treat a missing value as zero or a short list as complete.
  */
 import { isUnreachable, noControllerCause } from '../../client/unreachable-error.ts';
+import { isUnreadable } from '../../client/unreadable.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
@@ -12,6 +13,7 @@ export const GAP_SUBJECTS = [
   'lag',
   'lag-age',
   'size',
+  'remote-size',
   'groups',
   'transactions',
   'quorum',
@@ -34,6 +36,8 @@ export const GAP_REASONS = [
   'records-deleted',
   'no-schema',
   'no-registry',
+  'no-remote-metadata',
+  'unreadable',
   'error',
 ] as const;
 
@@ -55,7 +59,7 @@ export interface Gap extends GapPlace {
   readonly what: (typeof GAP_SUBJECTS)[number];
   /** `offline` is a fenced broker or a failed log directory, and `unreachable` a broker that does not respond. */
   readonly reason: (typeof GAP_REASONS)[number];
-  /** Kafka's name for the error, if `reason` is `error`. */
+  /** Kafka's name for the error, if `reason` is `error` or `unreadable`. */
   readonly errorName?: string | undefined;
 }
 
@@ -84,6 +88,11 @@ export function causeOfCode(code: number): Cause {
   const name = errorName(code);
   const reason = name.endsWith('AUTHORIZATION_FAILED') ? 'denied' : REASONS.get(code);
   return reason === undefined ? { reason: 'error', errorName: name } : { reason };
+}
+
+/** Classifies the error of a request that reads records from a working leader. */
+export function causeOfReadCode(code: number): Cause {
+  return isUnreadable(code) ? { reason: 'unreadable', errorName: errorName(code) } : causeOfCode(code);
 }
 
 /** Classifies a failed request. Any other error is thrown again. */

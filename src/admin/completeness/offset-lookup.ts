@@ -2,8 +2,9 @@
 
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { isLeaderless, listOffsets, type TopicPartition } from '../../client/offsets.ts';
+import { isUnreadable } from '../../client/unreadable.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { causeOfCode, type Gap } from './gap.ts';
+import { causeOfCode, causeOfReadCode, type Gap } from './gap.ts';
 
 /** A partition that is still without a leader after this time has no replica that could be elected. */
 export const ELECTION_MS = 3_000;
@@ -44,8 +45,10 @@ export async function lookUpOffsets(
   const { what, readCommitted = false, waits = DEFAULT_WAITS } = options;
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }));
   const silent = new Set<number>();
+  const lastCodes = new Map<string, number>();
   const results = await listOffsets(cluster, queries, {
     silent,
+    lastCodes,
     failFast: true,
     readCommitted,
     deadline: cluster.deadline(options.timeoutMs),
@@ -57,7 +60,9 @@ export async function lookUpOffsets(
     // A broker that responds with retriable errors until the timeout is not a working leader.
     const hasResponded = !silent.has(cluster.metadata.partition(topic, partition)?.leader ?? -1);
     const code = errorCode === ErrorCode.REQUEST_TIMED_OUT && hasResponded ? ErrorCode.LEADER_NOT_AVAILABLE : errorCode;
-    found.set(key, code === 0 ? offset : partitionGap(cluster, { topic, partition }, what, code));
+    const lastCode = lastCodes.get(key) ?? 0;
+    const cause = timestamp >= 0 && hasResponded && isUnreadable(lastCode) ? lastCode : code;
+    found.set(key, code === 0 ? offset : partitionGap(cluster, { topic, partition }, what, cause, timestamp));
   }
   return found;
 }
@@ -68,8 +73,10 @@ export function partitionGap(
   { topic, partition }: TopicPartition,
   what: Gap['what'],
   errorCode: number,
+  timestamp = -1,
 ): Gap {
-  const gap = { what, topic, partition, ...causeOfCode(errorCode) };
+  // A search by time reads records, which may be in remote storage.
+  const gap = { what, topic, partition, ...(timestamp >= 0 ? causeOfReadCode : causeOfCode)(errorCode) };
   if (gap.reason !== 'unreachable') return gap;
   if (isLeaderless(cluster, gap)) return { ...gap, reason: 'no-leader' };
   return { ...gap, broker: cluster.metadata.partition(topic, partition)?.leader };

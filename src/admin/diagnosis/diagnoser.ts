@@ -17,6 +17,7 @@ import { openPositions } from './positions.ts';
 import { checkProgress } from './progress-checks.ts';
 import { blocksCommits } from './replication.ts';
 import { checkRetention } from './retention-checks.ts';
+import { checkTieredStorage } from './tiered-checks.ts';
 import { Trends } from './trends.ts';
 
 export type { Viewer };
@@ -32,6 +33,7 @@ const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
 /** Within a severity, a cause comes before the causes that it can lead to. */
 const CAUSES: readonly Finding['cause'][] = [
   ...(['quorum-lost', 'broker-down', 'disk-failed', 'disk-full', 'disk-slow', 'partitions-offline'] as const),
+  ...(['remote-read-failing', 'remote-upload-failing'] as const),
   ...(['follower-behind', 'voter-down', 'open-transaction', 'consumer-stuck', 'group-rebalancing'] as const),
   ...(['records-expiring', 'records-lost', 'offset-past-end', 'hot-partition', 'idle-members'] as const),
   ...(['replicas-skewed', 'leaders-skewed', 'disk-skewed'] as const),
@@ -42,6 +44,8 @@ export interface DiagnoserOptions {
   readonly graceMs?: number | undefined;
   /** How long a diagnosis waits for a lookup before it reports the check as skipped. */
   readonly lookupWaitMs?: number | undefined;
+  /** Whether to fetch a few remote records even if no group has stalled. Each fetch makes a broker download a part of a segment. */
+  readonly probesRemoteReads?: boolean | undefined;
   /** Replaces the requests to the cluster. */
   readonly lookups?: Lookups | undefined;
 }
@@ -53,7 +57,9 @@ function worstFirst(a: Finding, b: Finding): number {
 
 function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapshot): Gap[] {
   const gaps = [...quorumGaps(quorum), ...brokers.flatMap((broker) => broker.gaps), ...groupGaps];
-  for (const { messages } of topics.values()) for (const gap of gapsOf(messages)) gaps.push(gap);
+  for (const { messages, remoteBytes = messages } of topics.values()) {
+    for (const gap of gapsOf(messages, remoteBytes)) gaps.push(gap);
+  }
   for (const { lag, behindMs } of groups.values()) {
     for (const gap of gapsOf(lag, behindMs)) if (gap.topic === undefined || mayView(gap.topic)) gaps.push(gap);
   }
@@ -68,6 +74,7 @@ function mayHideProblem({ check, reason }: SkippedCheck, { isRestricted }: Viewe
 
 export class Diagnoser {
   readonly #graceMs: number;
+  readonly #probesRemoteReads: boolean;
   readonly #trends: Trends;
   readonly #lookups: Lookups;
   readonly #cache: LookupCache;
@@ -75,6 +82,7 @@ export class Diagnoser {
   constructor(client: ClusterClient, options: DiagnoserOptions = {}) {
     const { graceMs = GRACE_MS, lookupWaitMs = LOOKUP_WAIT_MS, lookups = clusterLookups(client) } = options;
     this.#graceMs = graceMs;
+    this.#probesRemoteReads = options.probesRemoteReads ?? false;
     this.#trends = new Trends(graceMs);
     this.#lookups = lookups;
     this.#cache = new LookupCache(client.runtime, Math.min(LOOKUP_FRESH_MS, graceMs / 2), lookupWaitMs);
@@ -108,6 +116,7 @@ export class Diagnoser {
       ),
       checkHotPartitions(exam, new Set(unavailable)),
       checkBalance(exam),
+      checkTieredStorage(exam, positions, this.#probesRemoteReads),
     ]);
     const findings = exam.findings.sort(worstFirst).slice(0, MAX_FINDINGS);
     const omitted = exam.findings.length - findings.length;

@@ -19,6 +19,7 @@ export const MAX_SUSPECTS: Readonly<Record<keyof Lookups, number>> = {
   transactionOwner: 20,
   nextRecord: 200,
   topKey: 10,
+  remoteRead: 6,
 };
 
 export interface Viewer {

@@ -63,6 +63,21 @@ export type Cause =
       readonly largest: { readonly topic: string; readonly sizeBytes: number } | null;
     }
   | { readonly cause: 'disk-slow'; readonly broker: number; readonly path: string }
+  /** The segment that starts at `offset` has not reached remote storage. Kafka counts `attempts`; kts repeats one. */
+  | ({
+      readonly cause: 'remote-upload-failing';
+      readonly offset: number;
+      readonly partitionCount: number;
+      readonly attempts: number;
+      readonly failingForMs: number;
+    } & Place)
+  /** A fetch of the remote `offset` fails. `partitionCount` counts only the partitions that were probed. */
+  | ({
+      readonly cause: 'remote-read-failing';
+      readonly offset: number;
+      readonly partitionCount: number;
+      readonly errorName: string;
+    } & Place)
   /** The partitions have no leader, although none of their brokers is down. */
   | ({ readonly cause: 'partitions-offline' } & AffectedPartitions)
   /** The broker responds, but its replicas stay out of the ISR. */
@@ -158,7 +173,7 @@ export type Action =
   | {
       readonly action: 'change-retention';
       readonly topic: string;
-      readonly config: 'retention.ms' | 'retention.bytes';
+      readonly config: 'retention.ms' | 'retention.bytes' | 'local.retention.ms';
       readonly value: number | null;
     }
   | { readonly action: 'change-min-isr'; readonly topic: string; readonly value: number }
@@ -166,7 +181,7 @@ export type Action =
   // The remaining actions happen outside the cluster, so they have no command.
   /** `nodes` is empty if it is not known which controllers are down. */
   | { readonly action: 'start-nodes'; readonly nodes: readonly number[] }
-  | { readonly action: 'check-disk' | 'check-broker'; readonly broker: number }
+  | { readonly action: 'check-disk' | 'check-broker' | 'check-store'; readonly broker: number }
   | { readonly action: 'check-consumers' | 'remove-members'; readonly group: string }
   | { readonly action: 'check-producer'; readonly producerId: number }
   | { readonly action: 'change-key' | 'check-partitioner'; readonly topic: string };
@@ -196,6 +211,8 @@ export interface SkippedCheck {
     | 'hot-key'
     | 'voters'
     | 'balance'
+    | 'remote-uploads'
+    | 'remote-reads'
     | 'hidden-groups';
   /**
    * `too-early`: the samples do not cover enough time yet. `unsupported`: the brokers do not report it. `too-many`: there

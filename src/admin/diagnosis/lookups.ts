@@ -13,9 +13,21 @@ import { SLOW_DISKS_KEY } from '../../config/status-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
 import { findHangingTransactions, listAllTransactions } from '../transactions.ts';
-import { type NextRecord, nextRecord, type TopKey, topKey } from './record-lookups.ts';
+import { type NextRecord, nextRecord, remoteReadError, type TopKey, topKey } from './record-lookups.ts';
 
-const TOPIC_KEYS = ['min.insync.replicas', 'cleanup.policy', 'retention.ms', 'retention.bytes'];
+const TOPIC_KEYS = [
+  'min.insync.replicas',
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  ...[
+    'remote.log.copy.disable',
+    'remote.copy.lag.ms',
+    'remote.copy.lag.bytes',
+    'local.retention.ms',
+    'local.retention.bytes',
+  ],
+];
 const AUTO_ELECTION_KEY = 'auto.leader.rebalance.enable';
 
 export interface TopicLimits {
@@ -23,6 +35,8 @@ export interface TopicLimits {
   /** Negative if there is no limit, or the topic is only compacted. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** The age or the number of newer bytes at which a segment is uploaded. Null if copying is disabled. */
+  readonly copyLag?: { readonly ms: number; readonly bytes: number } | null;
 }
 
 export interface BrokerStatus {
@@ -53,11 +67,25 @@ export interface Lookups {
   readonly transactionOwner: Lookup<RecordPlace & { readonly producerId: number }, TransactionOwner>;
   readonly nextRecord: Lookup<RecordPlace, NextRecord>;
   readonly topKey: Lookup<RecordPlace, TopKey | null>;
+  /** The name of the error with which the leader fails to read the remote offset, or null. */
+  readonly remoteRead: Lookup<RecordPlace, string | null>;
 }
 
 function each<Suspect, Result>(lookUp: (suspect: Suspect) => Promise<Result | Error | undefined>) {
   return (suspects: readonly Suspect[]) =>
     mapConcurrently(suspects, (one) => lookUp(one).catch((error: Error) => error));
+}
+
+/** A lag of -1 means the local retention, and a local retention of -2 the total retention (KIP-1241). */
+function copyLagOf(values: ReadonlyMap<string, string | null>) {
+  if (values.get('remote.log.copy.disable') === 'true') return null;
+  const lagOf = (unit: 'ms' | 'bytes') => {
+    const numberAt = (prefix: string) => Number(values.get(`${prefix}.${unit}`) ?? 0);
+    const retention = numberAt('local.retention') === -2 ? numberAt('retention') : numberAt('local.retention');
+    const lag = numberAt('remote.copy.lag') === -1 ? retention : numberAt('remote.copy.lag');
+    return lag < 0 ? Number.POSITIVE_INFINITY : lag;
+  };
+  return { ms: lagOf('ms'), bytes: lagOf('bytes') };
 }
 
 export function clusterLookups(cluster: ClusterClient): Lookups {
@@ -70,7 +98,12 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
         const limit = (key: string) =>
           values.get('cleanup.policy')?.includes('delete') ? Number(values.get(key) ?? -1) : -1;
         const minIsr = Number(values.get('min.insync.replicas') ?? 1);
-        return { minIsr, retentionMs: limit('retention.ms'), retentionBytes: limit('retention.bytes') };
+        return {
+          minIsr,
+          retentionMs: limit('retention.ms'),
+          retentionBytes: limit('retention.bytes'),
+          copyLag: copyLagOf(values),
+        };
       });
     },
     brokerStatus: each(async (id: number) => {
@@ -116,5 +149,6 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
     }),
     nextRecord: each((place: RecordPlace) => nextRecord(cluster, place)),
     topKey: each((place: RecordPlace) => topKey(cluster, place)),
+    remoteRead: each((place: RecordPlace) => remoteReadError(cluster, place)),
   };
 }

@@ -161,10 +161,11 @@ function checkDisks(
   for (const directory of directories.filter((one) => one.errorCode === 0 && isBelow(one, LOW_SPACE))) {
     const { path, totalBytes, usableBytes } = directory;
     const largest = exam.viewer.isRestricted ? null : largestTopic(exam, directory);
+    // Local retention frees the disk of a tiered topic without deleting any record.
+    const config =
+      largest && exam.snapshot.topics.get(largest.topic)?.remoteBytes ? 'local.retention.ms' : 'retention.ms';
     const shorten: Action[] =
-      largest === null
-        ? []
-        : [{ action: 'change-retention', topic: largest.topic, config: 'retention.ms', value: null }];
+      largest === null ? [] : [{ action: 'change-retention', topic: largest.topic, config, value: null }];
     const isFull = isBelow(directory, NO_SPACE);
     report({ cause: 'disk-full', broker, path, totalBytes, usableBytes, largest }, [...shorten, check], {
       isCritical: isFull,

@@ -33,10 +33,11 @@ export async function observeCluster(client: ClusterClient, options: DiagnoseOpt
       exitCode: EXIT.usage,
     });
   }
-  const builder = new SnapshotBuilder(client);
+  const builder = new SnapshotBuilder(client, [], client.settings.apiTimeoutMs);
   const diagnoser = new Diagnoser(client, {
     graceMs: durationMs || undefined,
     lookupWaitMs: client.settings.apiTimeoutMs,
+    probesRemoteReads: true,
   });
   let firstMs: number | undefined;
   for (;;) {

@@ -7,6 +7,7 @@ import { type Examination, heldBack } from './examination.ts';
 import type { Action } from './finding.ts';
 import { byGroupAndTopic, type OpenPosition } from './positions.ts';
 import type { NextRecord } from './record-lookups.ts';
+import { isRemoteOnly } from './tiered-checks.ts';
 
 /** Skipping a record requires the consumers to be stopped, so the finding outlives them by this many grace periods. */
 const STOPPED_PERIODS = 15;
@@ -20,10 +21,12 @@ type Obstacle =
   | { readonly kind: 'record'; readonly offset: number; readonly isCertain: boolean };
 
 function obstacleOf(
-  { offset, lag, trend }: OpenPosition,
+  { offset, lag, trend, log }: OpenPosition,
   next: NextRecord | undefined,
   producers: readonly ProducerState[] | undefined,
 ): Obstacle {
+  // If remote storage fails, the consumer is not at fault, and skipping the record would not help.
+  if (next === undefined && isRemoteOnly(log, offset)) return { kind: 'none' };
   // What was written within the grace period cannot have caused the stall.
   const isOld = (at: number) => at < trend.ends.earlier;
   if (next !== undefined && next.firstCommitted !== null) {

@@ -6,7 +6,9 @@ import { ChunkReader, endOf, type FetchedPartition } from '../../client/consumer
 import { toKafkaError } from '../../client/error-text.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import type { RecordPlace } from '../../client/record-times.ts';
+import { isUnreadable } from '../../client/unreadable.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const MAX_KEY_BYTES = 200;
 const FETCH_BYTES = 1 << 20;
@@ -14,6 +16,10 @@ const FETCH_BYTES = 1 << 20;
 const FIRST_FETCH_BYTES = 16 << 10;
 /** Limits the search past aborted records. */
 export const MAX_FETCHES = 8;
+const REMOTE_WAIT_MS = 500;
+const MAX_REMOTE_WAITS = 8;
+/** Kafka also fails a remote read while its reader threads are busy, so one failure is no evidence. */
+const PROBE_ATTEMPTS = 3;
 
 /** What follows a committed offset, up to the last stable offset. */
 export interface NextRecord {
@@ -34,14 +40,21 @@ async function fetchChunk(
   cluster: ClusterClient,
   { topic, partition, offset }: RecordPlace,
   options: { readonly maxBytes: number; readonly readCommitted: boolean },
+  waits = 0,
 ): Promise<FetchedPartition> {
   const key = partitionKey(topic, partition);
   const errors = new Map<string, number>();
   const node = cluster.metadata.partition(topic, partition)?.leader ?? -1;
   if (node < 0) throw toKafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
-  const request = { ...options, node, maxWaitMs: 0, asConsumer: true, errors };
+  const request = { ...options, node, maxWaitMs: waits === 0 ? 0 : REMOTE_WAIT_MS, asConsumer: true, errors };
   const found = (await fetchReplicas(cluster, [{ topic, partition, offset }], request)).get(key);
   if (found === undefined) throw toKafkaError(errors.get(key) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  // A broker returns no records while it loads them from remote storage.
+  const end = options.readCommitted ? (found.lastStableOffset ?? -1) : found.highWatermark;
+  if (found.records.length === 0 && offset < end) {
+    if (waits === MAX_REMOTE_WAITS) throw toKafkaError(ErrorCode.REQUEST_TIMED_OUT);
+    return fetchChunk(cluster, { topic, partition, offset }, options, waits + 1);
+  }
   const { highWatermark, aborted = [] } = found;
   const records = Buffer.from(found.records.buffer, found.records.byteOffset, found.records.length);
   const { offset: nextOffset, leaderEpoch } = endOf(records, offset);
@@ -77,6 +90,23 @@ export async function topKey(cluster: ClusterClient, place: RecordPlace): Promis
   }
   const [top] = [...counts].sort((a, b) => b[1] - a[1]);
   return top === undefined ? null : { text: keyText(Buffer.from(top[0], 'latin1')), share: top[1] / total };
+}
+
+/** Fetches one batch. Returns the name of the error if the leader cannot read it, and otherwise null. */
+export async function remoteReadError(cluster: ClusterClient, place: RecordPlace): Promise<string | null> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await fetchChunk(cluster, place, { maxBytes: 1, readCommitted: false });
+      return null;
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error;
+      // Retention has deleted the segment since the sample.
+      if (error.code === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
+      if (!isUnreadable(error.code)) throw error;
+      if (attempt === PROBE_ATTEMPTS) return error.errorName;
+    }
+    await cluster.pause(attempt, cluster.deadline());
+  }
 }
 
 function keyText(key: Buffer): string {

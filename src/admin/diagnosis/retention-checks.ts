@@ -1,5 +1,6 @@
 /** Checks for committed offsets that are outside their log, or that retention is about to pass. */
 import { numberOf } from '../completeness/gap.ts';
+import { remoteLogOf } from '../tiered/tiered-partition.ts';
 import type { Examination } from './examination.ts';
 import type { Action } from './finding.ts';
 import type { TopicLimits } from './lookups.ts';
@@ -75,7 +76,9 @@ export async function checkRetention(exam: Examination, open: readonly OpenPosit
 /** The shares of the time limit and of the size limit that the unread records have used. */
 function usedShares(position: OpenPosition, { retentionMs, retentionBytes }: TopicLimits) {
   const { ageMs, lag, end, log } = position;
-  const unreadBytes = ((numberOf(log.sizeBytes) ?? 0) * lag) / (end - startOf(position));
+  // retention.bytes limits the local and remote bytes together.
+  const remoteBytes = (log.tiered && remoteLogOf(log.tiered)?.remoteOnlyBytes) ?? 0;
+  const unreadBytes = (((numberOf(log.sizeBytes) ?? 0) + remoteBytes) * lag) / (end - startOf(position));
   return {
     time: retentionMs > 0 ? ageMs / retentionMs : 0,
     size: retentionBytes > 0 ? unreadBytes / retentionBytes : 0,

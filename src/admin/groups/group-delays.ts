@@ -10,7 +10,7 @@ import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offs
 import { placeKey, type RecordRange, type RecordTimes, timesOfRecords } from '../../client/record-times.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type ListingOptions, listFromCoordinators } from '../completeness/coordinator-listing.ts';
-import { causeOfCode, type Gap, type Listing, numberOf } from '../completeness/gap.ts';
+import { causeOfCode, causeOfReadCode, type Gap, type Listing, numberOf } from '../completeness/gap.ts';
 import { exact, exactValue, gapsOf, type Measured, maxOf, rankOf, sumOf, unknown } from '../completeness/measured.ts';
 import {
   BRIEF_WAITS,
@@ -129,7 +129,7 @@ function ageOf(group: string, place: TopicPartition & { readonly offset: number 
   const time = sample.times.get(placeKey(place));
   if (typeof time === 'number' && time >= 0) return exact(Math.max(0, sample.nowMs - time));
   const code = sample.errors.get(partitionText(place)) ?? ErrorCode.OFFSET_NOT_AVAILABLE;
-  const cause = time === undefined ? causeOfCode(code) : ({ reason: 'no-timestamp' } as const);
+  const cause = time === undefined ? causeOfReadCode(code) : ({ reason: 'no-timestamp' } as const);
   return unknown([{ what: 'lag-age', group, topic: place.topic, partition: place.partition, ...cause }]);
 }
 

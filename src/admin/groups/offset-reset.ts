@@ -9,6 +9,7 @@ import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { checkFields } from '../../client/options/check-options.ts';
 import { custom, listOf, type OptionTable } from '../../client/options/option.ts';
+import { isUnreadable } from '../../client/unreadable.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -136,8 +137,17 @@ async function offsetsAt(
   timestamp: number,
 ): Promise<Offsets> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }));
-  const results = await listOffsets(cluster, queries, { failFast: true });
+  const lastCodes = new Map<string, number>();
+  const results = await listOffsets(cluster, queries, { failFast: true, lastCodes });
   const missing = [...results.values()].filter(({ errorCode }) => errorCode !== 0);
+  // A search by time reads records, which may be in remote storage.
+  for (const { topic, partition } of timestamp < 0 ? [] : missing) {
+    const key = partitionKey(topic, partition);
+    const code = lastCodes.get(key) ?? 0;
+    if (!isUnreadable(code)) continue;
+    const text = `the broker cannot search ${key} by time, because it cannot read remote storage or its disk; see the broker's log`;
+    throw toKafkaError(code, text, { topic, partition });
+  }
   const silent = missing.find(({ errorCode }) => errorCode === ErrorCode.REQUEST_TIMED_OUT);
   if (silent !== undefined) {
     throw toKafkaError(silent.errorCode, `${partitionKey(silent.topic, silent.partition)} has no responding leader`);

@@ -186,12 +186,19 @@ class PageSearch<Item> {
         lowest = Number.POSITIVE_INFINITY;
       },
     });
+    const unreadable = new Set(
+      this.#browser.gaps.filter(({ reason }) => reason === 'unreadable').map((gap) => gap.partition),
+    );
     for (const { partition, start, end } of windows) {
       const cursor = byPartition.get(partition) as Cursor<Item>;
       if (isNewest) {
         cursor.end = start;
         cursor.matches.reverse();
       } else cursor.start = end;
+      // Each further window would wait for the failing store again, and the gap already covers the partition.
+      if (!unreadable.has(partition)) continue;
+      if (isNewest) cursor.start = cursor.end;
+      else cursor.end = cursor.start;
     }
   }
 }

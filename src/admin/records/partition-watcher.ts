@@ -10,6 +10,7 @@ import type { Gap } from '../completeness/gap.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import { type LatePartitions, type PartitionOffset, planRange } from './range.ts';
+import { type PartitionGap, unreadableGaps } from './stall-watch.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 
@@ -24,7 +25,7 @@ export interface PartitionWatcherOptions {
   readonly onAdded?: ((added: readonly TopicPartition[]) => void) | undefined;
   /** If given, the watcher reports late partitions that have become available here, instead of assigning them. */
   readonly onAvailable?: ((starts: readonly PartitionOffset[]) => void) | undefined;
-  /** Receives the assigned partitions that have lost their leader since the previous poll. */
+  /** Receives the assigned partitions that have lost their leader or become unreadable since the previous poll. */
   readonly onGaps?: ((gaps: readonly Gap[]) => void) | undefined;
 }
 
@@ -32,7 +33,7 @@ export class PartitionWatcher {
   readonly #options: PartitionWatcherOptions;
   readonly #known: Set<string>;
   #late: readonly TopicPartition[];
-  #leaderless: ReadonlySet<string> = new Set();
+  #unavailable: ReadonlySet<string> = new Set();
   #timer: TimerHandle | undefined;
   #isStopped = false;
 
@@ -58,18 +59,23 @@ export class PartitionWatcher {
 
   async #poll(): Promise<void> {
     const selected = (await this.#options.find?.()) ?? [];
-    this.#reportLeaderless();
+    this.#reportUnavailable();
     await this.#startLate();
     await this.#startAdded(selected.filter((partition) => !this.#known.has(partitionText(partition))));
   }
 
-  #reportLeaderless(): void {
+  #reportUnavailable(): void {
     const { consumer, onGaps } = this.#options;
     const leaderless = consumer.assignment.filter((one) => isLeaderless(consumer.cluster, one));
-    const lost = leaderless.filter((one) => !this.#leaderless.has(partitionText(one)));
-    this.#leaderless = new Set(leaderless.map(partitionText));
-    if (lost.length === 0 || this.#isStopped) return;
-    onGaps?.(lost.map(({ topic, partition }) => ({ what: 'records', reason: 'no-leader', topic, partition })));
+    const gaps = [
+      ...leaderless.map(
+        ({ topic, partition }): PartitionGap => ({ what: 'records', reason: 'no-leader', topic, partition }),
+      ),
+      ...unreadableGaps(consumer).filter((one) => !isLeaderless(consumer.cluster, one)),
+    ];
+    const added = gaps.filter((one) => !this.#unavailable.has(partitionText(one)));
+    this.#unavailable = new Set(gaps.map(partitionText));
+    if (added.length > 0 && !this.#isStopped) onGaps?.(added);
   }
 
   async #startLate(): Promise<void> {

@@ -10,11 +10,11 @@ import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { Gap } from '../completeness/gap.ts';
+import { causeOfReadCode, type Gap } from '../completeness/gap.ts';
 import { DeletionWatch } from './deletion-watch.ts';
 import type { Offsets, PartitionOffset } from './range.ts';
 import type { RecordDecoder, RecordView } from './record-view.ts';
-import { type PartitionGap, StallWatch } from './stall-watch.ts';
+import { type PartitionGap, StallWatch, unreadableGaps } from './stall-watch.ts';
 
 /** The longest single wait for records, and so the longest delay before a stop takes effect. */
 const WAIT_MS = 200;
@@ -100,6 +100,33 @@ class RemainingPartitions {
   }
 }
 
+/** Returns the functions that leave out the partitions which cannot be read, as far as the options allow that. */
+function skipping(consumer: Consumer, { ends, onUnavailable, onDenied }: ScanOptions, remaining: RemainingPartitions) {
+  const giveUp = (gap: PartitionGap) => {
+    if (onUnavailable === undefined || remaining.among([gap]).length === 0) return;
+    remaining.finish(consumer, gap);
+    onUnavailable(gap);
+  };
+  const skip = (error: unknown): undefined => {
+    if (!(error instanceof KafkaError) || error.topic === undefined) throw error;
+    const { topic, partition, code } = error;
+    if (code === ErrorCode.CORRUPT_MESSAGE && partition !== undefined && ends && onUnavailable) {
+      giveUp({ what: 'records', topic, partition, ...causeOfReadCode(code) });
+    } else if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED && onDenied) {
+      onDenied(topic, error);
+      for (const one of consumer.assignment) if (one.topic === topic) remaining.finish(consumer, one);
+    } else throw error;
+  };
+  const nextBatches = async (waitMs: number) => {
+    try {
+      return await consumer.nextBatches(waitMs);
+    } catch (error) {
+      return skip(error);
+    }
+  };
+  return { giveUp, nextBatches };
+}
+
 /** Reads from a consumer that is already assigned or subscribed. */
 export async function scanRecords(consumer: Consumer, options: ScanOptions): Promise<void> {
   const {
@@ -113,37 +140,24 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
   const { clock } = consumer.cluster.runtime;
   let lastRecordAtMs = clock.monotonicMs();
   const isDone = () => progress.stopped || progress.count >= maxRecords;
-  const stalls = options.ends && options.onUnavailable && new StallWatch(consumer.cluster);
+  const stalls = options.ends && options.onUnavailable && new StallWatch(consumer.cluster, consumer);
   const deletions = options.onDeleted && new DeletionWatch(options.starts ?? [], options.onDeleted);
-  const skipDenied = (error: unknown): undefined => {
-    const isDenied = error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-    if (!isDenied || error.topic === undefined || options.onDenied === undefined) throw error;
-    options.onDenied(error.topic, error);
-    for (const one of consumer.assignment) if (one.topic === error.topic) remaining.finish(consumer, one);
-  };
-  const nextBatches = async (waitMs: number) => {
-    try {
-      return await consumer.nextBatches(waitMs);
-    } catch (error) {
-      return skipDenied(error);
-    }
-  };
+  const { giveUp, nextBatches } = skipping(consumer, options, remaining);
   while (!isDone() && !remaining.isEmpty) {
     let fetched = await nextBatches(0);
     if (fetched === undefined) {
       options.onWait?.();
       const leftMs = idleTimeoutMs - (clock.monotonicMs() - lastRecordAtMs);
-      if (leftMs <= 0) return;
+      if (leftMs <= 0) {
+        for (const gap of unreadableGaps(consumer)) giveUp(gap);
+        return;
+      }
       fetched = await nextBatches(Math.min(WAIT_MS, leftMs));
     }
     if (fetched === undefined) {
       options.onIdle?.();
       if (!progress.stopped) await remaining.finishDeleted(consumer, deletions);
-      for (const gap of stalls?.onIdle(() => remaining.among(consumer.assignment)) ?? []) {
-        if (remaining.among([gap]).length === 0) continue;
-        remaining.finish(consumer, gap);
-        options.onUnavailable?.(gap);
-      }
+      for (const gap of stalls?.onIdle(() => remaining.among(consumer.assignment)) ?? []) giveUp(gap);
       continue;
     }
     stalls?.onRecords();

@@ -3,19 +3,36 @@
  * would never finish. A read that is only slow, for example under a quota, is not affected.
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { Consumer } from '../../client/consumer/consumer.ts';
 import { OffsetSpec, type TopicPartition } from '../../client/offsets.ts';
-import type { Gap } from '../completeness/gap.ts';
+import { causeOfReadCode, type Gap } from '../completeness/gap.ts';
 import { lookUpOffsets } from '../completeness/offset-lookup.ts';
+import { partitionText } from '../topics/partition-list.ts';
 
 export type PartitionGap = Gap & TopicPartition;
 
+/** Returns the partitions whose leader fails to read the next records, as during an outage of remote storage. */
+export function unreadableGaps(
+  consumer: Consumer,
+  partitions: readonly TopicPartition[] = consumer.assignment,
+): PartitionGap[] {
+  return partitions.flatMap(({ topic, partition }) => {
+    const { unreadable, position, paused } = consumer.stateOf({ topic, partition }) ?? {};
+    if (paused || unreadable === undefined || unreadable.offset !== position?.offset) return [];
+    return [{ what: 'records', topic, partition, ...causeOfReadCode(unreadable.errorCode) }];
+  });
+}
+
 export class StallWatch {
   readonly #cluster: ClusterClient;
+  readonly #consumer: Consumer | undefined;
   #idleSinceMs: number | undefined;
   #isChecking = false;
   #found: PartitionGap[] = [];
 
-  constructor(cluster: ClusterClient) {
+  /** With `consumer`, it also finds the partitions whose leader responds but cannot read the records. */
+  constructor(cluster: ClusterClient, consumer?: Consumer) {
+    this.#consumer = consumer;
     this.#cluster = cluster;
   }
 
@@ -39,6 +56,8 @@ export class StallWatch {
     try {
       const offsets = await lookUpOffsets(this.#cluster, partitions, OffsetSpec.latest, options);
       this.#found = [...offsets.values()].filter((offset) => typeof offset !== 'number') as PartitionGap[];
+      const available = partitions.filter((one) => typeof offsets.get(partitionText(one)) === 'number');
+      if (this.#consumer !== undefined) this.#found.push(...unreadableGaps(this.#consumer, available));
     } catch {
       // No broker responds, or the client was closed.
       this.#found = partitions.map(({ topic, partition }) => ({

@@ -3,6 +3,7 @@
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { listOffsets, type OffsetResult, partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { isUnreadable } from '../../client/unreadable.ts';
 import { ELECTION_MS } from '../completeness/offset-lookup.ts';
 
 export interface PartitionFilter {
@@ -26,11 +27,19 @@ export async function topicOffsets(
     )
     .filter(filter.isSelected);
   if (partitions.length === 0) return undefined;
+  const lastCodes = new Map<string, number>();
   const results = await listOffsets(
     cluster,
     partitions.map((one) => ({ ...one, timestamp })),
     // Kafka's tool waits for a leader until its timeout.
-    isStrict ? {} : { awaitLeaderUntil: cluster.deadline(ELECTION_MS) },
+    isStrict ? {} : { awaitLeaderUntil: cluster.deadline(ELECTION_MS), lastCodes },
   );
-  return partitions.map((one) => results.get(partitionKey(one.topic, one.partition)) as OffsetResult);
+  return partitions.map(({ topic, partition }) => {
+    const result = results.get(partitionKey(topic, partition)) as OffsetResult;
+    // A search by time that remote storage keeps failing ends in a timeout, which would hide the cause.
+    const lastCode = lastCodes.get(partitionKey(topic, partition)) ?? 0;
+    return result.errorCode !== 0 && timestamp >= 0 && isUnreadable(lastCode)
+      ? { ...result, errorCode: lastCode }
+      : result;
+  });
 }

@@ -7,6 +7,7 @@ import type { AdminClient } from '../admin-client.ts';
 import type { ConfigChanges } from '../configs/config-changes.ts';
 import type { EntityType } from '../configs/config-entities.ts';
 import { startKeys, unknownKey } from '../configs/known-configs.ts';
+import { REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import { type CommitReader, type LimitedPartition, readCommits, retentionLossWarnings } from './retention-loss.ts';
 import { type ConfigTarget, changedKeys, keyAt, type TopicEffect, topicEffects } from './topic-effects.ts';
 import { type ChangeWarning, namesOf, namesText, warning } from './warning.ts';
@@ -23,6 +24,7 @@ const RETENTION_MS = /^(?:log\.)?(?:local\.)?retention\.ms$/;
 const HOUR_MS = 3_600_000;
 
 const hasPolicy = (policies: string, policy: 'compact' | 'delete') => policies.split(/[\s,]+/).includes(policy);
+const isTiered = (values: TopicEffect['after']) => values['remote.storage.enable'].trim().toLowerCase() === 'true';
 const limitOf = (value: string) => (Number(value) >= 0 ? Number(value) : Number.POSITIVE_INFINITY);
 
 /** The warnings that the new values alone justify. */
@@ -86,6 +88,22 @@ function policyWarnings(effects: readonly TopicEffect[]): ChangeWarning[] {
   ];
 }
 
+function tieredWarnings(effects: readonly TopicEffect[]): ChangeWarning[] {
+  const topics = namesOf(
+    effects.filter(({ before, after }) => isTiered(before) && !isTiered(after)).map(({ topic }) => topic),
+  );
+  const deletes = `turning off remote storage will permanently delete the records of ${namesText(topics, 'topic')} that are only stored there; to keep them, set remote.log.copy.disable=true instead`;
+  const expiring = effects.some(({ topic, before, after }) => {
+    const isLowered = (key: 'retention.ms' | 'retention.bytes') => limitOf(after[key]) < limitOf(before[key]);
+    return topic === REMOTE_METADATA_TOPIC && (isLowered('retention.ms') || isLowered('retention.bytes'));
+  });
+  const expires = `${REMOTE_METADATA_TOPIC} locates the remote segments of all topics, so a segment whose record expires can no longer be read`;
+  return [
+    ...(topics.count > 0 ? [warning({ kind: 'remote-deletes', topics }, deletes, true)] : []),
+    ...(expiring ? [warning({ kind: 'remote-metadata-expires' }, expires, true)] : []),
+  ];
+}
+
 function limitedPartitions({ topic, partitions, before, after }: TopicEffect): LimitedPartition[] {
   const stricter = (key: 'retention.ms' | 'retention.bytes') => {
     const [old, limit] = [before, after].map((values) =>
@@ -95,7 +113,7 @@ function limitedPartitions({ topic, partitions, before, after }: TopicEffect): L
   };
   const limits = { retentionMs: stricter('retention.ms'), retentionBytes: stricter('retention.bytes') };
   if (!Object.values(limits).some(Number.isFinite)) return [];
-  return partitions.map(({ partition }) => ({ topic, partition, ...limits }));
+  return partitions.map(({ partition }) => ({ topic, partition, ...limits, isTiered: isTiered(before) }));
 }
 
 async function effectWarnings(client: AdminClient, target: ConfigTarget, changes: ConfigChanges, scope: WarningScope) {
@@ -120,6 +138,7 @@ async function effectWarnings(client: AdminClient, target: ConfigTarget, changes
   return [
     ...(await retentionLossWarnings(client.cluster, effects.flatMap(limitedPartitions), commits)),
     ...policyWarnings(effects),
+    ...tieredWarnings(effects),
     ...retentionIgnored(topicsWhere(({ after }) => setsRetention && !hasPolicy(after['cleanup.policy'], 'delete'))),
     ...minIsrWarnings(effects),
     ...overrides,

@@ -9,6 +9,7 @@ import { logDirectories } from '../cluster/log-directories.ts';
 import { listFromCoordinators } from '../completeness/coordinator-listing.ts';
 import { numberOf } from '../completeness/gap.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../completeness/offset-lookup.ts';
+import { remoteLogOf } from '../tiered/tiered-partition.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import { type ChangeWarning, namesOf, namesText, type RetentionLoss, warning } from './warning.ts';
 
@@ -16,6 +17,7 @@ import { type ChangeWarning, namesOf, namesText, type RetentionLoss, warning } f
 export interface LimitedPartition extends TopicPartition {
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  readonly isTiered?: boolean;
 }
 
 interface Cut extends TopicPartition {
@@ -29,13 +31,22 @@ async function offsetsAt(cluster: ClusterClient, partitions: readonly TopicParti
   return [...found].map(([key, offset]) => [key, numberOf(offset)] as const);
 }
 
-async function sizesOf(cluster: ClusterClient, partitions: readonly TopicPartition[]): Promise<Map<string, number>> {
+/** `retention.bytes` limits the local and remote bytes together. A size that is unknown is missing. */
+async function sizesOf(cluster: ClusterClient, partitions: readonly LimitedPartition[]): Promise<Map<string, number>> {
   const sizes = new Map<string, number>();
   if (partitions.length === 0) return sizes;
   const topics = [...new Set(partitions.map(({ topic }) => topic))];
   const described = await logDirectories(cluster, { brokers: [], topics });
   for (const one of 'directories' in described ? described.directories.flatMap(({ replicas }) => replicas) : []) {
     sizes.set(partitionText(one), Math.max(one.sizeBytes, sizes.get(partitionText(one)) ?? 0));
+  }
+  const tiered = partitions.flatMap(({ topic, isTiered }) => (isTiered ? [topic] : []));
+  if (tiered.length === 0) return sizes;
+  const { describeTieredStorage } = await import('../tiered/tiered-storage.ts');
+  for (const one of (await describeTieredStorage(cluster, { topics: tiered })).found) {
+    const [localBytes, remote] = [numberOf(one.localBytes), remoteLogOf(one)];
+    if (localBytes === undefined || remote === undefined) sizes.delete(partitionText(one));
+    else sizes.set(partitionText(one), localBytes + remote.remoteOnlyBytes);
   }
   return sizes;
 }

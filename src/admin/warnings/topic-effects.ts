@@ -11,6 +11,8 @@ const KEYS = {
   'retention.ms': ['log.retention.ms', '604800000'],
   'retention.bytes': ['log.retention.bytes', '-1'],
   'cleanup.policy': ['log.cleanup.policy', 'delete'],
+  // This one has no broker config.
+  'remote.storage.enable': ['', 'false'],
   'min.insync.replicas': ['min.insync.replicas', '1'],
 } as const;
 /** The static configs that apply without `log.retention.ms`, in order of precedence. */

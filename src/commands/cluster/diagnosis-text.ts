@@ -81,13 +81,28 @@ export function causeText(one: Finding): readonly string[] {
       return [`replicas are skewed: ${sharesText(one.shares, countText)}`];
     case 'disk-skewed':
       return [`disk use is skewed: ${sharesText(one.shares, sizeText)}`];
+    case 'remote-upload-failing':
+      return [
+        `segments of ${placeText(one)} are not reaching remote storage`,
+        `The upload from offset ${one.offset} has not finished for ${spanText(one.failingForMs)}${one.attempts > 1 ? `, in ${countText(one.attempts)} attempts` : ''}.`,
+        'Local segments are kept until they are uploaded, so the disks fill up.',
+        'If the store is down, old records cannot be read either. Produce and reads of local records continue.',
+      ];
+    case 'remote-read-failing':
+      return [
+        `old records of ${placeText(one)} cannot be read from remote storage`,
+        `A fetch at offset ${one.offset} fails with ${one.errorName}${one.errorName === 'CORRUPT_MESSAGE' ? ', so an object is missing or corrupt' : ''}.`,
+        'Consumers stop at these records. Produce and reads of local records continue.',
+      ];
     default:
       return clientCauseText(one);
   }
 }
 
 /** The causes that lie in a group or a producer. */
-function clientCauseText(one: Extract<Finding, { group: string } | { partition: number }>): readonly string[] {
+function clientCauseText(
+  one: Exclude<Extract<Finding, { group: string } | { partition: number }>, { cause: `remote-${string}` }>,
+): readonly string[] {
   switch (one.cause) {
     case 'consumer-stuck':
       return [
@@ -171,6 +186,8 @@ function repairText(one: Repair): string {
     case 'drain':
       return `Move the replicas off broker ${one.broker}`;
     case 'change-retention':
+      if (one.config === 'local.retention.ms')
+        return `Keep less of ${one.topic} on the disks; the records stay in remote storage`;
       return one.value === null
         ? `Shorten the retention of ${one.topic}, which deletes records`
         : 'Keep the records for longer';
@@ -186,6 +203,8 @@ function repairText(one: Repair): string {
       return `Check the disk of broker ${one.broker}`;
     case 'check-broker':
       return `Check the log, load and network of broker ${one.broker}`;
+    case 'check-store':
+      return `Find the store's error in the log of broker ${one.broker}, and check the bucket, the credentials and the network`;
     case 'check-consumers':
       return "Check the consumers' logs for errors, restarts and max.poll.interval.ms";
     case 'remove-members':
@@ -208,6 +227,8 @@ const CHECKS: Readonly<Record<SkippedCheck['check'], string>> = {
   'hot-key': 'the keys of hot partitions',
   voters: 'controllers',
   balance: 'the balance of the brokers',
+  'remote-uploads': 'uploads to remote storage',
+  'remote-reads': 'reads from remote storage',
   'hidden-groups': 'any groups that ACLs hide',
 };
 

@@ -4,6 +4,7 @@
  */
 import type { Gap } from '../../admin/completeness/gap.ts';
 import type { ResolvedRange } from '../../admin/records/range.ts';
+import { unreadableGaps } from '../../admin/records/stall-watch.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -18,7 +19,7 @@ import { consumerOptionNames, planConsumer } from '../../console/consumer/consum
 import { type FormatterOptions, makeFormatter } from '../../console/consumer/formatter.ts';
 import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
-import { printGaps } from '../../console/errors/report-gaps.ts';
+import { printGaps, reportGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { gatherProperties } from '../../console/parser/property-options.ts';
 import { startProgress } from '../../console/progress.ts';
@@ -147,6 +148,9 @@ export default class ConsoleConsumer extends Command<void> {
       const reading = { ...work, printed, context, consumer, progress, skipErrors };
       if (range === undefined) await consumeTo(reading);
       else if (range !== 'late') await this.#consumeRange(reading, range);
+      // --timeout-ms must not make a read that the broker keeps failing look complete.
+      const hasTimedOut = !progress.stopped && progress.count !== work.maxMessages;
+      if (hasTimedOut && this.exitCode === EXIT.ok) reportGaps(this, unreadableGaps(consumer));
       await consumer.close(progress.stopped ? { timeoutMs: STOP_MS } : {});
     } catch (error) {
       if (isClosedPipe(error)) progress.quiet = true;

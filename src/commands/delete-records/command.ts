@@ -12,6 +12,7 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
+import { noteRemoteRecords, protectRemoteMetadata } from '../../console/topics/tiered.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { checkOffsets, parseOffsetArgument, readOffsetsToDelete } from './offsets-to-delete.ts';
 import { deleteRecordsTable } from './options.ts';
@@ -27,7 +28,16 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const { context, options } = this;
     const cluster = await connectAdmin(context, options, MISSING);
     try {
-      return await this.#delete(cluster, await this.#requestedOffsets());
+      const wanted = await this.#requestedOffsets();
+      protectRemoteMetadata(
+        context,
+        options,
+        wanted.map(({ topic }) => topic),
+      );
+      const outcomes = await this.#delete(cluster, wanted);
+      const valid = outcomes.flatMap(({ topic, error }) => (error === null ? [topic] : []));
+      if (this.#dryRun && valid.length > 0) await noteRemoteRecords(context, cluster, valid);
+      return outcomes;
     } finally {
       cluster.close();
     }

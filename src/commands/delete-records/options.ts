@@ -1,5 +1,15 @@
 /** The options of kafka-delete-records.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  DRY_RUN,
+  flag,
+  HELP,
+  OUTPUT,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const deleteRecordsTable = tool({
   name: 'delete-records',
@@ -14,6 +24,7 @@ export const deleteRecordsTable = tool({
       { required: true },
     ),
     DRY_RUN,
+    flag('--force', 'allow deleting records of __remote_log_metadata', { ktsOnly: true }),
     OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,

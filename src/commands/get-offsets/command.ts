@@ -67,7 +67,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
         const failed = offsets.filter(({ errorCode }) => errorCode !== 0);
         reportGaps(
           this,
-          failed.map((one) => partitionGap(cluster, one, 'offsets', one.errorCode)),
+          failed.map((one) => partitionGap(cluster, one, 'offsets', one.errorCode, this.#timestamp())),
         );
         return this.strict ? inTextOrder(offsets) : inOrder(offsets);
       }

@@ -74,7 +74,7 @@ export function renderFrame(activity: ClusterActivity, view: View, size: Size, p
   const notes = gaps.map(({ message }) => paint('warn', shortened(printable(message), columns)));
   const head = [first, isBad ? paint('bad', status) : status, ...notes];
   const sheets: Readonly<Record<Section, () => Sheet>> = {
-    topics: () => topicSheet(activity.topics, view.order),
+    topics: () => topicSheet(activity.topics, view.order, activity),
     groups: () => groupSheet(activity.groups),
     brokers: () => brokerSheet(activity.brokers),
   };

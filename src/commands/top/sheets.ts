@@ -46,7 +46,11 @@ function amountOf(topic: TopicActivity, order: Order): number {
   return order === 'size' ? rankOf(topic.sizeBytes) : 0;
 }
 
-export function topicSheet(topics: readonly TopicActivity[], order: Order, { isCsv = false } = {}): Sheet {
+export function topicSheet(
+  topics: readonly TopicActivity[],
+  order: Order,
+  { isCsv = false, hasTieredStorage = false } = {},
+): Sheet {
   const cellsOf = isCsv ? (rates: Rates) => Object.values(plainRates(rates)) : rateCells;
   const sorted = topics.toSorted(
     (a, b) => amountOf(b, order) - amountOf(a, order) || (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : 0),
@@ -54,7 +58,9 @@ export function topicSheet(topics: readonly TopicActivity[], order: Order, { isC
   return {
     columns: [
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
-      ...RATES,
+      ...RATES.map((column) =>
+        hasTieredStorage && column.key === 'size' ? { ...column, head: 'LOCAL SIZE', pipedHead: 'SIZE' } : column,
+      ),
       { head: 'PARTITIONS', key: 'partitions', right: true },
       { head: 'UNHEALTHY', pipedHead: 'TROUBLE', key: 'in_trouble', right: true, mark: unhealthyMark },
     ],

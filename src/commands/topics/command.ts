@@ -1,5 +1,7 @@
 /** `kts topics`: kafka-topics.sh. */
 
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -7,14 +9,16 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
+import { reportFigureGaps, reportGaps } from '../../console/errors/report-gaps.ts';
+import { formatOf } from '../../console/show/format.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { matching, selectTopics } from '../../console/topics/select.ts';
+import { noteRemoteRecords, protectRemoteMetadata } from '../../console/topics/tiered.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
 import { alter, COLLISION_WARNING, create, remove } from './change.ts';
 import { checkTopicsOptions, type TopicsAction, topicOf } from './check-options.ts';
 import { confirmMatches } from './confirm.ts';
-import { type DescribeResult, describe, describeText } from './describe.ts';
+import { type DescribeResult, describe, describeText, isTiered } from './describe.ts';
 import { topicsTable } from './options.ts';
 import type { ListedRow } from './show.ts';
 
@@ -30,7 +34,7 @@ function listedRow(cluster: ClusterClient, topic: ListedTopic): ListedRow {
   return {
     name: topic.name,
     id: topic.id,
-    internal: topic.isInternal,
+    internal: isInternalTopic(topic),
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
   };
@@ -59,7 +63,7 @@ export default class Topics extends Command<TopicsResult> {
       if (action === 'describe') {
         const described = await describe(cluster, named, options, { asJava: this.strict });
         reportGaps(this, described.gaps);
-        return { described };
+        return { described: { ...described, tiered: await this.#tiered(cluster, described) } };
       }
       if (action === 'list') {
         const topics = matching(await listTopics(cluster), named, options.has('exclude-internal'));
@@ -71,6 +75,17 @@ export default class Topics extends Command<TopicsResult> {
     } finally {
       cluster.close();
     }
+  }
+
+  /** Kafka's text and CSV have no place for the sizes, so they are not requested for those formats. */
+  async #tiered(cluster: ClusterClient, { topics, show }: DescribeResult): Promise<DescribeResult['tiered']> {
+    const names = topics.filter(isTiered).map(({ name }) => name);
+    if (this.strict || names.length === 0 || !show.partitions || !show.topics) return undefined;
+    if (['text', 'csv'].includes(formatOf(this.context, this.options))) return undefined;
+    const { describeTieredStorage } = await import('../../admin/tiered/tiered-storage.ts');
+    const { found, gaps } = await describeTieredStorage(cluster, { topics: names });
+    reportFigureGaps(this, gaps);
+    return new Map(found.map((one) => [partitionText(one), one]));
   }
 
   get #dryRun(): boolean {
@@ -99,9 +114,11 @@ export default class Topics extends Command<TopicsResult> {
       prefersExactNames: !this.strict,
     });
     if (names.length === 0) return names;
+    protectRemoteMetadata(this.context, this.options, names);
     if (!this.#dryRun && !this.options.has('force')) await confirmMatches(this.context, action, topic, names);
     if (action === 'alter') await alter(this.context, cluster, names, this.options);
-    else if (!this.#dryRun) await remove(this.context, cluster, names);
+    else if (this.#dryRun) await noteRemoteRecords(this.context, cluster, names);
+    else await remove(this.context, cluster, names);
     return names;
   }
 

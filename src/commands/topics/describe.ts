@@ -1,5 +1,6 @@
 /** `topics --describe`: fetches the topics and formats them like Kafka's tool. */
 import type { Gap } from '../../admin/completeness/gap.ts';
+import { TIERED_KEY, type TieredPartition } from '../../admin/tiered/tiered-partition.ts';
 import { isPlainName } from '../../admin/topics/topic-pattern.ts';
 import {
   hasOverrides,
@@ -26,6 +27,8 @@ import { FILTERS } from './check-options.ts';
 export interface DescribeResult {
   readonly topics: readonly TopicStatus[];
   readonly gaps: readonly Gap[];
+  /** The partitions with tiered storage, by `partitionText`. */
+  readonly tiered?: ReadonlyMap<string, TieredPartition> | undefined;
   /** Whether to print the topic lines and the partition lines. */
   readonly show: { readonly topics: boolean; readonly partitions: boolean };
 }
@@ -40,6 +43,10 @@ const PARTITION_FILTERS: Readonly<Record<(typeof FILTERS)[number], PartitionProb
 /** Returns the non-default configs in the order that Kafka's tool prints them. */
 export function overridesOf({ configs }: TopicStatus): ConfigEntry[] {
   return inJavaOrder(configs, ({ name }) => name).filter(({ source }) => source !== ConfigSource.default);
+}
+
+export function isTiered({ configs }: TopicStatus): boolean {
+  return configs.some(({ name, value }) => name === TIERED_KEY && value === 'true');
 }
 
 async function byId(cluster: ClusterClient, id: string, ifExists: boolean): Promise<TopicDescription[]> {

@@ -50,7 +50,11 @@ export const topicsTable = tool({
     OUTPUT,
     WATCH,
     DRY_RUN,
-    flag('--force', 'do not ask before deleting or altering the topics that a pattern matches', { ktsOnly: true }),
+    flag(
+      '--force',
+      'do not ask before deleting or altering the topics that a pattern matches, and allow __remote_log_metadata',
+      { ktsOnly: true },
+    ),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

@@ -1,7 +1,12 @@
 /** Topics as data, tables and CSV. */
+
+import type { TieredPartition } from '../../admin/tiered/tiered-partition.ts';
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { replicationFactor, type TopicStatus } from '../../admin/topics/topics.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { type DescribeResult, overridesOf } from './describe.ts';
+import { tieredData, withTieredColumns } from './show-tiered.ts';
 
 export interface ListedRow {
   readonly name: string;
@@ -77,15 +82,15 @@ function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
   };
 }
 
-function topicData(topic: TopicStatus, show: DescribeResult['show']) {
+function topicData(topic: TopicStatus, show: DescribeResult['show'], tiered: readonly (TieredPartition | undefined)[]) {
   return {
     name: topic.name,
     id: topic.id,
-    internal: topic.isInternal,
+    internal: isInternalTopic(topic),
     configs: Object.fromEntries(overridesOf(topic).map((config) => [config.name, config.value])),
     ...(show.partitions
       ? {
-          partitions: topic.partitions.map((p) => ({
+          partitions: topic.partitions.map((p, at) => ({
             partition: p.partition,
             leader: p.leader < 0 ? null : p.leader,
             replicas: p.replicas,
@@ -93,6 +98,7 @@ function topicData(topic: TopicStatus, show: DescribeResult['show']) {
             elr: p.elr,
             lastKnownElr: p.lastKnownElr,
             ...(p.reassignment && { adding: p.reassignment.adding, removing: p.reassignment.removing }),
+            ...(tiered[at] && { tiered: tieredData(tiered[at]) }),
           })),
         }
       : {}),
@@ -100,7 +106,9 @@ function topicData(topic: TopicStatus, show: DescribeResult['show']) {
 }
 
 /** A topic without matching partitions is left out. */
-export function showDescribed({ topics, show }: DescribeResult): Shown {
+export function showDescribed({ topics, show, tiered }: DescribeResult): Shown {
+  const tieredOf = ({ name: topic, partitions }: TopicStatus) =>
+    partitions.map(({ partition }) => tiered?.get(partitionText({ topic, partition })));
   const kept = show.topics ? topics : topics.filter((topic) => topic.partitions.length > 0);
   const head = ['topic', 'topic_id', 'partition', 'leader', 'replicas', 'isr', 'elr', 'last_known_elr'];
   const configs = ['topic', 'topic_id', 'configs'];
@@ -122,8 +130,8 @@ export function showDescribed({ topics, show }: DescribeResult): Shown {
         rows: kept.map((topic) => [topic.name, topic.id, configsText(topic)]),
       };
   return {
-    data: kept.map((topic) => topicData(topic, show)),
-    sheets: kept.map((topic) => topicSheet(topic, show)),
+    data: kept.map((topic) => topicData(topic, show, tieredOf(topic))),
+    sheets: kept.map((topic) => withTieredColumns(topicSheet(topic, show), tieredOf(topic))),
     csv,
     empty: show.topics ? 'no topics; create one with: kts topics --create NAME' : 'no matching partitions',
   };

@@ -69,6 +69,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
   const cluster: ClusterClient = new ClusterClient({
     runtime: context.runtime,
     onTooFewReplicas: (partition) => warnings?.onTooFewReplicas(partition),
+    onUnreadable: (partition, errorName) => warnings?.onUnreadable(partition, errorName),
     onAttempt: (attempt) => {
       warnings?.onAttempt(attempt);
       listenerCheck?.onAttempt(attempt);

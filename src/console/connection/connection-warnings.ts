@@ -1,6 +1,6 @@
 /**
  * Prints a line on stderr when an address becomes unreachable, and another when it recovers. Brief failures are not
- * reported. It also explains why writes are waiting for replicas.
+ * reported. It also explains why writes are waiting for replicas, and reads for remote storage.
  */
 import type { Attempt } from '../../client/events/reporter.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -18,8 +18,8 @@ export class ConnectionWarnings {
   readonly #isClosed: () => boolean;
   /** The pending warning timer of each failing address, or undefined once the warning has been printed. */
   readonly #failing = new Map<string, TimerHandle | undefined>();
-  /** The topics whose lack of replicas was reported within the last REPEAT_MS. */
-  readonly #underReplicated = new Set<string>();
+  /** The problems of topics that were reported within the last REPEAT_MS. */
+  readonly #reported = new Set<string>();
 
   /** Nothing is printed once `isClosed` returns true. */
   constructor(context: CommandContext, isClosed: () => boolean) {
@@ -48,13 +48,26 @@ export class ConnectionWarnings {
   }
 
   onTooFewReplicas({ topic, partition }: TopicPartition): void {
-    if (this.#underReplicated.has(topic)) return;
-    this.#underReplicated.add(topic);
-    this.#context.runtime.timers.after(REPEAT_MS, () => this.#underReplicated.delete(topic), { unref: true });
+    if (!this.#isNew(`replicas ${topic}`)) return;
     this.#warn(
       `${topic}-${partition} has fewer in-sync replicas than min.insync.replicas requires; retrying`,
       `Got error produce response on topic-partition ${topic}-${partition}, retrying. Error: NOT_ENOUGH_REPLICAS`,
     );
+  }
+
+  onUnreadable({ topic, partition }: TopicPartition, errorName: string): void {
+    if (!this.#isNew(`unreadable ${topic}`)) return;
+    this.#warn(
+      `the broker cannot read ${topic}-${partition} from remote storage or its disk (${errorName}); retrying`,
+      `Error in fetch for partition ${topic}-${partition}: ${errorName}`,
+    );
+  }
+
+  #isNew(problem: string): boolean {
+    if (this.#reported.has(problem)) return false;
+    this.#reported.add(problem);
+    this.#context.runtime.timers.after(REPEAT_MS, () => this.#reported.delete(problem), { unref: true });
+    return true;
   }
 
   #recovered(text: string): void {

@@ -11,6 +11,7 @@ const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
   'no-controller': 'check that a majority of the controllers is running',
   'no-schema': 'check that this is the right registry, or pass --value-schema FILE',
   'no-registry': 'check the schema registry',
+  unreadable: "see the broker's log and kts cluster doctor",
   denied: 'see kts acls --list',
   'open-transaction': 'see kts transactions list, and try again when it has ended',
 };
@@ -41,10 +42,10 @@ export function reportGaps(command: Reporter, gaps: readonly Gap[]): void {
 /** Whether a lasting property of the user or the cluster hides a figure other than lag and message rates. */
 function isByDesign({ what, reason, errorName }: Gap): boolean {
   const isLasting = reason === 'denied' || reason === 'no-timestamp' || errorName === 'UNSUPPORTED_VERSION';
-  return isLasting && (what === 'lag-age' || what === 'size' || what === 'quorum');
+  return isLasting && (what === 'lag-age' || what === 'size' || what === 'remote-size' || what === 'quorum');
 }
 
-/** For `lag` and `top`. Ages, sizes and a quorum that the user can never see get a note, but no exit code. */
+/** For `lag`, `top` and `topics`. Ages, sizes and a quorum that the user can never see get a note, but no exit code. */
 export function reportFigureGaps(command: Reporter, gaps: readonly Gap[]): void {
   if (gaps.every(isByDesign)) printGaps(command.context.output, gaps);
   else reportGapsInAnyMode(command, gaps);

@@ -3,6 +3,7 @@
  * that lists them.
  */
 
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -31,7 +32,7 @@ function listOf(names: readonly string[]): string {
 async function namesOf(cluster: ClusterClient): Promise<string[]> {
   const topics = await listTopics(cluster);
   return topics
-    .filter((topic) => !topic.isInternal)
+    .filter((topic) => !isInternalTopic(topic))
     .map((topic) => topic.name)
     .sort();
 }

@@ -38,8 +38,9 @@ export function atLeastSchema<Field extends string>(...fields: Field[]) {
 }
 
 /** Returns the exact value of each quantity or null, and the lower bounds in `atLeast`. */
-export function figuresOf<Field extends string>(quantities: Record<Field, Measured>) {
-  const values = {} as Record<Field, number | null>;
+export function figuresOf<Quantities extends Partial<Record<string, Measured>>>(quantities: Quantities) {
+  type Field = keyof Quantities;
+  const values = {} as { -readonly [Name in keyof Quantities]: number | null };
   const atLeast: Partial<Record<Field, number>> = {};
   for (const [field, quantity] of Object.entries(quantities) as [Field, Measured][]) {
     values[field] = exactValue(quantity);

@@ -28,7 +28,12 @@ export const WHOLE_CLUSTER: Resource = { topic: '*', group: '*' };
 export const EVERYTHING: Resource = { cluster: '*', ...WHOLE_CLUSTER };
 
 /** The records of these topics describe every group and topic. */
-const COORDINATOR_TOPICS = ['__consumer_offsets', '__share_group_state', '__transaction_state'];
+const COORDINATOR_TOPICS = [
+  '__consumer_offsets',
+  '__remote_log_metadata',
+  '__share_group_state',
+  '__transaction_state',
+];
 
 function builtIn(name: string, ...permissions: Permission[]): Role {
   return { name, permissions, clusters: ['*'], topics: ['*'], groups: ['*'] };

@@ -46,21 +46,23 @@ export const topicSchema = z.object({
   underReplicated: z.int(),
   offline: z.int(),
   messages: figure.describe('The sum of the offset ranges, which includes compacted records and transaction markers'),
-  sizeBytes: figure.describe('The size on the leaders'),
+  sizeBytes: figure.describe("The size on the leaders' disks"),
+  remoteBytes: figure.optional().describe('The size in remote storage; present if the topic has tiered storage'),
   messagesPerSecond: figure,
   bytesPerSecond: figure,
-  atLeast: atLeastSchema('messages', 'sizeBytes', 'messagesPerSecond', 'bytesPerSecond'),
+  atLeast: atLeastSchema('messages', 'sizeBytes', 'remoteBytes', 'messagesPerSecond', 'bytesPerSecond'),
   isHealthUnknown: isHealthUnknownSchema,
 });
 
 export function topicSummary(snapshot: Snapshot, topic: TopicSnapshot): z.output<typeof topicSchema> {
   const { name, isInternal, isHealthUnknown, partitions, messages, sizeBytes, messagesPerSecond, bytesPerSecond } =
     topic;
+  const { remoteBytes } = topic;
   return {
     name,
     isInternal,
     isHealthUnknown,
-    ...figuresOf({ messages, sizeBytes, messagesPerSecond, bytesPerSecond }),
+    ...figuresOf({ messages, sizeBytes, messagesPerSecond, bytesPerSecond, ...(remoteBytes && { remoteBytes }) }),
     partitionCount: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     ...unhealthyCounts(snapshot, topic),
@@ -71,7 +73,7 @@ export function topicSummary(snapshot: Snapshot, topic: TopicSnapshot): z.output
 export function topicGaps(snapshot: Snapshot, topics: readonly TopicSnapshot[]): Gap[] {
   return [
     ...controllerGaps(snapshot.quorum),
-    ...topics.flatMap(({ messages, sizeBytes }) => gapsOf(messages, sizeBytes)),
+    ...topics.flatMap(({ messages, sizeBytes, remoteBytes = sizeBytes }) => gapsOf(messages, sizeBytes, remoteBytes)),
   ];
 }
 

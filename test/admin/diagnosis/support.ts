@@ -50,6 +50,7 @@ export function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
     transactionOwner: always({ transactionalId: 'pay', isHanging: false }),
     nextRecord: async (places) => places.map(({ offset }) => ({ first: offset, firstCommitted: offset, end: offset })),
     topKey: always({ text: 'k', share: 0.9 }),
+    remoteRead: always(null),
     ...overrides,
   };
   const client = { runtime: { clock: { monotonicMs: () => atMs }, timers: nodeTimers } } as unknown as ClusterClient;

@@ -124,7 +124,7 @@ export class TopicCopy {
       if (baseOffset >= 0) this.#targetEnds[partition] = baseOffset + count + 1;
     });
     this.#forwarder = new BatchForwarder(writer, { repartitionTo: keepsPartitions ? undefined : partitions });
-    const stalls = new StallWatch(consumer.cluster);
+    const stalls = new StallWatch(consumer.cluster, consumer);
     while (!this.isStopped && this.remaining !== 0) {
       const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
       if (fetched === undefined) {

@@ -7,6 +7,7 @@ import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
 import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
+import { isInternalTopic } from '../../../admin/topics/internal-topic.ts';
 import { addPartitions } from '../../../admin/topics/topics.ts';
 import { newTopicWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../../../admin/warnings/partition-warnings.ts';
@@ -33,7 +34,8 @@ const lossSchema = z.object({
   partitions: z.number(),
   messages: z.number().nullable(),
   sizeBytes: z.number().nullable(),
-  atLeast: atLeastSchema('messages', 'sizeBytes'),
+  remoteBytes: z.number().nullable().optional().describe('Present if the topic has tiered storage'),
+  atLeast: atLeastSchema('messages', 'sizeBytes', 'remoteBytes'),
   groups: z.array(z.string()).describe('The groups that read the topic'),
   gaps: gapsSchema,
   needsToken: z.boolean().describe('The request must contain `token`'),
@@ -56,23 +58,24 @@ export async function existingTopic(cluster: Cluster, name: string): Promise<Top
 /** Coordinators keep their state in the internal topics, and locate it by the partition count. */
 async function userTopic(cluster: Cluster, name: string): Promise<TopicDescription> {
   const topic = await existingTopic(cluster, name);
-  if (topic.isInternal) throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
+  if (isInternalTopic(topic))
+    throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
   return topic;
 }
 
 async function describeLoss(cluster: Cluster, access: Access, { name, partitions }: TopicDescription) {
   cluster.invalidate();
   const snapshot = await cluster.snapshot();
-  const { messages = unknown([]), sizeBytes = unknown([]) } = snapshot.topics.get(name) ?? {};
+  const { messages = unknown([]), sizeBytes = unknown([]), remoteBytes } = snapshot.topics.get(name) ?? {};
   const visible = [...snapshot.groups.values()].filter(({ id }) => access.can('view', { group: id }));
   const readers = visible.filter((group) => group.partitions.some(({ topic }) => topic === name));
   const groupGaps = [...snapshot.groupGaps, ...visible.flatMap(({ positionGaps }) => positionGaps)];
   const needsToken = cluster.policy.deleteToken !== undefined;
   return {
     partitions: partitions.length,
-    ...figuresOf({ messages, sizeBytes }),
+    ...figuresOf({ messages, sizeBytes, ...(remoteBytes && { remoteBytes }) }),
     groups: readers.map(({ id }) => id).sort(),
-    gaps: summarizeGaps([...gapsOf(messages, sizeBytes), ...groupGaps]),
+    gaps: summarizeGaps([...gapsOf(messages, sizeBytes, remoteBytes ?? sizeBytes), ...groupGaps]),
     needsToken,
   };
 }

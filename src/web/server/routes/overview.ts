@@ -101,9 +101,12 @@ export const overviewRoutes = [
       messagesPerSecond: figure,
       bytesPerSecond: figure,
       storedBytes: figure.describe('The size of all replicas'),
+      remoteBytes: figure.optional().describe('The size in remote storage; present if a topic has tiered storage'),
       throughput: seriesSchema,
       outgoing: clusterOutgoingSchema,
-      atLeast: atLeastSchema('messagesPerSecond', 'bytesPerSecond', 'storedBytes').extend({ throughput: boundsSchema }),
+      atLeast: atLeastSchema('messagesPerSecond', 'bytesPerSecond', 'storedBytes', 'remoteBytes').extend({
+        throughput: boundsSchema,
+      }),
       busiestTopics: z.array(topicSchema.extend({ trend: z.array(figure) })),
       slowestGroups: z.array(
         groupSchema.extend({ history: seriesSchema, atLeast: z.object({ history: boundsSchema }) }),
@@ -118,10 +121,12 @@ export const overviewRoutes = [
       const all = [...snapshot.topics.values()].map((topic) => topicSummary(snapshot, topic));
       const topics = all.filter(({ isInternal }) => !isInternal);
       const userTopics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
+      const remoteSizes = userTopics.flatMap(({ remoteBytes }) => remoteBytes ?? []);
       const figures = figuresOf({
         messagesPerSecond: sumOf(userTopics.map((topic) => topic.messagesPerSecond)),
         bytesPerSecond: sumOf(userTopics.map((topic) => topic.bytesPerSecond)),
         storedBytes: storedBytes(snapshot.brokers),
+        ...(remoteSizes.length > 0 && { remoteBytes: sumOf(remoteSizes) }),
       });
       // The stored total includes every topic, so other users get the last hour of their own topics.
       const throughput = request.access.can('view', { topic: '*' })

@@ -10,6 +10,7 @@ import {
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
+import { type RemoteState, remoteLogOf } from '../../../admin/tiered/tiered-partition.ts';
 import { rejectHiddenTopic } from '../../../admin/topics/hidden-topic.ts';
 import { describeLogDirs } from '../../../client/admin/cluster.ts';
 import { type ReplicaOffsets, replicaOffsets } from '../../../client/admin/replica-offsets.ts';
@@ -28,7 +29,7 @@ import { topicAccessRoute } from './topic-access.ts';
 /** A broker that hangs must not delay the figures of the others for long. */
 const REPLICA_WAIT_MS = 3_000;
 const UNKNOWN_OFFSETS: ReplicaOffsets = { startOffset: null, highWatermark: null, logEndOffset: null };
-const SORT_FIELDS = ['name', 'partitionCount', 'messages', 'sizeBytes', 'messagesPerSecond'];
+const SORT_FIELDS = ['name', 'partitionCount', 'messages', 'sizeBytes', 'remoteBytes', 'messagesPerSecond'];
 
 /** A topic that was created a moment ago is not in the snapshot yet, so the brokers are asked before giving up. */
 async function findTopic(cluster: Cluster, name: string): Promise<[Snapshot, TopicSnapshot]> {
@@ -77,7 +78,24 @@ const partitionSchema = z.object({
     }),
   ),
   lastStableOffset: figure,
+  tiered: z
+    .object({
+      localStartOffset: figure,
+      remoteBytes: figure,
+      remoteSegments: figure,
+    })
+    .optional()
+    .describe('Present if the topic has tiered storage. `sizeBytes` is then the local size'),
 });
+
+function tieredFigures(state: RemoteState) {
+  const remote = remoteLogOf(state);
+  return {
+    localStartOffset: numberOf(state.localStartOffset) ?? null,
+    remoteBytes: remote?.bytes ?? null,
+    remoteSegments: remote?.segments ?? null,
+  };
+}
 
 export const topicRoutes = [
   defineRoute({
@@ -90,7 +108,10 @@ export const topicRoutes = [
       ...listParameters(SORT_FIELDS, 'name'),
       show: z.enum(['user', 'all', 'unhealthy']).default('user').describe("'user' omits internal topics"),
     }),
-    output: pageSchema(topicSchema).extend({ gaps: gapsSchema }),
+    output: pageSchema(topicSchema).extend({
+      gaps: gapsSchema,
+      hasTiered: z.literal(true).optional().describe('Some topic, on any page, has tiered storage'),
+    }),
     async handle(request) {
       const { show } = request.input;
       const snapshot = await visibleSnapshot(request);
@@ -101,7 +122,8 @@ export const topicRoutes = [
           : show === 'all' || !topic.isInternal;
       const page = pageOf(all.filter(isShown), request.input);
       const topics = page.rows.flatMap(({ name }) => snapshot.topics.get(name) ?? []);
-      return { ...page, gaps: summarizeGaps(topicGaps(snapshot, topics)) };
+      const hasTiered = all.some(({ remoteBytes }) => remoteBytes !== undefined);
+      return { ...page, ...(hasTiered && { hasTiered }), gaps: summarizeGaps(topicGaps(snapshot, topics)) };
     },
   }),
   defineRoute({
@@ -155,24 +177,27 @@ export const topicRoutes = [
         directories
           .flatMap(({ brokerId, replicas }) => (brokerId === broker ? replicas : []))
           .find((replica) => replica.partition === partition && !replica.isFuture)?.sizeBytes ?? null;
-      const rows = page.rows.map(({ partition, leader, startOffset, highWatermark, sizeBytes, replicas, isr }) => {
-        const lastStable = numberOf(stable?.get(partitionKey(topic, partition)));
-        return {
-          partition,
-          leader,
-          startOffset,
-          highWatermark,
-          sizeBytes,
-          // The snapshot is older than this offset.
-          lastStableOffset: lastStable === undefined ? null : Math.min(lastStable, highWatermark ?? lastStable),
-          replicas: replicas.map((broker) => ({
-            broker,
-            isInSync: isr.includes(broker),
-            sizeBytes: sizeOn(broker, partition),
-            ...(offsets.get(broker)?.get(partition) ?? UNKNOWN_OFFSETS),
-          })),
-        };
-      });
+      const rows = page.rows.map(
+        ({ partition, leader, startOffset, highWatermark, sizeBytes, replicas, isr, tiered }) => {
+          const lastStable = numberOf(stable?.get(partitionKey(topic, partition)));
+          return {
+            partition,
+            leader,
+            startOffset,
+            highWatermark,
+            sizeBytes,
+            ...(tiered && { tiered: tieredFigures(tiered) }),
+            // The snapshot is older than this offset.
+            lastStableOffset: lastStable === undefined ? null : Math.min(lastStable, highWatermark ?? lastStable),
+            replicas: replicas.map((broker) => ({
+              broker,
+              isInSync: isr.includes(broker),
+              sizeBytes: sizeOn(broker, partition),
+              ...(offsets.get(broker)?.get(partition) ?? UNKNOWN_OFFSETS),
+            })),
+          };
+        },
+      );
       return { ...page, rows, isHealthUnknown, gaps: summarizeGaps(topicGaps(snapshot, [found])) };
     },
   }),

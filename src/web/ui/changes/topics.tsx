@@ -64,6 +64,8 @@ const strings = defineStrings({
     deleted: (topic: string) => `Deleted topic ${topic}.`,
     loss: ({ messages, sizeBytes, atLeast, partitions }: ChangeDetails<'delete-topic'>) =>
       `Permanently deletes ${messages === null ? 'all messages' : formatCountOf(messages, 'message')} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${formatCountOf(partitions, 'partition')}.`,
+    remoteLoss: (size: string | null) =>
+      `The messages in remote storage${size === null ? '' : ` (${size})`} are deleted too.`,
     readers: (groups: string) => `These groups read the topic: ${groups}`,
   },
   zh: {
@@ -102,6 +104,7 @@ const strings = defineStrings({
     deleted: (topic) => `已删除主题 ${topic}。`,
     loss: ({ messages, sizeBytes, atLeast, partitions }) =>
       `将永久删除 ${partitions} 个分区中的${messages === null ? '所有' : ` ${formatCount(messages)} 条`}消息（${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}）。`,
+    remoteLoss: (size) => `远程存储中的消息${size === null ? '' : `（${size}）`}也会一并删除。`,
     readers: (groups) => `以下消费者组正在读取该主题：${groups}`,
   },
 });
@@ -175,11 +178,16 @@ export function AddPartitionsDialog({ topic, initialCount }: { topic: string; in
 }
 
 function Loss({ loss }: { loss: ChangeDetails<'delete-topic'> }) {
-  const { groups } = loss;
+  const { groups, remoteBytes, atLeast } = loss;
+  const remoteSize =
+    (remoteBytes ?? atLeast.remoteBytes) === undefined
+      ? null
+      : formatAtLeast(formatBytes, remoteBytes, atLeast.remoteBytes);
   const names = `${groups.slice(0, MAX_NAMED_GROUPS).join(', ')}${groups.length > MAX_NAMED_GROUPS ? ', …' : ''}`;
   return (
     <>
       <p>{strings.loss(loss)}</p>
+      {remoteBytes !== undefined && <Note tone="warn">{strings.remoteLoss(remoteSize)}</Note>}
       {groups.length > 0 && <Note tone="warn">{strings.readers(names)}</Note>}
       <GapNote gaps={loss.gaps} />
     </>

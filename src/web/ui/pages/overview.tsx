@@ -24,7 +24,16 @@ import { type Diagnosis, DiagnosisPanel, HealthTag } from './diagnosis/panel.tsx
 import { FlowMap } from './flow.tsx';
 import { MirrorNote } from './mirrors/status.tsx';
 import { OutgoingStat, ThroughputChart } from './rates.tsx';
-import { formatBehind, formatUnhealthy, type Group, LinkTo, lagTone, NoRows, topicFigure } from './status.tsx';
+import {
+  formatBehind,
+  formatUnhealthy,
+  type Group,
+  LinkTo,
+  lagTone,
+  NoRows,
+  TopicSize,
+  topicFigure,
+} from './status.tsx';
 import { text } from './strings.ts';
 import { FirstTopic } from './topics.tsx';
 
@@ -76,7 +85,15 @@ function Figures({ data }: { data: Overview }) {
         unit={data.bytesPerSecond || atLeast.bytesPerSecond ? `/s · ${unbroken(bytesIn)}/s` : '/s'}
       />
       <OutgoingStat outgoing={data.outgoing} />
-      <Stat label={text.stored} value={formatAtLeast(formatBytes, data.storedBytes, atLeast.storedBytes)} />
+      <Stat
+        label={text.stored}
+        value={formatAtLeast(formatBytes, data.storedBytes, atLeast.storedBytes)}
+        unit={
+          data.remoteBytes === undefined
+            ? ''
+            : unbroken(text.plusRemote(formatAtLeast(formatBytes, data.remoteBytes, atLeast.remoteBytes)))
+        }
+      />
     </Stats>
   );
 }
@@ -115,7 +132,7 @@ function Activity({ data }: { data: Overview }) {
               { label: text.topic, cell: ({ name }) => <LinkTo kind="topics" name={name} /> },
               { label: text.trend, cell: ({ trend }) => <Sparkline values={trend} />, isOptional: true },
               { label: text.messageRate, cell: (topic) => topicFigure(topic, 'messagesPerSecond'), isNumeric: true },
-              { label: text.size, cell: (topic) => topicFigure(topic, 'sizeBytes'), isNumeric: true },
+              { label: text.size, cell: (topic) => <TopicSize topic={topic} />, isNumeric: true },
             ]}
           />
         </Card>

@@ -44,10 +44,25 @@ export function TimeBehind({ of }: { of: Behind }) {
   return <span class={`text-${lagTone(of)}`}>{of.behindMs === 0 ? text.upToDate : formatBehind(of)}</span>;
 }
 
-const TOPIC_FORMATS = { messages: formatCount, sizeBytes: formatBytes, messagesPerSecond: formatRate };
+const TOPIC_FORMATS = {
+  messages: formatCount,
+  sizeBytes: formatBytes,
+  remoteBytes: formatBytes,
+  messagesPerSecond: formatRate,
+};
 
 export function topicFigure(topic: Topic, field: keyof typeof TOPIC_FORMATS): string {
   return formatAtLeast(TOPIC_FORMATS[field], topic[field], topic.atLeast[field]);
+}
+
+/** For a table that has one column for the size. */
+export function TopicSize({ topic }: { topic: Topic }) {
+  return (
+    <>
+      {topicFigure(topic, 'sizeBytes')}
+      {topic.remoteBytes !== undefined && <div class="dim">{text.plusRemote(topicFigure(topic, 'remoteBytes'))}</div>}
+    </>
+  );
 }
 
 export function LagTrend({ group }: { group: Group }) {

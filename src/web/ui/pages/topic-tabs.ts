@@ -10,6 +10,7 @@ import { strings } from './messages/strings.ts';
 export interface TopicProps {
   readonly topic: string;
   readonly partitionCount: number;
+  readonly isTiered?: boolean;
 }
 
 export interface TopicTab {

@@ -8,7 +8,7 @@ import { Loaded } from '../components/loaded.tsx';
 import { currentRange, RangePicker } from '../components/range-picker.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
 import { Term } from '../components/term.tsx';
-import { formatBytes, formatCount, formatDuration } from '../format.ts';
+import { formatBytes, formatCount, formatDuration, unbroken } from '../format.ts';
 import { currentQuery, href } from '../router.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
@@ -34,7 +34,23 @@ function Replicas({ replicas }: Partition) {
   );
 }
 
-const PARTITION_COLUMNS: readonly Column<Partition>[] = [
+const LOCAL_START: Column<Partition> = {
+  label: <Term term={text.localStartOffset} />,
+  cell: ({ tiered }) => formatCount(tiered?.localStartOffset),
+  isNumeric: true,
+  isOptional: true,
+};
+const REMOTE_SIZE: Column<Partition> = {
+  label: text.remoteSize,
+  cell: ({ tiered }) => (
+    <span title={text.remoteSegments(formatCount(tiered?.remoteSegments))}>{formatBytes(tiered?.remoteBytes)}</span>
+  ),
+  isNumeric: true,
+};
+
+const sizeLabel = (isTiered = false) => (isTiered ? text.localSize : text.size);
+
+const partitionColumns = (isTiered = false): readonly Column<Partition>[] => [
   { label: text.partition, cell: ({ partition }) => partition, sort: 'partition' },
   {
     label: text.leader,
@@ -47,6 +63,7 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
     isNumeric: true,
     isOptional: true,
   },
+  ...(isTiered ? [LOCAL_START] : []),
   {
     label: <Term term={text.stableOffset} />,
     cell: (row) => formatCount(row.lastStableOffset),
@@ -54,7 +71,8 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
     isOptional: true,
   },
   { label: <Term term={text.highWatermark} />, cell: (row) => formatCount(row.highWatermark), isNumeric: true },
-  { label: text.size, cell: (row) => formatBytes(row.sizeBytes), sort: '-sizeBytes', isNumeric: true },
+  { label: sizeLabel(isTiered), cell: (row) => formatBytes(row.sizeBytes), sort: '-sizeBytes', isNumeric: true },
+  ...(isTiered ? [REMOTE_SIZE] : []),
 ];
 
 type Replica = Partition['replicas'][number] &
@@ -73,7 +91,7 @@ function ReplicaLog({ startOffset, logEndOffset, longestLogEnd }: Replica) {
   return <Bar kind="position" share={share} />;
 }
 
-const REPLICA_COLUMNS: readonly Column<Replica>[] = [
+const replicaColumns = (isTiered = false): readonly Column<Replica>[] => [
   { label: text.partition, cell: ({ partition }) => partition },
   { label: text.broker, cell: ({ broker }) => <LinkTo kind="brokers" name={broker} /> },
   { label: text.state, cell: (row) => <ReplicaRole {...row} /> },
@@ -84,10 +102,10 @@ const REPLICA_COLUMNS: readonly Column<Replica>[] = [
     isNumeric: true,
     isOptional: name === 'startOffset',
   })),
-  { label: text.size, cell: (row) => formatBytes(row.sizeBytes), isNumeric: true, isOptional: true },
+  { label: sizeLabel(isTiered), cell: (row) => formatBytes(row.sizeBytes), isNumeric: true, isOptional: true },
 ];
 
-function ReplicaOffsets({ topic }: TopicProps) {
+function ReplicaOffsets({ topic, isTiered }: TopicProps) {
   const resource = useData('/clusters/:cluster/topics/:topic/partitions', { topic, page: currentQuery()['page'] });
   return (
     <Loaded resource={resource} hidesGaps>
@@ -95,7 +113,7 @@ function ReplicaOffsets({ topic }: TopicProps) {
         <Card>
           <Table
             label={text.replicas}
-            columns={REPLICA_COLUMNS}
+            columns={replicaColumns(isTiered)}
             rows={list.rows.flatMap(({ partition, leader, replicas }) => {
               const longestLogEnd = Math.max(...replicas.map(({ logEndOffset }) => logEndOffset ?? 0));
               return replicas.map((replica) => ({
@@ -115,13 +133,18 @@ function ReplicaOffsets({ topic }: TopicProps) {
   );
 }
 
-function Partitions({ topic }: TopicProps) {
+function Partitions({ topic, isTiered }: TopicProps) {
   const { sort, page } = currentQuery();
   return (
     <Loaded resource={useData('/clusters/:cluster/topics/:topic/partitions', { topic, sort, page })} hidesGaps>
       {(list) => (
         <Card>
-          <Table label={text.partitions} {...list} rowKey={({ partition }) => partition} columns={PARTITION_COLUMNS} />
+          <Table
+            label={text.partitions}
+            {...list}
+            rowKey={({ partition }) => partition}
+            columns={partitionColumns(isTiered)}
+          />
           <Pager {...list} />
           <CommandLine args={['topics', '--describe', '--topic', topic]} />
         </Card>
@@ -130,7 +153,7 @@ function Partitions({ topic }: TopicProps) {
   );
 }
 
-function Metrics({ topic }: TopicProps) {
+function Metrics({ topic, isTiered }: TopicProps) {
   const resource = useData('/clusters/:cluster/topics/:topic/history', { topic, range: currentRange() });
   return (
     <>
@@ -150,7 +173,7 @@ function Metrics({ topic }: TopicProps) {
               format={formatBytes}
             />
             <Chart
-              title={text.size}
+              title={sizeLabel(isTiered)}
               series={[{ label: '', points: sizeBytes, atLeast: atLeast.sizeBytes }]}
               format={formatBytes}
             />
@@ -177,7 +200,16 @@ function Retention({ topic }: { topic: string }) {
   const [ms, bytes] = [config('retention.ms'), Number(config('retention.bytes'))];
   if (config('cleanup.policy') === 'compact') return <Stat label={text.retention} value={text.compacted} />;
   const value = Number(ms) < 0 ? text.forever : formatDuration(ms === undefined ? null : Number(ms));
-  return <Stat label={text.retention} value={value} unit={bytes >= 0 ? text.sizeLimit(formatBytes(bytes)) : ''} />;
+  const localLimit = (key: string, format: (limit: number) => string) =>
+    config('remote.storage.enable') === 'true' &&
+    Number(config(key)) >= 0 &&
+    unbroken(text.locally(format(Number(config(key)))));
+  const limits = [
+    bytes >= 0 && text.sizeLimit(formatBytes(bytes)),
+    localLimit('local.retention.ms', formatDuration),
+    localLimit('local.retention.bytes', formatBytes),
+  ];
+  return <Stat label={text.retention} value={value} unit={limits.filter(Boolean).join(', ')} />;
 }
 
 const TABS: readonly TopicTab[] = [
@@ -197,6 +229,7 @@ export function TopicPage({ name }: { name: string }) {
     isAllowed(session, permission, resource),
   );
   const { data, error } = resource;
+  const isTiered = data?.remoteBytes !== undefined;
   const current =
     allowedTabs.find(({ id }) => id === currentQuery()['tab']) ?? ((allowedTabs[0] ?? TABS[0]) as TopicTab);
   const tabs = allowedTabs.map(({ id, label }) => ({
@@ -221,7 +254,8 @@ export function TopicPage({ name }: { name: string }) {
           <>
             <Stats>
               <Stat label={text.messages} value={topicFigure(topic, 'messages')} />
-              <Stat label={text.size} value={topicFigure(topic, 'sizeBytes')} />
+              <Stat label={sizeLabel(isTiered)} value={topicFigure(topic, 'sizeBytes')} />
+              {isTiered && <Stat label={text.remoteSize} value={topicFigure(topic, 'remoteBytes')} />}
               <Stat
                 label={text.partitions}
                 value={formatCount(topic.partitionCount)}
@@ -232,7 +266,7 @@ export function TopicPage({ name }: { name: string }) {
               <Retention topic={name} />
             </Stats>
             <Tabs label={text.topic} tabs={tabs} />
-            <current.component topic={name} partitionCount={topic.partitionCount} />
+            <current.component topic={name} partitionCount={topic.partitionCount} isTiered={isTiered} />
           </>
         )}
       </Loaded>

@@ -43,7 +43,21 @@ const COLUMNS: readonly Column<Topic>[] = [
     sort: '-messagesPerSecond',
     isNumeric: true,
   },
-  { label: text.size, cell: (topic) => topicFigure(topic, 'sizeBytes'), sort: '-sizeBytes', isNumeric: true },
+];
+const SIZE: Column<Topic> = {
+  label: text.size,
+  cell: (topic) => topicFigure(topic, 'sizeBytes'),
+  sort: '-sizeBytes',
+  isNumeric: true,
+};
+const TIERED_SIZES: readonly Column<Topic>[] = [
+  { ...SIZE, label: text.localSize },
+  {
+    label: text.remoteSize,
+    cell: (topic) => topic.remoteBytes !== undefined && topicFigure(topic, 'remoteBytes'),
+    sort: '-remoteBytes',
+    isNumeric: true,
+  },
 ];
 
 export function FirstTopic() {
@@ -91,7 +105,12 @@ export function TopicsPage() {
           }
           return (
             <Card>
-              <Table label={common.topics} {...list} rowKey={({ name }) => name} columns={COLUMNS} />
+              <Table
+                label={common.topics}
+                {...list}
+                rowKey={({ name }) => name}
+                columns={[...COLUMNS, ...(list.hasTiered ? TIERED_SIZES : [SIZE])]}
+              />
               <Pager {...list} />
               <CommandLine
                 args={['topics', ...(isUnhealthy ? ['--describe', '--under-replicated-partitions'] : ['--list'])]}

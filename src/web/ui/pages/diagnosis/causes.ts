@@ -70,6 +70,18 @@ const WORDINGS = defineStrings<Wordings>({
       `A disk of broker ${broker} is slow`,
       `Writes to ${path} take unusually long, which delays producers and replication.`,
     ],
+    'remote-upload-failing': (upload) => [
+      `Segments of ${upload.topic} are not reaching remote storage`,
+      sentences(
+        `The upload of ${log(upload)} from offset ${formatCount(upload.offset)} has not finished for ${formatDuration(upload.failingForMs)}.`,
+        alsoIn(upload),
+        'Local segments are kept until they are uploaded, so the disks fill up. If the store is down, old messages cannot be read either. Produce and reads of local messages continue.',
+      ),
+    ],
+    'remote-read-failing': (read) => [
+      `Old messages of ${read.topic} cannot be read from remote storage`,
+      `A fetch at offset ${formatCount(read.offset)} of ${log(read)} fails with ${read.errorName}. Produce and reads of local messages continue.`,
+    ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCountOf(count, 'partition')} ${count === 1 ? 'has' : 'have'} no leader`,
       `Clients can neither read nor write ${partitions.slice(0, 3).map(log).join(', ')}${count > 3 ? ' and others' : ''}. The brokers are up, so the controller's log should say why no replica is elected.`,
@@ -187,6 +199,18 @@ const WORDINGS = defineStrings<Wordings>({
     'disk-slow': ({ broker, path }) => [
       `Broker ${broker} 的磁盘响应缓慢`,
       `写入 ${path} 的耗时异常，会拖慢生产者和副本同步。`,
+    ],
+    'remote-upload-failing': (upload) => [
+      `${upload.topic} 的日志段未能上传到远程存储`,
+      sentences(
+        `${log(upload)} 从位移 ${formatCount(upload.offset)} 开始的上传已持续 ${formatDuration(upload.failingForMs)}仍未完成。`,
+        alsoInChinese(upload),
+        '本地日志段在上传前不会删除，磁盘占用会持续增长。如果存储服务不可用，旧消息也无法读取。写入和本地消息的读取不受影响。',
+      ),
+    ],
+    'remote-read-failing': (read) => [
+      `无法从远程存储读取 ${read.topic} 的旧消息`,
+      `拉取 ${log(read)} 的位移 ${formatCount(read.offset)} 时返回 ${read.errorName}。写入和本地消息的读取不受影响。`,
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCount(count)} 个分区没有 Leader`,

@@ -42,7 +42,8 @@ function TopicConfigDialog(props: { title: string; topic: string; config: string
   const { topic, config } = props;
   const [typed, setTyped] = useState(String(props.suggested ?? ''));
   const value = optionalNumber(typed);
-  const format = { 'retention.ms': formatDuration, 'retention.bytes': formatBytes }[config];
+  const isDuration = config.endsWith('retention.ms');
+  const format = isDuration ? formatDuration : config === 'retention.bytes' && formatBytes;
   const readable = (setting: string | null) =>
     format && Number(setting) > 0 ? format(Number(setting)) : (setting ?? '–');
   return (
@@ -62,7 +63,7 @@ function TopicConfigDialog(props: { title: string; topic: string; config: string
       submit={changeText.save}
       done={text.saved(config)}
     >
-      {config === 'retention.ms' ? (
+      {isDuration ? (
         <DurationField label={config} unitMs={1} initialMs={value} onChange={(ms) => setTyped(String(ms ?? ''))} />
       ) : (
         <TextField type="number" label={config} value={typed} onChange={setTyped} />

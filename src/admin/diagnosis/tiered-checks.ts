@@ -1,0 +1,128 @@
+/** Checks that the brokers can write to and read from remote storage. Each topic gets at most one finding of each kind. */
+
+import { placeKey, type RecordPlace } from '../../client/record-times.ts';
+import type { PartitionSnapshot } from '../cluster/snapshot.ts';
+import { numberOf } from '../completeness/gap.ts';
+import { remoteLogOf } from '../tiered/tiered-partition.ts';
+import { type Examination, heldBack, MAX_SUSPECTS } from './examination.ts';
+import type { TopicLimits } from './lookups.ts';
+import type { OpenPosition } from './positions.ts';
+
+/** An upload is overdue after this time, plus the time that its bytes take at 5 MB/s. */
+const UPLOAD = { ms: 60_000, bytesPerMs: 5_000 };
+/** Kafka starts a new upload for each attempt. A restart or a leader change explains a second one. */
+const REPEATED = { count: 3, ms: 10_000 };
+
+function failingUpload({ tiered, leader, highWatermark, sizeBytes }: PartitionSnapshot) {
+  const remote = tiered && remoteLogOf(tiered);
+  if (tiered === undefined || !remote?.attempts || typeof highWatermark !== 'number') return [];
+  const { count, firstAgeMs, latest } = remote.attempts;
+  // An unclean election has truncated the segment.
+  if (latest.endOffset >= highWatermark) return [];
+  const isOverdue = latest.ageMs >= UPLOAD.ms + latest.bytes / UPLOAD.bytesPerMs;
+  if (!isOverdue && (count < REPEATED.count || firstAgeMs < REPEATED.ms)) return [];
+  const { topic, partition } = tiered;
+  return [{ topic, partition, leader, count, firstAgeMs, latest, isOverdue, localBytes: numberOf(sizeBytes) ?? 0 }];
+}
+
+/** An abandoned upload is not repeated if the topic's configs have since disabled or postponed copying. */
+function isDue(
+  { latest, isOverdue, localBytes }: ReturnType<typeof failingUpload>[number],
+  limits: TopicLimits,
+  nowMs: number,
+) {
+  if (limits.copyLag === null) return false;
+  const { ms = 0, bytes = 0 } = limits.copyLag ?? {};
+  return !isOverdue || ms === 0 || nowMs - latest.maxTimestampMs >= ms || localBytes - latest.bytes >= bytes;
+}
+
+async function checkUploads(exam: Examination, partitions: readonly PartitionSnapshot[]): Promise<void> {
+  const suspects = partitions.flatMap(failingUpload).sort((a, b) => b.firstAgeMs - a.firstAgeMs);
+  const limits = await exam.lookUp(
+    'topicLimits',
+    'remote-uploads',
+    suspects.map(({ topic }) => topic),
+    String,
+  );
+  const failing = suspects.filter((one) => {
+    const own = limits.get(one.topic);
+    return own !== undefined && isDue(one, own, exam.snapshot.atMs);
+  });
+  for (const [topic, all] of Map.groupBy(failing, ({ topic }) => topic)) {
+    const { partition, leader, latest, count: attempts, firstAgeMs: failingForMs } = all[0] as (typeof all)[number];
+    const evidence = {
+      topic,
+      partition,
+      partitionCount: all.length,
+      offset: latest.startOffset,
+      attempts,
+      failingForMs,
+    };
+    exam.report(
+      { cause: 'remote-upload-failing', ...evidence },
+      {
+        subject: topic,
+        severity: 'warning',
+        link: { to: 'topic', topic },
+        actions: [{ action: 'check-store', broker: leader }],
+      },
+    );
+  }
+}
+
+export function isRemoteOnly({ tiered }: PartitionSnapshot, offset: number): boolean {
+  const [start, localStart] = [numberOf(tiered?.startOffset), numberOf(tiered?.localStartOffset)];
+  return start !== undefined && localStart !== undefined && offset >= start && offset < localStart;
+}
+
+/** The oldest record of each partition. Each broker and each topic has a place near the front. */
+function oldestRecords(partitions: readonly PartitionSnapshot[]) {
+  const offloaded = partitions.flatMap((log) => {
+    const { tiered, leader, partition } = log;
+    const offset = numberOf(tiered?.startOffset) ?? -1;
+    return tiered && isRemoteOnly(log, offset) ? [{ topic: tiered.topic, partition, offset, leader }] : [];
+  });
+  const oneOfEach = (field: 'leader' | 'topic') => new Map(offloaded.map((one) => [one[field], one])).values();
+  return [...oneOfEach('leader'), ...oneOfEach('topic'), ...offloaded];
+}
+
+/** Probes a few offsets: first those at which a group has stalled, and then the oldest records of `partitions`. */
+async function checkReads(
+  exam: Examination,
+  positions: readonly OpenPosition[],
+  partitions: readonly PartitionSnapshot[],
+): Promise<void> {
+  const stalled = positions.filter(
+    ({ log, offset, hasMembers, trend }) => hasMembers && trend.stalledMs >= exam.graceMs && isRemoteOnly(log, offset),
+  );
+  const places = stalled.map(({ topic, partition, offset, log }) => ({ topic, partition, offset, leader: log.leader }));
+  const distinct = new Map([...places, ...oldestRecords(partitions)].map((one) => [placeKey(one), one]));
+  const probes = [...distinct.values()].slice(0, MAX_SUSPECTS.remoteRead);
+  const errors = await exam.lookUp('remoteRead', 'remote-reads', probes, placeKey);
+  const hasFailed = (place: RecordPlace) => errors.get(placeKey(place));
+  for (const [topic, all] of Map.groupBy(probes.filter(hasFailed), ({ topic }) => topic)) {
+    const { leader, ...place } = all.sort((a, b) => a.partition - b.partition)[0] as (typeof all)[number];
+    const partitionCount = new Set(all.map(({ partition }) => partition)).size;
+    exam.report(
+      { cause: 'remote-read-failing', ...place, partitionCount, errorName: hasFailed(place) as string },
+      {
+        subject: topic,
+        severity: 'critical',
+        link: { to: 'topic', topic },
+        actions: [{ action: 'check-store', broker: leader }],
+        symptoms: heldBack(stalled.filter((one) => one.topic === topic && hasFailed(one)).map(({ group }) => group)),
+      },
+    );
+  }
+}
+
+/** Without `probesReads`, remote records are fetched only where a group has stalled. */
+export async function checkTieredStorage(
+  exam: Examination,
+  positions: readonly OpenPosition[],
+  probesReads: boolean,
+): Promise<void> {
+  const partitions = [...exam.snapshot.topics.values()].flatMap((topic) => (topic.remoteBytes ? topic.partitions : []));
+  if (partitions.length === 0) return;
+  await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, probesReads ? partitions : [])]);
+}
