@@ -317,9 +317,15 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     });
   }
 
+  /** The cached configuration may be that of an earlier image. */
+  #lacksRemoteStorage(image: MetadataImage, topic: string): boolean {
+    if (!isTiered(topicConfigs(image, topic))) return false;
+    return this.#options.effectiveConfig(image, topic).settings.lacksRemoteStorage;
+  }
+
   /** A new replica of a tiered topic would need the remote records. An existing one has them all, and withdraws. */
   #isDeclined(image: MetadataImage, { name, id }: Replica['topic'], { partitionId }: PartitionImage): boolean {
-    return isTiered(topicConfigs(image, name)) && this.#options.logs.getLog(name, partitionId)?.topicId !== id;
+    return this.#lacksRemoteStorage(image, name) && this.#options.logs.getLog(name, partitionId)?.topicId !== id;
   }
 
   #decline({ name, id }: Replica['topic'], partitionId: number, assigned: Uuid | undefined): void {
@@ -328,7 +334,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     if (this.#declinedTopics.has(id)) return;
     this.#declinedTopics.add(id);
     logger.error(
-      `Topic ${name} uses tiered storage, which kts does not support. Its replicas on this broker are offline; reassign them to brokers of Apache Kafka`,
+      `Topic ${name} uses tiered storage, which is not enabled on this broker. Its replicas here are offline; set kts.remote.storage.url, or reassign them`,
     );
   }
 
@@ -336,7 +342,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   #retryDeclinedTopics(image: MetadataImage): void {
     for (const id of this.#declinedTopics) {
       const topic = image.topics.byId(id);
-      if (topic !== undefined && isTiered(topicConfigs(image, topic.name))) continue;
+      if (topic !== undefined && this.#lacksRemoteStorage(image, topic.name)) continue;
       this.#declinedTopics.delete(id);
       for (const state of topic?.partitions ?? []) this.#applyPartition(image, topic as TopicImage, state);
     }

@@ -18,12 +18,14 @@ import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
 import type { ApiRow, Interceptor } from '../network/server/handler.ts';
 import type { Listener } from '../network/server/request-server.ts';
+import type { ObjectStore } from '../object-store/object-store.ts';
 import { useNativeCrc } from '../protocol/batch/crc32c.ts';
 import type { FileLock, Runtime } from '../runtime/runtime.ts';
 import { ALLOW_ALL } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import { isOutOfSpace } from '../storage/log/log-context.ts';
 import type { BrokerNode } from './broker/broker-node.ts';
+import type { RemoteStore } from './broker/remote-store.ts';
 import { ControllerChannels } from './channel/controller-channels.ts';
 import { LocalControllerChannel } from './channel/local-controller-channel.ts';
 import type { ControllerNode } from './controller/controller-node.ts';
@@ -59,6 +61,8 @@ export interface NodeOptions {
   readonly extraHosts?: ReadonlyMap<string, string>;
   /** Receives the requests to the broker's listeners. No configuration can set it. */
   readonly intercept?: Interceptor | undefined;
+  /** Replaces the configured store of tiered storage, for a simulation. */
+  readonly objectStore?: ObjectStore | undefined;
   /** Receives a function that closes what the node has opened without its runtime, for a host that can kill the node. */
   readonly onOutsideRuntime?: ((close: () => void) => void) | undefined;
 }
@@ -130,6 +134,7 @@ class Node implements RunningNode {
   #identity: NodeIdentity | null = null;
   #metadataLock: FileLock | null = null;
   readonly #removeDisks: (() => void)[] = [];
+  #remoteStore: RemoteStore | null = null;
   #logs: LogManager | null = null;
   #quorum: QuorumNode | null = null;
   #channels: ControllerChannels | null = null;
@@ -198,7 +203,11 @@ class Node implements RunningNode {
   async start(): Promise<void> {
     const { config, runtime } = this.#options;
     checkAccessRestrictions(config, this.#options.systemProperties);
-    checkStoredState(config, runtime.files);
+    const offloaded = checkStoredState(config, runtime.files);
+    if (config.isBroker && config.hasRemoteStorage) {
+      const { RemoteStore } = await import('./broker/remote-store.ts');
+      this.#remoteStore = await RemoteStore.open(this.#options, offloaded);
+    }
     const roles = await loadRoles(config);
     const identity = loadNodeIdentity(config, runtime, this.#logger);
     this.#identity = identity;
@@ -265,6 +274,7 @@ class Node implements RunningNode {
     // The controller may already know this broker under a new epoch. Recording the old one would make the next start
     // look unclean.
     const epoch = this.#broker?.end() ?? -1;
+    this.#remoteStore?.close();
     this.#channels?.close();
     await this.#listeners.closeBroker(0);
     await this.#closeQuorum(0).catch((error: unknown) => this.#logger.error('Failed to close the quorum', error));
@@ -388,6 +398,7 @@ class Node implements RunningNode {
       incarnationId,
       security: this.#links.brokers,
       logs: this.#logs,
+      remoteStore: this.#remoteStore,
       channels,
       responseBytes: () => this.#listeners.responseBytes,
       quorum,

@@ -26,6 +26,8 @@ export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
 export const METADATA_TOPIC_DIRECTORY = '__cluster_metadata-0';
 export const REMOTE_INDEX_CACHE_DIRECTORY = 'remote-log-index-cache';
+/** Names the store that kts has checked for a log directory. Kafka ignores the file. */
+export const REMOTE_STORE_FILE = '.kts_remote_storage';
 
 /** The number of digits with which the name of a segment's file begins. */
 export const OFFSET_NAME_LENGTH = 20;

@@ -156,7 +156,7 @@ export class ReplicaGroup {
           compressionLevel: undefined,
           leaderThrottled: new Set(),
           followerThrottled: new Set(),
-          isTiered: false,
+          lacksRemoteStorage: false,
         }),
         partitionContext: {
           nodeId: id,

@@ -8,11 +8,13 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
+import { LOADING_SLICE } from '../../storage/log/fetch-slice.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import { endpointOf } from '../cluster-nodes.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { RemoteReplica } from '../partition/remote-replica.ts';
+import { readRecords } from '../partition/remote-tier.ts';
 import type { CachedPartition, FetchPartitionRequest, SessionContext } from './fetch-session.ts';
 
 export interface PartitionRead {
@@ -28,6 +30,8 @@ export interface PartitionRead {
   readonly diverging: { readonly epoch: number; readonly endOffset: number } | null;
   /** The replica that the consumer should fetch from instead, or -1. */
   readonly preferredReplica: number;
+  /** Set if the records are in remote storage. The partition wakes its fetches once they are loaded. */
+  readonly remote: 'loaded' | 'loading' | null;
 }
 
 /**
@@ -51,8 +55,13 @@ export interface FetchRequester {
 export interface FetchResult {
   readonly reads: readonly PartitionRead[];
   readonly bytes: number;
-  /** The response must be sent immediately because of an error, a diverging epoch or a redirect to another replica. */
+  /**
+   * The response must be sent immediately because of an error, a diverging epoch, a redirect to another replica, or
+   * records from remote storage, which would have to be loaded again later.
+   */
   readonly urgent: boolean;
+  /** Records are being loaded from remote storage. */
+  readonly awaitsRemote: boolean;
   /**
    * Records that are being loaded into the page cache. On the first attempt, the result then counts them as read, must
    * not be sent, and the fetch must be planned again with `loaded`.
@@ -103,6 +112,7 @@ export function planFetch(
   const reads: PartitionRead[] = [];
   let bytes = 0;
   let urgent = false;
+  let awaitsRemote = false;
   const prefetches: PartitionPrefetch[] = [];
   const { arrivedMs, loaded } = limits;
   for (const entry of sessionContext.entries) {
@@ -120,11 +130,13 @@ export function planFetch(
     const budget = { bytesLeft: limits.maxBytes - bytes, first: bytes === 0, prefetches, arrivedMs, loaded };
     const read = planPartition(access, entry, budget);
     if (read.errorCode !== ErrorCode.NONE || read.diverging || read.preferredReplica >= 0) urgent = true;
+    if (read.remote === 'loaded') urgent = true;
+    else if (read.remote === 'loading') awaitsRemote = true;
     if (read.records) bytes += read.records.sizeInBytes;
     reads.push(read);
     countRequest(entry, limits);
   }
-  return { reads, bytes, urgent, prefetches };
+  return { reads, bytes, urgent, awaitsRemote, prefetches };
 }
 
 /** Counts a fetch request once, although a delayed fetch may check its partitions several times. */
@@ -177,7 +189,8 @@ function planPartition(access: PartitionAccess, entry: CachedPartition, budget: 
   } catch (error) {
     if (error instanceof KafkaError) {
       if (error.code === ErrorCode.CORRUPT_MESSAGE) partition.metrics.failedFetchRequests++;
-      logOnce(access.logger, partition, error);
+      // Tiered storage logs its own failures.
+      if (entry.request.fetchOffset >= partition.log.localStartOffset) logOnce(access.logger, partition, error);
       return failedRead(entry, error.code);
     }
     partition.metrics.failedFetchRequests++;
@@ -211,6 +224,12 @@ function readPartition(
     return failedRead(entry, ErrorCode.OFFSET_OUT_OF_RANGE);
   }
   const follows = requester.replicaId >= 0;
+  const isRemote = diverging === null && fetchOffset < log.localStartOffset;
+  if (isRemote && follows) {
+    // Kafka's followers take the log start offset from this response.
+    const { highWatermark, logStartOffset } = log;
+    return { ...failedRead(entry, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), highWatermark, logStartOffset };
+  }
   if (follows && diverging === null && budget.arrivedMs !== null) {
     const rejected = recordFollowerFetch(partition, request, requester, budget.arrivedMs);
     if (rejected !== ErrorCode.NONE) return failedRead(entry, rejected);
@@ -223,12 +242,15 @@ function readPartition(
   const aborted: AbortedTransaction[] | null = requester.isCommittedOnly ? [] : null;
   const maxBytes = Math.min(request.maxBytes, budget.bytesLeft);
   let records: RecordsSource | null = null;
+  let remote: PartitionRead['remote'] = null;
   if (fetchOffset < maxOffset && diverging === null && preferredReplica < 0 && (maxBytes > 0 || budget.first)) {
     if (requester.isThrottled?.(partition) !== true) {
       const isFirstAttempt = budget.arrivedMs !== null;
       const mayPrefetch = isFirstAttempt || budget.loaded?.has(entry) === false;
       const options = { maxOffset, minOneBatch: budget.first, aborted, mayPrefetch };
-      const result = log.read(fetchOffset, Math.max(0, maxBytes), options);
+      const result = readRecords(partition, fetchOffset, Math.max(0, maxBytes), options);
+      if (result === LOADING_SLICE) remote = 'loading';
+      else if (isRemote && result.sizeInBytes > 0) remote = 'loaded';
       if (result.prefetch !== null) budget.prefetches.push({ entry, done: result.prefetch });
       if (result.sizeInBytes > 0 && (isFirstAttempt || result.prefetch === null)) records = result;
     }
@@ -244,6 +266,7 @@ function readPartition(
     records,
     diverging,
     preferredReplica,
+    remote,
   };
 }
 
@@ -287,6 +310,7 @@ function failedRead(entry: CachedPartition, errorCode: number): PartitionRead {
     records: null,
     diverging: null,
     preferredReplica: -1,
+    remote: null,
   };
 }
 

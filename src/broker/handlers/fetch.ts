@@ -135,10 +135,13 @@ async function replyOncePrefetched(
 }
 
 function replyOrWait(operation: FetchOperation, result: FetchResult): Response | Promise<Response> {
-  const { request, sessionContext } = operation;
-  if (hasEnough(operation, result) || sessionContext.entries.length === 0 || request.maxWaitMs <= 0)
+  const { request, sessionContext, services } = operation;
+  const maxWaitMs = Math.max(request.maxWaitMs, result.awaitsRemote ? services.config['remote.fetch.max.wait.ms'] : 0);
+  if (hasEnough(operation, result) || sessionContext.entries.length === 0 || maxWaitMs <= 0)
     return reply(operation, result);
-  return waitForMore(operation);
+  return waitForMore(
+    maxWaitMs === request.maxWaitMs ? operation : { ...operation, request: { ...request, maxWaitMs } },
+  );
 }
 
 function requesterOf(services: BrokerServices, request: FetchRequest, context: RequestContext): FetchRequester {
@@ -181,7 +184,9 @@ function rackPreference(
 }
 
 /** Caps `minBytes` at the current response limit, which may be lower when memory for responses is short. */
-function hasEnough(operation: FetchOperation, { urgent, bytes }: FetchResult): boolean {
+function hasEnough(operation: FetchOperation, { urgent, bytes, awaitsRemote }: FetchResult): boolean {
+  // A longer wait for remote records must not delay the local ones.
+  if (awaitsRemote) return urgent || bytes > 0;
   return urgent || bytes >= Math.min(operation.request.minBytes, maxBytesNow(operation));
 }
 

@@ -13,8 +13,11 @@ import {
   listOffsetsResponse,
 } from '../../protocol/messages/list-offsets.ts';
 import type { Encodable } from '../../protocol/schema.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
+import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import type { Partition } from '../partition/partition.ts';
+import type { RemoteTier } from '../partition/remote-tier.ts';
 import type { BrokerServices } from '../services.ts';
 
 type Response = Encodable<typeof listOffsetsResponse>;
@@ -35,9 +38,6 @@ const CONSUMER = -1;
 const DEBUGGING_TOOL = -2;
 const READ_COMMITTED = 1;
 
-/** For requests without a timeout, which was added in version 10. Kafka uses the same default for remote lookups. */
-const DEFAULT_TIMEOUT_MS = 30_000;
-
 /** The first version that supports each special timestamp. */
 const KNOWN_SINCE: ReadonlyMap<number, number> = new Map([
   [MAX_TIMESTAMP, 7],
@@ -57,7 +57,9 @@ export function listOffsetsRow(services: BrokerServices): ApiRow {
 
 function* listOffsets(services: BrokerServices, request: ListOffsetsRequest, context: RequestContext): Steps<Response> {
   const { replicaId, isolationLevel } = request;
-  const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : DEFAULT_TIMEOUT_MS;
+  // A request has a timeout since version 10.
+  const timeoutMs =
+    request.timeoutMs > 0 ? request.timeoutMs : services.config['remote.list.offsets.request.timeout.ms'];
   const deadlineMs = services.runtime.clock.monotonicMs() + timeoutMs;
   const requester = { version: context.apiVersion, replicaId, isolationLevel, deadlineMs };
   const described = allowedTopics(services.authorization, context, 'DESCRIBE', request.topics);
@@ -81,15 +83,22 @@ function* listTopicOffsets(
     (seen.has(partitionIndex) ? repeated : seen).add(partitionIndex),
   );
   const results = [...repeated].map((index) => rejection(index, ErrorCode.INVALID_REQUEST));
+  const remoteResults: Promise<PartitionResponse>[] = [];
   for (const partition of partitions) {
     if (repeated.has(partition.partitionIndex)) continue;
+    const remote = remoteResult(services, name, partition, requester);
+    if (remote !== null) {
+      remoteResults.push(remote);
+      continue;
+    }
     const loading = prefetch(services, name, partition, requester.deadlineMs);
     if (loading === null) yield;
     if (loading === null || (yield* awaitInSteps(loading)))
       results.push(partitionResult(services, name, partition, requester));
     else results.push(rejection(partition.partitionIndex, ErrorCode.REQUEST_TIMED_OUT));
   }
-  return { name, partitions: results };
+  if (remoteResults.length === 0) return { name, partitions: results };
+  return { name, partitions: results.concat(yield* awaitInSteps(Promise.all(remoteResults))) };
 }
 
 /**
@@ -107,19 +116,64 @@ function prefetch(
     timestamp >= 0 || timestamp === MAX_TIMESTAMP ? services.replicas.get(topic, request.partitionIndex) : null;
   if (!partition) return null;
   const { log } = partition;
-  const { clock, timers } = services.runtime;
+  const { clock } = services.runtime;
   const remainingMs = () => deadlineMs - clock.monotonicMs();
   const isWanted = () => remainingMs() > 0 && !partition.isClosed && partition.log === log;
   const loaded = log.prefetchTimestamp(timestamp === MAX_TIMESTAMP ? null : timestamp, isWanted);
   if (loaded === null) return null;
   if (remainingMs() <= 0) return Promise.resolve(false);
-  return new Promise((resolve) => {
-    const timer = timers.after(remainingMs(), () => resolve(false), { unref: true });
-    void loaded.then(() => {
-      timer.cancel();
-      resolve(remainingMs() > 0);
-    });
-  });
+  return unlessLate(
+    services.runtime,
+    remainingMs(),
+    loaded.then(() => remainingMs() > 0),
+    false,
+  );
+}
+
+/** Starts a lookup that depends on remote storage. Returns null for any other. */
+function remoteResult(
+  services: BrokerServices,
+  topic: string,
+  request: PartitionRequest,
+  requester: Requester,
+): Promise<PartitionResponse> | null {
+  const index = request.partitionIndex;
+  const partition = services.replicas.get(topic, index);
+  if (!partition?.tier || checkRequest(partition, request, requester) !== ErrorCode.NONE) return null;
+  const lookup = remoteLookup(partition.tier, partition, boundedTime(request.timestamp));
+  if (lookup === null) return null;
+  const result = lookup.then(
+    (found) => partitionResult(services, topic, request, { ...requester, remote: found }),
+    (error: unknown) => rejection(index, error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR),
+  );
+  const leftMs = requester.deadlineMs - services.runtime.clock.monotonicMs();
+  return unlessLate(services.runtime, leftMs, result, rejection(index, ErrorCode.REQUEST_TIMED_OUT));
+}
+
+function remoteLookup(
+  tier: RemoteTier,
+  partition: Partition,
+  timestamp: number,
+): Promise<TimestampedOffset | null> | null {
+  const at = (offset: number | null) => (offset === null ? null : { timestamp: -1, offset });
+  const { logStartOffset, localStartOffset, leaderEpochCache } = partition.log;
+  const hasRemoteRecords = logStartOffset < localStartOffset;
+  switch (timestamp) {
+    case LATEST:
+    case EARLIEST_LOCAL:
+      return null;
+    case EARLIEST: {
+      // Without an epoch, the log start offset is only a lower bound from a stale checkpoint.
+      const isInDoubt = hasRemoteRecords && leaderEpochCache.epochFor(logStartOffset) < 0;
+      return isInDoubt ? tier.copiedEnd(partition).then(() => null) : null;
+    }
+    case LATEST_TIERED:
+      return tier.copiedEnd(partition).then((end) => at(end === null ? null : end - 1));
+    case EARLIEST_PENDING_UPLOAD:
+      return tier.copiedEnd(partition).then((end) => at(end ?? partition.log.localStartOffset));
+    default:
+      return hasRemoteRecords ? tier.findOffset(partition, timestamp === MAX_TIMESTAMP ? null : timestamp) : null;
+  }
 }
 
 function rejectedTopic({ name, partitions }: TopicRequest, code: number): TopicResponse {
@@ -132,6 +186,17 @@ interface Requester {
   readonly isolationLevel: number;
   /** The monotonic time until which the request waits for the disk. */
   readonly deadlineMs: number;
+  /** The result of the partition's lookup in remote storage, if it needed one. */
+  readonly remote?: TimestampedOffset | null;
+}
+
+function checkRequest(partition: Partition, request: PartitionRequest, { replicaId, version }: Requester): number {
+  const epoch = request.currentLeaderEpoch;
+  const rejected = replicaId === DEBUGGING_TOOL ? partition.checkReplica(epoch) : partition.checkLeader(epoch);
+  const requested = boundedTime(request.timestamp);
+  if (rejected !== ErrorCode.NONE || requested >= EARLIEST) return rejected;
+  const since = KNOWN_SINCE.get(requested);
+  return since === undefined || version < since ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.NONE;
 }
 
 function partitionResult(
@@ -144,17 +209,10 @@ function partitionResult(
   const index = request.partitionIndex;
   const partition = services.replicas.get(topic, index);
   if (!partition) return rejection(index, services.absentPartitionError(topic, index));
-  const epoch = request.currentLeaderEpoch;
-  const rejected =
-    requester.replicaId === DEBUGGING_TOOL ? partition.checkReplica(epoch) : partition.checkLeader(epoch);
+  const rejected = checkRequest(partition, request, requester);
   if (rejected !== ErrorCode.NONE) return rejection(index, rejected);
-  const requested = boundedTime(request.timestamp);
-  if (requested < LATEST && requested !== EARLIEST) {
-    const since = KNOWN_SINCE.get(requested);
-    if (since === undefined || version < since) return rejection(index, ErrorCode.UNSUPPORTED_VERSION);
-  }
   try {
-    const found = offsetAt(partition, requested, requester);
+    const found = offsetAt(partition, boundedTime(request.timestamp), requester);
     if (found === null)
       return rejection(index, version >= 5 ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE);
     const { timestamp, offset } = found;
@@ -197,22 +255,25 @@ function offsetAt(partition: Partition, timestamp: number, requester: Requester)
     case LATEST:
       return lags ? null : { timestamp: -1, offset: end, leaderEpoch: partition.leaderEpoch };
     case EARLIEST:
+      return withEpoch(log, { timestamp: -1, offset: log.logStartOffset });
     case EARLIEST_LOCAL:
-      return { timestamp: -1, offset: log.logStartOffset, leaderEpoch: epochAt(log, log.logStartOffset) };
+      return withEpoch(log, { timestamp: -1, offset: log.localStartOffset });
     case LATEST_TIERED:
+      return requester.remote ? withEpoch(log, requester.remote) : NOTHING;
     case EARLIEST_PENDING_UPLOAD:
-      // kts has no tiered storage, so nothing is in a remote tier.
-      return NOTHING;
+      return requester.remote && requester.remote.offset < end ? withEpoch(log, requester.remote) : NOTHING;
     default: {
-      const found = timestamp === MAX_TIMESTAMP ? log.offsetOfMaxTimestamp() : log.offsetForTimestamp(timestamp);
+      const search = () =>
+        timestamp === MAX_TIMESTAMP ? log.offsetOfMaxTimestamp() : log.offsetForTimestamp(timestamp);
+      const found = requester.remote === undefined ? search() : requester.remote;
       if (!found || found.offset >= end) return lags ? null : NOTHING;
-      return { timestamp: found.timestamp, offset: found.offset, leaderEpoch: epochAt(log, found.offset) };
+      return withEpoch(log, found);
     }
   }
 }
 
-function epochAt(log: Partition['log'], offset: number): number {
-  return log.leaderEpochCache.epochFor(offset);
+function withEpoch(log: Partition['log'], { timestamp, offset }: TimestampedOffset): FoundOffset {
+  return { timestamp, offset, leaderEpoch: log.leaderEpochCache.epochFor(offset) };
 }
 
 function rejection(partitionIndex: number, errorCode: number): PartitionResponse {

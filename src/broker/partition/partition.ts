@@ -21,6 +21,7 @@ import { CommitWaiters } from './commit-waiters.ts';
 import type { IsrProposal, IsrResult } from './isr-proposal.ts';
 import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
 import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
+import type { RemoteTier } from './remote-tier.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
 /** The part of the metadata image that applies to a hosted partition. */
@@ -42,8 +43,8 @@ export interface TopicSettings {
   /** The topic's throttled replicas (KIP-73), on the leader side and the follower side. */
   readonly leaderThrottled: ThrottledPartitions;
   readonly followerThrottled: ThrottledPartitions;
-  /** A controller of Apache Kafka has enabled tiered storage for the topic. */
-  readonly isTiered: boolean;
+  /** The topic uses tiered storage, which is not enabled on this broker. */
+  readonly lacksRemoteStorage: boolean;
 }
 
 export type WithdrawalReason = 'full' | 'stalled' | 'tiered';
@@ -63,6 +64,8 @@ export interface PartitionContext {
   propose(proposal: IsrProposal): void;
   /** Records which followers have not yet fetched a partition that this broker leads. */
   readonly awaited?: AwaitedFollowers;
+  /** Absent on a broker without tiered storage. */
+  readonly tier?: RemoteTier | undefined;
 }
 
 const UNKNOWN_STATE: PartitionState = {
@@ -132,6 +135,11 @@ export class Partition implements Wakeable {
 
   get log(): UnifiedLog {
     return this.#log;
+  }
+
+  /** Null unless the topic uses tiered storage. */
+  get tier(): RemoteTier | null {
+    return this.#log.config.isTiered ? (this.#context.tier ?? null) : null;
   }
 
   /** Replaces the log by its copy in another directory, which holds the same records. */

@@ -21,6 +21,17 @@ export class TopicMetrics {
   /** Counted by the broker that leads after the change, even if a previous leader proposed it. */
   isrShrinks = 0;
   isrExpands = 0;
+  remoteCopyRequests = 0;
+  remoteCopyBytes = 0;
+  remoteCopyErrors = 0;
+  remoteFetchRequests = 0;
+  remoteFetchBytes = 0;
+  remoteFetchErrors = 0;
+  remoteDeleteRequests = 0;
+  remoteDeleteErrors = 0;
+  /** Attempts of followers to continue after the records in remote storage. */
+  remoteRestoreRequests = 0;
+  remoteRestoreErrors = 0;
 
   add(other: TopicMetrics): void {
     for (const name of COUNTERS) this[name] += other[name];

@@ -1,5 +1,5 @@
 /**
- * Withdraws replicas that cannot replicate: their disk is full or has stalled, or their topic has become tiered.
+ * Withdraws replicas that cannot replicate: their disk is full or has stalled, or their topic needs a remote store.
  * Otherwise acks=all writes would wait for such a replica, or fail while it leads. No request exists for this, so the
  * broker reports the replica's directory as lost (AssignReplicasToDirs), which removes it from the ISR and moves
  * leadership. The replica does not fetch while it is withdrawn, because a leader takes back any follower that has caught
@@ -138,7 +138,7 @@ export class Withdrawals {
 
   #reasonOf(partition: Partition): WithdrawalReason | null {
     if (this.#stalls.isStalled(partition.log)) return 'stalled';
-    if (partition.settings().isTiered) return 'tiered';
+    if (partition.settings().lacksRemoteStorage) return 'tiered';
     return partition.log.health.lacksSpace ? 'full' : null;
   }
 
@@ -189,7 +189,7 @@ export class Withdrawals {
     const leaves = `this replica of ${name} is ${isLeader ? 'giving up leadership and ' : ''}leaving the ISR`;
     if (reason === 'full') return `The disk of ${log.directory} is full: ${leaves} until it catches up`;
     if (reason === 'tiered') {
-      return `Topic ${topic} now uses tiered storage, which kts does not support: ${leaves}. Reassign it to a broker of Apache Kafka`;
+      return `Topic ${topic} now uses tiered storage, which is not enabled on this broker: ${leaves}. Set kts.remote.storage.url, or reassign the replica`;
     }
     const stallMs = Math.round(this.#stalls.stallMs(log));
     return `The disk of ${log.directory} has not responded for ${stallMs} ms (${STALL_TIMEOUT}): ${leaves} until it does`;
@@ -201,7 +201,7 @@ export class Withdrawals {
     if (withdrawal === 'stalled') return this.#stalls.hasRecovered(log);
     // The controller has elected this replica again, because no other one can lead.
     if (isLeader && partition.leaderEpoch > leaderEpoch) return true;
-    if (withdrawal === 'tiered') return !partition.settings().isTiered;
+    if (withdrawal === 'tiered') return !partition.settings().lacksRemoteStorage;
     const count = this.#departures.get(partition)?.count ?? 1;
     return nowMs - sinceMs >= Math.min(FIRST_ABSENCE_MS * 2 ** (count - 1), MAX_ABSENCE_MS);
   }

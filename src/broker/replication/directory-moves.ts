@@ -273,14 +273,24 @@ function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
   if (end.endOffset >= 0 && (end.leaderEpoch < epoch || end.endOffset < endOffset)) {
     truncateToDivergence(to, { epoch: end.leaderEpoch, endOffset: end.endOffset }, { logger });
   }
-  if (to.logEndOffset < from.logStartOffset || to.logEndOffset > from.logEndOffset) {
-    to.truncateFullyAndStartAt(from.logStartOffset);
-  }
+  if (to.logEndOffset < from.localStartOffset || to.logEndOffset > from.logEndOffset) startOver(from, to);
   const bytes = to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;
   // Records may be deleted even when there is nothing left to copy.
   to.updateHighWatermark(from.highWatermark);
   if (from.logStartOffset > to.logStartOffset) to.deleteRecordsBefore(from.logStartOffset, 'leader offset increment');
   return bytes;
+}
+
+/** The copy of a tiered log needs the epochs and the producers of the records that are only in remote storage. */
+function startOver(from: UnifiedLog, to: UnifiedLog): void {
+  const { logStartOffset, localStartOffset } = from;
+  const [first] = from.segments;
+  if (first === undefined || localStartOffset === logStartOffset) {
+    to.truncateFullyAndStartAt(logStartOffset);
+    return;
+  }
+  const { entries: epochs } = from.leaderEpochCache;
+  to.restartAfterRemote({ logStartOffset, localStartOffset, epochs, snapshot: from.snapshotBefore(first) });
 }
 
 function appendChunk(from: UnifiedLog, to: UnifiedLog): number {

@@ -2,6 +2,9 @@
 import type { Uuid } from '../../base/uuid.ts';
 import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
+import type { ReplicaFetchRequest } from './leader-endpoint.ts';
+
+type PartitionRequest = ReplicaFetchRequest['topics'][number]['partitions'][number];
 
 export class FollowedPartition {
   readonly partition: Partition;
@@ -44,6 +47,22 @@ export class FollowedPartition {
   /** The last request still matches the partition's epoch and log end offset, so its response can be used. */
   get matchesLastRequest(): boolean {
     return this.requestedEpoch === this.leaderEpoch && this.requestedOffset === contiguousEnd(this.log);
+  }
+
+  /** Returns the partition's part of a fetch request, and remembers it. */
+  nextRequest(maxBytes: number): PartitionRequest {
+    const { log } = this;
+    this.requestedOffset = contiguousEnd(log);
+    this.requestedEpoch = this.leaderEpoch;
+    this.reportedLogStart = log.logStartOffset;
+    return {
+      partition: this.id,
+      currentLeaderEpoch: this.leaderEpoch,
+      fetchOffset: this.requestedOffset,
+      lastFetchedEpoch: log.gapAt === null ? log.latestEpoch : log.leaderEpochCache.epochFor(log.gapAt - 1),
+      logStartOffset: log.logStartOffset,
+      partitionMaxBytes: maxBytes,
+    };
   }
 
   followEpoch(leaderEpoch: number): void {

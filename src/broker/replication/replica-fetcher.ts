@@ -18,7 +18,9 @@ import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { isOutOfSpace } from '../../storage/log/log-context.ts';
+import type { RemoteStart } from '../../storage/log/open-log-options.ts';
 import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
 import {
@@ -28,6 +30,7 @@ import {
   truncateFollower,
   truncateToDivergence,
 } from '../partition/partition-follower.ts';
+import type { RemoteTier } from '../partition/remote-tier.ts';
 import type { FetchSettings } from './fetcher-settings.ts';
 import { FollowedPartition } from './followed-partition.ts';
 import type { LeaderEndpoint, ReplicaFetchRequest, ReplicaFetchResponse } from './leader-endpoint.ts';
@@ -254,7 +257,7 @@ export class ReplicaFetcher {
       sessionEpoch: fetch.sessionEpoch,
       topics: topics.map(([topicId, members]) => ({
         topicId,
-        partitions: members.map((member) => partitionRequest(member, maxBytes)),
+        partitions: members.map((member) => member.nextRequest(maxBytes)),
       })),
       forgottenTopicsData: forgotten.map(([topicId, members]) => ({
         topicId,
@@ -287,6 +290,8 @@ export class ReplicaFetcher {
       this.#logger.info(`${followed.name} is waiting for a leader epoch newer than ${followed.leaderEpoch}`);
       followed.isFenced = true;
       this.#session.drop(followed);
+    } else if (data.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE && followed.partition.tier !== null) {
+      void this.#restore(followed, followed.partition.tier);
     } else if (data.errorCode !== ErrorCode.NONE) {
       this.#logProblem(followed, `the leader returned ${errorName(data.errorCode)}`, isExpected(data.errorCode));
       after.rejected.push(followed);
@@ -296,6 +301,21 @@ export class ReplicaFetcher {
     } else {
       this.#takeData(followed, data, after);
     }
+  }
+
+  /** The other partitions do not wait for this, because the store may be slow or down. */
+  async #restore(followed: FollowedPartition, tier: RemoteTier): Promise<void> {
+    const { partition, leaderEpoch } = followed;
+    this.#session.drop(followed);
+    const isCurrent = () => this.#followed.get(partition) === followed && followed.leaderEpoch === leaderEpoch;
+    const restart = (start: RemoteStart): void => {
+      this.#options.unwritten.add(followed.log);
+      followed.log.restartAfterRemote(start);
+    };
+    const isRestored = await tier.restore(partition, { isCurrent, restart });
+    if (!isCurrent()) return;
+    if (isRestored) this.#resume([followed]);
+    else this.#delay([followed]);
   }
 
   #takeData(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
@@ -404,9 +424,7 @@ export class ReplicaFetcher {
   }
 
   async #waitAtMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#options.runtime.timers.after(timeoutMs, resolve, { unref: true });
-    await Promise.race([promise, work]).finally(() => timer.cancel());
+    await unlessLate(this.#options.runtime, timeoutMs, work, null);
   }
 
   async #reset(after: PendingWork): Promise<void> {
@@ -553,21 +571,6 @@ function sessionKey(topicId: Uuid, partition: number): string {
 function hasNothingInGap(log: UnifiedLog, data: PartitionResponse): boolean {
   const records = (data.records as Buffer | null) ?? NO_RECORDS;
   return records.length >= BATCH_HEADER_BYTES && log.closeGap(baseOffsetAt(records, 0));
-}
-
-function partitionRequest(followed: FollowedPartition, maxBytes: number) {
-  const { log } = followed;
-  followed.requestedOffset = contiguousEnd(log);
-  followed.requestedEpoch = followed.leaderEpoch;
-  followed.reportedLogStart = log.logStartOffset;
-  return {
-    partition: followed.id,
-    currentLeaderEpoch: followed.leaderEpoch,
-    fetchOffset: contiguousEnd(log),
-    lastFetchedEpoch: log.gapAt === null ? log.latestEpoch : log.leaderEpochCache.epochFor(log.gapAt - 1),
-    logStartOffset: log.logStartOffset,
-    partitionMaxBytes: maxBytes,
-  };
 }
 
 function isThrottled({ partition }: FollowedPartition): boolean {

@@ -55,6 +55,8 @@ export interface DeadLetterFormat {
   readonly hasCopies: boolean;
   readonly maxBatchBytes: number;
   readonly nowMs: number;
+  /** From `loadRemoteOriginals`. */
+  readonly remoteOriginals?: readonly RecordData[];
 }
 
 const READ_BYTES = 1024 * 1024;
@@ -73,8 +75,9 @@ export function* deadLetterBatches(givenUp: GivenUpRecords, form: DeadLetterForm
   yield Buffer.from(builder.seal());
 }
 
-function* letters(givenUp: GivenUpRecords, { hasCopies, nowMs }: DeadLetterFormat): Generator<RecordInput> {
-  const originals: Iterator<RecordData> = hasCopies ? recordsIn(givenUp) : [].values();
+function* letters(givenUp: GivenUpRecords, form: DeadLetterFormat): Generator<RecordInput> {
+  const { hasCopies, nowMs, remoteOriginals = [] } = form;
+  const originals: Iterator<RecordData> = hasCopies ? recordsIn(givenUp, remoteOriginals) : [].values();
   let next = originals.next();
   for (const range of givenUp.ranges) {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
@@ -87,8 +90,32 @@ function* letters(givenUp: GivenUpRecords, { hasCopies, nowMs }: DeadLetterForma
   }
 }
 
-function* recordsIn({ partition: { log }, ranges }: GivenUpRecords): Generator<RecordData> {
-  let offset = log.logStartOffset;
+/** Returns the records of the ranges that are only in remote storage, as far as they can be read. */
+export async function loadRemoteOriginals({ partition, ranges }: GivenUpRecords): Promise<RecordData[]> {
+  const originals: RecordData[] = [];
+  const isGivenUp = ({ offset }: RecordData): boolean =>
+    ranges.some(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset);
+  let offset = partition.log.logStartOffset;
+  for (const { firstOffset, lastOffset } of ranges) {
+    offset = Math.max(offset, firstOffset);
+    while (offset <= lastOffset && offset < partition.log.localStartOffset) {
+      const bytes = await partition.tier?.load(partition, offset, READ_BYTES).catch(() => null);
+      if (!bytes?.length) return originals;
+      forEachBatch(bytes, (_bytes, at) => {
+        if (!isControlAt(bytes, at)) originals.push(...readableRecords(bytes, at).filter(isGivenUp));
+        offset = nextOffsetAt(bytes, at);
+      });
+    }
+  }
+  return originals;
+}
+
+function* recordsIn(
+  { partition: { log }, ranges }: GivenUpRecords,
+  remote: readonly RecordData[],
+): Generator<RecordData> {
+  yield* remote;
+  let offset = log.localStartOffset;
   for (const { firstOffset, lastOffset } of ranges) {
     offset = Math.max(offset, firstOffset);
     if (offset <= lastOffset) offset = yield* recordsFrom(log, offset, lastOffset);

@@ -10,18 +10,20 @@ import { AssertionFailure } from '../../base/assert.ts';
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { SHARE_VERSION } from '../../metadata/features.ts';
-import { ConfigResourceType, configsOf, type TopicImage, topicConfigs } from '../../metadata/image.ts';
-import { api } from '../../network/api.ts';
+import { ConfigResourceType, configsOf, topicConfigs } from '../../metadata/image.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
-import { produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
-import type { Partition } from '../partition/partition.ts';
-import { appendBatch } from '../produce/append-batch.ts';
+import { produceInternally } from '../produce/internal-produce.ts';
 import type { BrokerServices } from '../services.ts';
-import { type DeadLetterFormat, deadLetterBatches, type GivenUpRecords } from './dead-letter-batches.ts';
+import {
+  type DeadLetterFormat,
+  deadLetterBatches,
+  type GivenUpRecords,
+  loadRemoteOriginals,
+} from './dead-letter-batches.ts';
 import { sizeOf } from './offset-range.ts';
 
 export interface DeadLettersOptions {
@@ -36,7 +38,6 @@ export interface DeadLettersOptions {
 const SINCE_SHARE_VERSION = 2;
 const PERMITTED_BY = 'errors.deadletterqueue.group.enable';
 const CREATE_TOPICS_VERSION = 7;
-const PRODUCE = { api: api(produceRequest, produceResponse), oldestVersion: 9 };
 const MAX_ATTEMPTS = 5;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 2000 };
 
@@ -59,7 +60,9 @@ export class DeadLetters {
     const topic = this.#topicOf(givenUp.groupId);
     try {
       this.#check(topic);
-      for (const batch of deadLetterBatches(givenUp, this.#formatOf(givenUp.groupId, topic))) {
+      const format = this.#formatOf(givenUp.groupId, topic);
+      const remoteOriginals = format.hasCopies && givenUp.partition.tier ? await loadRemoteOriginals(givenUp) : [];
+      for (const batch of deadLetterBatches(givenUp, { ...format, remoteOriginals })) {
         await this.#produce(topic, givenUp.partition.id, batch);
       }
     } catch (error) {
@@ -110,7 +113,10 @@ export class DeadLetters {
       try {
         const existing = this.#options.services.image().topics.byName(topic);
         if (existing === undefined) await this.#create(topic);
-        else return await this.#append(existing, sourcePartition % existing.partitions.length, batch);
+        else {
+          await produceInternally(this.#options, existing, sourcePartition % existing.partitions.length, batch);
+          return;
+        }
       } catch (error) {
         if (!(error instanceof KafkaError) || !error.retriable || failures + 1 >= MAX_ATTEMPTS) throw error;
       }
@@ -130,38 +136,6 @@ export class DeadLetters {
     const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage = null } = response.topics[0] ?? {};
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     throw new KafkaError(errorCode, errorMessage ?? errorName(errorCode));
-  }
-
-  async #append({ name, id, partitions }: TopicImage, index: number, batch: Buffer): Promise<void> {
-    const { nodeId, replicas, config } = this.#options.services;
-    const leader = partitions[index]?.leader ?? -1;
-    if (leader < 0) throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${name}-${index} has no leader`);
-    const own = replicas.get(name, index);
-    if (leader === nodeId && own !== undefined) return this.#appendHere(own, batch);
-    const topicData = [{ name, topicId: id, partitionData: [{ index, records: batch }] }];
-    const request = { transactionalId: null, acks: -1, timeoutMs: config['request.timeout.ms'], topicData };
-    const { responses } = await this.#options.requests.send(leader, PRODUCE, request);
-    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR } = responses[0]?.partitionResponses[0] ?? {};
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorName(errorCode));
-  }
-
-  #appendHere(partition: Partition, batch: Buffer): Promise<void> {
-    const { runtime, config } = this.#options.services;
-    const nowMs = runtime.clock.nowMs();
-    const { errorCode, lastOffset } = appendBatch(partition, batch, { allReplicas: true, allowZstd: true, nowMs });
-    return new Promise((resolve, reject) => {
-      // Slow or failed followers must not block the group. Remote brokers use the same timeout.
-      const timer = runtime.timers.after(config['request.timeout.ms'], () => settle(ErrorCode.REQUEST_TIMED_OUT), {
-        unref: true,
-      });
-      const settle = (code: number) => {
-        timer.cancel();
-        if (code === ErrorCode.NONE) resolve();
-        else reject(new KafkaError(code, errorName(code)));
-      };
-      if (errorCode === ErrorCode.NONE) partition.onCommitted(lastOffset, settle);
-      else settle(errorCode);
-    });
   }
 }
 

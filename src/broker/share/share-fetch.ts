@@ -10,6 +10,7 @@ import { EMPTY_SLICE, type FetchSlice } from '../../storage/log/fetch-slice.ts';
 import { isDiskError } from '../../storage/log/log-context.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import { DelayedFetch, MIN_PREFETCH_WAIT_MS } from '../fetch/delayed-fetch.ts';
+import { readRecords } from '../partition/remote-tier.ts';
 import { acquire, withoutAborted } from './acquire.ts';
 import { abortedBatches, batchesOf, sliceOf } from './fetched-batches.ts';
 import type { InFlight } from './in-flight.ts';
@@ -160,7 +161,7 @@ function planRead(
     maxPrefetchBytes: prefetchBytes(params),
   };
   const { fetchOffset } = inFlight;
-  const slice = fetchOffset < maxOffset ? log.read(fetchOffset, maxBytes, options) : EMPTY_SLICE;
+  const slice = fetchOffset < maxOffset ? readRecords(from.partition, fetchOffset, maxBytes, options) : EMPTY_SLICE;
   return { from, inFlight, slice, aborted };
 }
 

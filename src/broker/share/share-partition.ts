@@ -31,7 +31,7 @@ export interface SharePartitionOptions {
   /** Returns the group's current settings. */
   readonly settings: () => ShareGroupSettings;
   /** Returns the start offset for a group that has not read this partition before. */
-  readonly initialOffset: () => number;
+  readonly initialOffset: () => number | Promise<number>;
   /** Reports whether any member of the group has a session on this broker. */
   readonly hasMembers: () => boolean;
   /** Called when this state is stale, no longer needed, or could not be loaded. */
@@ -154,7 +154,8 @@ export class SharePartition implements Wakeable {
       const state = await this.#options.persister.read(this.key, this.leaderEpoch);
       if (this.check() !== ErrorCode.NONE) return;
       this.#stateEpoch = state.stateEpoch;
-      const startOffset = state.startOffset === -1 ? this.#options.initialOffset() : state.startOffset;
+      const startOffset = state.startOffset === -1 ? await this.#options.initialOffset() : state.startOffset;
+      if (this.check() !== ErrorCode.NONE) return;
       // After a power failure or an unclean election the log may be shorter. Records appended from there on are new to
       // the group.
       const { logEndOffset } = this.partition.log;

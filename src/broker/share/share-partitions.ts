@@ -101,13 +101,15 @@ export class SharePartitions {
     if (ofGroup?.size === 0) this.#byGroup.delete(groupId);
   }
 
-  #initialOffset(groupId: string, { log, epochStartOffset }: Partition): number {
+  #initialOffset(groupId: string, partition: Partition): number | Promise<number> {
+    const { log, epochStartOffset, tier } = partition;
     const { offsetReset } = this.settings(groupId);
     // A new leader's high watermark may be stale until it reaches the start of the leader's own epoch.
     const end = Math.max(log.highWatermark, epochStartOffset ?? 0);
     if (offsetReset === 'latest') return end;
     if (offsetReset === 'earliest') return log.logStartOffset;
-    const found = log.offsetForTimestamp(this.#options.clock.nowMs() - offsetReset.durationMs);
-    return found?.offset ?? end;
+    const timestamp = this.#options.clock.nowMs() - offsetReset.durationMs;
+    if (tier !== null) return tier.findOffset(partition, timestamp).then((found) => found?.offset ?? end);
+    return log.offsetForTimestamp(timestamp)?.offset ?? end;
   }
 }

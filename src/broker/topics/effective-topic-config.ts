@@ -1,6 +1,6 @@
 /** Computes a topic's current settings by merging its overrides with the dynamic and static broker configs. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { isTiered, type TopicConfig, topicConfig } from '../../config/topic-config.ts';
+import { type TopicConfig, topicConfig } from '../../config/topic-config.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
 import { type MetadataImage, topicConfigs } from '../../metadata/image.ts';
 import type { EffectiveTopicConfig } from '../broker-metadata-publisher.ts';
@@ -10,14 +10,14 @@ export function effectiveTopicConfig(config: BrokerConfig, image: MetadataImage,
   const overrides = topicConfigs(image, topic);
   const merged = topicConfig(config, overrides, dynamicBrokerConfigs(image, config.nodeId), topic);
   return {
-    log: merged,
+    log: config.hasRemoteStorage ? merged : { ...merged, isTiered: false },
     settings: {
       minInsyncReplicas: merged.minInsyncReplicas,
       compressionType: merged.compressionType === 'uncompressed' ? 'none' : merged.compressionType,
       compressionLevel: compressionLevel(merged),
       leaderThrottled: throttledPartitions(overrides.get('leader.replication.throttled.replicas'), config.nodeId),
       followerThrottled: throttledPartitions(overrides.get('follower.replication.throttled.replicas'), config.nodeId),
-      isTiered: isTiered(overrides),
+      lacksRemoteStorage: merged.isTiered && !config.hasRemoteStorage,
     },
   };
 }

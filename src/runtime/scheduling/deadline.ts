@@ -12,6 +12,19 @@ export function pause(
   });
 }
 
+/** Settles like `work`, or resolves to `late` after `ms`. The timer does not keep the process alive. */
+export function unlessLate<T, Late>(
+  { timers }: { readonly timers: Pick<Timers, 'after'> },
+  ms: number,
+  work: Promise<T>,
+  late: Late,
+): Promise<T | Late> {
+  return new Promise((resolve, reject) => {
+    const timer = timers.after(Math.max(0, ms), () => resolve(late), { unref: true });
+    work.then(resolve, reject).finally(() => timer.cancel());
+  });
+}
+
 /** Resolves after the event loop has handled the I/O that is ready. */
 export function nextTurn(timers: Timers): Promise<void> {
   return new Promise((resolve) => timers.soon(resolve));

@@ -50,7 +50,8 @@ export async function openBrokerLogs({
   onDirectoryFailure,
   onBug,
 }: BrokerLogsOptions): Promise<LogManager> {
-  const defaults = topicConfig(config);
+  // Until its topic's configuration is known, any log may be tiered, and must keep its start offset and leader epochs.
+  const defaults = { ...topicConfig(config), isTiered: config.hasRemoteStorage };
   const logs = await LogManager.open({
     directories: config.logDirs,
     ...runtime,

@@ -30,6 +30,7 @@ import {
 import type { BrokerServices } from '../../broker/services.ts';
 import type { SharePartitions } from '../../broker/share/share-partitions.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
+import type { TieredStorage } from '../../broker/tiered/tiered-storage.ts';
 import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
 import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -65,6 +66,7 @@ import { AssignmentsManager } from './assignments-manager.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';
 import { cleanerSettings, cordonDirectories, openBrokerLogs, producerSettings } from './broker-logs.ts';
 import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
+import type { RemoteStore } from './remote-store.ts';
 
 export { advertisedApis } from '../../broker/handlers/startup-apis.ts';
 
@@ -90,6 +92,8 @@ export interface BrokerNodeOptions {
   /** Called when the node cannot continue. */
   readonly onFatal: (cause: unknown) => void;
   readonly configRules: ConfigRules;
+  /** Null on a broker without tiered storage. */
+  readonly remoteStore: RemoteStore | null;
   /** Called with the new configuration after a dynamic change. */
   readonly configChanged: (config: BrokerConfig) => void;
 }
@@ -101,6 +105,7 @@ export interface BrokerParts {
   readonly transactions: TransactionCoordinator;
   readonly shareStates: ShareCoordinator;
   readonly fetchers: ReplicaFetchers;
+  readonly tiered: TieredStorage | null;
   /** Kafka's BrokerState, or 0 before start-up. */
   readonly state: number;
   /** Returns another broker's inter-broker address. */
@@ -120,6 +125,7 @@ export class BrokerNode {
   readonly #moves: DirectoryMoves;
   readonly #isrExpiration: IsrExpiration;
   readonly #withdrawals: Withdrawals;
+  readonly #tiered: TieredStorage | null;
   /** Sends requests to other brokers. Null until the coordinators' code is loaded. */
   #requests: BrokerRequests | null = null;
   readonly #topicCreation: AutoTopicCreation;
@@ -169,6 +175,14 @@ export class BrokerNode {
       maxLagMs: () => this.#config['replica.lag.time.max.ms'],
       assignDirectory: this.#assignDirectory,
     });
+    this.#tiered =
+      options.remoteStore?.attach({
+        services: this.#services,
+        security: options.security,
+        endpointOf: (brokerId) => this.#endpointOf(brokerId),
+        allocateProducerIds: () => this.#allocateProducerIds(),
+        onBug: options.onFatal,
+      }) ?? null;
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
   }
 
@@ -218,6 +232,7 @@ export class BrokerNode {
       transactions: this.#coordinators.transaction,
       shareStates: this.#coordinators.share,
       fetchers: this.#fetchers,
+      tiered: this.#tiered,
       state,
       endpointOf: (brokerId) => this.#endpointOf(brokerId),
     };
@@ -265,6 +280,7 @@ export class BrokerNode {
     this.#withdrawals.start();
     await lifecycle.unfence();
     deferred.start();
+    this.#tiered?.start();
     // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
     // instead of with the next heartbeat.
     loader.addPublisher({
@@ -308,6 +324,7 @@ export class BrokerNode {
     this.#lifecycle?.stop();
     this.#fetchers.stop();
     this.#moves.stop();
+    this.#tiered?.stop();
     this.#assignmentsManager?.stop();
     this.#isrExpiration.stop();
     this.#withdrawals.stop();
@@ -492,6 +509,7 @@ export class BrokerNode {
       peer: (brokerId) => this.#image.brokers.get(brokerId),
       propose: (proposal) => this.#alterPartitionManager?.propose(proposal),
       awaited: replicas.awaited,
+      tier: this.#tiered ?? undefined,
     };
   }
 

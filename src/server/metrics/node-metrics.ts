@@ -15,6 +15,7 @@ import { measurePartitions, PARTITION_ROWS } from './partition-rows.ts';
 import { PROCESS_ROWS } from './process-rows.ts';
 import { QUORUM_ROWS } from './quorum-rows.ts';
 import { QUOTA_ROWS } from './quota-rows.ts';
+import { TIERED_ROWS } from './tiered-rows.ts';
 import { TOPIC_ROWS } from './topic-rows.ts';
 
 export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
@@ -24,6 +25,11 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
     metrics: PARTITION_ROWS,
   }),
   metricGroup({ title: 'Topics', source: ({ broker }) => broker, metrics: TOPIC_ROWS }),
+  metricGroup({
+    title: 'Tiered storage',
+    source: ({ broker }) => (broker?.tiered ? { ...broker, tiered: broker.tiered } : null),
+    metrics: TIERED_ROWS,
+  }),
   metricGroup({ title: 'Requests', source: ({ listeners }) => listeners.requestMetrics, metrics: REQUEST_ROWS }),
   metricGroup({ title: 'Connections', source: ({ listeners }) => listeners.servers, metrics: CONNECTION_ROWS }),
   metricGroup({

@@ -9,7 +9,7 @@ const { counter } = metricsOf<BrokerParts>();
 
 type Field = Exclude<keyof TopicMetrics, 'add'>;
 
-const PREFIX = 'kafka.server:type=BrokerTopicMetrics,name=';
+export const TOPIC_METRICS = 'kafka.server:type=BrokerTopicMetrics,name=';
 
 function* byTopic({ services }: BrokerParts, field: Field): Generator<Sample> {
   for (const [topic, metrics] of services.replicas.topicMetrics.topics()) yield [metrics[field], topic];
@@ -20,9 +20,9 @@ function* ofAll({ services }: BrokerParts, field: Field): Generator<Sample> {
 }
 
 /** An empty label is omitted, which produces the aggregate series. */
-const perTopic = (name: string, help: string, field: Field): Metric<BrokerParts> =>
+export const perTopic = (name: string, help: string, field: Field): Metric<BrokerParts> =>
   counter(
-    `${PREFIX}${name},topic=*`,
+    `${TOPIC_METRICS}${name},topic=*`,
     `${help}, per topic. The series without a topic is the total.`,
     function* (parts) {
       yield* ofAll(parts, field);
@@ -31,7 +31,7 @@ const perTopic = (name: string, help: string, field: Field): Metric<BrokerParts>
   );
 
 const inAll = (name: string, help: string, field: Field): Metric<BrokerParts> =>
-  counter(`${PREFIX}${name}`, `${help}.`, ({ services }) => services.replicas.topicMetrics.total()[field]);
+  counter(`${TOPIC_METRICS}${name}`, `${help}.`, ({ services }) => services.replicas.topicMetrics.total()[field]);
 
 export const TOPIC_ROWS: readonly Metric<BrokerParts>[] = [
   perTopic('MessagesInPerSec', 'Records appended', 'messagesIn'),

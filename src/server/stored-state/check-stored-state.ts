@@ -1,10 +1,11 @@
 /**
- * Stops a start on directories that kts would corrupt. It runs before the node writes anything, because merely opening
- * the log of a tiered partition drops the leader epochs of its remote segments, and Apache Kafka then deletes those.
+ * Stops a start on directories that kts would corrupt. It runs before the node writes anything, because without tiered
+ * storage, merely opening a tiered log drops the leader epochs of its remote segments, which are then deleted.
  */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { REMOTE_STORAGE_URL } from '../../config/keys/kts-keys.ts';
 import { isTiered } from '../../config/topic-config.ts';
 import { unsupportedStateError } from '../../metadata/supported-state.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
@@ -22,32 +23,47 @@ import {
   offsetOfName,
   parsePartitionDirectory,
   REMOTE_INDEX_CACHE_DIRECTORY,
+  REMOTE_STORE_FILE,
 } from '../../storage/file-names.ts';
 import { isDiskError } from '../../storage/log/log-context.ts';
 import { StoredMetadata } from './stored-metadata.ts';
 
-/** Throws a KtsError if the node must not start. */
-export function checkStoredState(config: BrokerConfig, files: Files): void {
+/** So many logs show whether a store is the right one. */
+const SAMPLED_LOGS = 8;
+
+/**
+ * Throws a KtsError if the node must not start. On a broker with tiered storage, returns the directories of some logs
+ * that start in remote storage.
+ */
+export function checkStoredState(config: BrokerConfig, files: Files): string[] {
   const metadata = unlessUnreadable(() => readMetadata(files, config.metadataLogDir));
-  if (metadata === undefined) return;
+  if (metadata === undefined) return [];
   const error = unsupportedStateError(metadata);
   if (error !== null) throw error;
-  if (!config.isBroker) return;
-  // Apache Kafka creates this directory whenever it starts with tiered storage enabled.
+  if (!config.isBroker) return [];
+  // Apache Kafka creates this directory whenever it starts with tiered storage enabled, and kts the file.
   const wasTiered = config.logDirs.some((directory) =>
-    unlessUnreadable(() => files.statSync(join(directory, REMOTE_INDEX_CACHE_DIRECTORY)) !== null),
+    [REMOTE_INDEX_CACHE_DIRECTORY, REMOTE_STORE_FILE].some((name) =>
+      unlessUnreadable(() => files.statSync(join(directory, name)) !== null),
+    ),
   );
-  if (!wasTiered && !metadata.topics.values().some(isTiered)) return;
-  for (const directory of config.logDirs) {
-    const name = unlessUnreadable(() => findTieredLog(files, directory, metadata, wasTiered));
-    if (name === undefined) continue;
-    throw new KtsError(
-      `${join(directory, name)} belongs to a topic with tiered storage, which kts does not support. No file was changed.`,
-      {
-        hint: 'Run this node with Apache Kafka. To switch to kts, first move its tiered partitions to other brokers, or copy them to a topic without remote.storage.enable and delete them.',
-      },
-    );
-  }
+  if (!wasTiered && !metadata.topics.values().some(isTiered)) return [];
+  const isWanted = ({ isKnown, isOffloaded }: StoredLog): boolean => {
+    // If the metadata log does not know a topic, for example because its disk was replaced, the files decide.
+    if (!isKnown) return wasTiered && isOffloaded();
+    // A topic may have become tiered while this broker had no store. Its replica is then complete and safe to open.
+    return (wasTiered && !config.hasRemoteStorage) || isOffloaded();
+  };
+  const logs = config.logDirs.flatMap(
+    (directory) =>
+      unlessUnreadable(() => storedLogs(files, directory, metadata).filter(isWanted).take(SAMPLED_LOGS).toArray()) ??
+      [],
+  );
+  if (config.hasRemoteStorage || logs[0] === undefined) return logs.map(({ path }) => path);
+  throw new KtsError(
+    `${logs[0].path} belongs to a topic with tiered storage, which is not enabled on this node. No file was changed.`,
+    { hint: `Set ${REMOTE_STORAGE_URL} to the store that holds the topic's remote segments.` },
+  );
 }
 
 function readMetadata(files: Files, directory: string): StoredMetadata {
@@ -62,25 +78,26 @@ function readMetadata(files: Files, directory: string): StoredMetadata {
   }
 }
 
-/**
- * A topic may have become tiered while kts hosted its replica, which is then complete and safe to open. If the metadata
- * log does not know a topic, for example because its disk was replaced, the files decide.
- */
-function findTieredLog(
-  files: Files,
-  directory: string,
-  { topics }: StoredMetadata,
-  wasTiered: boolean,
-): string | undefined {
+interface StoredLog {
+  readonly path: string;
+  /** Whether the metadata log knows the topic. */
+  readonly isKnown: boolean;
+  readonly isOffloaded: () => boolean;
+}
+
+/** Yields the logs of tiered and of unknown topics. */
+function* storedLogs(files: Files, directory: string, { topics }: StoredMetadata): Generator<StoredLog> {
   const logStartOffsets: OffsetCheckpoint =
     unlessUnreadable(() => readOffsetCheckpoint(files, join(directory, LOG_START_OFFSET_CHECKPOINT))) ?? new Map();
-  return files.listSync(directory).find((name) => {
+  for (const name of files.listSync(directory)) {
     const parsed = parsePartitionDirectory(name);
-    if (parsed?.kind !== 'live' || files.statSync(join(directory, name))?.isDirectory !== true) return false;
+    const path = join(directory, name);
+    if (parsed?.kind !== 'live') continue;
     const overrides = topics.get(parsed.topic);
-    const isOffloaded = () => startsBeforeSegments(files, join(directory, name), logStartOffsets.get(name));
-    return overrides === undefined ? wasTiered && isOffloaded() : isTiered(overrides) && (wasTiered || isOffloaded());
-  });
+    if ((overrides !== undefined && !isTiered(overrides)) || files.statSync(path)?.isDirectory !== true) continue;
+    const isOffloaded = () => startsBeforeSegments(files, path, logStartOffsets.get(name));
+    yield { path, isKnown: overrides !== undefined, isOffloaded };
+  }
 }
 
 /** Reports whether the log's first offset is below its first local segment. */

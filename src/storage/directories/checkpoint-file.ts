@@ -25,7 +25,7 @@ export function encodeOffsetEntry(log: { readonly topic: string; readonly partit
 
 export function readOffsetCheckpoint(files: Files, path: string): OffsetCheckpoint {
   const offsets: OffsetCheckpoint = new Map();
-  for (const line of readLines(files, path)) {
+  for (const line of linesOf(readText(files, path), path)) {
     const [topic, partition, offset, ...more] = line.split(' ');
     if (topic === undefined || more.length > 0) throw malformed(path, line);
     offsets.set(`${topic}-${number(partition, path, line)}`, number(offset, path, line));
@@ -38,8 +38,12 @@ export function encodeEpochCheckpoint(entries: readonly EpochEntry[]): string {
 }
 
 export function readEpochCheckpoint(files: Files, path: string): EpochEntry[] {
+  return decodeEpochCheckpoint(readText(files, path), path);
+}
+
+export function decodeEpochCheckpoint(text: string, path: string): EpochEntry[] {
   let last: EpochEntry = { epoch: -1, startOffset: -1 };
-  return readLines(files, path).map((line) => {
+  return linesOf(text, path).map((line) => {
     const [epoch, startOffset, ...more] = line.split(' ');
     if (more.length > 0) throw malformed(path, line);
     const entry = { epoch: number(epoch, path, line), startOffset: number(startOffset, path, line) };
@@ -49,14 +53,16 @@ export function readEpochCheckpoint(files: Files, path: string): EpochEntry[] {
   });
 }
 
-function readLines(files: Files, path: string): string[] {
-  let text: string;
+function readText(files: Files, path: string): string {
   try {
-    text = files.readFileSync(path).toString('utf8');
+    return files.readFileSync(path).toString('utf8');
   } catch (error) {
-    if ((error as { code?: string }).code === 'ENOENT') return [];
+    if ((error as { code?: string }).code === 'ENOENT') return '';
     throw error;
   }
+}
+
+function linesOf(text: string, path: string): string[] {
   if (text === '') return [];
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();

@@ -38,6 +38,7 @@ type CheckpointedLog = Pick<
 > & {
   readonly segments: readonly { readonly baseOffset: number }[];
   readonly isDeleting?: boolean;
+  readonly config?: { readonly isTiered: boolean };
   readonly cleaning: { readonly checkpoint: number | null };
 };
 
@@ -97,9 +98,10 @@ export class LogDirectory {
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
-    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, ({ logStartOffset, segments, isDeleting }) =>
-      isDeleting === true || logStartOffset > (segments[0]?.baseOffset ?? 0) ? logStartOffset : null,
-    );
+    this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, (log) => {
+      const isImplied = log.isDeleting !== true && log.config?.isTiered !== true;
+      return isImplied && log.logStartOffset <= (log.segments[0]?.baseOffset ?? 0) ? null : log.logStartOffset;
+    });
     this.#highWatermarks = writer(HIGH_WATERMARK_CHECKPOINT, (log) => log.highWatermark);
     this.#cleanerOffsets = writer(CLEANER_OFFSET_CHECKPOINT, (log) => log.cleaning.checkpoint);
   }

@@ -55,6 +55,14 @@ export class EpochFile {
     await this.#writes.run();
   }
 
+  /** Blocks until the file holds all epochs, including those beyond the log's end. No other write may be running. */
+  writeSync(): void {
+    const { context, epochs, local } = this.#parts;
+    this.#stored = null;
+    context.files.replaceFileSync(join(local.path, LEADER_EPOCH_CHECKPOINT), encodeEpochCheckpoint(epochs.entries));
+    this.#stored = [...epochs.entries];
+  }
+
   /**
    * For a log that is being closed: writes the temporary file without a sync, and returns the function that renames it.
    * The old file is deleted when the log is next opened. Returns null if the file is up to date.

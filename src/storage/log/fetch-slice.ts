@@ -92,3 +92,6 @@ export class FetchSlice implements RecordsSource {
 }
 
 export const EMPTY_SLICE = new FetchSlice(null, 0, 0);
+
+/** The result of a read whose records are being loaded from remote storage. */
+export const LOADING_SLICE = new FetchSlice(null, 0, 0);

@@ -87,6 +87,13 @@ export class LeaderEpochCache {
     this.dirty = true;
   }
 
+  /** Replaces all entries by the given ones for the offsets from `startOffset` up to `endOffset`. */
+  replace(entries: readonly EpochEntry[], startOffset: number, endOffset = Number.POSITIVE_INFINITY): void {
+    this.clear();
+    for (const entry of entries) if (entry.startOffset < endOffset) this.assign(entry.epoch, entry.startOffset);
+    this.truncateFromStart(startOffset);
+  }
+
   clear(): void {
     if (this.#entries.length === 0) return;
     this.#entries = [];

@@ -32,6 +32,20 @@ export interface LogConfig {
   readonly messageTimestampBeforeMaxMs: number;
   readonly messageTimestampAfterMaxMs: number;
   readonly preallocate: boolean;
+  /** Whether the log may start before its first local segment, because older records are in remote storage (KIP-405). */
+  readonly isTiered: boolean;
+  /** The limits on the local segments of a tiered log. -1 means unlimited. */
+  readonly localRetentionMs: number;
+  readonly localRetentionBytes: number;
+  readonly remoteCopyDisabled: boolean;
+  /** How long a closed segment waits for its upload, and for how many later bytes. -1 means the local retention. */
+  readonly remoteCopyLagMs: number;
+  readonly remoteCopyLagBytes: number;
+}
+
+/** Whether the log's segments are copied to remote storage, and must therefore be kept until they have been. */
+export function isOffloading({ isTiered, remoteCopyDisabled }: LogConfig): boolean {
+  return isTiered && !remoteCopyDisabled;
 }
 
 /** Kafka's settings use Long.MAX_VALUE for "never". Here, any value at least this large means the same. */
@@ -59,4 +73,10 @@ export const DEFAULT_LOG_CONFIG: LogConfig = {
   messageTimestampBeforeMaxMs: NEVER_MS,
   messageTimestampAfterMaxMs: 60 * 60 * 1000,
   preallocate: false,
+  isTiered: false,
+  localRetentionMs: 7 * 24 * 60 * 60 * 1000,
+  localRetentionBytes: -1,
+  remoteCopyDisabled: false,
+  remoteCopyLagMs: 0,
+  remoteCopyLagBytes: -1,
 };

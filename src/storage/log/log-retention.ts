@@ -3,7 +3,7 @@
  * state.
  */
 import { offsetName } from '../file-names.ts';
-import type { LogConfig } from './log-config.ts';
+import { isOffloading, type LogConfig } from './log-config.ts';
 
 interface RetentionSegment {
   readonly baseOffset: number;
@@ -19,49 +19,76 @@ export interface RetentionLog {
   readonly logEndOffset: number;
   readonly highWatermark: number;
   readonly sizeInBytes: number;
+  /** See UnifiedLog. */
+  readonly offloadedEnd: number;
 }
 
 export interface RetentionPlan {
   /** How many of the oldest segments are to be deleted. */
   readonly count: number;
   readonly lines: readonly string[];
+  /** Whether the active segment has expired. A tiered log rolls it, so that it can be copied. */
+  readonly mustRoll: boolean;
 }
 
 /**
  * Only segments entirely below the high watermark are deleted. Time and size limits apply only if the cleanup policy
- * includes delete.
+ * includes delete. A log that is being offloaded has the local limits instead, and keeps what has not been copied.
  */
 export function planRetention(log: RetentionLog, nowMs: number): RetentionPlan {
-  const { config, segments } = log;
-  let excess = config.retentionBytes >= 0 ? log.sizeInBytes - config.retentionBytes : -1;
+  const { segments } = log;
+  const limits = limitsOf(log.config);
+  const keepsFrom = isOffloading(log.config) ? Math.max(log.offloadedEnd, log.logStartOffset) : log.logEndOffset;
+  let excess = limits.bytes >= 0 ? log.sizeInBytes - limits.bytes : -1;
   const lines: string[] = [];
   let count = 0;
   for (const segment of segments) {
     const next = segments[count + 1];
     const upperOffset = next?.baseOffset ?? log.logEndOffset;
     if (upperOffset > log.highWatermark || (next === undefined && segment.size === 0)) break;
-    const reason = deletionReason(log, segment, { excess, hasNext: next !== undefined, upperOffset, nowMs });
+    const reason = deletionReason(log, segment, { limits, excess, hasNext: next !== undefined, upperOffset, nowMs });
     if (reason === null) break;
+    if (upperOffset > keepsFrom) return { count, lines, mustRoll: next === undefined };
     lines.push(`Deleting segment ${offsetName(segment.baseOffset)} of ${log.name} due to ${reason}`);
     excess -= segment.size;
     count++;
   }
-  return { count, lines };
+  return { count, lines, mustRoll: count === segments.length };
 }
 
-function deletionReason(
-  log: RetentionLog,
-  segment: RetentionSegment,
-  at: { readonly excess: number; readonly hasNext: boolean; readonly upperOffset: number; readonly nowMs: number },
-): string | null {
-  const { config } = log;
-  if (at.hasNext && at.upperOffset <= log.logStartOffset) return `log start offset ${log.logStartOffset} breach`;
-  if (!config.cleanupPolicy.delete) return null;
-  if (config.retentionMs >= 0 && at.nowMs - segment.largestTimestampMs > config.retentionMs) {
-    return `log retention time ${config.retentionMs}ms breach based on the largest record timestamp in the segment`;
+/** -1 means unlimited. */
+interface Limits {
+  readonly name: string;
+  readonly ms: number;
+  readonly bytes: number;
+}
+
+function limitsOf(config: LogConfig): Limits {
+  // An empty cleanup policy keeps records forever, but in remote storage.
+  if (isOffloading(config)) {
+    return { name: 'local log retention', ms: config.localRetentionMs, bytes: config.localRetentionBytes };
   }
-  if (config.retentionBytes >= 0 && at.excess - segment.size >= 0) {
-    return `log retention size ${config.retentionBytes} breach. Log size is above the limit by ${at.excess}`;
+  const name = 'log retention';
+  if (!config.cleanupPolicy.delete) return { name, ms: -1, bytes: -1 };
+  return { name, ms: config.retentionMs, bytes: config.retentionBytes };
+}
+
+interface Position {
+  readonly limits: Limits;
+  readonly excess: number;
+  readonly hasNext: boolean;
+  readonly upperOffset: number;
+  readonly nowMs: number;
+}
+
+function deletionReason(log: RetentionLog, segment: RetentionSegment, at: Position): string | null {
+  const { name, ms, bytes } = at.limits;
+  if (at.hasNext && at.upperOffset <= log.logStartOffset) return `log start offset ${log.logStartOffset} breach`;
+  if (ms >= 0 && at.nowMs - segment.largestTimestampMs > ms) {
+    return `${name} time ${ms}ms breach based on the largest record timestamp in the segment`;
+  }
+  if (bytes >= 0 && at.excess - segment.size >= 0) {
+    return `${name} size ${bytes} breach. Log size is above the limit by ${at.excess}`;
   }
   return null;
 }

@@ -8,9 +8,10 @@
  */
 import type { FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
 import { childPath, INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
-import { reloadProducerState, snapshotPath } from '../producers/producer-loading.ts';
+import { producersBefore, reloadProducerState, snapshotPath } from '../producers/producer-loading.ts';
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import type { LocalLog } from './local-log.ts';
 import type { LogContext } from './log-context.ts';
 import type { LogHealth } from './log-health.ts';
@@ -57,6 +58,18 @@ export class LogRolls {
     const { context, local } = this.#parts;
     context.files.writeFileSync(snapshotPath(local.path, offset), this.takeSnapshot());
     this.#snapshotOffset = offset;
+  }
+
+  /** Durably stores a snapshot that the log's own records could not reproduce. */
+  replaceSnapshot(offset: number, snapshot: Uint8Array): void {
+    const { context, local } = this.#parts;
+    context.files.replaceFileSync(snapshotPath(local.path, offset), snapshot);
+  }
+
+  snapshotBefore(segment: LogSegment): Buffer {
+    const { context, local } = this.#parts;
+    const producers = producersBefore(context, local.segments, segment);
+    return encodeProducerSnapshot(producers.entries(), producers.size);
   }
 
   /** Rebuilds the producer state from the snapshots and the records. */

@@ -1,5 +1,6 @@
 /** The information about a log that is known before its directory is read. */
 import type { Uuid } from '../../base/uuid.ts';
+import type { EpochEntry } from './leader-epoch-cache.ts';
 import type { LogConfig } from './log-config.ts';
 
 export interface OpenLogOptions {
@@ -21,4 +22,13 @@ export interface OpenLogOptions {
   readonly highWatermark?: number | undefined;
   /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */
   readonly startsAnywhere?: boolean;
+}
+
+/** The state of a tiered log at its first local offset, which its local records cannot provide. */
+export interface RemoteStart {
+  readonly logStartOffset: number;
+  readonly localStartOffset: number;
+  readonly epochs: readonly EpochEntry[];
+  /** The content of a producer snapshot. */
+  readonly snapshot: Uint8Array;
 }

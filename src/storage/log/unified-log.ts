@@ -2,9 +2,9 @@
  * The log of one partition (Kafka's UnifiedLog): a LocalLog plus the state derived from its records, namely leader
  * epochs, producer state and the offsets that bound reads.
  *
- * Invariants: logStartOffset <= highWatermark <= logEndOffset; epochs advance only after a complete batch is in the
- * file; producer state is rolled back if a write batch fails. All methods except flush and close are synchronous.
- * Those that change the end of the log first wait for a thread that is still writing to it.
+ * Invariants: logStartOffset <= localStartOffset <= highWatermark <= logEndOffset; epochs advance only after a complete
+ * batch is in the file; producer state is rolled back if a write batch fails. All methods except flush and close are
+ * synchronous. Those that change the end of the log first wait for a thread that is still writing to it.
  */
 import { dirname } from 'node:path';
 import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -25,14 +25,14 @@ import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
 import { LocalLog } from './local-log.ts';
 import { LogAppender, type WriteListener } from './log-appender.ts';
 import { LogClosing, type UnsyncedLog } from './log-closing.ts';
-import type { LogConfig } from './log-config.ts';
+import { isOffloading, type LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 import { LogFlushes } from './log-flushes.ts';
 import { LogHealth } from './log-health.ts';
 import { planRetention } from './log-retention.ts';
 import { LogRolls } from './log-rolls.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
-import type { OpenLogOptions } from './open-log-options.ts';
+import type { OpenLogOptions, RemoteStart } from './open-log-options.ts';
 
 export class UnifiedLog {
   readonly topic: string;
@@ -41,6 +41,8 @@ export class UnifiedLog {
   readonly directoryId: Uuid;
   readonly topicId: Uuid;
   readonly cleaning: LogCleaning;
+  /** Retention may delete the local segments of a tiered log up to this offset, because they have been copied. */
+  offloadedEnd = 0;
   readonly #context: LogContext;
   readonly #local: LocalLog;
   #logStartOffset: number;
@@ -117,6 +119,11 @@ export class UnifiedLog {
 
   get logStartOffset(): number {
     return this.#logStartOffset;
+  }
+
+  /** The first offset in a local segment. The records of a tiered log before it are only in remote storage. */
+  get localStartOffset(): number {
+    return Math.max(this.#logStartOffset, (this.segments[0] as LogSegment).baseOffset);
   }
 
   get logEndOffset(): number {
@@ -228,12 +235,16 @@ export class UnifiedLog {
 
   updateConfig(config: LogConfig): void {
     this.#local.config = config;
+    if (config.isTiered) return;
+    this.offloadedEnd = 0;
+    this.#logStartOffset = this.localStartOffset;
+    this.#epochs.truncateFromStart(this.#logStartOffset);
   }
 
   /** Sets the high watermark, clamped between the log start and end offsets, and returns the new value. */
   updateHighWatermark(offset: number): number {
     this.#health.assert(this.#logStartOffset <= this.logEndOffset, 'a log starts before it ends');
-    this.#highWatermark = Math.min(Math.max(offset, this.#logStartOffset), this.logEndOffset);
+    this.#highWatermark = Math.min(Math.max(offset, this.localStartOffset), this.logEndOffset);
     const { transactions } = this.#producers;
     if (transactions.hasUnreplicated) transactions.replicated(this.#highWatermark);
     return this.#highWatermark;
@@ -298,10 +309,10 @@ export class UnifiedLog {
    */
   read(startOffset: number, maxBytes: number, options: ReadOptions): FetchSlice {
     this.#health.check();
-    if (startOffset > this.logEndOffset || startOffset < this.#logStartOffset) {
+    if (startOffset > this.logEndOffset || startOffset < this.localStartOffset) {
       throw new KafkaError(
         ErrorCode.OFFSET_OUT_OF_RANGE,
-        `Received request for offset ${startOffset} for partition ${this.name}, but we only have log segments from offset ${this.#logStartOffset} up to ${this.logEndOffset}.`,
+        `Received request for offset ${startOffset} for partition ${this.name}, but we only have log segments from offset ${this.localStartOffset} up to ${this.logEndOffset}.`,
       );
     }
     if (startOffset >= options.maxOffset || startOffset === this.logEndOffset) return EMPTY_SLICE;
@@ -375,7 +386,8 @@ export class UnifiedLog {
     }
     this.#context.logger.info(`Truncating ${this.name} to offset ${offset}`);
     if (offset < (this.segments[0] as LogSegment).baseOffset) {
-      this.truncateFullyAndStartAt(offset);
+      // A tiered log starts over, so that it gets the epochs and producers of its remote records from the leader.
+      this.truncateFullyAndStartAt(Math.min(offset, this.#logStartOffset));
       return true;
     }
     const threaded = mayFinishLater ? this.#appender.switchToThread() : null;
@@ -403,6 +415,27 @@ export class UnifiedLog {
     });
   }
 
+  /** Empties the log and continues it after records that are in remote storage. */
+  restartAfterRemote(start: RemoteStart): void {
+    if (this.#epochFile.isWriting) {
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `The leader epochs of ${this.name} are being written`);
+    }
+    // After a crash, the new first segment must not exist without its epochs and its snapshot.
+    this.truncateFullyAndStartAt(start.logStartOffset);
+    this.#health.changing(`restoring ${this.name} from remote storage`, () => {
+      this.#rolls.replaceSnapshot(start.localStartOffset, start.snapshot);
+      this.#epochs.replace(start.epochs, start.logStartOffset, start.localStartOffset);
+      this.#epochFile.writeSync();
+      this.#local.truncateFullyAndStartAt(start.localStartOffset);
+      this.#rebuildProducers();
+    });
+  }
+
+  /** Returns the producer snapshot at the base offset of one of the log's segments. */
+  snapshotBefore(segment: LogSegment): Buffer {
+    return this.#health.reading(() => this.#rolls.snapshotBefore(segment));
+  }
+
   /** Deletes the segments that are past retention or below the log start offset, and returns their number. */
   deleteOldSegments(): number {
     this.writePending();
@@ -410,7 +443,7 @@ export class UnifiedLog {
     const plan = this.#health.reading(() => planRetention(this, this.#context.clock.nowMs()));
     return this.#health.changing(`deleting old segments of ${this.name}`, () => {
       // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
-      if (plan.count === this.segments.length && this.#appender.isEmpty) {
+      if (plan.mustRoll && this.#appender.isEmpty) {
         const threaded = this.#appender.switchToThread();
         if (threaded !== null) threaded.startRoll();
         else this.#health.tryWithSpace(() => this.roll());
@@ -420,7 +453,8 @@ export class UnifiedLog {
       if (count <= 0) return 0;
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       const first = this.#local.deleteOldest(count);
-      if (first > this.#logStartOffset) {
+      if (isOffloading(this.config)) this.#gaps = this.#gaps.filter((gapAt) => gapAt >= first);
+      else if (first > this.#logStartOffset) {
         this.#startAt(first);
         this.updateHighWatermark(this.#highWatermark);
         this.#context.logger.info(`Incremented log start offset of ${this.name} to ${first} due to segment deletion`);
@@ -528,6 +562,7 @@ export class UnifiedLog {
     this.#gaps = this.#gaps.filter((offset) => offset < end);
     this.#epochs.truncateFromEnd(end);
     this.#logStartOffset = Math.min(this.#logStartOffset, end);
+    this.offloadedEnd = 0;
     this.updateHighWatermark(this.#highWatermark);
   }
 

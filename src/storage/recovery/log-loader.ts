@@ -107,7 +107,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
-  logStartOffset = Math.max(logStartOffset, (segments[0] as LogSegment).baseOffset);
+  if (!options.config.isTiered) logStartOffset = Math.max(logStartOffset, (segments[0] as LogSegment).baseOffset);
   if (logEndOffset < logStartOffset) {
     context.logger.warn(
       `Deleting all segments of ${options.path} because logEndOffset (${logEndOffset}) is smaller than logStartOffset (${logStartOffset}). This could happen if segment files were deleted from the file system.`,

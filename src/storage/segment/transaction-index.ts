@@ -20,6 +20,30 @@ export interface AbortedTransaction {
   readonly firstOffset: number;
 }
 
+export type IndexedTransaction = Omit<EndedTransaction, 'isAborted'>;
+
+/** Decodes the content of a `.txnindex` file. Returns null if it is corrupt. */
+export function decodeTransactionIndex(bytes: Uint8Array): IndexedTransaction[] | null {
+  if (bytes.length % ENTRY_BYTES !== 0) return null;
+  const entries: IndexedTransaction[] = [];
+  for (let at = 0; at < bytes.length; at += ENTRY_BYTES) {
+    const entry = entryAt(bytes, at);
+    const isValid = entry.lastOffset > (entries.at(-1)?.lastOffset ?? 0) && entry.firstOffset <= entry.lastOffset;
+    if (!isValid || int16At(bytes, at) !== 0) return null;
+    entries.push(entry);
+  }
+  return entries;
+}
+
+function entryAt(bytes: Uint8Array, at: number): IndexedTransaction {
+  return {
+    producerId: int64At(bytes, at + 2),
+    firstOffset: int64At(bytes, at + FIRST_AT),
+    lastOffset: int64At(bytes, at + LAST_AT),
+    lastStableOffset: int64At(bytes, at + STABLE_AT),
+  };
+}
+
 export class TransactionIndex extends EntryFile {
   readonly baseOffset: number;
   #hasFile: boolean;
@@ -35,7 +59,7 @@ export class TransactionIndex extends EntryFile {
     return true;
   }
 
-  append(ended: Omit<EndedTransaction, 'isAborted'>): void {
+  append(ended: IndexedTransaction): void {
     const at = this.extend();
     setInt16At(this.view, at, 0);
     setInt64At(this.view, at + 2, ended.producerId);
@@ -62,15 +86,9 @@ export class TransactionIndex extends EntryFile {
     return false;
   }
 
-  entry(index: number): Omit<EndedTransaction, 'isAborted'> {
+  entry(index: number): IndexedTransaction {
     const at = this.locate(index);
-    const { view } = this;
-    return {
-      producerId: int64At(view, at + 2),
-      firstOffset: int64At(view, at + FIRST_AT),
-      lastOffset: int64At(view, at + LAST_AT),
-      lastStableOffset: int64At(view, at + STABLE_AT),
-    };
+    return entryAt(this.view, at);
   }
 
   override write(): void {

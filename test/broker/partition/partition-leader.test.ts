@@ -40,7 +40,7 @@ beforeEach(() => {
       compressionLevel: undefined,
       leaderThrottled: new Set(),
       followerThrottled: new Set(),
-      isTiered: false,
+      lacksRemoteStorage: false,
     }),
     partitionContext: {
       nodeId: 1,

@@ -115,7 +115,7 @@ export class FollowerWorld {
         compressionLevel: undefined,
         leaderThrottled: new Set(),
         followerThrottled: this.throttled,
-        isTiered: false,
+        lacksRemoteStorage: false,
       }),
     });
   }

@@ -1,0 +1,35 @@
+/** What the parts of a broker's tiered storage share. */
+import type { Logger } from '../../base/logger.ts';
+import type { ObjectStore } from '../../object-store/object-store.ts';
+import type { RemoteFiles } from '../../storage/remote/remote-files.ts';
+import type { BrokerRequests } from '../broker-requests.ts';
+import type { ReplicationQuota } from '../replication/replication-quota.ts';
+import type { BrokerServices } from '../services.ts';
+import type { Problems } from './problems.ts';
+import type { RemoteMetadata } from './remote-metadata.ts';
+import type { TieredSettings } from './settings.ts';
+import type { Turns } from './turns.ts';
+
+export type TieredServices = Pick<
+  BrokerServices,
+  'nodeId' | 'config' | 'runtime' | 'logger' | 'replicas' | 'controller' | 'image'
+>;
+
+export interface TieredContext {
+  readonly services: TieredServices;
+  readonly settings: TieredSettings;
+  readonly logger: Logger;
+  readonly store: ObjectStore;
+  readonly files: RemoteFiles;
+  readonly metadata: RemoteMetadata;
+  readonly requests: Pick<BrokerRequests, 'send'>;
+  readonly problems: Problems;
+  readonly copies: Turns;
+  readonly deletions: Turns;
+  readonly copyQuota: ReplicationQuota;
+  readonly fetchQuota: ReplicationQuota;
+  isStopped(): boolean;
+}
+
+/** How long throttled work waits before it checks its quota again. */
+export const THROTTLED_MS = 50;

@@ -1,0 +1,68 @@
+/**
+ * Finds the state at which a follower continues when its leader has the records that it needs only in remote storage:
+ * the end of a remote segment, with that segment's leader epochs and producer snapshot.
+ */
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { decodeEpochCheckpoint } from '../../storage/directories/checkpoint-file.ts';
+import type { RemoteStart } from '../../storage/log/open-log-options.ts';
+import { decodeProducerSnapshot } from '../../storage/producers/producer-snapshot.ts';
+import { epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
+import { INDEXES_OBJECT, objectKey, readIndex, readManifest } from '../../storage/remote/segment-objects.ts';
+import {
+  EARLIEST,
+  EARLIEST_LOCAL,
+  LATEST_TIERED,
+  type LedPartition,
+  leaderEndOfEpoch,
+  listLeaderOffset,
+} from './leader-requests.ts';
+import { ClusterError } from './problems.ts';
+import type { TieredLog } from './tiered-log.ts';
+
+/** Resolves to null if the leader no longer has records only in remote storage. */
+export async function findRemoteStart(tiered: TieredLog): Promise<RemoteStart | null> {
+  const { context, log, owner } = tiered;
+  const { topic, id, leader, leaderEpoch } = tiered.partition;
+  const led: LedPartition = { topic, id, leader, leaderEpoch };
+  const skipsCopied = context.services.config['follower.fetch.last.tiered.offset.enable'] && log.sizeInBytes === 0;
+  const [logStartOffset, localStartOffset, lastTiered] = await Promise.all([
+    listLeaderOffset(context, led, EARLIEST),
+    listLeaderOffset(context, led, EARLIEST_LOCAL),
+    skipsCopied ? listLeaderOffset(context, led, LATEST_TIERED) : -1,
+  ]);
+  if (localStartOffset <= logStartOffset) return null;
+  await context.metadata.sync(owner);
+  const offset = Math.max(localStartOffset - 1, lastTiered);
+  let failure: unknown = new ClusterError(ErrorCode.OFFSET_NOT_AVAILABLE, `no remote segment has offset ${offset}`);
+  for (const segment of [...tiered.segments.containing(offset)]) {
+    // The segment is part of the leader's log if its last record is.
+    const epoch = epochAt(segment, segment.endOffset);
+    const end = await leaderEndOfEpoch(context, led, epoch);
+    if (end.leaderEpoch !== epoch || end.endOffset <= segment.endOffset) continue;
+    try {
+      return { logStartOffset, ...(await stateAfter(tiered, segment)) };
+    } catch (error) {
+      failure = error;
+    }
+  }
+  throw failure;
+}
+
+async function stateAfter(
+  { context }: TieredLog,
+  segment: RemoteSegment,
+): Promise<Omit<RemoteStart, 'logStartOffset'>> {
+  const { store } = context;
+  const { indexes } = await readManifest(store, segment);
+  const [snapshot, checkpoint] = await Promise.all([
+    readIndex(store, segment, indexes.producerSnapshot),
+    readIndex(store, segment, indexes.leaderEpoch),
+  ]);
+  const key = objectKey(segment, INDEXES_OBJECT);
+  // The log would silently drop a corrupt snapshot.
+  decodeProducerSnapshot(snapshot, key);
+  const earlier = decodeEpochCheckpoint(checkpoint.toString(), key).filter(
+    ({ startOffset }) => startOffset < segment.startOffset,
+  );
+  return { localStartOffset: segment.endOffset + 1, epochs: [...earlier, ...segment.epochs], snapshot };
+}

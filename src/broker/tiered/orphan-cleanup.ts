@@ -1,0 +1,111 @@
+/**
+ * Deletes the remote segments of topics that were deleted or are no longer tiered. A partition's last leader does so at
+ * once. If a deleted topic's leader is down or has restarted, the other brokers take over one after another.
+ *
+ * Invariant: a segment is deleted only by a broker whose cluster metadata is newer than the segment. With older
+ * metadata, a new topic would look like a deleted one.
+ */
+import { isTiered } from '../../config/topic-config.ts';
+import { topicConfigs } from '../../metadata/image.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
+import type { RemoteSegments, TopicIdPartition } from '../../storage/remote/remote-segments.ts';
+import type { TieredContext } from './context.ts';
+import { ClusterError } from './problems.ts';
+import { deleteSegments } from './segment-deletion.ts';
+
+/** How many runs without progress each broker leaves to the one before it. */
+const RUNS_PER_BROKER = 3;
+const CATCH_UP_CHECK_MS = 20;
+
+export type AllocateProducerIds = () => Promise<{ readonly first: number }>;
+
+export class OrphanCleanup {
+  readonly #context: TieredContext;
+  readonly #allocateProducerIds: AllocateProducerIds;
+  /** The number of runs for which a deleted partition has had this many segments. */
+  readonly #waits = new WeakMap<RemoteSegments, { readonly size: number; readonly runs: number }>();
+  #isRunning = false;
+
+  constructor(context: TieredContext, allocateProducerIds: AllocateProducerIds) {
+    this.#context = context;
+    this.#allocateProducerIds = allocateProducerIds;
+  }
+
+  /** Called for a partition that this broker led until it was closed. */
+  ledLast(segments: RemoteSegments): void {
+    this.#waits.set(segments, { size: segments.size, runs: Number.POSITIVE_INFINITY });
+  }
+
+  async run(): Promise<void> {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    try {
+      await this.#run();
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { metadata, problems } = this.#context;
+    await metadata.syncAll();
+    const orphans = [...metadata.all()]
+      .filter((segments) => this.#isDue(segments))
+      .map(({ owner, unsettled, finished }) => ({ owner, segments: [...unsettled, ...finished] }));
+    let caughtUp: Promise<void> | undefined;
+    for (const { owner, segments } of orphans) {
+      await problems.attempt('delete', `${owner.topic}-${owner.partition}`, async () => {
+        caughtUp ??= this.#catchUp();
+        await caughtUp;
+
+        await deleteSegments(this.#context, segments, () => this.#isDeleted(owner) || this.#leadsDisabled(owner));
+      });
+    }
+  }
+
+  #isDue(segments: RemoteSegments): boolean {
+    const { services, metadata } = this.#context;
+    const { owner, size } = segments;
+    if (!this.#isDeleted(owner)) return size > 0 && this.#leadsDisabled(owner);
+    if (size === 0) {
+      metadata.forget(owner);
+      return false;
+    }
+    const last = this.#waits.get(segments);
+    const runs = last?.size === size || last?.runs === Number.POSITIVE_INFINITY ? last.runs + 1 : 0;
+    this.#waits.set(segments, { size, runs });
+    const brokers = [...services.image().brokers].filter(([id, { fenced }]) => !fenced && id <= services.nodeId);
+    return runs >= RUNS_PER_BROKER * brokers.length;
+  }
+
+  #isDeleted({ topicId }: TopicIdPartition): boolean {
+    return !this.#context.isStopped() && this.#context.services.image().topics.byId(topicId) === undefined;
+  }
+
+  #leadsDisabled({ topic, topicId, partition }: TopicIdPartition): boolean {
+    const { services, isStopped } = this.#context;
+    const image = services.image();
+    if (isStopped() || isTiered(topicConfigs(image, topic))) return false;
+    return image.topics.byId(topicId)?.partitions[partition]?.leader === services.nodeId;
+  }
+
+  /**
+   * Resolves once the cluster metadata has everything that was committed before the call. A read could be served by a
+   * deposed controller, so this needs a write, and allocating producer ids is the only one without an effect.
+   */
+  async #catchUp(): Promise<void> {
+    const { services, isStopped } = this.#context;
+    const { first } = await this.#allocateProducerIds().catch((error: unknown) => {
+      throw error instanceof KafkaError ? new ClusterError(error.code, error.message, { cause: error }) : error;
+    });
+    const deadline = new Deadline(services.runtime, services.config['request.timeout.ms']);
+    while (services.image().nextProducerId <= first) {
+      if (deadline.passed || isStopped()) {
+        throw new ClusterError(ErrorCode.REQUEST_TIMED_OUT, "this broker's metadata lags behind the controller's");
+      }
+      await pause(services.runtime, CATCH_UP_CHECK_MS, { unref: true });
+    }
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * Opens the store of tiered storage before the node writes anything, and stops the start if it is the wrong one or holds
+ * segments that kts cannot read. A store that has passed once is noted in the log directories, so that its outage does
+ * not keep the node from restarting.
+ */
+import { basename, join } from 'node:path';
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
+import { type TieredSettings, tieredSettings } from '../../broker/tiered/settings.ts';
+import { type TieredHost, TieredStorage } from '../../broker/tiered/tiered-storage.ts';
+import { checkStore } from '../../object-store/check-store.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
+import { openObjectStore } from '../../object-store/open-store.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
+import { PARTITION_METADATA, parsePartitionDirectory, REMOTE_STORE_FILE } from '../../storage/file-names.ts';
+import { readPartitionMetadata } from '../../storage/log/partition-metadata.ts';
+import {
+  isMissingOrCorrupt,
+  MANIFEST_OBJECT,
+  partitionPrefix,
+  readManifestAt,
+  UnreadableSegmentError,
+} from '../../storage/remote/segment-objects.ts';
+import type { NodeOptions } from '../node.ts';
+
+const FILE_VERSION = 1;
+/** How long a start waits for a store that it can do without. */
+const KNOWN_WAIT_MS = 1000;
+const FIRST_WAIT_MS = 5000;
+
+type Options = Pick<NodeOptions, 'config' | 'runtime' | 'logger' | 'objectStore' | 'onOutsideRuntime'>;
+
+export class RemoteStore {
+  readonly #options: Options;
+  readonly #settings: TieredSettings;
+  readonly #store: ObjectStore;
+  readonly #isKnown: boolean;
+  #isChecked = false;
+
+  /** `offloaded` lists directories of logs that start in remote storage. Rejects with a KtsError. */
+  static async open(options: Options, offloaded: readonly string[]): Promise<RemoteStore> {
+    const settings = tieredSettings(options.config);
+    const store = options.objectStore ?? (await openObjectStore(settings.store, options.runtime));
+    const remote = new RemoteStore(options, settings, store);
+    options.onOutsideRuntime?.(() => remote.close());
+    try {
+      await remote.#checkAtStart(offloaded);
+    } catch (error) {
+      remote.close();
+      if (!(error instanceof ObjectStoreError)) throw error;
+      throw new KtsError(`Cannot use the remote store: ${causeText(error)}. No file was changed.`, { cause: error });
+    }
+    return remote;
+  }
+
+  private constructor(options: Options, settings: TieredSettings, store: ObjectStore) {
+    this.#options = options;
+    this.#settings = settings;
+    this.#store = store;
+    this.#isKnown = options.config.logDirs.some((directory) => this.#isNoted(directory));
+  }
+
+  attach(host: TieredHost): TieredStorage {
+    return new TieredStorage({ ...host, store: this.#store, settings: this.#settings, check: () => this.#check() });
+  }
+
+  close(): void {
+    this.#store.close();
+  }
+
+  async #checkAtStart(offloaded: readonly string[]): Promise<void> {
+    const { runtime } = this.#options;
+    const store = this.#store;
+    // The running node repeats the check, and logs the failure.
+    const tolerate = (isFatal: (error: ObjectStoreError) => boolean) => (error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || isFatal(error)) throw error;
+    };
+    if (this.#isKnown) {
+      const sampled = this.#sample(offloaded).catch(tolerate((error) => error instanceof UnreadableSegmentError));
+      await unlessLate(runtime, KNOWN_WAIT_MS, sampled, null);
+      return;
+    }
+    if (offloaded.length > 0 && !(await this.#sample(offloaded))) {
+      throw new KtsError(
+        `${offloaded[0]} has records in remote storage, but ${store.location} holds none of its segments. No file was changed.`,
+        { hint: "Configure the store and the prefix that hold them. kts reads only the layout of Aiven's plugin." },
+      );
+    }
+    const checked = this.#checkOnce().catch(tolerate(({ failure }) => failure !== 'unavailable'));
+    await unlessLate(runtime, FIRST_WAIT_MS, checked, null);
+  }
+
+  /** Reads one manifest of each log. Resolves to false if the store has none. */
+  async #sample(paths: readonly string[]): Promise<boolean> {
+    const store = this.#store;
+    const hasManifest = async (path: string): Promise<boolean> => {
+      const parsed = parsePartitionDirectory(basename(path));
+      const topicId = readPartitionMetadata(this.#options.runtime.files, join(path, PARTITION_METADATA), false);
+      if (parsed === null || topicId === null) return false;
+      for await (const { key } of store.list(partitionPrefix({ ...parsed, topicId }))) {
+        if (!key.endsWith(MANIFEST_OBJECT)) continue;
+        // One corrupt segment fails only its own reads.
+        await readManifestAt(store, key).catch((error: unknown) => {
+          if (error instanceof UnreadableSegmentError || !isMissingOrCorrupt(error)) throw error;
+        });
+        return true;
+      }
+      return false;
+    };
+    return (await Promise.all(paths.map(hasManifest))).includes(true);
+  }
+
+  async #checkOnce(): Promise<void> {
+    if (this.#isChecked) return;
+    // A known directory that is missing may be an unmounted disk, and the check would create it.
+    if (this.#isKnown) await this.#store.list(REMOTE_STORE_FILE)[Symbol.asyncIterator]().next();
+    await checkStore(this.#store, this.#options.runtime.random);
+    this.#isChecked = true;
+  }
+
+  /** Runs once the node holds its directories. */
+  async #check(): Promise<void> {
+    const { config, runtime, logger } = this.#options;
+    await this.#checkOnce();
+    logger.named('kafka.server.BrokerServer').info(`Using ${this.#store.location} for tiered storage`);
+    const missing = config.logDirs.filter((directory) => !this.#isNoted(directory));
+    // The other directories serve if one has failed.
+    await Promise.allSettled(
+      missing.map((path) => runtime.files.replaceFile(join(path, REMOTE_STORE_FILE), this.#note)),
+    );
+  }
+
+  get #note(): string {
+    return `${JSON.stringify({ version: FILE_VERSION, location: this.#store.location })}\n`;
+  }
+
+  #isNoted(directory: string): boolean {
+    try {
+      const { version, location } = JSON.parse(
+        this.#options.runtime.files.readFileSync(join(directory, REMOTE_STORE_FILE)).toString(),
+      );
+      return version === FILE_VERSION && location === this.#store.location;
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** Decides, for a partition's leader, which remote segments are no longer needed. The decisions are pure. */
+import { SegmentState } from '../../protocol/records/remote-log-events.ts';
+import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
+import type { LogConfig } from '../log/log-config.ts';
+import { isWholeMatch, type RemoteSegment, type RemoteSegments } from './remote-segments.ts';
+
+export interface TieredLog {
+  readonly config: LogConfig;
+  readonly logStartOffset: number;
+  readonly localStartOffset: number;
+  readonly highWatermark: number;
+  readonly leaderEpochCache: LeaderEpochCache;
+  readonly segments: readonly { readonly baseOffset: number; readonly size: number }[];
+}
+
+interface CountedSegment {
+  readonly segment: RemoteSegment;
+  /** The share of its size that no earlier segment overlaps. */
+  readonly bytes: number;
+}
+
+/** Yields the copies of the log's records, oldest first. */
+function* countedSegments(log: TieredLog, remote: RemoteSegments): Generator<CountedSegment> {
+  let nextOffset = 0;
+  for (const segment of remote.finished) {
+    const { startOffset, endOffset, sizeInBytes } = segment;
+    if (endOffset < Math.max(nextOffset, log.logStartOffset) || !isWholeMatch(segment, log.leaderEpochCache)) continue;
+    const share = (endOffset + 1 - Math.max(startOffset, nextOffset)) / (endOffset + 1 - startOffset);
+    yield { segment, bytes: Math.floor(sizeInBytes * share) };
+    nextOffset = endOffset + 1;
+  }
+}
+
+/** Returns the log's size, in which records that are both local and remote count once. */
+function totalBytes(log: TieredLog, remote: RemoteSegments): number {
+  let bytes = 0;
+  let copiedEnd = 0;
+  for (const counted of countedSegments(log, remote)) {
+    bytes += counted.bytes;
+    copiedEnd = counted.segment.endOffset + 1;
+  }
+  return log.segments.reduce((sum, { baseOffset, size }) => (baseOffset >= copiedEnd ? sum + size : sum), bytes);
+}
+
+/** Returns the log start offset that `retention.ms` and `retention.bytes` call for. */
+export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: number): number {
+  const { retentionMs, retentionBytes, cleanupPolicy } = log.config;
+  let start = log.logStartOffset;
+  if (!cleanupPolicy.delete || (retentionMs < 0 && retentionBytes < 0)) return start;
+  let excess = retentionBytes < 0 ? -1 : totalBytes(log, remote) - retentionBytes;
+  for (const { segment, bytes } of countedSegments(log, remote)) {
+    const hasExpired = retentionMs >= 0 && nowMs - segment.maxTimestampMs > retentionMs;
+    if (segment.endOffset >= log.highWatermark || !(hasExpired || (excess > 0 && excess >= bytes))) break;
+    // Local records before the first copy have not been judged.
+    if (segment.startOffset > start && segment.startOffset > log.localStartOffset) break;
+    excess -= bytes;
+    start = segment.endOffset + 1;
+  }
+  return start;
+}
+
+/** Returns the segments whose objects can be deleted. */
+export function planDeletions(log: TieredLog, remote: RemoteSegments): RemoteSegment[] {
+  const { logStartOffset, leaderEpochCache: epochs } = log;
+  // Without the epoch of the log start offset, old segments could be mistaken for the remains of an unclean election.
+  const firstEpoch = epochs.epochFor(logStartOffset);
+  const isObsolete = (segment: RemoteSegment): boolean =>
+    segment.endOffset < logStartOffset || (segment.epochs.at(-1)?.epoch ?? firstEpoch) < firstEpoch;
+  // A previous leader may still finish its upload, and a replica may rely on it. So it must have been replaced first.
+  const isReplaced = ({ startOffset, endOffset }: RemoteSegment): boolean =>
+    remote.copiedEnd(Math.max(startOffset, logStartOffset), epochs, endOffset + 1) > endOffset;
+  const unsettled = [...remote.unsettled].filter(
+    (segment) => segment.state === SegmentState.DELETE_STARTED || isObsolete(segment) || isReplaced(segment),
+  );
+  return [...unsettled, ...remote.finished.filter(isObsolete)];
+}
