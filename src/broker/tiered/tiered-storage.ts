@@ -164,11 +164,25 @@ export class TieredStorage implements RemoteTier {
   }
 }
 
-function quotaOf(services: TieredServices, kind: 'copy' | 'fetch'): ReplicationQuota {
+const QUOTA_KEYS = {
+  copy: {
+    rate: 'remote.log.manager.copy.max.bytes.per.second',
+    windows: 'remote.log.manager.copy.quota.window.num',
+    windowSeconds: 'remote.log.manager.copy.quota.window.size.seconds',
+  },
+  fetch: {
+    rate: 'remote.log.manager.fetch.max.bytes.per.second',
+    windows: 'remote.log.manager.fetch.quota.window.num',
+    windowSeconds: 'remote.log.manager.fetch.quota.window.size.seconds',
+  },
+} as const;
+
+function quotaOf(services: TieredServices, kind: keyof typeof QUOTA_KEYS): ReplicationQuota {
+  const keys = QUOTA_KEYS[kind];
   return new ReplicationQuota({
     clock: services.runtime.clock,
-    limit: () => services.config[`remote.log.manager.${kind}.max.bytes.per.second`],
-    windows: services.config[`remote.log.manager.${kind}.quota.window.num`],
-    windowMs: services.config[`remote.log.manager.${kind}.quota.window.size.seconds`] * 1000,
+    limit: () => services.config[keys.rate],
+    windows: services.config[keys.windows],
+    windowMs: services.config[keys.windowSeconds] * 1000,
   });
 }
