@@ -8,6 +8,7 @@ import { longestFirst } from './test/support/longest-first.ts';
 /** Slow tests that rarely fail. `npm run test:long` runs them, so that `npm test` stays short. */
 const LONG_TESTS = [
   'test/broker/replication/replication-guarantees.test.ts',
+  'test/broker/tiered/tiered-failures.test.ts',
   'test/client/consumer/loop-in-group.test.ts',
   'test/client/examples.test.ts',
   'test/client/producer/faults.property.test.ts',

@@ -1,0 +1,102 @@
+/** Lookups and retention among remote segments that overlap, are unfinished, or predate an unclean election. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
+import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.ts';
+import { planDeletions, planLogStart } from '../../../src/storage/remote/remote-retention.ts';
+import { matchingEnd, RemoteSegments } from '../../../src/storage/remote/remote-segments.ts';
+import { logConfig } from '../support.ts';
+import { described, OWNER } from './offloaded-log.ts';
+
+const { COPY_STARTED, COPY_FINISHED, DELETE_STARTED, DELETE_FINISHED } = SegmentState;
+const epochsOf = (starts: Record<number, number>) =>
+  new LeaderEpochCache(Object.entries(starts).map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset })));
+
+let segments: RemoteSegments;
+
+beforeEach(() => {
+  segments = new RemoteSegments(OWNER);
+});
+
+describe('a lookup', () => {
+  it('follows overlapping segments up to the first offset without a complete copy', () => {
+    described(segments, [5, 19]);
+    described(segments, [0, 9]);
+    described(segments, [20, 29], { state: COPY_STARTED });
+    described(segments, [30, 39]);
+    expect(segments.copiedEnd(0, epochsOf({ 0: 0 }))).toBe(20);
+    expect(segments.find(25, epochsOf({ 0: 0 }))).toBeNull();
+  });
+
+  it('uses only the part of a segment that an unclean election has left in the log', () => {
+    const old = described(segments, [0, 9], { epochs: { 0: 0, 1: 8 } });
+    const epochs = epochsOf({ 0: 0, 2: 6 });
+    expect(segments.find(5, epochs)).toBe(old);
+    expect(matchingEnd(old, epochs, 2)).toBe(6);
+    expect(segments.find(6, epochs)).toBeNull();
+    expect(segments.copiedEnd(0, epochs)).toBe(0);
+    const current = described(segments, [0, 11], { epochs: { 0: 0, 2: 6 } });
+    expect(segments.find(5, epochs)).toBe(current);
+  });
+
+  it("ignores a deposed leader's late finish of a deleted upload", () => {
+    const { id } = described(segments, [0, 9], { state: DELETE_STARTED });
+    segments.update(id, COPY_FINISHED, null);
+    expect(segments).toMatchObject({ finished: [], deletedEnd: 0, size: 1 });
+    segments.update(id, DELETE_FINISHED, null);
+    expect(segments.size).toBe(0);
+  });
+});
+
+describe('the leader', () => {
+  const logWith = (config = {}, more = {}) => ({
+    config: logConfig({ retentionMs: -1, ...config }),
+    logStartOffset: 0,
+    localStartOffset: 20,
+    highWatermark: 40,
+    leaderEpochCache: epochsOf({ 0: 0 }),
+    segments: [20, 30].map((baseOffset) => ({ baseOffset, size: 100 })),
+    ...more,
+  });
+
+  beforeEach(() => {
+    for (const start of [0, 10, 20])
+      described(segments, [start, start + 9], { maxTimestampMs: start === 10 ? 500 : 100 });
+  });
+
+  it.each([
+    [400, 0],
+    [301, 0],
+    [300, 10],
+    [0, 30],
+  ])('counts duplicate and local copies once for retention.bytes=%i', (retentionBytes, start) => {
+    described(segments, [10, 19]);
+    expect(planLogStart(logWith({ retentionBytes }), segments, 0)).toBe(start);
+  });
+
+  it('stops at the first segment that has not expired, and at its high watermark', () => {
+    expect(planLogStart(logWith({ retentionMs: 50 }), segments, 200)).toBe(10);
+    expect(planLogStart(logWith({ retentionMs: 50 }, { highWatermark: 25 }), segments, 900)).toBe(20);
+  });
+
+  it('keeps everything under an empty cleanup policy', () => {
+    const config = { retentionMs: 1, retentionBytes: 0, cleanupPolicy: { delete: false, compact: false } };
+    expect(planLogStart(logWith(config), segments, 900)).toBe(0);
+  });
+
+  it('deletes an unfinished upload only after a finished one has replaced it', () => {
+    const replaced = described(segments, [5, 24], { state: COPY_STARTED });
+    described(segments, [25, 34], { state: COPY_STARTED });
+    expect(planDeletions(logWith(), segments)).toEqual([replaced]);
+  });
+
+  it('deletes the segments before its start, and those before its first epoch', () => {
+    const [first, second, third] = segments.finished;
+    expect(planDeletions(logWith({}, { logStartOffset: 19 }), segments)).toEqual([first]);
+    const elected = { logStartOffset: 15, leaderEpochCache: epochsOf({ 1: 15 }) };
+    expect(planDeletions(logWith({}, elected), segments)).toEqual([first, second, third]);
+  });
+
+  it('deletes nothing because it has lost its old epochs', () => {
+    expect(planDeletions(logWith({}, { leaderEpochCache: epochsOf({ 3: 30 }) }), segments)).toEqual([]);
+  });
+});

@@ -1,0 +1,106 @@
+/** The objects of an uploaded segment, and the local retention around the upload. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { batch, openLog, TOPIC_ID } from '../support.ts';
+import { OffloadedLog } from './offloaded-log.ts';
+
+let logs: OffloadedLog;
+
+beforeEach(() => {
+  logs = new OffloadedLog();
+  for (let i = 0; i < 6; i++) {
+    logs.append(batch({ valueBytes: 300, timestamp: 1000 + i }), i >> 1);
+    if (i % 3 === 2) logs.log.roll();
+  }
+});
+
+afterEach(() => logs.remove());
+
+describe('an upload', () => {
+  it("writes the objects of Aiven's plugin", async () => {
+    const local = logs.log.segments[1];
+    const [log, index, timeIndex] = ['.log', '.index', '.timeindex'].map((suffix) =>
+      readFileSync(local.pathOf(suffix)),
+    );
+    const snapshot = readFileSync(logs.log.segments[2].pathOf('.snapshot'));
+    const epochs = Buffer.from('0\n3\n0 0\n1 2\n2 4\n');
+    await logs.offload();
+    const segment = logs.segments.finished[1];
+    expect(logs.pathOf(segment, '.log')).toContain(`t-${TOPIC_ID}/0/00000000000000000003-${segment.id}.log`);
+    expect(readFileSync(logs.pathOf(segment, '.log'))).toEqual(log);
+    expect(readFileSync(logs.pathOf(segment, '.indexes'))).toEqual(Buffer.concat([index, timeIndex, snapshot, epochs]));
+    expect(JSON.parse(readFileSync(logs.pathOf(segment, '.rsm-manifest'), 'utf8'))).toMatchObject({
+      version: '1',
+      chunkIndex: { type: 'fixed', originalFileSize: log.length, finalTransformedChunkSize: log.length },
+      segmentIndexes: { timestamp: { position: index.length, size: timeIndex.length }, transaction: null },
+      compression: false,
+      remoteLogSegmentMetadata: {
+        startOffset: 3,
+        endOffset: 5,
+        maxTimestampMs: 1005,
+        segmentLeaderEpochs: { 1: 3, 2: 4 },
+      },
+    });
+  });
+
+  it.each([7, 11, 400, -1])('rejects a segment with a flipped byte at %i', async (position) => {
+    const { path } = logs.log.segments[0].log;
+    const bytes = readFileSync(path);
+    bytes[(position + bytes.length) % bytes.length] ^= 4;
+    writeFileSync(path, bytes);
+    await expect(logs.uploadOf(0).checkRecords()).rejects.toThrow(path);
+  });
+
+  it('fails if the log is truncated meanwhile', async () => {
+    const admit = async () => void logs.log.truncateTo(5);
+    const upload = logs.uploadOf(1).run({ store: logs.store, admit, chunkBytes: 1, brokerId: 1, nowMs: 0 });
+    await expect(upload).rejects.toThrow(/ends early|has changed/);
+  });
+});
+
+describe('the local log', () => {
+  const baseOffsets = () => logs.log.segments.map(({ baseOffset }) => baseOffset);
+
+  it('keeps expired segments until they have been copied, and keeps its start and its epochs', () => {
+    expect(logs.log.deleteOldSegments()).toBe(0);
+    logs.log.offloadedEnd = 5;
+    logs.log.deleteOldSegments();
+    expect(baseOffsets()).toEqual([3, 6]);
+    expect(logs.log).toMatchObject({ logStartOffset: 0, localStartOffset: 3 });
+    expect(logs.log.leaderEpochCache.epochFor(0)).toBe(0);
+  });
+
+  it('rolls an expired active segment, so that it can be copied', async () => {
+    logs.append(batch(), 2);
+    await logs.offload();
+    expect(baseOffsets()).toEqual([6, 7]);
+  });
+
+  it('starts at its first local segment once it is no longer tiered', async () => {
+    await logs.offload();
+    logs.log.updateConfig(logs.twin.config);
+    expect(logs.log).toMatchObject({ logStartOffset: 6, offloadedEnd: 0 });
+    expect(logs.log.leaderEpochCache.entries).toEqual([{ epoch: 2, startOffset: 6 }]);
+  });
+
+  it('starts over if it is truncated before its first local segment', async () => {
+    await logs.offload();
+    logs.log.truncateTo(4);
+    expect(logs.log).toMatchObject({ logStartOffset: 0, logEndOffset: 0, offloadedEnd: 0 });
+  });
+
+  it('has its epochs and open transactions after a restart from remote storage and a crash', async () => {
+    logs.append(batch({ producerId: 7, producerEpoch: 0, isTransactional: true }), 2);
+    logs.log.roll();
+    const { twin, log } = logs;
+    twin.updateConfig(log.config);
+    const snapshot = log.snapshotBefore(log.segments[3]);
+    twin.restartAfterRemote({ logStartOffset: 1, localStartOffset: 7, epochs: log.leaderEpochCache.entries, snapshot });
+    twin.abandon();
+    const options = { path: twin.path, config: log.config, topicId: null, clean: false, logStartOffset: 1 };
+    const reopened = openLog(logs.context, '', options);
+    expect(reopened).toMatchObject({ logStartOffset: 1, localStartOffset: 7, highWatermark: 7, lastStableOffset: 6 });
+    expect([1, 3, 6].map((offset) => reopened.leaderEpochCache.epochFor(offset))).toEqual([0, 1, 2]);
+    reopened.abandon();
+  });
+});
