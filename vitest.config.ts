@@ -71,6 +71,7 @@ const LONG_TESTS = [
   'test/mirror/backup/create/create.test.ts',
   'test/mirror/backup/inspect.test.ts',
   'test/mirror/backup/restore/restore.test.ts',
+  'test/mirror/backup/store/bucket.test.ts',
   'test/mirror/problems.test.ts',
   'test/mirror/sync/acls.test.ts',
   'test/protocol/codec-properties.test.ts',

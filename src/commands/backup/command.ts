@@ -76,7 +76,7 @@ export default class BackupCommand extends Command<Result> {
   }
 
   async #list(isThorough: boolean): Promise<Result> {
-    const { backups, faults } = await listBackupsIn(this.context.runtime.files, directoryOf(this.options), isThorough);
+    const { backups, faults } = await listBackupsIn(this.context.runtime, directoryOf(this.options), isThorough);
     for (const fault of faults) report(this, fault);
     if (faults.length > 0) this.exitCode = EXIT.failed;
     const rows = backups.map(rowOf);
@@ -97,7 +97,7 @@ export default class BackupCommand extends Command<Result> {
     const [directory, keep, dryRun] = [directoryOf(options), options.integer('keep'), options.has('dry-run')];
     if (keep === undefined)
       throw usageError('missing --keep', 'add the number of full backups to keep, such as --keep 4');
-    const result = await pruneBackupsIn(context.runtime.files, { directory, keep, dryRun });
+    const result = await pruneBackupsIn(context.runtime, { directory, keep, dryRun });
     const { removed, kept, bytes, warnings } = result;
     for (const line of warnings) report(this, `warning: ${line}`);
     const ids = removed.length === 1 ? `backup ${removed[0]}` : `backups ${removed[0]} to ${removed.at(-1)}`;

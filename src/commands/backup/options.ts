@@ -16,7 +16,7 @@ import {
 
 const ktsOnly = true;
 const HELP = flag('--help', 'show this help', { short: '-h' });
-const DIRECTORY = { name: 'DIR', help: 'the directory of the backups' };
+const DIRECTORY = { name: 'DIR', help: 'the directory of the backups, or s3://BUCKET/PREFIX' };
 
 function subcommand(name: string, summary: string, options: readonly OptionRow[]): Subcommand {
   return { name, summary, options: [HELP, ...options], exclusive: [], ktsOnly, word: DIRECTORY };
@@ -25,7 +25,7 @@ function subcommand(name: string, summary: string, options: readonly OptionRow[]
 export const backupTable = tool({
   name: 'backup',
   parser: 'argparse4j',
-  summary: 'back up topics, configs and group offsets into a directory, incrementally',
+  summary: 'back up topics, configs and group offsets into a directory or S3, incrementally',
   options: [HELP],
   subcommands: [
     subcommand('create', 'add a backup with the records since the previous one', [
@@ -50,6 +50,7 @@ export const backupTable = tool({
   examples: [
     { what: 'back up everything', line: 'kts backup create backups --full-every 7d' },
     { what: 'back up some topics', line: "kts backup create backups --topic 'orders.*'" },
+    { what: 'back up to S3', line: 'kts backup create s3://my-bucket/kafka' },
     { what: 'check the files', line: 'kts backup verify backups' },
     { what: 'keep four full backups', line: 'kts backup prune backups --keep 4' },
   ],

@@ -25,7 +25,7 @@ async function registryOf({ schemaRegistry: url }: BackupRunOptions) {
 }
 
 /**
- * Backs up topics, records and group offsets into a directory, as `kts backup create` does. The backup is incremental
+ * Backs up topics, records and group offsets into a directory or an `s3://` URL, as `kts backup create` does. The backup is incremental
  * if the directory has an earlier one. `missing` lists what could not be read.
  */
 export async function backUp(admin: AdminClient, options: BackupOptions): Promise<BackupResult> {
@@ -48,17 +48,17 @@ export async function restoreBackup(admin: AdminClient, options: RestoreOptions)
 
 /** Lists the backups in a directory. It checks their manifests and the sizes of their files, but reads no records. */
 export async function listBackups(directory: string): Promise<BackupListing> {
-  return (await import('./inspect.ts')).listBackupsIn(nodeRuntime.files, directory, false);
+  return (await import('./inspect.ts')).listBackupsIn(nodeRuntime, directory, false);
 }
 
 /** Like `listBackups`, but reads every file and compares it with its checksums. */
 export async function verifyBackups(directory: string): Promise<BackupListing> {
-  return (await import('./inspect.ts')).listBackupsIn(nodeRuntime.files, directory, true);
+  return (await import('./inspect.ts')).listBackupsIn(nodeRuntime, directory, true);
 }
 
 /** Removes all but the newest full backups and their increments, after verifying those. */
 export async function pruneBackups(options: PruneOptions): Promise<PruneResult> {
   const { checkOptions, PRUNE_OPTIONS } = await loadChecks();
   checkOptions('pruneBackups()', PRUNE_OPTIONS, options);
-  return (await import('./inspect.ts')).pruneBackupsIn(nodeRuntime.files, options);
+  return (await import('./inspect.ts')).pruneBackupsIn(nodeRuntime, options);
 }

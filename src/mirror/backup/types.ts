@@ -14,7 +14,7 @@ export interface BackupSelection {
 
 /** The options that `backUp` and `restoreBackup` share. */
 export interface BackupRunOptions extends BackupSelection {
-  /** The directory of the backups. */
+  /** The directory of the backups, or a URL of the form `s3://bucket/prefix`. */
   readonly directory: string;
   /** Includes the ACLs of the selected topics and groups, and of transactional ids. */
   readonly acls?: boolean | undefined;
@@ -88,7 +88,7 @@ export interface BackupListing {
 
 /** The options of `pruneBackups`. */
 export interface PruneOptions {
-  /** The directory of the backups. */
+  /** The directory of the backups, or a URL of the form `s3://bucket/prefix`. */
   readonly directory: string;
   /** The number of full backups to keep, each with its increments. */
   readonly keep: number;

@@ -81,7 +81,7 @@ it('detects a backup from another directory, and a backup under another number',
 it('stops at an unknown format version, and rejects a topic name that is a path', async () => {
   await history('F');
   const file = fileOf(1, 'manifest.jsonl');
-  const { checksum: _, ...manifest } = new BackupDirectory(nodeRuntime.files, directory).manifest(1);
+  const { checksum: _, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
   fs.writeFileSync(file, seal(manifest).replace('"version":1', '"version":2'));
   for (const call of [backUp, restore, faultsOf, () => pruneBackups({ directory, keep: 1 })])
     await expect(call()).rejects.toMatchObject({ message: expect.stringContaining('format version 2'), exitCode: 4 });
@@ -116,7 +116,7 @@ it('does not count a corrupt or an incomplete chain among those to keep', async 
 
 it('warns before it prunes the only backup with ACLs', async () => {
   await history('FF');
-  const { checksum: _, ...manifest } = new BackupDirectory(nodeRuntime.files, directory).manifest(1);
+  const { checksum: _, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
   fs.writeFileSync(fileOf(1, 'manifest.jsonl'), seal({ ...manifest, acls: [] }));
   const { warnings } = await pruneBackups({ directory, keep: 1, dryRun: true });
   expect(warnings).toEqual(['none of the backups that are kept has ACLs']);

@@ -117,14 +117,14 @@ class Scenario {
     const outcome = this.#run(host, this.#source, async (client) => {
       newest = (await createBackup(client, undefined, { directory, full: random.chance(0.3) })).id;
       if (host.process?.dying) newest = reported;
-      return pruneBackupsIn(client.runtime.files, { directory, keep: 1 });
+      return pruneBackupsIn(client.runtime, { directory, keep: 1 });
     });
     host.disk.capacity = Number.POSITIVE_INFINITY;
     if (outcome instanceof Error && !(fault === 'full' && outcome instanceof KtsError)) throw outcome;
     this.#counts[outcome === undefined || outcome instanceof Error ? 'interrupted' : 'backups']++;
     if (newest === 0) return 0;
     const { backups, faults } = this.#must(host, this.#source, ({ runtime }) =>
-      listBackupsIn(runtime.files, directory, true),
+      listBackupsIn(runtime, directory, true),
     );
     if (faults.length > 0 || (backups.at(-1)?.id ?? 0) < newest) throw new Error(`backup ${newest} is lost: ${faults}`);
     return newest;

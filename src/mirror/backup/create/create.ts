@@ -17,9 +17,9 @@ import { groupSelector, SCHEMAS_TOPIC, topicSelector } from '../../settings.ts';
 import { viewTopics } from '../../view-topics.ts';
 import { summaryOf } from '../inspect.ts';
 import { Run } from '../run.ts';
-import { BackupDirectory } from '../store/directory.ts';
-import { explainingFileErrors } from '../store/errors.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import { type Manifest, type PartitionEntry, sha256, type TopicEntry } from '../store/manifest.ts';
+import { withBackups } from '../store/open.ts';
 import { RecordsWriter } from '../store/records-file.ts';
 import type { BackupOptions, BackupResult } from '../types.ts';
 import { SourceState, type SourceTopic } from './cluster-state.ts';
@@ -160,7 +160,8 @@ function warnOfChanges(run: Run, previous: Manifest, all: ReadonlyMap<string, To
   }
 }
 
-export async function createBackup(
+async function createIn(
+  store: BackupStore,
   cluster: ClusterClient,
   registry: RegistryClient | undefined,
   options: BackupOptions,
@@ -168,7 +169,6 @@ export async function createBackup(
   const run = new Run(options);
   const isSelected = topicSelector(run.selection);
   groupSelector(run.selection);
-  const directory = new BackupDirectory(cluster.runtime.files, options.directory);
   const all = await viewTopics(cluster, isSelected, () => run.throwIfStopped());
   const views = [...all.values()].filter(({ name, isInternal }) => !isInternal && isSelected(name));
   const names = views.sort((a, b) => compareNames(a.name, b.name)).map(({ name }) => name);
@@ -179,27 +179,35 @@ export async function createBackup(
     throw new KtsError(unmatched[0] ?? 'the cluster lists no topic to back up', { hint, exitCode: EXIT.notFound });
   }
   const work = async (): Promise<BackupResult> => {
-    const history = readHistory(directory, cluster, run, options);
+    const history = await readHistory(store, cluster, run, options);
     for (const line of unmatched) run.warn(line);
     if (history.previous !== undefined) warnOfChanges(run, history.previous, all);
     if (all.has(SCHEMAS_TOPIC) && registry === undefined && !isSelected(SCHEMAS_TOPIC))
       run.warn('the cluster has schemas, which are not backed up; add --schema-registry URL');
-    const draft = directory.draft(history.index);
+    const salt = randomUuid((size) => cluster.runtime.random.bytes(size));
+    const draft = store.draft(history.index, salt);
     try {
-      const writer = new RecordsWriter(
-        draft.records,
-        randomUuid((size) => cluster.runtime.random.bytes(size)),
-      );
+      const writer = new RecordsWriter(draft.records, salt);
       const backup = new Backup(cluster, run, history);
       const { manifest, schemas } = await backup.write(views, writer, options.acls === true, registry);
       run.throwIfStopped();
-      await draft.commit(manifest, schemas);
-      return { ...summaryOf(directory, manifest), warnings: run.warnings };
+      await draft.commit(manifest, schemas, (line) => run.warn(line));
+      return { ...summaryOf(store, manifest), warnings: run.warnings };
     } catch (error) {
       // The next backup removes what remains.
       await draft.discard().catch(() => {});
       throw error;
     }
   };
-  return explainingFileErrors('write', directory.path, () => directory.exclusively(work));
+  return store.asWriter(work);
+}
+
+export function createBackup(
+  cluster: ClusterClient,
+  registry: RegistryClient | undefined,
+  options: BackupOptions,
+): Promise<BackupResult> {
+  return withBackups(cluster.runtime, options.directory, 'write', (store) =>
+    createIn(store, cluster, registry, options),
+  );
 }

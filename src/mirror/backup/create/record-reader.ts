@@ -100,6 +100,7 @@ export class RecordReader {
       const read = this.#unfinished.get(keyOf(fetched));
       if (read !== undefined) this.#take(read, fetched);
       this.#consumer.recycle(fetched);
+      await this.#writer.drained();
     } catch (error) {
       if (error instanceof CorruptBatchError) this.#giveUp(error, causeOfCode(ErrorCode.CORRUPT_MESSAGE));
       else if (error instanceof KafkaError && error.topic !== undefined) await this.#onError(error, error.topic);

@@ -1,7 +1,7 @@
 /** Reads the records of a restore from a chain of backups. A restore reads them twice: to check them, and to write them. */
 import { partitionKey } from '../../../client/offsets.ts';
 import type { Run } from '../run.ts';
-import type { BackupDirectory } from '../store/directory.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import type { PartitionSource } from './restore-point.ts';
 
 /** Batches of a partition, of which the records from `start` up to `end` count. */
@@ -17,7 +17,7 @@ export interface Chunk<Partition> {
  * `partitionKey`. Only the blocks that are needed are read.
  */
 export async function* readChunks<Partition extends { readonly range: PartitionSource }>(
-  directory: BackupDirectory,
+  store: BackupStore,
   partitions: ReadonlyMap<string, Partition>,
   run: Run,
 ): AsyncGenerator<Chunk<Partition>> {
@@ -25,8 +25,8 @@ export async function* readChunks<Partition extends { readonly range: PartitionS
   const first = ranges.reduce((least, { firstBackup }) => Math.min(least, firstBackup), Number.POSITIVE_INFINITY);
   const last = ranges.reduce((most, { lastBackup }) => Math.max(most, lastBackup), 0);
   const positions = new Map<Partition, number>();
-  for (const link of directory.chain(first, last)) {
-    for await (const block of directory.blocks(link)) {
+  for (const link of await store.chain(first, last)) {
+    for await (const block of store.blocks(link)) {
       run.throwIfStopped();
       const partition = partitions.get(partitionKey(block.topic, block.partition));
       if (partition === undefined) continue;

@@ -14,7 +14,7 @@ import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { isDenied, reasonOf } from '../../problems.ts';
 import { findBounds, offsetIn } from '../../read-range.ts';
 import type { Run } from '../run.ts';
-import type { BackupDirectory } from '../store/directory.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import { readChunks } from './chunks.ts';
 import { type ScannedPartition, type ScannedTopic, sourceKey } from './scan.ts';
 
@@ -32,7 +32,7 @@ function remainderOf(one: ScannedPartition): ScannedPartition {
 
 export async function writeRecords(
   cluster: ClusterClient,
-  directory: BackupDirectory,
+  store: BackupStore,
   topics: readonly ScannedTopic[],
   run: Run,
 ): Promise<void> {
@@ -73,7 +73,7 @@ export async function writeRecords(
   };
   run.signal?.addEventListener('abort', onStop);
   try {
-    for await (const { partition: one, batches, start, end } of readChunks(directory, remainders, run)) {
+    for await (const { partition: one, batches, start, end } of readChunks(store, remainders, run)) {
       const forwarder = forwarders.get(one.topic) ?? (await openForwarder(one.topic));
       forwarders.set(one.topic, forwarder);
       const range = { partition: one.partition, start, end };

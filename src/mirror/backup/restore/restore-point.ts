@@ -6,7 +6,7 @@ import { compareNames } from '../../../admin/topics/partition-list.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
 import { named } from '../run.ts';
-import type { BackupDirectory } from '../store/directory.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import { type GroupEntry, type Manifest, missingIn, type TopicEntry } from '../store/manifest.ts';
 import type { RestoreOptions } from '../types.ts';
 
@@ -51,17 +51,17 @@ export class RestorePoint {
     this.topics = [...topics.values()].sort((a, b) => compareNames(a.name, b.name));
   }
 
-  static find(directory: BackupDirectory, { backup, untilMs }: RestoreOptions): RestorePoint {
-    const ids = directory.ids();
-    const { first, last } = backup === undefined ? directory.index() : directory.tolerantIndex(() => {});
+  static async find(store: BackupStore, { backup, untilMs }: RestoreOptions): Promise<RestorePoint> {
+    const ids = store.ids();
+    const { first, last } = backup === undefined ? store.index() : store.tolerantIndex(() => {});
     if (backup !== undefined && !ids.includes(backup) && !(backup >= first && backup <= last)) {
-      const hint = `see kts backup list ${directory.path}`;
-      throw new KtsError(`${directory.path} has no backup ${backup}`, { hint, exitCode: EXIT.notFound });
+      const hint = `see kts backup list ${store.path}`;
+      throw new KtsError(`${store.path} has no backup ${backup}`, { hint, exitCode: EXIT.notFound });
     }
-    let newest = directory.manifest(backup ?? last);
+    let newest = await store.manifest(backup ?? last);
     if (untilMs === undefined) return new RestorePoint(newest);
     while (newest.atMs > untilMs && (newest.id > first || ids.includes(newest.id - 1))) {
-      const earlier = directory.manifest(newest.id - 1);
+      const earlier = await store.manifest(newest.id - 1);
       if (earlier.atMs < untilMs) return new RestorePoint(newest, earlier, untilMs);
       newest = earlier;
     }

@@ -14,9 +14,10 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { needing, reasonOf } from '../../problems.ts';
 import { named, Run } from '../run.ts';
-import { BackupDirectory } from '../store/directory.ts';
-import { explainingFileErrors, isFileError } from '../store/errors.ts';
+import type { BackupStore } from '../store/backup-store.ts';
+import { isFileError } from '../store/errors.ts';
 import { type Manifest, missingIn } from '../store/manifest.ts';
+import { withBackups } from '../store/open.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
 import { planAcls } from './acls.ts';
 import { GroupRestore } from './groups.ts';
@@ -51,8 +52,8 @@ async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: 
 }
 
 /** Returns a step that imports the schemas, and returns the number of new versions. */
-async function planSchemas(directory: BackupDirectory, manifest: Manifest, registry: RegistryClient, run: Run) {
-  const text = directory.schemas(manifest);
+async function planSchemas(store: BackupStore, manifest: Manifest, registry: RegistryClient, run: Run) {
+  const text = await store.schemas(manifest);
   if (text === undefined) throw lacks(manifest, 'schemas', '--schema-registry');
   const { parseSchemaExport } = await import('../../../admin/schemas/export.ts');
   const { importSchemas } = await import('../../../admin/schemas/import.ts');
@@ -76,7 +77,7 @@ const configuring = ({ name }: ScannedTopic, step: Promise<void>): Promise<void>
 
 async function writeTopics(
   cluster: ClusterClient,
-  directory: BackupDirectory,
+  store: BackupStore,
   topics: readonly ScannedTopic[],
   run: Run,
 ): Promise<void> {
@@ -87,20 +88,21 @@ async function writeTopics(
   );
   const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
   await mapConcurrently(unfinished, (topic) => configuring(topic, openForRecords(cluster, topic)));
-  await writeRecords(cluster, directory, unfinished, run);
+  await writeRecords(cluster, store, unfinished, run);
   await checkEndOffsets(cluster, topics);
 }
 
 async function restoreFrom(
+  store: BackupStore,
   cluster: ClusterClient,
   registry: RegistryClient | undefined,
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const run = new Run(options);
-  const directory = BackupDirectory.open(cluster.runtime.files, options.directory);
-  const point = RestorePoint.find(directory, options);
+  store.checkExists();
+  const point = await RestorePoint.find(store, options);
   const { newest } = point;
-  const selected = nameTopics(selectTopics(directory, point, run, options), options);
+  const selected = nameTopics(await selectTopics(store, point, run, options), options);
   const sourceNames = new Set(selected.map(({ source }) => source.name));
   const entries = selectGroups(point, sourceNames, run, options);
 
@@ -108,13 +110,13 @@ async function restoreFrom(
   const groups = new GroupRestore(cluster, entries, options.overwriteOffsets === true);
   await groups.checkMembers();
   const aclSteps = options.acls ? await missingAcls(cluster, point, selected, run) : [];
-  const importSchemas = registry && (await planSchemas(directory, newest, registry, run));
+  const importSchemas = registry && (await planSchemas(store, newest, registry, run));
   const schemas = (await importSchemas?.(true)) ?? 0;
   if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
   if (!registry && newest.schemas)
     run.warn('the backup has schemas, which are not restored; add --schema-registry URL');
   const nowMs = cluster.runtime.clock.nowMs();
-  const { topics, holes } = await scanRecords({ directory, run, nowMs }, targets, entries, options);
+  const { topics, holes } = await scanRecords({ store, run, nowMs }, targets, entries, options);
   await checkPresentRecords(cluster, topics);
   await groups.checkOffsets(topics);
   for (const isFinal of [true, false])
@@ -138,7 +140,7 @@ async function restoreFrom(
   try {
     if (!options.dryRun) {
       await importSchemas?.(false);
-      await writeTopics(cluster, directory, topics, run);
+      await writeTopics(cluster, store, topics, run);
       failures = await groups.commit(topics);
       await mapConcurrently(topics, (topic) => configuring(topic, applyFinalConfigs(cluster, topic)));
       // ACLs come last, because they may revoke the permissions that the other steps need.
@@ -174,5 +176,7 @@ export async function restore(
     throw new KtsError(`the replication factor must be 1 or greater, not ${replicationFactor}`, {
       exitCode: EXIT.usage,
     });
-  return explainingFileErrors('read', options.directory, () => restoreFrom(cluster, registry, options));
+  return withBackups(cluster.runtime, options.directory, 'read', (store) =>
+    restoreFrom(store, cluster, registry, options),
+  );
 }

@@ -6,7 +6,7 @@ import { forEachBatch, maxTimestampAt } from '../../../protocol/batch/batch.ts';
 import { findTooLarge } from '../../run/copier.ts';
 import type { Configs } from '../../sync/configs.ts';
 import type { Run } from '../run.ts';
-import type { BackupDirectory } from '../store/directory.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import type { GroupEntry } from '../store/manifest.ts';
 import type { RestoreOptions } from '../types.ts';
 import { readChunks } from './chunks.ts';
@@ -83,7 +83,7 @@ interface ScanBounds {
 
 /** `holes` are the offsets within the restored ranges that the source had deleted before a backup could read them. */
 export async function scanRecords(
-  { directory, run, nowMs }: { readonly directory: BackupDirectory; readonly run: Run; readonly nowMs: number },
+  { store, run, nowMs }: { readonly store: BackupStore; readonly run: Run; readonly nowMs: number },
   targets: readonly TargetTopic[],
   groups: readonly GroupEntry[],
   options: RestoreOptions,
@@ -101,7 +101,7 @@ export async function scanRecords(
     const place = { topic: one.topic.source.name, partition: one.partition };
     if (expected < one.scan.cut) holes.push(...deletedRecords(place, expected, offset));
   };
-  for await (const { partition, batches, start, end } of readChunks(directory, partitions, run)) {
+  for await (const { partition, batches, start, end } of readChunks(store, partitions, run)) {
     continueAt(partition, start);
     positions.set(partition, end);
     const bounds = { start, end, nowMs };

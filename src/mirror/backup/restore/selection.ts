@@ -3,7 +3,7 @@ import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { TOPIC_NAME_HINT, topicNameProblem, unifyCollisionChars } from '../../../protocol/topic-name.ts';
 import { EVERYTHING, groupSelector, matcher, topicSelector } from '../../settings.ts';
 import type { Run } from '../run.ts';
-import type { BackupDirectory } from '../store/directory.ts';
+import type { BackupStore } from '../store/backup-store.ts';
 import { CorruptBackupError } from '../store/errors.ts';
 import type { GroupEntry } from '../store/manifest.ts';
 import type { RestoreOptions } from '../types.ts';
@@ -15,27 +15,27 @@ export interface NamedTopic {
   readonly source: TopicSource;
 }
 
-function lastBackupWith(directory: BackupDirectory, matches: (name: string) => boolean): number | undefined {
-  return directory.ids().findLast((id) => {
+async function lastBackupWith(store: BackupStore, matches: (name: string) => boolean): Promise<number | undefined> {
+  for (const id of store.ids().reverse()) {
     try {
-      return directory.manifest(id).topics.some(({ name }) => matches(name));
+      if ((await store.manifest(id)).topics.some(({ name }) => matches(name))) return id;
     } catch (error) {
-      if (error instanceof CorruptBackupError) return false;
-      throw error;
+      if (!(error instanceof CorruptBackupError)) throw error;
     }
-  });
+  }
+  return undefined;
 }
 
 /** Without patterns, the internal topics that a backup has on request are restored too. */
-export function selectTopics(
-  directory: BackupDirectory,
+export async function selectTopics(
+  store: BackupStore,
   point: RestorePoint,
   run: Run,
   { topics: patterns }: RestoreOptions,
-): TopicSource[] {
+): Promise<TopicSource[]> {
   const [pattern] = run.unmatched(point.topics.map(({ name }) => name));
   if (pattern !== undefined) {
-    const other = lastBackupWith(directory, topicSelector({ ...EVERYTHING, topics: [pattern] }));
+    const other = await lastBackupWith(store, topicSelector({ ...EVERYTHING, topics: [pattern] }));
     const hint = other === undefined ? 'kts backup list --json shows the topics' : `use --backup ${other}`;
     const message = `backup ${point.newest.id} has no topic that matches '${pattern}'`;
     throw new KtsError(message, { hint, exitCode: EXIT.notFound });

@@ -6,77 +6,60 @@ import { dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../../runtime/files/private-files.ts';
 import type { FileHandle, Files } from '../../../runtime/runtime.ts';
+import {
+  BackupStore,
+  type Draft,
+  FOLDER,
+  folderName,
+  INDEX,
+  type Link,
+  NAMES,
+  type StoredFile,
+} from './backup-store.ts';
 import { CorruptBackupError, corruptFile } from './errors.ts';
-import { type Index, type Manifest, parseIndex, parseManifest, type SealedManifest, seal, sha256 } from './manifest.ts';
+import { type Index, type Manifest, seal } from './manifest.ts';
 import { type Block, readBlocks } from './records-file.ts';
 
-const FOLDER = /^backup-(\d{6}|[1-9]\d{6,14})$/;
 /** A backup that is being written or removed. */
 const PART = '.part';
-const NAMES = { manifest: 'manifest.jsonl', records: 'records.bin', schemas: 'schemas.json' } as const;
-const INDEX = 'kts-backups.jsonl';
 const LOCK = 'kts-backups.lock';
 
-/** What a reader needs of each backup in a chain. Manifests are too large to keep for a long chain. */
-export type Link = Pick<SealedManifest, 'id' | 'records' | 'atMs'>;
-
-/** A backup that is being written. */
-export interface Draft {
-  readonly records: FileHandle;
-  /** Makes the backup durable, and then visible. */
-  commit(manifest: Manifest, schemas: string | undefined): Promise<void>;
-  /** Does nothing after a commit. */
-  discard(): Promise<void>;
-}
-
-export class BackupDirectory {
+export class BackupDirectory extends BackupStore {
   readonly path: string;
   readonly #files: Files;
 
   constructor(files: Files, path: string) {
+    super();
     if (path === '') throw new KtsError('the name of the backup directory is empty', { exitCode: EXIT.usage });
     this.#files = files;
     this.path = path;
   }
 
-  /** Throws if the directory has no backups, and never had any. */
-  static open(files: Files, path: string): BackupDirectory {
-    const directory = new BackupDirectory(files, path);
-    const isDirectory = files.statSync(path)?.isDirectory;
-    if (isDirectory && (directory.ids().length > 0 || files.statSync(join(path, INDEX)) !== null)) return directory;
+  checkExists(): void {
+    const { path } = this;
+    const isDirectory = this.#files.statSync(path)?.isDirectory;
+    if (isDirectory && (this.ids().length > 0 || this.#files.statSync(join(path, INDEX)) !== null)) return;
     const problem = isDirectory ? 'has no backups' : isDirectory === false ? 'is not a directory' : 'does not exist';
     const hint = 'name the directory that was given to kts backup create';
     throw new KtsError(`${path} ${problem}`, { hint, exitCode: EXIT.notFound });
   }
 
   #folder(id: number): string {
-    return join(this.path, `backup-${String(id).padStart(6, '0')}`);
+    return join(this.path, folderName(id));
   }
 
-  /** The backups that have a folder, oldest first. */
   ids(): number[] {
     const ids = this.#files.listSync(this.path).flatMap((name) => FOLDER.exec(name)?.[1] ?? []);
     return ids.map(Number).sort((a, b) => a - b);
   }
 
-  /** The index is written after a backup, so it may lag behind the folders, or be missing. */
-  index(): Index {
-    const path = join(this.path, INDEX);
-    const stored = this.#files.statSync(path) === null ? undefined : parseIndex(path, this.#files.readFileSync(path));
-    const ids = this.ids();
-    return { first: stored?.first ?? ids[0] ?? 1, last: Math.max(stored?.last ?? 0, ids.at(-1) ?? 0) };
+  #read(path: string): StoredFile {
+    return { path, bytes: this.#files.readFileSync(path) };
   }
 
-  /** Like `index`, but falls back on the folders if the index is corrupt. */
-  tolerantIndex(onCorrupt: (error: CorruptBackupError) => void): Index {
-    try {
-      return this.index();
-    } catch (error) {
-      if (!(error instanceof CorruptBackupError)) throw error;
-      onCorrupt(error);
-      const ids = this.ids();
-      return { first: ids[0] ?? 1, last: ids.at(-1) ?? 0 };
-    }
+  protected indexFile(): StoredFile | undefined {
+    const path = join(this.path, INDEX);
+    return this.#files.statSync(path) === null ? undefined : this.#read(path);
   }
 
   #existing(id: number, name: keyof typeof NAMES, bytes?: number): string {
@@ -90,51 +73,24 @@ export class BackupDirectory {
     return path;
   }
 
-  manifest(id: number): SealedManifest {
-    const path = this.#existing(id, 'manifest');
-    const manifest = parseManifest(path, this.#files.readFileSync(path));
-    if (manifest.id !== id || manifest.full > id) throw corruptFile(path, `it describes backup ${manifest.id}`);
-    return manifest;
+  protected async manifestFile(id: number): Promise<StoredFile> {
+    return this.#read(this.#existing(id, 'manifest'));
   }
 
-  /** Throws unless the manifest is that of the backup after `previous`. */
-  checkLink(previous: Pick<SealedManifest, 'checksum'>, { id, previous: checksum }: Manifest): void {
-    if (checksum === null || checksum === previous.checksum) return;
-    throw new CorruptBackupError(`backup ${id} in ${this.path} builds on another backup ${id - 1} than the one there`);
+  protected async schemasFile({ id }: Manifest, bytes: number): Promise<StoredFile> {
+    return this.#read(this.#existing(id, 'schemas', bytes));
   }
 
   checkSize({ id, records }: Link): void {
     this.#existing(id, 'records', records.bytes);
   }
 
-  /** Checks that the backups from `first` to `last` exist, belong together, and have records files of the right size. */
-  chain(first: number, last: number): Link[] {
-    const links: Link[] = [];
-    for (let id = first, previous: SealedManifest | undefined; id <= last; id++) {
-      const manifest = this.manifest(id);
-      if (previous !== undefined) this.checkLink(previous, manifest);
-      this.checkSize(manifest);
-      links.push({ id, records: manifest.records, atMs: manifest.atMs });
-      previous = manifest;
-    }
-    return links;
-  }
-
   blocks({ id, records }: Link): AsyncGenerator<Block> {
     return readBlocks(this.#files.openSync(this.#existing(id, 'records', records.bytes), 'r'), records);
   }
 
-  /** Returns the text of the schema export, if the backup has one. */
-  schemas({ id, schemas }: Manifest): string | undefined {
-    if (schemas === null) return undefined;
-    const path = this.#existing(id, 'schemas', schemas.bytes);
-    const bytes = this.#files.readFileSync(path);
-    if (sha256(bytes) !== schemas.sha256) throw corruptFile(path, 'its checksum does not match');
-    return bytes.toString();
-  }
-
-  /** Runs `work` as the only writer, after removing what an interrupted writer has left. */
-  async exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
+  /** Holds the lock, so that there is only one writer. */
+  async asWriter<Result>(work: () => Promise<Result>): Promise<Result> {
     const files = this.#files;
     if (files.statSync(this.path)?.isDirectory === false)
       throw new KtsError(`${this.path} is not a directory`, { hint: 'name a directory', exitCode: EXIT.usage });
@@ -188,7 +144,6 @@ export class BackupDirectory {
     this.#rename(path + PART, path);
   }
 
-  /** Starts the backup `index.last`. */
   draft(index: Index): Draft {
     const files = this.#files;
     const folder = this.#folder(index.last);
@@ -212,7 +167,6 @@ export class BackupDirectory {
     };
   }
 
-  /** The size of a backup's files. */
   bytesOf(id: number): number {
     const sizes = Object.values(NAMES).map((name) => this.#files.statSync(join(this.#folder(id), name))?.size ?? 0);
     return sizes.reduce((sum, size) => sum + size);

@@ -1,5 +1,6 @@
-/** The errors of a backup directory. */
-import { KtsError } from '../../../base/kts-error.ts';
+/** The errors of a directory or a bucket of backups. */
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { ObjectStoreError } from '../../../object-store/object-store.ts';
 
 const DISK_FULL = 'free some space, for example with kts backup prune; the earlier backups are unchanged';
 const PERMISSIONS = 'check the permissions; backups are private to the user who made them';
@@ -23,6 +24,19 @@ export function corruptFile(path: string, reason: string): CorruptBackupError {
 
 export function isFileError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && ('path' in error || String((error as NodeJS.ErrnoException).code) in HINTS);
+}
+
+/** Turns the failure of a call on a bucket into a KtsError. An outage or a denial says nothing about a backup. */
+export async function explained<Result>(call: Promise<Result>): Promise<Result> {
+  try {
+    return await call;
+  } catch (cause) {
+    if (!(cause instanceof ObjectStoreError)) throw cause;
+    if (cause.failure === 'missing' || cause.failure === 'corrupt') throw new CorruptBackupError(cause.message);
+    if (cause.failure === 'rejected') throw new KtsError(cause.message, { cause });
+    const hint = 'try again when the store is available';
+    throw new KtsError(cause.message, { hint, exitCode: EXIT.unreachable, cause });
+  }
 }
 
 /** Runs `work`, and gives an error of the file system the name of the directory and a hint. */

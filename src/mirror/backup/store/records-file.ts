@@ -28,6 +28,14 @@ export interface Block extends BlockRange {
   batches(): Promise<Buffer>;
 }
 
+/** Receives a records file from its start to its end. */
+export interface RecordsSink extends Pick<FileHandle, 'writevSync'> {
+  /** Resolves when the sink has room for more. */
+  drained?(): Promise<void>;
+}
+
+export type RecordsSource = Pick<FileHandle, 'path' | 'read' | 'close'>;
+
 const digestOf = (bytes: Uint8Array): Buffer => cryptoModule().createHash('sha256').update(bytes).digest();
 
 /** A block that has been moved, or that comes from another backup, fails this check. */
@@ -36,11 +44,11 @@ function checkOf(salt: string, position: number, fields: Buffer): Buffer {
 }
 
 export class RecordsWriter {
-  readonly #file: FileHandle;
+  readonly #file: RecordsSink;
   readonly salt: string;
   bytes = 0;
 
-  constructor(file: FileHandle, salt: string) {
+  constructor(file: RecordsSink, salt: string) {
     this.#file = file;
     this.salt = salt;
   }
@@ -59,10 +67,14 @@ export class RecordsWriter {
     this.#file.writevSync([fields, checkOf(this.salt, this.bytes, fields), payload], this.bytes);
     this.bytes += fields.length + CHECK_BYTES + payload.length;
   }
+
+  drained(): Promise<void> | undefined {
+    return this.#file.drained?.();
+  }
 }
 
 /** Yields the blocks in order, and closes the file. */
-export async function* readBlocks(file: FileHandle, { salt, bytes }: Manifest['records']): AsyncGenerator<Block> {
+export async function* readBlocks(file: RecordsSource, { salt, bytes }: Manifest['records']): AsyncGenerator<Block> {
   const header = Buffer.alloc(MAX_HEADER_BYTES);
   const scratch = new ScratchBuffer();
   let stored = Buffer.alloc(0);

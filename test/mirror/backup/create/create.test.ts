@@ -69,7 +69,7 @@ it.each<[string, string, (entry: PartitionEntry) => Partial<PartitionEntry>]>([
   const keyed = (...values: string[]) => values.map((value) => ({ key: value, value }));
   await cluster.createTopics({ orders: { records: keyed('a', 'b'), configs: { 'cleanup.policy': policy } } });
   await backUp();
-  const { checksum: __, ...manifest } = new BackupDirectory(nodeRuntime.files, directory).manifest(1);
+  const { checksum: __, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
   const topics = manifest.topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((entry) => entry && { ...entry, ...change(entry) }),
@@ -120,7 +120,9 @@ it('keeps the previous configs of a topic whose configs cannot be read, and miss
   const fault = await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await backUp();
   await fault.remove();
-  expect(new BackupDirectory(nodeRuntime.files, directory).manifest(2).topics[0]?.configs).toMatchObject(configs);
+  expect((await new BackupDirectory(nodeRuntime.files, directory).manifest(2)).topics[0]?.configs).toMatchObject(
+    configs,
+  );
   await backUp();
   await restore();
   expect(await target.values()).not.toContain('a');
@@ -196,7 +198,7 @@ it('rejects another cluster, an empty selection and a second writer', async () =
     message: expect.stringContaining(`has backups of the cluster ${cluster.clusterId}`),
     exitCode: 4,
   });
-  await new BackupDirectory(nodeRuntime.files, directory).exclusively(() =>
+  await new BackupDirectory(nodeRuntime.files, directory).asWriter(() =>
     expect(backUp()).rejects.toThrow(`another kts backup is writing to ${directory}`),
   );
 });

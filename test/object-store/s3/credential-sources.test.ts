@@ -1,0 +1,186 @@
+/** Each source of credentials, against services on loopback. The harness disables the real metadata service. */
+import { once } from 'node:events';
+import fs from 'node:fs';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { AwsSettings } from '../../../src/object-store/s3/aws-settings.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { nodeClock } from '../../../src/runtime/node/node-time.ts';
+import { S3Mock } from '../../support/s3-mock.ts';
+import { failureOf } from '../store-contract.ts';
+import { openStore } from './harness.ts';
+
+const MINUTE_MS = 60_000;
+let mock: S3Mock;
+let home: string;
+/** The URL of a server that plays STS, the container endpoint and the instance metadata service. */
+let service: string;
+let issued: number;
+let failure: { readonly status: number; readonly body: string } | undefined;
+
+const nowMs = () => Date.now() + mock.clockOffsetMs;
+
+function issue() {
+  const [id, secret, token] = ['id', 'hunter2', 'token'].map((name) => `${name}-${issued + 1}`) as [
+    string,
+    string,
+    string,
+  ];
+  issued++;
+  mock.accounts.set(id, { secret, token });
+  const Expiration = new Date(nowMs() + 60 * MINUTE_MS).toISOString();
+  return { AccessKeyId: id, SecretAccessKey: secret, Token: token, SessionToken: token, Expiration };
+}
+
+function respond({ method, url, headers }: http.IncomingMessage, body: string): string | undefined {
+  const form = new URLSearchParams(body);
+  if (form.get('WebIdentityToken') === 'jwt' && form.get('RoleArn') === 'arn:role') {
+    const fields = Object.entries(issue()).map(([name, value]) => `<${name}>${value}</${name}>`);
+    return `<R><AssumeRoleWithWebIdentityResult><Credentials>${fields.join('')}</Credentials></AssumeRoleWithWebIdentityResult></R>`;
+  }
+  if (url === '/task' && headers.authorization === 'jwt') return JSON.stringify(issue());
+  if (url === '/latest/api/token' && method === 'PUT' && headers['x-aws-ec2-metadata-token-ttl-seconds'])
+    return 'session';
+  if (headers['x-aws-ec2-metadata-token'] !== 'session') return undefined;
+  if (url === '/latest/meta-data/iam/security-credentials/') return 'role';
+  return url === '/latest/meta-data/iam/security-credentials/role' ? JSON.stringify(issue()) : undefined;
+}
+
+beforeEach(async () => {
+  [mock, home, issued, failure] = [await S3Mock.start(), fs.mkdtempSync(join(tmpdir(), 'kts-aws-')), 0, undefined];
+  fs.mkdirSync(join(home, '.aws'));
+  fs.writeFileSync(join(home, 'jwt'), 'jwt\n');
+  const server = http.createServer(async (request, response) => {
+    const body = failure?.body ?? respond(request, await text(request));
+    response.writeHead(failure?.status ?? (body === undefined ? 401 : 200), { connection: 'close' }).end(body);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  service = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return async () => {
+    server.close();
+    await mock.close();
+    fs.rmSync(home, { recursive: true });
+  };
+});
+
+const write = (name: string, ...lines: string[]) => fs.writeFileSync(join(home, '.aws', name), lines.join('\n'));
+const open = (env: Record<string, string>, location = {}) =>
+  openStore(
+    { ...mock.location(), credentials: undefined, ...location },
+    { env, homeDirectory: home, clock: { ...nodeClock, nowMs } },
+  );
+const usedId = () => /Credential=([^/]+)/.exec(mock.requests.at(-1)?.headers.authorization ?? '')?.[1];
+
+const ROLES = {
+  'web identity': () => ({
+    AWS_WEB_IDENTITY_TOKEN_FILE: join(home, 'jwt'),
+    AWS_ROLE_ARN: 'arn:role',
+    AWS_ENDPOINT_URL_STS: service,
+  }),
+  container: () => ({
+    AWS_CONTAINER_CREDENTIALS_FULL_URI: `${service}/task`,
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: join(home, 'jwt'),
+  }),
+  instance: () => ({ AWS_EC2_METADATA_SERVICE_ENDPOINT: service }),
+};
+
+it.each(Object.entries(ROLES))('fetches the credentials of the %s once, and refreshes them early', async (_, env) => {
+  const store = open(env());
+  await Promise.all([store.remove('a'), store.remove('b')]);
+  expect([issued, usedId()]).toEqual([1, 'id-1']);
+  mock.clockOffsetMs = 56 * MINUTE_MS;
+  await store.remove('a');
+  expect(usedId()).toBe('id-1');
+  await vi.waitFor(() => store.remove('a').then(() => expect(usedId()).toBe('id-2')), 60_000);
+});
+
+it.each(Object.entries(ROLES))('uses the credentials of the %s until they expire during its outage', async (_, env) => {
+  const store = open(env());
+  await store.remove('a');
+  [failure, mock.clockOffsetMs] = [{ status: 500, body: 'hunter2' }, 56 * MINUTE_MS];
+  await store.remove('a');
+  mock.clockOffsetMs = 60 * MINUTE_MS;
+  expect(await failureOf(store.remove('a'))).toMatch(/^unavailable: cannot get credentials from .*: HTTP status 500$/);
+  failure = undefined;
+  await store.remove('a');
+});
+
+it('replaces credentials that S3 reports as expired', async () => {
+  const store = open(ROLES.container());
+  await store.remove('a');
+  mock.accounts.set('id-1', { secret: 'revoked' });
+  await store.remove('a');
+  expect(usedId()).toBe('id-2');
+});
+
+it('prefers the environment to a profile, and a profile to a role', async () => {
+  write('credentials', '[default]', 'aws_access_key_id = file', 'aws_secret_access_key=a/b#c+ ; a comment');
+  mock.accounts.set('file', { secret: 'a/b#c+' });
+  await open({ ...ROLES.container(), ...mock.env }).remove('a');
+  expect(usedId()).toBe('mock-id');
+  await open(ROLES.container()).remove('a');
+  expect([usedId(), issued]).toEqual(['file', 0]);
+});
+
+it('takes the region, the endpoint and a web identity from a named profile', async () => {
+  write(
+    'config',
+    ...['[default]', 'region = wrong', '[profile  other]', 'region = eu-west-3', 'services = local'],
+    ...['role_arn = arn:role', 'web_identity_token_file = ~/jwt', 's3 =', '  region = nested'],
+    ...['[services local]', 's3 =', `  endpoint_url = ${mock.endpoint}`, 'sts =', `  endpoint_url = ${service}`],
+  );
+  mock.region = 'eu-west-3';
+  // If the profile's endpoints were ignored, the requests would end at this proxy instead of at AWS.
+  await open({ AWS_PROFILE: 'other', HTTPS_PROXY: service }, { endpoint: undefined }).remove('a');
+  expect([mock.requests.length, usedId()]).toEqual([1, 'id-1']);
+});
+
+it.each(['sso_session', 'credential_process', 'role_arn'])('names the unsupported key %s', async (key) => {
+  write('config', '[default]', `${key} = hunter2`);
+  expect(await failureOf(open(ROLES.container()).remove('a'))).toMatch(
+    new RegExp(`^rejected: the AWS profile 'default' uses ${key}, which kts does not support(?!.*hunter2)`),
+  );
+  expect(issued).toBe(0);
+});
+
+it.each<[Record<string, string>, RegExp]>([
+  [{}, /no AWS credentials were found.*set AWS_ACCESS_KEY_ID/],
+  [{ AWS_SECRET_ACCESS_KEY: 'hunter2' }, /lack the access key id/],
+  [{ AWS_ACCESS_KEY_ID: 'mock-id', AWS_SECRET_ACCESS_KEY: 'hunter2' }, /check the credentials from AWS_ACCESS_KEY_ID/],
+  [{ AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b', AWS_SESSION_TOKEN: 'hunter2\nx' }, /invalid character/],
+  [{ AWS_PROFILE: 'typo' }, /profile 'typo' is in neither/],
+  [{ AWS_WEB_IDENTITY_TOKEN_FILE: 'absent' }, /AWS_ROLE_ARN is not/],
+  [{ AWS_CONTAINER_CREDENTIALS_FULL_URI: 'ftp://127.0.0.1/' }, /must use https/],
+  [{ AWS_REGION: 'eu west' }, /invalid AWS region/],
+  [{ AWS_CA_BUNDLE: 'absent.pem' }, /cannot read the CA bundle absent.pem: ENOENT/],
+])('explains the settings %j', async (env, message) => {
+  const found = await failureOf(open(env).remove('a'));
+  expect(found).toMatch(/^rejected: (?!.*hunter2)/);
+  expect(found).toMatch(message);
+});
+
+it('quotes neither a token nor a malformed response', async () => {
+  failure = { status: 400, body: '<E><Error><Code>InvalidIdentityToken</Code><Message>bad jwt</Message></Error></E>' };
+  expect(await failureOf(open(ROLES['web identity']()).remove('a'))).toMatch(
+    /^rejected: .*InvalidIdentityToken bad …$/,
+  );
+  failure = { status: 200, body: '{"SecretAccessKey": hunter2' };
+  expect(await failureOf(open(ROLES.container()).remove('a'))).toMatch(/: the response is not a JSON object$/);
+});
+
+it.each([
+  ['https://b.s3.test', '', true],
+  ['https://b.s3.test', 'other, .s3.test', false],
+  ['https://b.s3.test', '3.test', true],
+  ['https://s3.test:9000', 's3.test:9000', false],
+  ['https://s3.test', '*', false],
+  ['https://localhost', '', false],
+  ['http://s3.test', '', false],
+])("chooses the route to %s with no_proxy='%s'", (url, no_proxy, isProxied) => {
+  const settings = new AwsSettings({ env: { HTTPS_PROXY: 'proxy:3128', no_proxy }, homeDirectory: home }, nodeFiles);
+  expect(settings.proxyFor(new URL(url))).toEqual(isProxied ? { host: 'proxy', port: 3128 } : undefined);
+});
