@@ -112,7 +112,9 @@ export class Seaweed {
     };
     try {
       await send('PUT', '');
-      return (await send('PUT', '/ready', Buffer.alloc(100_000))) && (await send('DELETE', '/ready'));
+      // The first write makes a new server add volumes, which holds up the next one until 15 s after its start.
+      const write = () => send('PUT', '/ready', Buffer.alloc(100_000));
+      return (await write()) && (await write()) && (await send('DELETE', '/ready'));
     } catch {
       return false;
     }
