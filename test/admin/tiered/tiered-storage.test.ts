@@ -2,8 +2,10 @@ import { expect, it, describe as suite } from 'vitest';
 import { describeTieredStorage } from '../../../src/admin/admin-functions.ts';
 import { SnapshotBuilder } from '../../../src/admin/cluster/snapshot.ts';
 import { exact } from '../../../src/admin/completeness/measured.ts';
+import { prepareTarget } from '../../../src/admin/records/copy/target.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/admin/topics/internal-topic.ts';
 import { configWarnings } from '../../../src/admin/warnings/config-warnings.ts';
+import { describeTopics, type TopicDescription } from '../../../src/client/admin/topics.ts';
 import { describe } from '../../../src/commands/topics/describe.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { showDescribed } from '../../../src/commands/topics/show.ts';
@@ -158,6 +160,27 @@ suite('changes', () => {
     expect(protect('default', '--force')).not.toThrow();
     expect(protect('strict')).not.toThrow();
   });
+});
+
+it('creates the target of a copy without tiered storage if its cluster rejects that', async () => {
+  const fake = offloaded();
+  fake.answers.set(
+    'CreateTopics',
+    ({
+      body: {
+        topics: [{ name, configs }],
+      },
+    }) => {
+      const isTiered = JSON.stringify(configs).includes('remote.');
+      return { topics: [{ name, errorCode: isTiered ? ErrorCode.INVALID_CONFIG : 0, errorMessage: null }] };
+    },
+  );
+  const { cluster } = fake.admin;
+  const topic = (await fake.until(describeTopics(cluster, ['t']))).get('t') as TopicDescription;
+  const { created } = await fake.until(
+    prepareTarget({ cluster, topic }, { cluster, name: 'u' }, { validateOnly: true }),
+  );
+  expect(created?.configs).toEqual({ 'cleanup.policy': 'delete', 'retention.bytes': '-1' });
 });
 
 it('never selects the metadata topic for a mirror or a backup', () => {

@@ -43,13 +43,17 @@ export async function prepareTarget(
   const partitions = topic.partitions.length;
   const wanted = topic.partitions[0]?.replicas.length ?? 1;
   const replicationFactor = Math.min(wanted, target.cluster.metadata.brokers.length || wanted);
-  const configs = portableConfigs(await readTopicConfigs(source.cluster, topic.name));
-  const results = await createTopics(
-    target.cluster,
-    [{ name: target.name, partitions, replicationFactor, configs }],
-    options,
-  );
-  const error = results.get(target.name);
+  let configs = portableConfigs(await readTopicConfigs(source.cluster, topic.name));
+  const create = async () =>
+    (await createTopics(target.cluster, [{ name: target.name, partitions, replicationFactor, configs }], options)).get(
+      target.name,
+    );
+  let error = await create();
+  // The target cluster may have no tiered storage.
+  if (error?.errorName === 'INVALID_CONFIG' && configs['remote.storage.enable'] === 'true') {
+    configs = Object.fromEntries(Object.entries(configs).filter(([key]) => !/^(?:remote|local)\./.test(key)));
+    error = await create();
+  }
   if (error) throw error;
   return { partitions, created: { replicationFactor, configs } };
 }
