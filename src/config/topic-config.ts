@@ -40,8 +40,8 @@ export interface TopicConfig {
   readonly compressionLz4Level: number;
   readonly compressionZstdLevel: number;
   /**
-   * Whether the topic's records may be in remote storage, even if this node has no store. As in Kafka, internal and
-   * compacted topics are never tiered.
+   * Whether the topic's records may be in remote storage, even if this node has no store. As in Kafka, internal
+   * topics are never tiered.
    */
   readonly isTiered: boolean;
   /** -1 means unlimited. The config's -2 is resolved to `retentionMs`. */
@@ -169,7 +169,9 @@ export function topicConfig(
   const number = (name: NamesOf<TopicValues, number>): number => bounded(read(name));
   const policies = read('cleanup.policy');
   // The active segment is never compacted, so it must roll within max.compaction.lag.ms.
-  const isCompacted = policies.includes('compact');
+  const usesStore = isTiered(overrides) && !NEVER_TIERED.has(topic);
+  // Only a changed broker default can give a tiered topic this policy. That must not discard its remote records.
+  const isCompacted = policies.includes('compact') && !usesStore;
   const retentionMs = Math.max(number('retention.ms'), -1);
   const retentionBytes = number('retention.bytes');
   const localOr = (local: number, total: number): number => (local === -2 ? total : local);
@@ -201,7 +203,7 @@ export function topicConfig(
     compressionGzipLevel: number('compression.gzip.level'),
     compressionLz4Level: number('compression.lz4.level'),
     compressionZstdLevel: number('compression.zstd.level'),
-    isTiered: isTiered(overrides) && !isCompacted && !NEVER_TIERED.has(topic),
+    isTiered: usesStore,
     localRetentionMs: localOr(number('local.retention.ms'), retentionMs),
     localRetentionBytes: localOr(number('local.retention.bytes'), retentionBytes),
     remoteCopyDisabled: read('remote.log.copy.disable'),

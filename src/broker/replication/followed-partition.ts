@@ -16,6 +16,7 @@ export class FollowedPartition {
   /** The last requested offset. A response to any other request is stale. */
   requestedOffset = -1;
   requestedEpoch = -1;
+  requestCount = 0;
   /** The log start offset last reported to the leader. */
   reportedLogStart = -1;
   /** The lag behind the leader's high watermark at the last response, or null before the first response. */
@@ -52,6 +53,7 @@ export class FollowedPartition {
   /** Returns the partition's part of a fetch request, and remembers it. */
   nextRequest(maxBytes: number): PartitionRequest {
     const { log } = this;
+    this.requestCount++;
     this.requestedOffset = contiguousEnd(log);
     this.requestedEpoch = this.leaderEpoch;
     this.reportedLogStart = log.logStartOffset;

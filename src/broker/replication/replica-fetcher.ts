@@ -307,7 +307,13 @@ export class ReplicaFetcher {
   async #restore(followed: FollowedPartition, tier: RemoteTier): Promise<void> {
     const { partition, leaderEpoch } = followed;
     this.#session.drop(followed);
-    const isCurrent = () => this.#followed.get(partition) === followed && followed.leaderEpoch === leaderEpoch;
+    // The partition may rejoin the session meanwhile. Only the restore for its latest fetch may empty the log.
+    const { requestCount } = followed;
+    const isCurrent = () =>
+      this.#followed.get(partition) === followed &&
+      followed.leaderEpoch === leaderEpoch &&
+      followed.requestCount === requestCount &&
+      this.#session.find(sessionKey(followed.topicId, followed.id)) === undefined;
     const restart = (start: RemoteStart): void => {
       this.#options.unwritten.add(followed.log);
       followed.log.restartAfterRemote(start);

@@ -3,16 +3,16 @@ import type { Logger } from '../../base/logger.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import type { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
-import type { ReplicationQuota } from '../replication/replication-quota.ts';
 import type { BrokerServices } from '../services.ts';
 import type { Problems } from './problems.ts';
 import type { RemoteMetadata } from './remote-metadata.ts';
 import type { TieredSettings } from './settings.ts';
+import type { Throttle } from './throttle.ts';
 import type { Turns } from './turns.ts';
 
 export type TieredServices = Pick<
   BrokerServices,
-  'nodeId' | 'config' | 'runtime' | 'logger' | 'replicas' | 'controller' | 'image'
+  'nodeId' | 'config' | 'runtime' | 'logger' | 'replicas' | 'logs' | 'controller' | 'image'
 >;
 
 export interface TieredContext {
@@ -26,10 +26,9 @@ export interface TieredContext {
   readonly problems: Problems;
   readonly copies: Turns;
   readonly deletions: Turns;
-  readonly copyQuota: ReplicationQuota;
-  readonly fetchQuota: ReplicationQuota;
+  readonly copyQuota: Throttle;
+  readonly fetchQuota: Throttle;
+  /** Writes a log directory's checkpoints. Concurrent callers share one pass over its logs. */
+  checkpoint(directory: string): Promise<void>;
   isStopped(): boolean;
 }
-
-/** How long throttled work waits before it checks its quota again. */
-export const THROTTLED_MS = 50;

@@ -34,7 +34,9 @@ export async function findRemoteStart(tiered: TieredLog): Promise<RemoteStart | 
   await context.metadata.sync(owner);
   const offset = Math.max(localStartOffset - 1, lastTiered);
   let failure: unknown = new ClusterError(ErrorCode.OFFSET_NOT_AVAILABLE, `no remote segment has offset ${offset}`);
-  for (const segment of [...tiered.segments.containing(offset)]) {
+  // After an unclean election, or if an object is lost, only the copy of the leader's first local segment may serve.
+  const candidates = new Set([offset, localStartOffset].flatMap((one) => [...tiered.segments.containing(one)]));
+  for (const segment of candidates) {
     // The segment is part of the leader's log if its last record is.
     const epoch = epochAt(segment, segment.endOffset);
     const end = await leaderEndOfEpoch(context, led, epoch);

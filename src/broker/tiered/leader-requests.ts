@@ -12,9 +12,12 @@ import type { Partition } from '../partition/partition.ts';
 import type { TieredContext } from './context.ts';
 import { ClusterError } from './problems.ts';
 
+export const LATEST = -1n;
 export const EARLIEST = -2n;
 export const EARLIEST_LOCAL = -4n;
 export const LATEST_TIERED = -5n;
+
+const CONSUMER = -1;
 
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 const END_OF_EPOCH = { api: api(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse), oldestVersion: 3 };
@@ -22,10 +25,11 @@ const END_OF_EPOCH = { api: api(offsetForLeaderEpochRequest, offsetForLeaderEpoc
 type Sender = Pick<TieredContext, 'services' | 'requests'>;
 export type LedPartition = Pick<Partition, 'topic' | 'id' | 'leader' | 'leaderEpoch'>;
 
+/** LATEST asks for the high watermark, and fails while that of a new leader is stale. */
 export async function listLeaderOffset(sender: Sender, partition: LedPartition, timestamp: bigint): Promise<number> {
   const { topic, id, leader, leaderEpoch } = partition;
   const topics = [{ name: topic, partitions: [{ partitionIndex: id, currentLeaderEpoch: leaderEpoch, timestamp }] }];
-  const request = { replicaId: sender.services.nodeId, isolationLevel: 0, topics };
+  const request = { replicaId: timestamp === LATEST ? CONSUMER : sender.services.nodeId, isolationLevel: 0, topics };
   const version = { api: LIST_OFFSETS, oldestVersion: timestamp === LATEST_TIERED ? 9 : 8 };
   const sent = sender.requests.send(leader, version, request).then(({ topics }) => topics[0]?.partitions[0]);
   return (await resultOf(leader, sent)).offset;

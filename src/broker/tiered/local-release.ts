@@ -56,5 +56,7 @@ async function release(tiered: TieredLog, log: UnifiedLog, start: number, end: n
       ? files.replaceFile(path, log.snapshotBefore(segment))
       : syncFile(files, path));
   }
+  // With an older recovery point, recovery would take the deleted segments for lost ones.
+  await tiered.context.checkpoint(log.directory);
   if (isCurrent()) log.offloadedEnd = Math.min(end, tiered.copiedEnd(end));
 }

@@ -14,13 +14,13 @@ import type { Partition } from '../partition/partition.ts';
 import { produceInternally } from '../produce/internal-produce.ts';
 import { createTopics } from '../topics/create-topics.ts';
 import type { TieredContext } from './context.ts';
-import { EARLIEST, listLeaderOffset } from './leader-requests.ts';
+import { EARLIEST, LATEST, listLeaderOffset } from './leader-requests.ts';
 import { ClusterError } from './problems.ts';
 
 const FETCH = { api: api(fetchRequest, fetchResponse), oldestVersion: 13 };
 const READ_BYTES = 256 * 1024;
 /** Kafka's defaults, which kts lowers for a smaller cluster. */
-const REPLICATION_FACTOR = 3;
+export const REPLICATION_FACTOR = 3;
 const MIN_INSYNC_REPLICAS = 2;
 const CREATION_CHECK_MS = 20;
 const CREATION_CHECKS = 100;
@@ -34,6 +34,8 @@ type Options = Pick<TieredContext, 'services' | 'settings' | 'requests'>;
 
 export class MetadataTopic {
   readonly #options: Options;
+  /** By partition, the leader epoch in which the high watermark was last found to be current. */
+  readonly #settledEpochs = new Map<string, number>();
   #creation: Promise<TopicImage> | null = null;
 
   constructor(options: Options) {
@@ -52,6 +54,11 @@ export class MetadataTopic {
       this.#creation = null;
     });
     return this.#creation;
+  }
+
+  /** The number of replicas of its partitions, or null if the topic does not exist. */
+  get replicationFactor(): number | null {
+    return this.image?.partitions[0]?.replicas.length ?? null;
   }
 
   /** Resolves to the batch's base offset once it is committed. */
@@ -100,13 +107,17 @@ export class MetadataTopic {
     const { leader = -1, leaderEpoch = -1 } = partitions[index] ?? {};
     if (leader < 0) throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, 'it has no leader');
     if (leader === services.nodeId) return readHere(services.replicas.get(NAME, index), offset);
+    const target = { topic: NAME, id: index, leader, leaderEpoch };
+    if (this.#settledEpochs.get(`${id}:${index}`) !== leaderEpoch) {
+      await listLeaderOffset(this.#options, target, LATEST);
+      this.#settledEpochs.set(`${id}:${index}`, leaderEpoch);
+    }
     const wanted = { partition: index, currentLeaderEpoch: leaderEpoch, fetchOffset: offset };
     const topics = [{ topicId: id, partitions: [{ ...wanted, partitionMaxBytes: READ_BYTES }] }];
     const response = await requests.send(leader, FETCH, { maxWaitMs: 0, minBytes: 0, maxBytes: READ_BYTES, topics });
     const data = response.responses[0]?.partitions[0];
     const errorCode = data?.errorCode ?? (response.errorCode || ErrorCode.UNKNOWN_SERVER_ERROR);
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      const target = { topic: NAME, id: index, leader, leaderEpoch };
       return { logStartOffset: await listLeaderOffset(this.#options, target, EARLIEST) };
     }
     if (data === undefined || errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorName(errorCode));

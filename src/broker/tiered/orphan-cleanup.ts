@@ -56,12 +56,14 @@ export class OrphanCleanup {
       .map(({ owner, unsettled, finished }) => ({ owner, segments: [...unsettled, ...finished] }));
     let caughtUp: Promise<void> | undefined;
     for (const { owner, segments } of orphans) {
-      await problems.attempt('delete', `${owner.topic}-${owner.partition}`, async () => {
-        caughtUp ??= this.#catchUp();
+      const isWanted = async (): Promise<boolean> => {
+        // A deletion is final, but a topic can be enabled again under another leader.
+        caughtUp = this.#isDeleted(owner) ? (caughtUp ?? this.#catchUp()) : this.#catchUp();
         await caughtUp;
-
-        await deleteSegments(this.#context, segments, () => this.#isDeleted(owner) || this.#leadsDisabled(owner));
-      });
+        return this.#isDeleted(owner) || this.#leadsDisabled(owner);
+      };
+      const name = `${owner.topic}-${owner.partition}`;
+      await problems.attempt('delete', name, () => deleteSegments(this.#context, segments, isWanted));
     }
   }
 

@@ -17,7 +17,6 @@ import { removeObjects } from '../../storage/remote/segment-objects.ts';
 import { SegmentUpload } from '../../storage/remote/segment-upload.ts';
 import type { LogSegment } from '../../storage/segment/log-segment.ts';
 import { floorSegment } from '../../storage/segment/segment-read.ts';
-import { THROTTLED_MS } from './context.ts';
 import type { TieredLog } from './tiered-log.ts';
 
 export class SegmentCopier {
@@ -108,7 +107,7 @@ export class SegmentCopier {
     const { context, partition } = this.#tiered;
     const { services, store, settings, copyQuota } = context;
     const admit = async (bytes: number): Promise<void> => {
-      while (isCurrent() && copyQuota.isExceeded) await pause(services.runtime, THROTTLED_MS, { unref: true });
+      for (let wait = copyQuota.wait(); wait !== null && isCurrent(); wait = copyQuota.wait()) await wait;
       if (!isCurrent()) throw new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the upload is no longer needed');
       copyQuota.record(bytes);
     };

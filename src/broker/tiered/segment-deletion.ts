@@ -11,10 +11,10 @@ const SEGMENTS_PER_STEP = 64;
 export async function deleteSegments(
   context: TieredContext,
   segments: readonly RemoteSegment[],
-  isWanted: () => boolean,
+  isWanted: () => boolean | Promise<boolean>,
 ): Promise<void> {
   const { metadata, store, deletions, services, logger } = context;
-  for (let from = 0; from < segments.length && isWanted(); from += SEGMENTS_PER_STEP) {
+  for (let from = 0; from < segments.length && (await isWanted()); from += SEGMENTS_PER_STEP) {
     const step = segments
       .slice(from, from + SEGMENTS_PER_STEP)
       .filter(({ state }) => state !== SegmentState.DELETE_FINISHED);

@@ -3,7 +3,6 @@ import { causeText } from '../../base/logger.ts';
 import { ObjectStoreError } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { pause } from '../../runtime/scheduling/deadline.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { FetchSlice } from '../../storage/log/fetch-slice.ts';
 import { GroupCommit } from '../../storage/log/group-commit.ts';
@@ -16,8 +15,8 @@ import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../storage/remote/remote-timestamps.ts';
 import { isMissingOrCorrupt } from '../../storage/remote/segment-objects.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
+import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { RestoredFollower } from '../partition/remote-tier.ts';
-import { THROTTLED_MS } from './context.ts';
 import { findRemoteStart } from './follower-restore.ts';
 import { releaseLocalSegments } from './local-release.ts';
 import { advanceLogStart, restoreEpochs, settleLogStart } from './log-start.ts';
@@ -37,6 +36,7 @@ export class TieredPartition extends TieredLog {
   /** The outcome of the last refresh that a read has asked for. */
   #readRefresh: Promise<void> | { readonly atMs: number; readonly error: unknown } | null = null;
   readonly #running = new Set<Task>();
+  readonly #awaited = new WeakSet<Promise<void>>();
 
   /** Starts the periodic tasks. Each may outlast the interval, and none waits for another. */
   async maintain(): Promise<void> {
@@ -52,9 +52,10 @@ export class TieredPartition extends TieredLog {
   }
 
   read(offset: number, maxBytes: number, options: ReadOptions): Attempt<FetchSlice> {
-    const { fetchQuota, services, problems } = this.context;
+    const { fetchQuota, problems } = this.context;
     const { metrics, name } = this.partition;
-    if (fetchQuota.isExceeded) return pause(services.runtime, THROTTLED_MS, { unref: true });
+    const throttled = fetchQuota.wait();
+    if (throttled !== null) return throttled;
     let slice: Attempt<FetchSlice>;
     try {
       slice = this.#remote.read(offset, maxBytes, options);
@@ -67,6 +68,13 @@ export class TieredPartition extends TieredLog {
     fetchQuota.record(slice.sizeInBytes);
     problems.succeeded('read', name);
     return slice;
+  }
+
+  /** Wakes the partition's fetches once, however many of them wait for this load. */
+  wakeAfter(load: Promise<void>): void {
+    if (this.#awaited.has(load)) return;
+    this.#awaited.add(load);
+    void load.then(() => wakeAll(this.partition));
   }
 
   async findOffset(timestamp: number | null): Promise<TimestampedOffset | null> {

@@ -1,24 +1,25 @@
 /** A broker's tiered storage (KIP-405; Kafka's RemoteLogManager): the shared parts, and the timer of the periodic work. */
 import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
+import { REMOTE_LOG_METADATA_TOPIC } from '../../protocol/records/remote-log-events.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { type FetchSlice, LOADING_SLICE } from '../../storage/log/fetch-slice.ts';
+import { GroupCommit } from '../../storage/log/group-commit.ts';
 import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import { whenLoaded } from '../../storage/remote/load-cache.ts';
 import { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { BrokerRequests, type BrokerRequestsOptions } from '../broker-requests.ts';
-import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
-import { ReplicationQuota } from '../replication/replication-quota.ts';
 import type { TieredContext, TieredServices } from './context.ts';
-import { MetadataTopic } from './metadata-topic.ts';
+import { MetadataTopic, REPLICATION_FACTOR } from './metadata-topic.ts';
 import { type AllocateProducerIds, OrphanCleanup } from './orphan-cleanup.ts';
 import { Problems } from './problems.ts';
 import { RemoteMetadata } from './remote-metadata.ts';
 import type { TieredSettings } from './settings.ts';
+import { Throttle } from './throttle.ts';
 import { TieredPartition } from './tiered-partition.ts';
 import { Turns } from './turns.ts';
 
@@ -43,6 +44,9 @@ export class TieredStorage implements RemoteTier {
   readonly #requests: BrokerRequests;
   readonly #orphans: OrphanCleanup;
   readonly #partitions = new Map<Partition, TieredPartition>();
+  readonly #checkpoints = new Map<string, GroupCommit>();
+  readonly #metadataTopic: MetadataTopic;
+  #hasWarnedOfReplicas = false;
   #timer: TimerHandle | null = null;
   #needsCheck = true;
   #isStopped = false;
@@ -60,6 +64,7 @@ export class TieredStorage implements RemoteTier {
     const isStopped = (): boolean => this.#isStopped;
     this.#options = options;
     this.#requests = requests;
+    this.#metadataTopic = new MetadataTopic({ services, settings, requests });
     this.context = {
       services,
       settings,
@@ -67,13 +72,14 @@ export class TieredStorage implements RemoteTier {
       store,
       requests,
       isStopped,
+      checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
-      metadata: new RemoteMetadata(services, new MetadataTopic({ services, settings, requests })),
+      metadata: new RemoteMetadata(services, this.#metadataTopic),
       problems: new Problems({ clock: runtime.clock, logger, isStopped, onBug }),
       copies: new Turns(() => services.config['remote.log.manager.copier.thread.pool.size']),
       deletions: new Turns(() => services.config['remote.log.manager.expiration.thread.pool.size']),
-      copyQuota: quotaOf(services, 'copy'),
-      fetchQuota: quotaOf(services, 'fetch'),
+      copyQuota: new Throttle(services, 'copy'),
+      fetchQuota: new Throttle(services, 'fetch'),
     };
     this.#orphans = new OrphanCleanup(this.context, options.allocateProducerIds);
   }
@@ -95,9 +101,10 @@ export class TieredStorage implements RemoteTier {
   }
 
   read(partition: Partition, offset: number, maxBytes: number, options: ReadOptions): FetchSlice {
-    const slice = this.#tiered(partition).read(offset, maxBytes, options);
+    const tiered = this.#tiered(partition);
+    const slice = tiered.read(offset, maxBytes, options);
     if (!(slice instanceof Promise)) return slice;
-    void slice.then(() => wakeAll(partition));
+    tiered.wakeAfter(slice);
     return LOADING_SLICE;
   }
 
@@ -144,6 +151,7 @@ export class TieredStorage implements RemoteTier {
     if (this.#needsCheck) void this.#check();
     files.chunks.sweep();
     problems.sweep();
+    this.#warnOfFewReplicas();
     for (const [partition, tiered] of this.#partitions) {
       if (tiered.isActive) continue;
       this.#partitions.delete(partition);
@@ -157,32 +165,29 @@ export class TieredStorage implements RemoteTier {
     if (!this.#isStopped) this.#orphans.run().catch(onBug);
   }
 
+  #checkpoint(directory: string): Promise<void> {
+    const { tasks } = this.context.services.logs;
+    const writes =
+      this.#checkpoints.get(directory) ?? new GroupCommit(async () => void (await tasks.checkpointOffsets(directory)));
+    this.#checkpoints.set(directory, writes);
+    return writes.run();
+  }
+
+  /** The topic gets fewer replicas than usual if it is created in a small cluster. */
+  #warnOfFewReplicas(): void {
+    const replicas = this.#metadataTopic.replicationFactor;
+    if (replicas === null || replicas >= REPLICATION_FACTOR || this.#hasWarnedOfReplicas) return;
+    const exposed = this.led().find(({ partition }) => partition.isr.length > replicas);
+    if (exposed === undefined) return;
+    this.#hasWarnedOfReplicas = true;
+    this.context.logger.warn(
+      `${exposed.partition.name} has more replicas than ${REMOTE_LOG_METADATA_TOPIC}, which has ${replicas}. Remote records are unreadable without that topic; add replicas with kts reassign-partitions`,
+    );
+  }
+
   async #check(): Promise<void> {
     const { problems, store } = this.context;
     this.#needsCheck = false;
     this.#needsCheck = !(await problems.attempt('check', `the remote store ${store.location}`, this.#options.check));
   }
-}
-
-const QUOTA_KEYS = {
-  copy: {
-    rate: 'remote.log.manager.copy.max.bytes.per.second',
-    windows: 'remote.log.manager.copy.quota.window.num',
-    windowSeconds: 'remote.log.manager.copy.quota.window.size.seconds',
-  },
-  fetch: {
-    rate: 'remote.log.manager.fetch.max.bytes.per.second',
-    windows: 'remote.log.manager.fetch.quota.window.num',
-    windowSeconds: 'remote.log.manager.fetch.quota.window.size.seconds',
-  },
-} as const;
-
-function quotaOf(services: TieredServices, kind: keyof typeof QUOTA_KEYS): ReplicationQuota {
-  const keys = QUOTA_KEYS[kind];
-  return new ReplicationQuota({
-    clock: services.runtime.clock,
-    limit: () => services.config[keys.rate],
-    windows: services.config[keys.windows],
-    windowMs: services.config[keys.windowSeconds] * 1000,
-  });
 }

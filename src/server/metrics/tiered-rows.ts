@@ -10,7 +10,7 @@ export interface TieredBroker extends BrokerParts {
   readonly tiered: TieredStorage;
 }
 
-const { gauge } = metricsOf<TieredBroker>();
+const { counter, gauge } = metricsOf<TieredBroker>();
 
 const ofLed = (name: string, help: string, read: (partition: TieredPartition) => number): Metric<TieredBroker> =>
   gauge(
@@ -50,6 +50,14 @@ export const TIERED_ROWS: readonly Metric<TieredBroker>[] = [
     'kts_remote_read_cache_bytes',
     'Memory that holds chunks of remote segments.',
     ({ tiered }) => tiered.context.files.chunks.sizeInBytes,
+  ),
+  counter(
+    'kts_remote_storage_throttled_seconds_total{task}',
+    'Time for which the quota has held back the task copy or read.',
+    ({ tiered }) => [
+      [tiered.context.copyQuota.throttledMs / 1000, 'copy'],
+      [tiered.context.fetchQuota.throttledMs / 1000, 'read'],
+    ],
   ),
   perTopic('RemoteCopyRequestsPerSec', 'Attempts to upload a segment', 'remoteCopyRequests'),
   perTopic('RemoteCopyBytesPerSec', 'Bytes of segments copied to remote storage', 'remoteCopyBytes'),

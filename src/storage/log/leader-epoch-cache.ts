@@ -63,11 +63,14 @@ export class LeaderEpochCache {
 
   /** The epoch of the record at `offset`, or -1. */
   epochFor(offset: number): number {
-    for (let i = this.#entries.length - 1; i >= 0; i--) {
-      const entry = this.#entries[i] as EpochEntry;
-      if (entry.startOffset <= offset) return entry.epoch;
+    let low = 0;
+    let high = this.#entries.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#entries[middle] as EpochEntry).startOffset <= offset) low = middle + 1;
+      else high = middle;
     }
-    return UNDEFINED_EPOCH;
+    return this.#entries[low - 1]?.epoch ?? UNDEFINED_EPOCH;
   }
 
   /** Removes the epochs that start at or after `endOffset`, the new end of the log. */

@@ -39,6 +39,8 @@ export class LogHealth {
 
   /** Throws if the remaining disk space is reserved for metadata. */
   admit(bytes: number): void {
+    // A disk that has filled up during an outage of the store can be freed only by recording uploads.
+    if (this.#name.startsWith('__remote_log_metadata-')) return;
     try {
       this.#context.space?.admit(bytes);
     } catch (error) {

@@ -14,7 +14,7 @@ import {
   nextOffsetAt,
 } from '../../protocol/batch/batch.ts';
 import { CHUNK_BYTES, type ChunkCache, type RemoteObject } from './chunk-cache.ts';
-import type { Attempt } from './load-cache.ts';
+import { type Attempt, whenLoaded } from './load-cache.ts';
 import type { RemoteSegment } from './remote-segments.ts';
 import { corruptObject } from './segment-objects.ts';
 
@@ -51,6 +51,21 @@ export function readBatches(store: ObjectStore, cache: ChunkCache, request: Batc
   return new BatchWalk(store, cache, request).read();
 }
 
+/** Walks from `from` to the batch that contains `offset`, or to the next one, with a few chunks in memory at a time. */
+export async function seekBatch(
+  store: ObjectStore,
+  cache: ChunkCache,
+  request: Pick<BatchRequest, 'segment' | 'object' | 'from' | 'startOffset'>,
+): Promise<BatchPosition> {
+  const limits = { maxOffset: Number.POSITIVE_INFINITY, maxBytes: 0, minOneBatch: false };
+  for (let { from } = request; ; ) {
+    const step = { ...request, ...limits, from };
+    const { start } = await whenLoaded(() => new BatchWalk(store, cache, step).read(CHUNK_BYTES));
+    if (start.position - from.position < CHUNK_BYTES) return start;
+    from = start;
+  }
+}
+
 class BatchWalk {
   readonly #store: ObjectStore;
   readonly #cache: ChunkCache;
@@ -71,12 +86,12 @@ class BatchWalk {
     this.#offset = request.from.offset;
   }
 
-  read(): Attempt<RemoteBatches> {
+  read(maxSkippedBytes = Number.POSITIVE_INFINITY): Attempt<RemoteBatches> {
     const { object, from, startOffset, maxOffset, maxBytes, minOneBatch } = this.#request;
     let start = from;
     let hasTransactions = false;
     let isAtLimit = false;
-    while (this.#position < object.size) {
+    while (this.#position < object.size && start.position - from.position < maxSkippedBytes) {
       const isFirst = this.#sizeInBytes === 0;
       const header = this.#header();
       if (header instanceof Promise) return header;

@@ -1,13 +1,14 @@
 /** Cached access to the manifests, indexes and records of a node's remote segments. */
-import type { ObjectStore } from '../../object-store/object-store.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import { int32At, int64At } from '../../protocol/batch/batch.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { OFFSET_INDEX_ENTRY_BYTES } from '../segment/offset-index.ts';
 import { TIME_INDEX_ENTRY_BYTES } from '../segment/time-index.ts';
 import { decodeTransactionIndex, type IndexedTransaction } from '../segment/transaction-index.ts';
 import { ChunkCache, type RemoteObject } from './chunk-cache.ts';
 import { type Attempt, LoadCache, whenLoaded } from './load-cache.ts';
-import type { BatchPosition } from './remote-batches.ts';
+import { type BatchPosition, seekBatch } from './remote-batches.ts';
 import type { RemoteSegment } from './remote-segments.ts';
 import {
   corruptObject,
@@ -21,6 +22,7 @@ import {
 } from './segment-objects.ts';
 
 const MAX_MANIFESTS = 8192;
+const MAX_POSITIONS = 8192;
 /** About 100 bytes each. */
 const MAX_ABORTED_TRANSACTIONS = 100_000;
 
@@ -31,15 +33,24 @@ export function logObject(segment: RemoteSegment): RemoteObject {
   return { key: objectKey(segment, LOG_OBJECT), size: segment.sizeInBytes };
 }
 
+function startOf({ startOffset }: RemoteSegment): BatchPosition {
+  return { position: 0, offset: startOffset };
+}
+
 export class RemoteFiles {
   readonly store: ObjectStore;
   readonly chunks: ChunkCache;
   /** The aborted transactions with records in a segment. */
   readonly aborts: LoadCache<readonly RemoteAbort[]>;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #manifests: LoadCache<Manifest>;
+  /** A reader that waits for its records must not need the index again, which they may have evicted. */
+  readonly #positions: LoadCache<BatchPosition>;
 
   constructor(store: ObjectStore, runtime: Pick<Runtime, 'clock' | 'timers'>, cacheBytes: number) {
     this.store = store;
+    this.runtime = runtime;
+    this.#positions = new LoadCache(runtime.clock, MAX_POSITIONS);
     this.chunks = new ChunkCache(store, runtime, cacheBytes);
     this.aborts = new LoadCache(runtime.clock, MAX_ABORTED_TRANSACTIONS, ({ length }) => length + 10);
     this.#manifests = new LoadCache(runtime.clock, MAX_MANIFESTS);
@@ -49,16 +60,41 @@ export class RemoteFiles {
     return this.#manifests.get(segment.id, () => readManifest(this.store, segment));
   }
 
-  /** Returns the position from which to search for the batch that contains `offset`. */
-  positionBefore(segment: RemoteSegment, offset: number): Attempt<BatchPosition> {
-    const start = { position: 0, offset: segment.startOffset };
-    if (offset <= segment.startOffset) return start;
+  /** Returns the position of the batch that contains `offset`, or of the next one. */
+  positionOf(segment: RemoteSegment, offset: number): Attempt<BatchPosition> {
+    if (offset <= segment.startOffset) return startOf(segment);
+    return this.#positions.get(`${segment.id}:${offset}`, () => this.#seek(segment, offset));
+  }
+
+  /** An index has no checksum. If it is corrupt, the records can still be found from the segment's start. */
+  async #seek(segment: RemoteSegment, startOffset: number): Promise<BatchPosition> {
+    const seekFrom = (from: BatchPosition): Promise<BatchPosition> =>
+      seekBatch(this.store, this.chunks, { segment, object: logObject(segment), from, startOffset });
+    try {
+      return await seekFrom(await whenLoaded(() => this.#indexedPosition(segment, startOffset)));
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.failure !== 'corrupt') throw error;
+      return seekFrom(startOf(segment));
+    }
+  }
+
+  #indexedPosition(segment: RemoteSegment, offset: number): Attempt<BatchPosition> {
     const isBefore = (bytes: Buffer, at: number): boolean => segment.startOffset + int32At(bytes, at) <= offset;
     const entry = this.#lastEntry(segment, 'offset', isBefore);
     if (entry instanceof Promise) return entry;
     const position = entry === null ? 0 : int32At(entry, 4);
-    if (position >= 0 && position < segment.sizeInBytes) return position === 0 ? start : { position, offset: -1 };
-    throw this.#corruptIndex(segment, 'offset');
+    if (position < 0 || position >= segment.sizeInBytes) throw this.#corruptIndex(segment, 'offset');
+    return position === 0 ? startOf(segment) : { position, offset: -1 };
+  }
+
+  /** Returns the first offset of the oldest transaction that is open at the segment's end, or else the offset after it. */
+  async stableOffset(segment: RemoteSegment): Promise<number> {
+    const { indexes } = await whenLoaded(() => this.manifest(segment));
+    const bytes = await readIndex(this.store, segment, indexes.producerSnapshot);
+    return decodeProducerSnapshot(bytes, objectKey(segment, INDEXES_OBJECT)).reduce(
+      (stable, { currentTxnFirstOffset: first }) => (first >= 0 ? Math.min(stable, first) : stable),
+      segment.endOffset + 1,
+    );
   }
 
   /** Returns an offset before which the segment has no record with a timestamp of at least `timestamp`. */

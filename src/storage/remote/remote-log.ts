@@ -4,6 +4,7 @@
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import { EMPTY_SLICE, type FetchSlice } from '../log/fetch-slice.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { ReadOptions } from '../segment/segment-read.ts';
@@ -19,6 +20,8 @@ import { isMissingOrCorrupt } from './segment-objects.ts';
 const MAX_CURSORS = 64;
 /** Bounds the read-ahead if segments are tiny. */
 const MAX_SEGMENTS_AHEAD = 16;
+/** A search for aborted transactions reads the producer snapshot of one in this many segments. */
+const SEGMENTS_PER_SNAPSHOT = 8;
 
 /** The last read of one reader. */
 interface Cursor {
@@ -97,7 +100,7 @@ export class RemoteLog {
     const { segment, startOffset } = request;
     const manifest = files.manifest(segment);
     if (manifest instanceof Promise) return manifest;
-    const from = positionOf(cursor, segment, startOffset) ?? files.positionBefore(segment, startOffset);
+    const from = resumeAt(cursor, segment, startOffset) ?? files.positionOf(segment, startOffset);
     if (from instanceof Promise) return from;
     return readBatches(files.store, files.chunks, { ...request, object: logObject(segment), from });
   }
@@ -173,8 +176,10 @@ export class RemoteLog {
   /** A transaction is indexed in the segment with its marker, which may be a later one, or a local one. */
   async #findAborts(startOffset: number, upToOffset: number): Promise<RemoteAbort[]> {
     const found: RemoteAbort[] = [];
+    const slicer = new TimeSlicer(this.files.runtime);
     let offset = startOffset;
-    for (;;) {
+    for (let count = 1; ; count++) {
+      if (slicer.shouldYield) await slicer.next();
       offset = Math.max(offset, this.log.logStartOffset);
       if (offset >= this.log.localStartOffset) break;
       const { segment, endOffset } = this.segmentAt(offset);
@@ -183,6 +188,11 @@ export class RemoteLog {
         if (abort.firstOffset < upToOffset) found.push(abort);
         if (abort.lastStableOffset >= upToOffset) return found;
       }
+      // Without a later abort, only a snapshot shows that the transactions have ended. If it fails, the search continues.
+      if (count % SEGMENTS_PER_SNAPSHOT === 0 && endOffset > segment.endOffset) {
+        segment.stableOffset ??= await this.files.stableOffset(segment).catch(() => undefined);
+      }
+      if (endOffset > segment.endOffset && (segment.stableOffset ?? -1) >= upToOffset) return found;
       offset = endOffset;
     }
     const local = this.log.abortedTransactions(offset, upToOffset);
@@ -190,7 +200,7 @@ export class RemoteLog {
   }
 }
 
-function positionOf(cursor: Cursor | undefined, segment: RemoteSegment, offset: number): BatchPosition | undefined {
+function resumeAt(cursor: Cursor | undefined, segment: RemoteSegment, offset: number): BatchPosition | undefined {
   if (cursor?.segment !== segment) return undefined;
   return cursor.end.offset === offset ? cursor.end : cursor.start;
 }

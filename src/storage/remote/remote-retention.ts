@@ -42,12 +42,25 @@ function totalBytes(log: TieredLog, remote: RemoteSegments): number {
   return log.segments.reduce((sum, { baseOffset, size }) => (baseOffset >= copiedEnd ? sum + size : sum), bytes);
 }
 
+/** An upper bound for `totalBytes`, which takes milliseconds for a long log. */
+function maxTotalBytes(log: TieredLog, remote: RemoteSegments): number {
+  const copiedEnd = remote.copiedEnd(log.localStartOffset, log.leaderEpochCache);
+  const isUncopied = (i: number): boolean => (log.segments[i + 1]?.baseOffset ?? Number.POSITIVE_INFINITY) > copiedEnd;
+  return log.segments.reduce((sum, { size }, i) => (isUncopied(i) ? sum + size : sum), remote.sizeInBytes);
+}
+
+function firstBytes(log: TieredLog, remote: RemoteSegments): number {
+  const [first] = countedSegments(log, remote);
+  return first?.bytes ?? 0;
+}
+
 /** Returns the log start offset that `retention.ms` and `retention.bytes` call for. */
 export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: number): number {
   const { retentionMs, retentionBytes, cleanupPolicy } = log.config;
   let start = log.logStartOffset;
   if (!cleanupPolicy.delete || (retentionMs < 0 && retentionBytes < 0)) return start;
-  let excess = retentionBytes < 0 ? -1 : totalBytes(log, remote) - retentionBytes;
+  const mayExceed = retentionBytes >= 0 && maxTotalBytes(log, remote) - retentionBytes >= firstBytes(log, remote);
+  let excess = mayExceed ? totalBytes(log, remote) - retentionBytes : -1;
   for (const { segment, bytes } of countedSegments(log, remote)) {
     const hasExpired = retentionMs >= 0 && nowMs - segment.maxTimestampMs > retentionMs;
     if (segment.endOffset >= log.highWatermark || !(hasExpired || (excess > 0 && excess >= bytes))) break;
@@ -64,11 +77,18 @@ export function planDeletions(log: TieredLog, remote: RemoteSegments): RemoteSeg
   const { logStartOffset, leaderEpochCache: epochs } = log;
   // Without the epoch of the log start offset, old segments could be mistaken for the remains of an unclean election.
   const firstEpoch = epochs.epochFor(logStartOffset);
+  const lastEpochOf = (segment: RemoteSegment): number => segment.epochs.at(-1)?.epoch ?? firstEpoch;
+  // A deposed leader cannot judge its successor's segments.
+  const isKnown = (segment: RemoteSegment): boolean => lastEpochOf(segment) <= epochs.latestEpoch;
   const isObsolete = (segment: RemoteSegment): boolean =>
-    segment.endOffset < logStartOffset || (segment.epochs.at(-1)?.epoch ?? firstEpoch) < firstEpoch;
+    isKnown(segment) && (segment.endOffset < logStartOffset || lastEpochOf(segment) < firstEpoch);
   // A previous leader may still finish its upload, and a replica may rely on it. So it must have been replaced first.
-  const isReplaced = ({ startOffset, endOffset }: RemoteSegment): boolean =>
-    remote.copiedEnd(Math.max(startOffset, logStartOffset), epochs, endOffset + 1) > endOffset;
+  const isReplaced = (segment: RemoteSegment): boolean => {
+    const { startOffset, endOffset } = segment;
+    return (
+      isKnown(segment) && remote.copiedEnd(Math.max(startOffset, logStartOffset), epochs, endOffset + 1) > endOffset
+    );
+  };
   const unsettled = [...remote.unsettled].filter(
     (segment) => segment.state === SegmentState.DELETE_STARTED || isObsolete(segment) || isReplaced(segment),
   );

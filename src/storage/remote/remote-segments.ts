@@ -32,6 +32,8 @@ export interface RemoteSegment {
   state: number;
   /** Set once this broker has found one of the objects missing or corrupt. The segment then counts as no copy. */
   isBroken: boolean;
+  /** The last stable offset at the segment's end, once its producer snapshot has been read. */
+  stableOffset?: number | undefined;
 }
 
 type Epochs = Pick<LeaderEpochCache, 'entries' | 'epochFor'>;
@@ -69,7 +71,7 @@ export class RemoteSegments {
   readonly owner: TopicIdPartition;
   /** The segments whose upload or deletion has started and not finished. */
   readonly unsettled = new Set<RemoteSegment>();
-  /** The offset after the last record of any copy that was complete and has been deleted since. */
+  /** The offset after the last record of any copy that was complete and has been deleted, unless it was copied again. */
   deletedEnd = 0;
   /** The size of the complete copies, including overlaps. */
   sizeInBytes = 0;
@@ -160,6 +162,8 @@ export class RemoteSegments {
     this.#finished.splice(this.#firstEndingAt(segment.endOffset + 1), 0, segment);
     this.#maxSpan = Math.max(this.#maxSpan, segment.endOffset - segment.startOffset);
     this.sizeInBytes += segment.sizeInBytes;
+    // The topic may have been disabled and enabled again.
+    this.deletedEnd = Math.min(this.deletedEnd, segment.startOffset);
   }
 
   #withdraw(segment: RemoteSegment): void {

@@ -4,6 +4,8 @@ import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { RESERVED_BYTES } from '../../../src/storage/directories/space-guard.ts';
 import { TestCluster } from '../../server/cluster-harness.ts';
 import { freePort } from '../../support/free-port.ts';
 import { offloaded, offsetAt, QUICK_TASKS, TIERED, TieredHome, WAIT } from './tiered-home.ts';
@@ -53,9 +55,27 @@ describe('a failing store', () => {
     await tiered.logged(/INFO Able to copy/);
   });
 
+  it('is caught up with even if the disk has filled up meanwhile', async () => {
+    let usableBytes = RESERVED_BYTES + 2000;
+    const freeBytesSync = () => ({ totalBytes: 1e9, usableBytes });
+    const files = new Proxy(nodeFiles, {
+      get: (real, name) => (name === 'freeBytesSync' ? freeBytesSync : Reflect.get(real, name)?.bind(real)),
+    });
+    tiered = await new TieredHome().start({}, files);
+    await tiered.fill(['a']);
+    fs.renameSync(tiered.store, `${tiered.store}.away`);
+    await tiered.node.produce('t', ['b']);
+    await tiered.logged(/ERROR Cannot copy/);
+    usableBytes = RESERVED_BYTES - 1;
+    expect(await tiered.node.produce('t', ['c'.repeat(3000)])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+    fs.renameSync(`${tiered.store}.away`, tiered.store);
+    await offloaded(tiered.client);
+    expect((await tiered.read()).values).toEqual(['a', 'b']);
+  });
+
   it('makes a missing object an error, and serves the segments around it', async () => {
     await filled();
-    fs.rmSync(tiered.objects('.log')[1]);
+    fs.rmSync(tiered.objects('.log')[1] as string);
     expect(await tiered.read()).toEqual({ values: ['a', 'b'], errorCode: ErrorCode.CORRUPT_MESSAGE });
     expect(await tiered.read(3)).toEqual({ values: ['d'], errorCode: 0 });
     await tiered.logged(/ERROR Cannot read the remote records of t-0: .*00000000000000000002-/);
@@ -68,7 +88,7 @@ describe('a failing store', () => {
       await tiered.node.produce('t', ['x']);
       expect(await offsetAt(tiered.client, -5)).toBeGreaterThanOrEqual(0);
     }, WAIT);
-    fs.rmSync(tiered.objects('.log')[0]);
+    fs.rmSync(tiered.objects('.log')[0] as string);
     await tiered.client.alterTopicConfigs('t', { 'local.retention.ms': '1' });
     await offloaded(tiered.client);
     expect((await tiered.read()).values).toHaveLength(await offsetAt(tiered.client, -1));
@@ -79,7 +99,7 @@ describe('a start', () => {
   async function expectRejected(properties: Record<string, string>, message: RegExp): Promise<void> {
     const contents = () =>
       fs
-        .readdirSync(tiered.home.directories[0], { recursive: true, withFileTypes: true })
+        .readdirSync(tiered.logFile(''), { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .map(({ parentPath, name }) => [name, fs.readFileSync(path.join(parentPath, name))]);
     const before = contents();
@@ -93,7 +113,7 @@ describe('a start', () => {
     await expectRejected({}, /t-0 belongs to a topic with tiered storage, which is not enabled on this node/);
     fs.mkdirSync(`${tiered.store}2`);
     await expectRejected({ 'kts.remote.storage.url': `${tiered.store}2` }, /store2 holds none of its segments/);
-    const [manifest] = tiered.objects('.rsm-manifest');
+    const [manifest = ''] = tiered.objects('.rsm-manifest');
     fs.writeFileSync(manifest, fs.readFileSync(manifest, 'utf8').replace('"compression":false', '"compression":true'));
     await expectRejected({ 'kts.remote.storage.url': tiered.store }, /compression.enabled, which kts cannot read/);
   });
@@ -168,7 +188,7 @@ describe('a topic', () => {
     expect(await tiered.read(4)).toEqual({ values: ['e'], errorCode: 0 });
   });
 
-  it.each([
+  it.each<Record<string, string>>([
     { 'remote.log.copy.disable': 'true', 'local.retention.ms': '-2' },
     { 'remote.copy.lag.ms': '3600000', 'local.retention.ms': '3600000' },
   ])('copies nothing more with %o, and stays readable', async (configs) => {
@@ -185,9 +205,17 @@ describe('a topic', () => {
     expect(await tiered.read()).toEqual({ values: [...ALL.values, 'e', 'f'], errorCode: 0 });
   });
 
+  it("keeps its remote records if the broker's default policy becomes compaction", async () => {
+    await filled();
+    await tiered.stop();
+    await tiered.start({ 'log.cleanup.policy': 'compact' });
+    await tiered.append(['e']);
+    expect(await tiered.read()).toEqual({ values: [...ALL.values, 'e'], errorCode: 0 });
+  });
+
   it('keeps its remote records when it moves to another log directory', async () => {
     await filled({}, 2);
-    const directory = tiered.home.directories.find((one) => !fs.existsSync(path.join(one, 't-0')));
+    const directory = tiered.home.directories.find((one) => !fs.existsSync(path.join(one, 't-0'))) as string;
     await tiered.client.admin.alterReplicaLogDirs([{ topic: 't', partition: 0, brokerId: 1, directory }]);
     await tiered.logged(/Moved the log of t-0/);
     await tiered.stop();
@@ -283,7 +311,10 @@ describe('a new replica', () => {
         await producer.send({ ...partition, value, timestamp: Date.now() + i * 99 });
       await vi.waitFor(async () => expect(await offsetAt(client, -5)).toBe(1), WAIT);
       await client.admin.alterPartitionReassignments([{ ...partition, replicas: [2] }]);
-      await vi.waitFor(async () => expect((await client.describeTopics(['t']))[0].partitions[0].leader).toBe(2), WAIT);
+      await vi.waitFor(
+        async () => expect((await client.describeTopics(['t']))[0]?.partitions[0]?.leader).toBe(2),
+        WAIT,
+      );
       expect(await offsetAt(client, -4)).toBe(start);
       const consumer = client.consumer({ offsetReset: 'earliest' });
       consumer.assign([partition]);

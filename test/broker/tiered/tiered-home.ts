@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { expect, vi } from 'vitest';
 import { type Client, connect } from '../../../src/entry/client.ts';
+import type { Files } from '../../../src/runtime/runtime.ts';
 import { Home, type TestNode } from '../../server/node-harness.ts';
 
 export const WAIT = { timeout: 30_000, interval: 10 };
@@ -20,7 +21,7 @@ export const QUICK_TASKS = {
 export async function offsetAt(client: Client, timestamp: number, topic = 't'): Promise<number> {
   const found = (await client.admin.listOffsets([{ topic, partition: 0, timestamp }])).get(`${topic}-0`);
   expect(found).toMatchObject({ errorCode: 0 });
-  return found.offset;
+  return found?.offset ?? -1;
 }
 
 /** Waits until the topic has no local records. */
@@ -32,16 +33,16 @@ export function offloaded(client: Client, topic = 't'): Promise<void> {
 export class TieredHome {
   readonly home: Home;
   readonly store: string;
-  node: TestNode;
-  client: Client;
+  node!: TestNode;
+  client!: Client;
 
   constructor(directories = 1) {
     this.home = new Home({ properties: QUICK_TASKS, directories });
     this.store = path.join(this.home.root, 'store');
   }
 
-  async start(properties: Record<string, string> = {}): Promise<this> {
-    this.node = await this.home.start({ 'kts.remote.storage.url': this.store, ...properties });
+  async start(properties: Record<string, string> = {}, files?: Files): Promise<this> {
+    this.node = await this.home.start({ 'kts.remote.storage.url': this.store, ...properties }, files);
     this.client = connect({ bootstrapServers: `127.0.0.1:${this.node.port}` });
     return this;
   }
@@ -84,7 +85,7 @@ export class TieredHome {
   }
 
   logFile(name: string): string {
-    return path.join(this.home.directories[0], name);
+    return path.join(this.home.directories[0] as string, name);
   }
 
   logged(pattern: RegExp): Promise<void> {

@@ -81,8 +81,12 @@ describe('a topic', () => {
     expect(settingsOf({ 'local.retention.ms': 'P1D' }).localRetentionMs).toBe(-1);
   });
 
-  it('is not tiered if it is compacted or internal', () => {
-    expect(settingsOf({ 'cleanup.policy': 'compact,delete' }).isTiered).toBe(false);
+  it('stays tiered, and is not compacted, if its cleanup policy comes to include compaction', () => {
+    const settings = settingsOf({ 'cleanup.policy': 'compact,delete' });
+    expect(settings).toMatchObject({ isTiered: true, cleanupPolicy: { delete: true, compact: false } });
+  });
+
+  it('is not tiered if it is internal', () => {
     const names = ['__remote_log_metadata', '__consumer_offsets', '__transaction_state', '__share_group_state'];
     expect(names.filter((name) => settingsOf({}, name).isTiered)).toEqual([]);
   });

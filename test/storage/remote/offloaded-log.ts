@@ -13,6 +13,7 @@ import { RemoteLog } from '../../../src/storage/remote/remote-log.ts';
 import { type RemoteSegment, RemoteSegments } from '../../../src/storage/remote/remote-segments.ts';
 import { objectKey } from '../../../src/storage/remote/segment-objects.ts';
 import { SegmentUpload } from '../../../src/storage/remote/segment-upload.ts';
+import type { LogSegment } from '../../../src/storage/segment/log-segment.ts';
 import { logConfig, openLog, removeDirectory, TOPIC_ID, temporaryDirectory, testContext } from '../support.ts';
 
 export const OWNER = { topic: 't', topicId: TOPIC_ID, partition: 0 };
@@ -45,20 +46,19 @@ export class OffloadedLog {
     }
   }
 
+  local(index: number): LogSegment {
+    return this.log.segments[index] as LogSegment;
+  }
+
   uploadOf(index: number): SegmentUpload {
     const id = randomUuid((size) => this.context.random.bytes(size));
-    return new SegmentUpload(
-      this.context.files,
-      this.log,
-      [this.log.segments[index], this.log.segments[index + 1]],
-      id,
-    );
+    return new SegmentUpload(this.context.files, this.log, [this.local(index), this.local(index + 1)], id);
   }
 
   /** Copies the closed segments below the last stable offset, and deletes them locally. */
   async offload(): Promise<void> {
     const { log } = this;
-    for (let i = 0; log.segments[i + 1]?.baseOffset <= log.lastStableOffset; i++) {
+    for (let i = 0; i + 1 < log.segments.length && this.local(i + 1).baseOffset <= log.lastStableOffset; i++) {
       const upload = this.uploadOf(i);
       await upload.checkRecords();
       await upload.run({ store: this.store, admit: async () => {}, chunkBytes: 4194304, brokerId: 1, nowMs: 2 });
@@ -86,11 +86,13 @@ export class OffloadedLog {
   }
 }
 
+type Shape = Partial<Omit<RemoteSegment, 'epochs'>> & { readonly epochs?: Record<number, number> };
+
 /** A segment that exists only in the metadata. `epochs` maps each epoch to its start offset. */
 export function described(
   segments: RemoteSegments,
   [startOffset, endOffset]: [number, number],
-  { epochs = { 0: startOffset }, state = SegmentState.COPY_FINISHED, ...more }: Record<string, unknown> = {},
+  { epochs = { 0: startOffset }, state = SegmentState.COPY_FINISHED, ...more }: Shape = {},
 ): RemoteSegment {
   const segment = {
     owner: OWNER,

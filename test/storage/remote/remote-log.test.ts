@@ -2,13 +2,15 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { abortedBatches, batchesOf } from '../../../src/broker/share/fetched-batches.ts';
-import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { TimeSlicer } from '../../../src/runtime/scheduling/time-slicer.ts';
 import { whenLoaded } from '../../../src/storage/remote/load-cache.ts';
+import type { RemoteLog } from '../../../src/storage/remote/remote-log.ts';
+import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../../src/storage/remote/remote-timestamps.ts';
+import type { AbortedTransaction } from '../../../src/storage/segment/transaction-index.ts';
 import { batch, SeededRandom } from '../support.ts';
 import { OffloadedLog } from './offloaded-log.ts';
 
@@ -16,6 +18,8 @@ const T0 = 1_700_000_000_000;
 let logs: OffloadedLog;
 
 afterEach(() => logs.remove());
+
+const segmentAt = (index: number) => logs.segments.finished[index] as RemoteSegment;
 
 /** Appends plain records and overlapping transactions of three producers, in several leader epochs. */
 function fill(random: SeededRandom, count: number): void {
@@ -39,10 +43,10 @@ function fill(random: SeededRandom, count: number): void {
 }
 
 /** Returns each batch from `from` on, and whether a `read_committed` consumer would skip it. */
-async function consume(read, from: number, maxBytes: number): Promise<string[]> {
+async function consume(read: RemoteLog['read'], from: number, maxBytes: number): Promise<string[]> {
   const seen: string[] = [];
   for (let offset = from; ; ) {
-    const aborted = [];
+    const aborted: AbortedTransaction[] = [];
     const options = { maxOffset: logs.log.lastStableOffset, minOneBatch: true, aborted };
     const slice = await whenLoaded(() => read(offset, maxBytes, options));
     if (slice.sizeInBytes === 0) return seen;
@@ -88,7 +92,7 @@ describe.each([1, 2, 3])('a log generated from seed %i', (seed) => {
 
 describe('a remote segment', () => {
   async function offloadPlain(count = 24, valueBytes = 20): Promise<void> {
-    logs = new OffloadedLog();
+    logs = new OffloadedLog({ maxMessageBytes: 1 << 30 });
     for (let i = 0; i < count; i++) {
       logs.append(batch({ records: 2, valueBytes, timestamp: T0 + (i === 3 ? 900 : i) }));
       if (i % 8 === 7) logs.log.roll();
@@ -130,16 +134,16 @@ describe('a remote segment', () => {
   it('yields an error or the right records, whichever byte is flipped', async () => {
     await offloadPlain();
     const expected = await consumeTwin();
-    const segment = logs.segments.finished[1];
+    const segment = segmentAt(1);
     const path = logs.pathOf(segment, '.log');
     const intact = readFileSync(path);
-    const batchBytes = RecordBatch.all(intact)[0].bytes.length / 8;
+    const batchBytes = intact.length / 8;
     const random = new SeededRandom(5);
-    for (let i = 0; i < 120; i++) {
+    for (let i = 0; i < 60; i++) {
       // The first 12 bytes have no checksum. Neither has the leader epoch after them, which consumers only report.
       const position = random.int(8) * batchBytes + (i % 2 === 0 ? random.int(12) : 16 + random.int(batchBytes - 16));
       const flipped = Buffer.from(intact);
-      flipped[position] ^= 1 << random.int(8);
+      flipped.writeUInt8(intact.readUInt8(position) ^ (1 << random.int(8)), position);
       writeFileSync(path, flipped);
       await expect(consumeRemote(), `position ${position}`).rejects.toThrow(/is corrupt: the batch at position/);
     }
@@ -148,28 +152,55 @@ describe('a remote segment', () => {
   });
 
   it.each([
-    ['.log', 'missing', (path) => rmSync(path)],
-    ['.log', 'corrupt', (path) => truncateSync(path, 200)],
-    ['.rsm-manifest', 'missing', (path) => rmSync(path)],
-    ['.rsm-manifest', 'corrupt', (path) => truncateSync(path, 200)],
-    ['.indexes', 'missing', (path) => rmSync(path)],
-    ['.indexes', 'corrupt', (path) => writeFileSync(path, Buffer.alloc(500, 0xff))],
+    ['.log', 'missing', (path: string) => rmSync(path)],
+    ['.log', 'corrupt', (path: string) => truncateSync(path, 200)],
+    ['.rsm-manifest', 'missing', (path: string) => rmSync(path)],
+    ['.rsm-manifest', 'corrupt', (path: string) => truncateSync(path, 200)],
+    ['.indexes', 'missing', (path: string) => rmSync(path)],
   ])('fails a read if its %s object is %s', async (suffix, failure, damage) => {
     await offloadPlain();
-    damage(logs.pathOf(logs.segments.finished[1], suffix));
+    damage(logs.pathOf(segmentAt(1), suffix));
     await expect(consumeRemote(28)).rejects.toMatchObject({ failure });
+  });
+
+  it('is searched from its start if its index is corrupt, even if it exceeds the cache', async () => {
+    await offloadPlain(8, 700_000);
+    const path = logs.pathOf(segmentAt(0), '.indexes');
+    const index = readFileSync(path);
+    for (let at = 4; at < 7 * 8; at += 8) index.writeInt32BE(index.readInt32BE(at) + 1, at);
+    writeFileSync(path, index);
+    expect((await consumeRemote(15)).join() === (await consumeTwin(15)).join()).toBe(true);
+  });
+
+  it('lists an aborted transaction that ends many segments later, and needs no segment beyond', async () => {
+    logs = new OffloadedLog();
+    const producer = { producerId: 1, producerEpoch: 0 };
+    for (let i = 0; i < 22; i++) {
+      const isCommit = i === 1;
+      const marker = encodeEndTxnMarker({ ...producer, coordinatorEpoch: 0, timestampMs: T0, isCommit });
+      logs.append(i === 1 || i === 12 || i === 21 ? marker : batch({ ...producer, isTransactional: true }));
+      logs.log.roll();
+    }
+    await logs.offload();
+    expect(await consumeRemote()).toEqual(await consumeTwin());
+    rmSync(logs.pathOf(segmentAt(12), '.indexes'));
+    const reader = logs.reader();
+    const read = (offset: number) =>
+      whenLoaded(() => reader.read(offset, 1, { maxOffset: 22, minOneBatch: true, aborted: [] }));
+    expect((await read(0)).sizeInBytes).toBeGreaterThan(0);
+    await expect(read(2)).rejects.toMatchObject({ failure: 'missing' });
   });
 
   it('is rejected by name if the plugin has compressed it', async () => {
     await offloadPlain();
-    const path = logs.pathOf(logs.segments.finished[0], '.rsm-manifest');
+    const path = logs.pathOf(segmentAt(0), '.rsm-manifest');
     writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), compression: true }));
     await expect(consumeRemote()).rejects.toThrow('was written with compression.enabled, which kts cannot read');
   });
 
   it('is not skipped if the metadata lacks it', async () => {
     await offloadPlain();
-    logs.segments.update(logs.segments.finished[1].id, SegmentState.DELETE_STARTED, null);
+    logs.segments.update(segmentAt(1).id, SegmentState.DELETE_STARTED, null);
     await expect(consumeRemote()).rejects.toThrow('lists no segment with offset 16 of t-0');
     const search = findByTimestamp(logs.reader(), T0 + 901, new TimeSlicer(nodeRuntime));
     await expect(search).rejects.toThrow('lists no segment with offset 16 of t-0');

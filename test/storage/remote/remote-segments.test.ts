@@ -38,6 +38,13 @@ describe('a lookup', () => {
     expect(segments.find(5, epochs)).toBe(current);
   });
 
+  it('no longer counts records as deleted once they have been copied again', () => {
+    segments.update(described(segments, [0, 99]).id, DELETE_STARTED, null);
+    expect(segments.deletedEnd).toBe(100);
+    described(segments, [20, 49]);
+    expect(segments.deletedEnd).toBe(20);
+  });
+
   it("ignores a deposed leader's late finish of a deleted upload", () => {
     const { id } = described(segments, [0, 9], { state: DELETE_STARTED });
     segments.update(id, COPY_FINISHED, null);
@@ -48,7 +55,7 @@ describe('a lookup', () => {
 });
 
 describe('the leader', () => {
-  const logWith = (config = {}, more = {}) => ({
+  const logWith = (config: object = {}, more: object = {}) => ({
     config: logConfig({ retentionMs: -1, ...config }),
     logStartOffset: 0,
     localStartOffset: 20,
@@ -94,6 +101,12 @@ describe('the leader', () => {
     expect(planDeletions(logWith({}, { logStartOffset: 19 }), segments)).toEqual([first]);
     const elected = { logStartOffset: 15, leaderEpochCache: epochsOf({ 1: 15 }) };
     expect(planDeletions(logWith({}, elected), segments)).toEqual([first, second, third]);
+  });
+
+  it("deletes none of its successor's segments after it was deposed", () => {
+    described(segments, [5, 9], { epochs: { 1: 5 } });
+    described(segments, [10, 14], { epochs: { 1: 10 }, state: COPY_STARTED });
+    expect(planDeletions(logWith({}, { logStartOffset: 10 }), segments)).toEqual([segments.finished[0]]);
   });
 
   it('deletes nothing because it has lost its old epochs', () => {

@@ -1,6 +1,7 @@
 /** The objects of an uploaded segment, and the local retention around the upload. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
 import { batch, openLog, TOPIC_ID } from '../support.ts';
 import { OffloadedLog } from './offloaded-log.ts';
 
@@ -18,14 +19,13 @@ afterEach(() => logs.remove());
 
 describe('an upload', () => {
   it("writes the objects of Aiven's plugin", async () => {
-    const local = logs.log.segments[1];
-    const [log, index, timeIndex] = ['.log', '.index', '.timeindex'].map((suffix) =>
-      readFileSync(local.pathOf(suffix)),
-    );
-    const snapshot = readFileSync(logs.log.segments[2].pathOf('.snapshot'));
+    const local = logs.local(1);
+    const read = (suffix: string) => readFileSync(local.pathOf(suffix));
+    const [log, index, timeIndex] = [read('.log'), read('.index'), read('.timeindex')];
+    const snapshot = readFileSync(logs.local(2).pathOf('.snapshot'));
     const epochs = Buffer.from('0\n3\n0 0\n1 2\n2 4\n');
     await logs.offload();
-    const segment = logs.segments.finished[1];
+    const segment = logs.segments.finished[1] as RemoteSegment;
     expect(logs.pathOf(segment, '.log')).toContain(`t-${TOPIC_ID}/0/00000000000000000003-${segment.id}.log`);
     expect(readFileSync(logs.pathOf(segment, '.log'))).toEqual(log);
     expect(readFileSync(logs.pathOf(segment, '.indexes'))).toEqual(Buffer.concat([index, timeIndex, snapshot, epochs]));
@@ -44,9 +44,10 @@ describe('an upload', () => {
   });
 
   it.each([7, 11, 400, -1])('rejects a segment with a flipped byte at %i', async (position) => {
-    const { path } = logs.log.segments[0].log;
+    const { path } = logs.local(0).log;
     const bytes = readFileSync(path);
-    bytes[(position + bytes.length) % bytes.length] ^= 4;
+    const at = (position + bytes.length) % bytes.length;
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 4, at);
     writeFileSync(path, bytes);
     await expect(logs.uploadOf(0).checkRecords()).rejects.toThrow(path);
   });
@@ -94,7 +95,7 @@ describe('the local log', () => {
     logs.log.roll();
     const { twin, log } = logs;
     twin.updateConfig(log.config);
-    const snapshot = log.snapshotBefore(log.segments[3]);
+    const snapshot = log.snapshotBefore(logs.local(3));
     twin.restartAfterRemote({ logStartOffset: 1, localStartOffset: 7, epochs: log.leaderEpochCache.entries, snapshot });
     twin.abandon();
     const options = { path: twin.path, config: log.config, topicId: null, clean: false, logStartOffset: 1 };

@@ -73,7 +73,7 @@ export class RecordReader {
   async read(reads: readonly PartitionRead[]): Promise<void> {
     const consumer = this.#consumer;
     const idleMs = IDLE_TIMEOUTS * this.#cluster.settings.apiTimeoutMs;
-    const stalls = new StallWatch(this.#cluster);
+    const stalls = new StallWatch(this.#cluster, consumer);
     try {
       const open = reads.filter(({ isFinished }) => !isFinished);
       for (const read of open) this.#unfinished.set(keyOf(read), read);
