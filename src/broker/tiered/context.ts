@@ -9,6 +9,7 @@ import type { RemoteMetadata } from './remote-metadata.ts';
 import type { TieredSettings } from './settings.ts';
 import type { Throttle } from './throttle.ts';
 import type { Turns } from './turns.ts';
+import type { UploadRemains } from './upload-remains.ts';
 
 export type TieredServices = Pick<
   BrokerServices,
@@ -24,6 +25,7 @@ export interface TieredContext {
   readonly metadata: RemoteMetadata;
   readonly requests: Pick<BrokerRequests, 'send'>;
   readonly problems: Problems;
+  readonly remains: UploadRemains;
   readonly copies: Turns;
   readonly deletions: Turns;
   readonly copyQuota: Throttle;

@@ -27,6 +27,7 @@ import { type RemoteSegment, RemoteSegments, type TopicIdPartition } from '../..
 import type { TieredServices } from './context.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { ClusterError } from './problems.ts';
+import type { UploadRemains } from './upload-remains.ts';
 
 /** The replay of one partition of the topic. */
 interface Replay {
@@ -37,13 +38,15 @@ interface Replay {
 export class RemoteMetadata {
   readonly #services: TieredServices;
   readonly #topic: MetadataTopic;
+  readonly #remains: UploadRemains;
   readonly #partitions = new Map<string, RemoteSegments>();
   readonly #replays = new Map<number, Replay>();
   #topicId: Uuid | undefined;
 
-  constructor(services: TieredServices, topic: MetadataTopic) {
+  constructor(services: TieredServices, topic: MetadataTopic, remains: UploadRemains) {
     this.#services = services;
     this.#topic = topic;
+    this.#remains = remains;
   }
 
   /** The result is valid until the next `await`. */
@@ -188,6 +191,8 @@ export class RemoteMetadata {
       state: value.remoteLogSegmentState,
       isBroken: false,
     });
+    const own = value.brokerId === this.#services.nodeId ? segments.get(id) : undefined;
+    if (own !== undefined) this.#remains.add(own, value.eventTimestampMs);
   }
 }
 

@@ -13,6 +13,7 @@ import { pause } from '../../runtime/scheduling/deadline.ts';
 import { offsetName } from '../../storage/file-names.ts';
 import { isOffloading } from '../../storage/log/log-config.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { removeObjects } from '../../storage/remote/segment-objects.ts';
 import { SegmentUpload } from '../../storage/remote/segment-upload.ts';
 import type { LogSegment } from '../../storage/segment/log-segment.ts';
@@ -71,8 +72,7 @@ export class SegmentCopier {
     }
     if (!isCurrent()) return false;
     this.uploadId = id;
-    await context.metadata.write([upload.remote], SegmentState.COPY_STARTED);
-    if (!(await this.#finish(upload, isCurrent))) return false;
+    if (!(await this.#copy(upload, isCurrent))) return false;
     partition.metrics.remoteCopyBytes += segment.size;
     context.logger.info(
       `Copied ${offsetName(segment.baseOffset)}.log of ${log.name} to remote storage as segment ${id}`,
@@ -81,6 +81,22 @@ export class SegmentCopier {
   }
 
   /** Returns true once the upload is recorded as finished. */
+  async #copy(upload: SegmentUpload, isCurrent: () => boolean): Promise<boolean> {
+    const { metadata, remains } = this.#tiered.context;
+    const { id } = upload.remote;
+    let doubtful: RemoteSegment | undefined;
+    remains.begin(id);
+    try {
+      await metadata.write([upload.remote], SegmentState.COPY_STARTED);
+      doubtful = this.#tiered.segments.get(id);
+      const isFinished = await this.#finish(upload, isCurrent);
+      if (isFinished && upload.attempts === 1) doubtful = undefined;
+      return isFinished;
+    } finally {
+      remains.end(id, doubtful);
+    }
+  }
+
   async #finish(upload: SegmentUpload, isCurrent: () => boolean): Promise<boolean> {
     const { context, owner } = this.#tiered;
     const { metadata, store } = context;

@@ -22,6 +22,7 @@ import type { TieredSettings } from './settings.ts';
 import { Throttle } from './throttle.ts';
 import { TieredPartition } from './tiered-partition.ts';
 import { Turns } from './turns.ts';
+import { UploadRemains } from './upload-remains.ts';
 
 /** What tiered storage needs from its broker. */
 export interface TieredHost extends Pick<BrokerRequestsOptions, 'security' | 'endpointOf'> {
@@ -62,6 +63,7 @@ export class TieredStorage implements RemoteTier {
       timeoutMs: () => services.config['request.timeout.ms'],
     });
     const isStopped = (): boolean => this.#isStopped;
+    const remains = new UploadRemains(services);
     this.#options = options;
     this.#requests = requests;
     this.#metadataTopic = new MetadataTopic({ services, settings, requests });
@@ -72,9 +74,10 @@ export class TieredStorage implements RemoteTier {
       store,
       requests,
       isStopped,
+      remains,
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
-      metadata: new RemoteMetadata(services, this.#metadataTopic),
+      metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
       problems: new Problems({ clock: runtime.clock, logger, isStopped, onBug }),
       copies: new Turns(() => services.config['remote.log.manager.copier.thread.pool.size']),
       deletions: new Turns(() => services.config['remote.log.manager.expiration.thread.pool.size']),
@@ -162,7 +165,9 @@ export class TieredStorage implements RemoteTier {
       if (partition.tier !== null && !partition.isClosed && !this.#isStopped)
         this.#tiered(partition).maintain().catch(onBug);
     });
-    if (!this.#isStopped) this.#orphans.run().catch(onBug);
+    if (this.#isStopped) return;
+    this.#orphans.run().catch(onBug);
+    this.context.remains.run(this.context).catch(onBug);
   }
 
   #checkpoint(directory: string): Promise<void> {

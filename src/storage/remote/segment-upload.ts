@@ -45,6 +45,8 @@ export interface UploadOptions extends Pick<ManifestContent, 'chunkBytes' | 'bro
 
 export class SegmentUpload {
   readonly remote: RemoteSegment;
+  /** The number of calls of `run`. */
+  attempts = 0;
   readonly #files: Files;
   readonly #log: UnifiedLog;
   readonly #segment: LogSegment;
@@ -112,6 +114,7 @@ export class SegmentUpload {
   /** Resolves once the store holds all objects. It may be called again after a failure. */
   async run({ store, admit, ...manifest }: UploadOptions): Promise<void> {
     const { remote } = this;
+    this.attempts++;
     await this.#withFile(this.#segment.log.path, (file) =>
       store.put(objectKey(remote, LOG_OBJECT), {
         size: remote.sizeInBytes,
