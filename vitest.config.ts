@@ -89,6 +89,8 @@ const LONG_TESTS = [
   'test/simulation/mirror/mirror.test.ts',
   'test/simulation/more-canaries.test.ts',
   'test/simulation/scenario.test.ts',
+  'test/simulation/tiered/canaries.test.ts',
+  'test/simulation/tiered/tiered.test.ts',
   'test/simulation/worker/worker.test.ts',
   'test/storage/cleaner/cleaner.property.test.ts',
   'test/storage/cleaner/crash-points.test.ts',

@@ -20,6 +20,8 @@ export async function main(args: readonly string[]): Promise<number> {
       transactions: { type: 'boolean' },
       groups: { type: 'boolean' },
       'slow-writes': { type: 'boolean' },
+      tiered: { type: 'boolean' },
+      'tiered-only': { type: 'boolean' },
       deployment: { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
@@ -31,6 +33,7 @@ export async function main(args: readonly string[]): Promise<number> {
     transactions: values.transactions,
     groups,
     slowWrites: values['slow-writes'],
+    tiered: values['tiered-only'] ? ('only' as const) : values.tiered,
   };
   const first = Number(values.seed ?? Math.floor(Math.random() * 1_000_000_000));
   const untilMs = values.seconds === undefined ? Number.POSITIVE_INFINITY : Number(values.seconds) * 1000;
@@ -100,7 +103,10 @@ async function replay(seed: string, which: Omit<RunOptions, 'trace'>): Promise<v
     },
   });
   for (const line of lines.slice(-LAST_LINES)) console.log(line);
-  const { shape, transactions, groups, slowWrites } = which;
+  const { shape, transactions, groups, slowWrites, tiered } = which;
   const words = `${shape === undefined ? '' : ` --shape ${shape}`}${transactions === true ? ' --transactions' : ''}${groups === undefined ? '' : ' --groups'}`;
-  console.log(`again: npm run simulate -- --seed ${seed}${words}${slowWrites ? ' --slow-writes' : ''} --trace`);
+  const tiering = tiered === 'only' ? ' --tiered-only' : tiered ? ' --tiered' : '';
+  console.log(
+    `again: npm run simulate -- --seed ${seed}${words}${slowWrites ? ' --slow-writes' : ''}${tiering} --trace`,
+  );
 }

@@ -14,13 +14,14 @@ const QUICK_SEEDS = 2;
 export function expectCaught(canaries: readonly (typeof CANARIES)[number][]): void {
   describe('planted bugs', () => {
     test.each(canaries)('$name is caught', { timeout: 600_000 }, async (canary) => {
-      const { shape, transactions, groups = [], firstSeed = 1, says, plant } = canary;
+      const { shape, transactions, groups = [], tiered = false, firstSeed = 1, says, plant } = canary;
       for (let seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
         const undo = plant();
         const { failure } = await simulate(String(seed), {
           shape,
           transactions: groups.length === 0 ? transactions : false,
           groups,
+          tiered: tiered && 'only',
           slowWrites: false,
         }).finally(undo);
         // If the product notices the bug before the checker does, try another seed.

@@ -9,6 +9,8 @@ export interface Canary {
   readonly transactions?: boolean;
   /** Only seeds with these kinds of groups can show it. */
   readonly groups?: readonly GroupKind[];
+  /** Only seeds with tiered storage can show it. */
+  readonly tiered?: boolean;
   /** The seed at which the search starts, for a bug that few seeds expose. It only saves time. */
   readonly firstSeed?: number;
   /** The expected failure message. */

@@ -8,6 +8,8 @@ export interface Replica {
   readonly node: string;
   /** By base offset. */
   readonly batches: ReadonlyMap<number, Buffer>;
+  /** The base offset of the first segment. */
+  readonly start: number;
   /** One past the last record. */
   readonly end: number;
 }
@@ -20,10 +22,12 @@ export function readReplica(node: SimNode, topic: string, partition: number): Re
     .find((found) => found instanceof DiskDirectory);
   if (directory === undefined) return null;
   const batches = new Map<number, Buffer>();
-  let end = 0;
-  for (const name of [...directory.entries.keys()].sort()) {
+  const names = [...directory.entries.keys()].filter((name) => name.endsWith('.log')).sort();
+  const start = Number.parseInt(names[0] ?? '0', 10);
+  let end = start;
+  for (const name of names) {
     const file = directory.entries.get(name);
-    if (!name.endsWith('.log') || !(file instanceof DiskFile)) continue;
+    if (!(file instanceof DiskFile)) continue;
     const bytes = file.data.subarray(0, file.size);
     for (let at = 0; at + LOG_OVERHEAD_BYTES <= bytes.length; ) {
       const size = batchSizeAt(bytes, at);
@@ -33,22 +37,22 @@ export function readReplica(node: SimNode, topic: string, partition: number): Re
       at += size;
     }
   }
-  return { node: node.name, batches, end };
+  return { node: node.name, batches, start, end };
 }
 
-/** Null when all have the same bytes up to `limit`. */
-export function differenceOf(replicas: readonly Replica[], limit: number): string | null {
+/** Null when all have the same bytes from `start` up to `limit`. */
+export function differenceOf(replicas: readonly Replica[], start: number, limit: number): string | null {
   const [first, ...others] = replicas;
   if (first === undefined) return 'there is no replica';
   for (const other of others) {
     for (const [offset, bytes] of first.batches) {
-      if (offset >= limit) continue;
+      if (offset < start || offset >= limit) continue;
       const theirs = other.batches.get(offset);
       if (theirs === undefined) return `${other.node} lacks the batch at ${offset} of ${first.node}`;
       if (!bytes.equals(theirs)) return `the batch at ${offset} differs between ${first.node} and ${other.node}`;
     }
     for (const offset of other.batches.keys()) {
-      if (offset < limit && !first.batches.has(offset))
+      if (offset >= start && offset < limit && !first.batches.has(offset))
         return `${first.node} lacks the batch at ${offset} of ${other.node}`;
     }
   }

@@ -30,7 +30,7 @@ test('a broker that does not know yet where replicas have moved is asked again',
       [...found].map(([name, topic]) => [name, topic instanceof KafkaError ? topic : staleDescription(topic)] as const),
     );
   };
-  const { failure } = await simulate('1', { shape: 'oneController' });
+  const { failure } = await simulate('1', { shape: 'oneController', tiered: false });
   expect(failure).toBeNull();
   expect(asked).toBeGreaterThan(1);
 });

@@ -13,6 +13,8 @@ import { Load, type LoadOptions } from './load.ts';
 import { MembersLedger } from './members-ledger.ts';
 import { differenceOf, readReplica } from './replicas.ts';
 import { buildCluster, type Cluster, SHAPES, type Shape } from './shapes.ts';
+import { tieredConfigs, tieredProperties } from './tiered/context.ts';
+import { TieredWorkload } from './tiered/workload.ts';
 import { TransactionWorkload } from './transactions/workload.ts';
 import { Watch } from './watch.ts';
 
@@ -23,6 +25,8 @@ export interface RunOptions {
   readonly transactions?: boolean | undefined;
   /** Whether disks have phases of slow and hanging writes. By default the seed decides. */
   readonly slowWrites?: boolean | undefined;
+  /** Whether topics use tiered storage. With `only`, there is no other workload. By default the seed decides. */
+  readonly tiered?: boolean | 'only' | undefined;
   /** The kinds of groups to add to the consumer groups. By default the seed decides. */
   readonly groups?: readonly GroupKind[] | undefined;
 }
@@ -41,8 +45,12 @@ export interface RunResult {
 const TRANSACTIONS_SHARE = 0.6;
 /** The fraction of seeds with slow and hanging writes. */
 const SLOW_WRITES_SHARE = 0.4;
+/** The fraction of seeds with tiered storage. */
+const TIERED_SHARE = 0.3;
 /** The possible durations of the fault phase. */
 const FAULT_PHASE_MS = [5_000, 10_000, 20_000];
+/** In a shorter phase, few records would reach remote storage. */
+const MIN_TIERED_PHASE_MS = 10_000;
 /** The cluster must fully recover within this time after the last fault. */
 const HEAL_MS = 60_000;
 /** All replicas must then become identical within this time. */
@@ -75,10 +83,17 @@ function runSeed(seed: string, options: RunOptions): RunResult {
   const world = new World(seed, options.trace ?? null);
   const network = new SimNetwork(world);
   const random = world.random.fork('setup');
-  const troubleMs = random.pick(FAULT_PHASE_MS);
   const shape = options.shape ?? world.random.fork('shape').pick(SHAPES);
   const hasSlowWrites = options.slowWrites ?? world.random.fork('has slow writes').chance(SLOW_WRITES_SHARE);
-  const cluster = buildCluster(network, shape, random, hasSlowWrites);
+  const tiering = world.random.fork('has tiered storage');
+  const isTiered = (options.tiered ?? tiering.fork('share').chance(TIERED_SHARE)) !== false;
+  const hasLoad = options.tiered !== 'only';
+  const troubleMs = Math.max(random.pick(FAULT_PHASE_MS), isTiered ? MIN_TIERED_PHASE_MS : 0);
+  const topicConfigs = isTiered ? tieredConfigs(tiering) : {};
+  const cluster = buildCluster(network, shape, random, {
+    ...(hasSlowWrites && { 'log.retention.check.interval.ms': '700' }),
+    ...(isTiered && tieredProperties(tiering)),
+  });
   const { nodes } = cluster;
   const watch = new Watch(world);
   for (const node of nodes) {
@@ -88,6 +103,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
         world.fail(`${node.name} failed to ${during}: ${String((error as Error).stack ?? error)}`);
     };
   }
+  const tiered = isTiered ? new TieredWorkload(network, { cluster, watch, untilMs: troubleMs }) : null;
   const client = network.host('client');
   const ledger = new Ledger(world, shape === 'one');
   const members = new MembersLedger((reason) => world.fail(reason));
@@ -101,24 +117,28 @@ function runSeed(seed: string, options: RunOptions): RunResult {
     joining: cluster.joining,
     directories: cluster.directories,
     administered: shape === 'dynamic' || random.chance(0.5) ? cluster.brokers.map(({ config }) => config.nodeId) : [],
-    topicConfigs: { 'segment.ms': String(random.pick([1_000, 10_000, 604_800_000])) },
+    topicConfigs: { 'segment.ms': String(random.pick([1_000, 10_000, 604_800_000])), ...topicConfigs },
     placementOf: (partition: number) => watch.placementOf(TOPIC, partition),
   };
   const load = new Load({ ...loadOptions, process: client.boot(), random: world.random.fork('load') });
   const readers = readersOn(network.host('readers'), loadOptions);
   const hasTransactions = options.transactions ?? world.random.fork('has transactions').chance(TRANSACTIONS_SHARE);
-  const transactions = hasTransactions
-    ? new TransactionWorkload(network, {
-        input: TOPIC,
-        partitions: loadOptions.partitions,
-        replicationFactor: cluster.replicationFactor,
-        protocol: cluster.transactionProtocol,
-        bootstrapServers: cluster.bootstrapServers,
-      })
-    : null;
+  const transactions =
+    hasLoad && hasTransactions
+      ? new TransactionWorkload(network, {
+          input: TOPIC,
+          partitions: loadOptions.partitions,
+          replicationFactor: cluster.replicationFactor,
+          topicConfigs,
+          protocol: cluster.transactionProtocol,
+          bootstrapServers: cluster.bootstrapServers,
+        })
+      : null;
   const kinds = options.groups ?? randomKinds(world.random.fork('added groups'));
   const groups =
-    kinds.length > 0 ? new GroupWorkload(network, { kinds, cluster, terms: watch.terms, untilMs: troubleMs }) : null;
+    hasLoad && kinds.length > 0
+      ? new GroupWorkload(network, { kinds, cluster, topicConfigs, terms: watch.terms, untilMs: troubleMs })
+      : null;
   const faults = new Faults({
     world,
     network,
@@ -128,26 +148,30 @@ function runSeed(seed: string, options: RunOptions): RunResult {
     lossBinds: (node) => !cluster.syncsEach && cluster.brokers.includes(node),
     clients: [client, ...(transactions?.hosts ?? []), ...(groups?.hosts ?? [])],
     controller: () => watch.leader,
-    reader: () => readers.change(),
+    reader: () => hasLoad && readers.change(),
     transactors: () => transactions?.replace(),
     untilMs: troubleMs,
     hasSlowWrites,
     weights: transactions === null ? WEIGHTS : { ...WEIGHTS, transactors: 3 },
   });
   for (const node of nodes) node.start();
-  load.start(1 + random.int(3), 1 + random.int(3));
-  if (hasSlowWrites) load.startExpiring();
+  if (hasLoad) load.start(1 + random.int(3), 1 + random.int(3));
+  if (hasLoad && hasSlowWrites) load.startExpiring();
   transactions?.start();
   groups?.start();
+  tiered?.start();
   faults.start();
   world.run(troubleMs);
   if (world.failure === null) {
     faults.repair();
-    heal({ world, load, ledger, cluster, watch, transactions, groups });
+    tiered?.stopWriting();
+    if (hasLoad) heal({ world, load, ledger, cluster, watch, transactions, groups });
   }
+  if (world.failure === null) tiered?.heal(HEAL_MS);
   load.finish();
   transactions?.finish();
   groups?.finish();
+  tiered?.finish();
   readers.finish();
   watch.stop();
   const sum = (of: (node: SimNode) => number) => nodes.reduce((total, node) => total + of(node), 0);
@@ -176,6 +200,7 @@ function runSeed(seed: string, options: RunOptions): RunResult {
       metadata: watch.committedOffset,
       ...transactions?.counts,
       ...groups?.counts,
+      ...tiered?.counts,
     },
   };
 }
@@ -294,7 +319,9 @@ function differenceBetweenReplicas(ends: readonly PartitionEnd[], cluster: Clust
     const short = found.find((replica) => replica.end < end);
     if (short !== undefined)
       return `the replica of ${topic}-${partition} on ${short.node} ends at ${short.end}, not ${end}`;
-    const difference = differenceOf(found, end);
+    // The replicas of a tiered topic delete their segments independently.
+    const isTiered = holders.some(({ config }) => config.hasRemoteStorage);
+    const difference = differenceOf(found, isTiered ? Math.max(...found.map(({ start }) => start)) : 0, end);
     if (difference !== null) return `${topic}-${partition}: ${difference}`;
   }
   return null;

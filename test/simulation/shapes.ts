@@ -53,7 +53,7 @@ export function buildCluster(
   network: SimNetwork,
   shape: Shape,
   random: Seeded,
-  expires = false,
+  overrides: Readonly<Record<string, string>> = {},
   identity?: { hostPrefix: string; clusterId: string },
 ): Cluster {
   const hostOf = (id: number) => `${identity?.hostPrefix ?? 'n'}${id}`;
@@ -63,7 +63,7 @@ export function buildCluster(
   if (flushEach) common['log.flush.interval.messages'] = '1';
   // Short enough for hanging writes to make replicas withdraw.
   common['kts.log.dir.stall.timeout.ms'] = '1500';
-  if (expires) common['log.retention.check.interval.ms'] = '700';
+  Object.assign(common, overrides);
   const controllers = members.filter(({ roles }) => roles !== 'broker');
   const voters = controllers.filter(({ joins }) => joins !== true);
   const addresses = controllers.map(({ id }) => `${hostOf(id)}:9093`).join(',');

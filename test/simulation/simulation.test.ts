@@ -4,7 +4,7 @@ import { simulate } from './scenario.ts';
 import { SHAPES } from './shapes.ts';
 
 test.each(SHAPES)('a cluster of shape %s keeps its guarantees', async (shape) => {
-  const { failure, counts } = await simulate('1', { shape });
+  const { failure, counts } = await simulate('1', { shape, tiered: false });
   expect(failure).toBeNull();
   expect(counts['acked']).toBeGreaterThan(0);
 });

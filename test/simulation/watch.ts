@@ -4,7 +4,7 @@
  */
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
-import { decodeRecord } from '../../src/metadata/records.ts';
+import { decodeRecord, type MetadataRecord } from '../../src/metadata/records.ts';
 import { crc32c } from '../../src/protocol/batch/crc32c.ts';
 import { QuorumStateFile } from '../../src/raft/election/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
@@ -34,6 +34,8 @@ export class Watch {
   leaders = 0;
   /** The leader of the latest epoch. */
   leader = -1;
+  /** Called once for each committed record, before any node acts on it. */
+  onRecord: (record: MetadataRecord) => void = () => {};
   #epoch = -1;
 
   constructor(world: World) {
@@ -87,6 +89,7 @@ export class Watch {
 
   #noteRecord(value: Uint8Array): void {
     const record = decodeRecord(value);
+    this.onRecord(record);
     if (record.type === 'topic') {
       const { name, topicId } = record.value as { readonly name: string; readonly topicId: string };
       this.#topicIds.set(name, topicId);
@@ -153,7 +156,7 @@ function install(): void {
   };
   Partition.prototype.append = function (...batch) {
     const result = append.apply(this, batch);
-    current?.onAppend(this.log.name, this.leaderEpoch, this.leader);
+    current?.onAppend(`${this.log.name} (${this.log.topicId})`, this.leaderEpoch, this.leader);
     return result;
   };
 }

@@ -39,13 +39,7 @@ class Scenario {
     const network = new SimNetwork(world);
     this.#world = world;
     this.#source = buildCluster(network, 'one', random.fork('source'));
-    this.#target = buildCluster(
-      network,
-      random.chance(0.25) ? 'combined' : 'one',
-      random.fork('target'),
-      false,
-      TARGET,
-    );
+    this.#target = buildCluster(network, random.chance(0.25) ? 'combined' : 'one', random.fork('target'), {}, TARGET);
     this.#application = network.host('app');
     this.#host = network.host('backups');
   }

@@ -22,6 +22,7 @@ export interface TopicWriterOptions {
   readonly bootstrapServers: string;
   readonly partitions: number;
   readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
   readonly ledger: ShareLedger;
 }
 
@@ -45,12 +46,12 @@ export class TopicWriter {
    * Makes the group start at the first record. The setting is made before the topic exists, so every leader knows it.
    */
   async prepare(): Promise<void> {
-    const { partitions, replicationFactor } = this.#options;
+    const { partitions, replicationFactor, configs } = this.#options;
     const admin = new Admin(this.#cluster);
     const resource = { type: ResourceType.group, name: SHARE_GROUP };
     const earliest = { resource, name: 'share.auto.offset.reset', operation: 0, value: 'earliest' } as const;
     await this.#until(() => admin.alterConfigs([earliest]).then(() => true));
-    const topic = { name: SHARED, partitions, replicationFactor };
+    const topic = { name: SHARED, partitions, replicationFactor, configs };
     await this.#until(async () => {
       const error = (await admin.createTopics([topic])).get(SHARED);
       // The response to an earlier attempt may have been lost.

@@ -29,6 +29,7 @@ export interface GroupWorkloadOptions {
   readonly kinds: readonly GroupKind[];
   readonly cluster: Cluster;
   readonly terms: Terms;
+  readonly topicConfigs: Readonly<Record<string, string>>;
   /** Members come and go until then. */
   readonly untilMs: number;
 }
@@ -68,7 +69,7 @@ export class GroupWorkload {
       fail,
     });
     const process = network.host('supplier').boot();
-    const topic = { partitions: this.#partitions, replicationFactor };
+    const topic = { partitions: this.#partitions, replicationFactor, configs: options.topicConfigs };
     this.#topicWriter = new TopicWriter({ process, bootstrapServers, ledger: this.#shared, ...topic });
     const seats = (kind: GroupKind) =>
       kinds.includes(kind) ? Array.from({ length: SEATS }, (_, i) => network.host(`${kind}${i}`)) : [];

@@ -49,7 +49,7 @@ class Scenario {
     this.#world = world;
     this.#network = new SimNetwork(world);
     this.#source = buildCluster(this.#network, shape(), random.fork('source'));
-    this.#target = buildCluster(this.#network, shape(), random.fork('target'), false, TARGET);
+    this.#target = buildCluster(this.#network, shape(), random.fork('target'), {}, TARGET);
     this.#hosts = ['a', 'b'].map((name) => this.#network.host(name));
   }
 

@@ -40,7 +40,7 @@ export class Onlookers {
 
   async #makeTopics(): Promise<void> {
     const { random, pause } = this.#options;
-    const { partitions, replicationFactor } = this.#options.shared;
+    const { partitions, replicationFactor, topicConfigs } = this.#options.shared;
     const admin = new Admin(clusterClient(this.#options, 'topics'));
     const latest = {
       'cleanup.policy': 'compact',
@@ -49,7 +49,12 @@ export class Onlookers {
       'delete.retention.ms': String(random.pick([0, 3_000, 86_400_000])),
     };
     const topics = [COPIES, TRANSFERS, LATEST].map((name) => {
-      return { name, partitions, replicationFactor, configs: name === LATEST ? latest : { 'segment.ms': '10000' } };
+      return {
+        name,
+        partitions,
+        replicationFactor,
+        configs: name === LATEST ? latest : { 'segment.ms': '10000', ...topicConfigs },
+      };
     });
     for (;;) {
       const outcome = await admin.createTopics(topics).catch(() => null);

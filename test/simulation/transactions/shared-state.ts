@@ -19,6 +19,8 @@ export interface SharedState {
   readonly replicationFactor: number;
   /** The protocol that the cluster allows: 2 since KIP-890. */
   readonly protocol: 1 | 2;
+  /** Added to the configs of the topics that are not compacted. */
+  readonly topicConfigs?: Readonly<Record<string, string>>;
   readonly fail: (reason: string) => void;
   /** Writers start no new transactions. */
   isStopped: boolean;

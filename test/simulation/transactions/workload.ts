@@ -16,7 +16,8 @@ import { Onlookers } from './observers.ts';
 import type { ClientContext, SharedState } from './shared-state.ts';
 import { Transactors } from './transactors.ts';
 
-export interface SceneOptions extends Pick<SharedState, 'input' | 'partitions' | 'replicationFactor' | 'protocol'> {
+export interface SceneOptions
+  extends Pick<SharedState, 'input' | 'partitions' | 'replicationFactor' | 'protocol' | 'topicConfigs'> {
   readonly bootstrapServers: string;
 }
 

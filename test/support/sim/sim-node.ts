@@ -1,6 +1,7 @@
 /** A kts node on a simulated host. It is formatted once, and can then be started, stopped, crashed and restarted. */
 import { createLogger, type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
+import type { ObjectStore } from '../../../src/object-store/object-store.ts';
 import { formatDirectories } from '../../../src/server/format/format-directories.ts';
 import { NO_FORMAT_OPTIONS } from '../../../src/server/format/format-options.ts';
 import { type RunningNode, startNode } from '../../../src/server/node.ts';
@@ -26,6 +27,8 @@ export class SimNode {
   #errorsBefore = 0;
   /** Called for errors that end a process. */
   onError: (error: unknown, during: 'start' | 'run' | 'stop') => void = () => {};
+  /** Provides each process with its store for tiered storage. */
+  openStore: ((process: SimProcess) => ObjectStore) | null = null;
 
   constructor(
     host: SimHost,
@@ -63,6 +66,7 @@ export class SimNode {
       runtime: process.runtime,
       logger: this.#logger(process),
       hostname: this.host.name,
+      ...(this.openStore !== null && { objectStore: this.openStore(process) }),
       onFatal: (cause) => this.#ended(process, cause, 'run'),
     });
     started.then(
