@@ -18,16 +18,18 @@ export class MemoryBucket {
   readonly objects = new Map<string, Buffer>();
   /** The multipart uploads that were neither completed nor aborted. */
   readonly uploads = new Set<{ readonly key: string }>();
-  /** Called after an object was written or removed. */
-  onChange: (key: string) => void = () => {};
+  /** Called after an object was written or removed, with its previous content. */
+  onChange: (key: string, before: Buffer | undefined) => void = () => {};
 
   put(key: string, bytes: Buffer): void {
+    const before = this.objects.get(key);
     this.objects.set(key, bytes);
-    this.onChange(key);
+    this.onChange(key, before);
   }
 
   remove(key: string): void {
-    if (this.objects.delete(key)) this.onChange(key);
+    const before = this.objects.get(key);
+    if (this.objects.delete(key)) this.onChange(key, before);
   }
 }
 

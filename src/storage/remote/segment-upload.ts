@@ -52,6 +52,9 @@ export class SegmentUpload {
   readonly #segment: LogSegment;
   readonly #next: LogSegment;
   readonly #truncations: number;
+  /** A put that has timed out may replace the object of a later attempt, so all attempts must send the same bytes. */
+  #fixed: { readonly producerSnapshot: Buffer; readonly leaderEpoch: Buffer } | null = null;
+  #nowMs: number | null = null;
 
   /** `next` is the segment after `segment`. */
   constructor(files: Files, log: UnifiedLog, [segment, next]: readonly [LogSegment, LogSegment], id: Uuid) {
@@ -115,6 +118,7 @@ export class SegmentUpload {
   async run({ store, admit, ...manifest }: UploadOptions): Promise<void> {
     const { remote } = this;
     this.attempts++;
+    this.#nowMs ??= manifest.nowMs;
     await this.#withFile(this.#segment.log.path, (file) =>
       store.put(objectKey(remote, LOG_OBJECT), {
         size: remote.sizeInBytes,
@@ -126,15 +130,19 @@ export class SegmentUpload {
     );
     const indexes = await this.#readIndexes();
     await store.put(objectKey(remote, INDEXES_OBJECT), Buffer.concat(INDEX_NAMES.map((name) => indexes[name])));
-    await store.put(objectKey(remote, MANIFEST_OBJECT), encodeManifest({ ...manifest, segment: remote, indexes }));
+    const content = { ...manifest, nowMs: this.#nowMs, segment: remote, indexes };
+    await store.put(objectKey(remote, MANIFEST_OBJECT), encodeManifest(content));
     await verifyObjects(store, remote);
   }
 
   async #readIndexes(): Promise<ManifestContent['indexes']> {
     this.#checkCurrent();
     const segment = this.#segment;
-    const producerSnapshot = this.#log.snapshotBefore(this.#next);
     const epochs = this.#log.leaderEpochCache.entries.filter(({ startOffset }) => startOffset <= this.remote.endOffset);
+    this.#fixed ??= {
+      producerSnapshot: this.#log.snapshotBefore(this.#next),
+      leaderEpoch: Buffer.from(encodeEpochCheckpoint(epochs)),
+    };
     segment.seal();
     const read = async (index: EntryFile): Promise<Buffer> => {
       const bytes = Buffer.allocUnsafeSlow(index.entries * index.entrySize);
@@ -146,13 +154,7 @@ export class SegmentUpload {
       read(segment.timeIndex),
       read(segment.transactionIndex),
     ]);
-    return {
-      offset,
-      timestamp,
-      producerSnapshot,
-      leaderEpoch: Buffer.from(encodeEpochCheckpoint(epochs)),
-      transaction,
-    };
+    return { ...this.#fixed, offset, timestamp, transaction };
   }
 
   /** The handle is not the pool's, which may close its files at any time. */

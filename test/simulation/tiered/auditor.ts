@@ -46,7 +46,7 @@ export class Auditor implements Observer {
     this.#world = world;
     this.#brokers = brokers;
     this.#bucket = bucket;
-    bucket.onChange = (key) => this.#onObject(key);
+    bucket.onChange = (key, before) => this.#onObject(key, before);
   }
 
   /** Includes those of deleted topics. */
@@ -162,11 +162,12 @@ export class Auditor implements Observer {
     return retentionMs >= 0 && expiredEnd >= logStartOffset;
   }
 
-  #onObject(key: string): void {
+  #onObject(key: string, before: Buffer | undefined): void {
     const history = this.historyOfKey(key);
     if (history === undefined) return;
     const bytes = this.#bucket.objects.get(key);
     if (bytes !== undefined) {
+      if (before?.equals(bytes) === false) this.#world.fail(`${key} was replaced with other bytes`);
       if (key.endsWith(LOG_OBJECT)) this.#onUpload(history, key, bytes);
     } else if (this.exists(history)) {
       for (const { partition } of this.replicasOf(history)) this.#checkCopies(history, partition.log);
