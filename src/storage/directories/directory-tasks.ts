@@ -52,6 +52,10 @@ export class DirectoryTasks {
     const applyRetention = (log: UnifiedLog): void => {
       if (!this.#options.isCleaning(log)) log.deleteOldSegments();
     };
+    for (const directory of this.#online(path)) {
+      if (directory.logs.values().some((log) => log.awaitsStartCheckpoint))
+        await this.checkpointOffsets(directory.path);
+    }
     await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
   }
 

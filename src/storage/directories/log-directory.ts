@@ -164,7 +164,10 @@ export class LogDirectory {
   /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
   async writeOffsetCheckpoints(): Promise<void> {
     await this.#recoveryPoints.write();
+    const moved = [...this.logs].filter((log) => log.awaitsStartCheckpoint);
+    const starts = new Map(moved.map((log) => [log, log.logStartOffset]));
     await this.#logStartOffsets.write();
+    for (const [log, offset] of starts) log.onStartCheckpointed(offset);
     await this.writeCleanerOffsets();
   }
 

@@ -16,7 +16,7 @@ import { LogCleaning } from '../cleaner/log-cleaning.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
+import { findAborted, floorSegment, type ReadOptions } from '../segment/segment-read.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
 import type { AppendResult } from './append-result.ts';
 import { EpochFile } from './epoch-file.ts';
@@ -46,6 +46,7 @@ export class UnifiedLog {
   readonly #context: LogContext;
   readonly #local: LocalLog;
   #logStartOffset: number;
+  #durableStart: number;
   #highWatermark: number;
   #gaps: readonly number[];
   readonly #epochs: LeaderEpochCache;
@@ -78,6 +79,7 @@ export class UnifiedLog {
       isNew: loaded.isNew && loaded.topicId !== ZERO_UUID,
     });
     this.#logStartOffset = loaded.logStartOffset;
+    this.#durableStart = options.config.isTiered ? loaded.logStartOffset : 0;
     this.#highWatermark = loaded.logStartOffset;
     this.#epochs = loaded.epochs;
     this.#producers = loaded.producers;
@@ -124,6 +126,14 @@ export class UnifiedLog {
   /** The first offset in a local segment. The records of a tiered log before it are only in remote storage. */
   get localStartOffset(): number {
     return Math.max(this.#logStartOffset, (this.segments[0] as LogSegment).baseOffset);
+  }
+
+  /**
+   * The first segment of a tiered log does not imply its start. Until the start is checkpointed, the log keeps the epochs
+   * and the uncopied segments before it, because a crash would otherwise leave it with an unreadable gap.
+   */
+  get awaitsStartCheckpoint(): boolean {
+    return this.config.isTiered && this.#durableStart < this.#logStartOffset;
   }
 
   get logEndOffset(): number {
@@ -237,8 +247,14 @@ export class UnifiedLog {
     this.#local.config = config;
     if (config.isTiered) return;
     this.offloadedEnd = 0;
+    this.#durableStart = 0;
     this.#logStartOffset = this.localStartOffset;
     this.#epochs.truncateFromStart(this.#logStartOffset);
+  }
+
+  onStartCheckpointed(offset: number): void {
+    this.#durableStart = Math.min(offset, this.#logStartOffset);
+    this.#epochs.truncateFromStart(this.#durableStart);
   }
 
   /** Sets the high watermark, clamped between the log start and end offsets, and returns the new value. */
@@ -449,10 +465,13 @@ export class UnifiedLog {
         else this.#health.tryWithSpace(() => this.roll());
       }
       if (this.#health.failure !== null) return 0;
-      const count = Math.min(plan.count, this.segments.length - 1);
-      if (count <= 0) return 0;
+      const expired = Math.min(plan.count, this.segments.length - 1);
+      if (expired <= 0) return 0;
+      const first = (this.segments[expired] as LogSegment).baseOffset;
+      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.#durableStart) : first;
+      const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
-      const first = this.#local.deleteOldest(count);
+      if (count > 0) this.#local.deleteOldest(count);
       if (isOffloading(this.config)) this.#gaps = this.#gaps.filter((gapAt) => gapAt >= first);
       else if (first > this.#logStartOffset) {
         this.#startAt(first);
@@ -553,7 +572,7 @@ export class UnifiedLog {
 
   #startAt(offset: number): void {
     this.#logStartOffset = offset;
-    this.#epochs.truncateFromStart(offset);
+    if (!this.config.isTiered) this.#epochs.truncateFromStart(offset);
     this.#gaps = this.#gaps.filter((gapAt) => gapAt >= offset);
   }
 
@@ -562,6 +581,7 @@ export class UnifiedLog {
     this.#gaps = this.#gaps.filter((offset) => offset < end);
     this.#epochs.truncateFromEnd(end);
     this.#logStartOffset = Math.min(this.#logStartOffset, end);
+    this.#durableStart = Math.min(this.#durableStart, this.#logStartOffset);
     this.offloadedEnd = 0;
     this.updateHighWatermark(this.#highWatermark);
   }
