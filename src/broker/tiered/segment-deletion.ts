@@ -6,6 +6,11 @@ import type { TieredContext } from './context.ts';
 
 /** These share their two writes to the metadata topic. */
 const SEGMENTS_PER_STEP = 64;
+/** A store that has hung may still perform requests that timed out, so abandoned uploads are removed again after this. */
+const LATE_REQUEST_MS = 10_000;
+
+/** When the objects of each abandoned upload were first removed, or null if they have not been yet. */
+const abandoned = new WeakMap<RemoteSegment, number | null>();
 
 /** The segments belong to one partition. Stops early once `isWanted` returns false. */
 export async function deleteSegments(
@@ -14,8 +19,12 @@ export async function deleteSegments(
   isWanted: () => boolean | Promise<boolean>,
 ): Promise<void> {
   const { metadata, store, deletions, services, logger } = context;
-  for (let from = 0; from < segments.length && (await isWanted()); from += SEGMENTS_PER_STEP) {
-    const step = segments
+  const { clock } = services.runtime;
+  const isWaiting = (segment: RemoteSegment): boolean =>
+    clock.monotonicMs() - (abandoned.get(segment) ?? Number.NEGATIVE_INFINITY) < LATE_REQUEST_MS;
+  const due = segments.filter((segment) => !isWaiting(segment));
+  for (let from = 0; from < due.length && (await isWanted()); from += SEGMENTS_PER_STEP) {
+    const step = due
       .slice(from, from + SEGMENTS_PER_STEP)
       .filter(({ state }) => state !== SegmentState.DELETE_FINISHED);
     const [first] = step;
@@ -23,18 +32,20 @@ export async function deleteSegments(
     const { topic, partition } = first.owner;
     const metrics = services.replicas.partitionsOf(topic)[0]?.metrics ?? services.replicas.topicMetrics.elsewhere;
     const complete = new Set(step.filter(({ state }) => state === SegmentState.COPY_FINISHED));
+    for (const segment of step) if (segment.state === SegmentState.COPY_STARTED) abandoned.set(segment, null);
     const remove = async (segment: RemoteSegment): Promise<void> => {
       metrics.remoteDeleteRequests++;
       if (!complete.has(segment)) await store.abortUploads(objectKey(segment, ''));
       await removeObjects(store, segment);
+      if (abandoned.get(segment) === null) abandoned.set(segment, clock.monotonicMs());
     };
     await metadata.write(
       step.filter(({ state }) => state !== SegmentState.DELETE_STARTED),
       SegmentState.DELETE_STARTED,
     );
     const results = await Promise.allSettled(step.map((segment) => deletions.run(() => remove(segment))));
-    const removed = step.filter((_, i) => results[i]?.status === 'fulfilled');
-    metrics.remoteDeleteErrors += step.length - removed.length;
+    const removed = step.filter((segment, i) => results[i]?.status === 'fulfilled' && !isWaiting(segment));
+    metrics.remoteDeleteErrors += results.filter(({ status }) => status === 'rejected').length;
     await metadata.write(
       removed.filter(({ state }) => state === SegmentState.DELETE_STARTED),
       SegmentState.DELETE_FINISHED,

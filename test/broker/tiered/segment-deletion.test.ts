@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import type { TieredContext } from '../../../src/broker/tiered/context.ts';
+import { deleteSegments } from '../../../src/broker/tiered/segment-deletion.ts';
+import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
+import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
+import { LOG_OBJECT, objectKey } from '../../../src/storage/remote/segment-objects.ts';
+
+function setUp(state: number) {
+  const owner = { topic: 't', topicId: 'id', partition: 0 };
+  const segment = { owner, id: 'segment', startOffset: 0, endOffset: 9, state } as RemoteSegment;
+  const world = { nowMs: 0, objects: new Set([objectKey(segment, LOG_OBJECT)]) };
+  const context = {
+    store: { remove: async (key: string) => world.objects.delete(key), abortUploads: async () => {} },
+    metadata: {
+      write: async (segments: readonly RemoteSegment[], next: number) => {
+        for (const each of segments) each.state = next;
+      },
+    },
+    deletions: { run: (work: () => Promise<void>) => work() },
+    services: {
+      runtime: { clock: { monotonicMs: () => world.nowMs } },
+      replicas: { partitionsOf: () => [{ metrics: {} }] },
+    },
+    logger: { info: () => {} },
+  } as unknown as TieredContext;
+  return { segment, world, run: () => deleteSegments(context, [segment], () => true) };
+}
+
+it('deletes a complete copy in one run', async () => {
+  const { segment, world, run } = setUp(SegmentState.COPY_FINISHED);
+  await run();
+  expect([segment.state, world.objects.size]).toEqual([SegmentState.DELETE_FINISHED, 0]);
+});
+
+it('removes an object of an abandoned upload that the store creates after the first removal', async () => {
+  const { segment, world, run } = setUp(SegmentState.COPY_STARTED);
+  await run();
+  await run();
+  expect([segment.state, world.objects.size]).toEqual([SegmentState.DELETE_STARTED, 0]);
+  world.objects.add(objectKey(segment, LOG_OBJECT));
+  world.nowMs += 10_000;
+  await run();
+  expect([segment.state, world.objects.size]).toEqual([SegmentState.DELETE_FINISHED, 0]);
+});
