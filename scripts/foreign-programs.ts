@@ -89,6 +89,19 @@ export function fetchMirrorMaker(): string {
   return home;
 }
 
+/** The newest Kafka on which this version of Aiven's plugin works. */
+export const AIVEN_KAFKA_VERSION = '4.3.1';
+const AIVEN_PLUGIN_VERSION = '1.0.0';
+
+/** Returns the directory with the jars of Aiven's tiered storage plugin and its file backend. Throws if Maven fails. */
+export function fetchAivenPlugin(): string {
+  const pom = path.join(POMS, 'aiven', 'pom.xml');
+  const options = ['-DincludeScope=runtime', '-DexcludeGroupIds=org.apache.kafka,org.slf4j'];
+  const home = fetchJars('aiven', AIVEN_PLUGIN_VERSION, pom, ...options);
+  if (home === null) throw new Error(`Maven could not fetch Aiven's tiered storage plugin ${AIVEN_PLUGIN_VERSION}`);
+  return home;
+}
+
 const SEAWEEDFS_VERSION = '4.18';
 
 /** Returns the `weed` program of SeaweedFS, an S3 server, from the PATH or from conda-forge. Null without micromamba. */

@@ -6,10 +6,11 @@
  * listening on their first port, so concurrent files and runs never collide.
  */
 import net from 'node:net';
+import process from 'node:process';
 
-const LOWEST = 10_000;
-const BLOCKS = 200;
+const [LOWEST = 10_000, HIGHEST = 19_999] = process.env['KTS_TEST_PORTS']?.split('-').map(Number) ?? [];
 const BLOCK_PORTS = 50;
+const BLOCKS = Math.floor((HIGHEST + 1 - LOWEST) / BLOCK_PORTS);
 
 let next = 0;
 let left = 0;

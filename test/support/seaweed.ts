@@ -26,6 +26,7 @@ export class Seaweed {
   readonly #weed: string;
   readonly #port: number;
   readonly #directory = fs.mkdtempSync(join(tmpdir(), 'kts-seaweed-'));
+  readonly #client = new AwsClient({ ...CREDENTIALS, service: 's3', region: 'us-east-1', retries: 0 });
   #child: ChildProcess | undefined;
   readonly #killAtExit = () => this.#child?.kill('SIGKILL');
 
@@ -95,6 +96,13 @@ export class Seaweed {
     this.#child?.kill('SIGCONT');
   }
 
+  /** Returns the XML of a listing of the bucket, such as `uploads` or `list-type=2`. */
+  async listing(query: string): Promise<string> {
+    const response = await this.#client.fetch(`${this.endpoint}/${this.bucket}?${query}`);
+    if (!response.ok) throw new Error(`SeaweedFS responded to ?${query} with status ${response.status}`);
+    return response.text();
+  }
+
   /** Stops the server and removes its data. */
   async close(): Promise<void> {
     await this.stop();
@@ -103,10 +111,9 @@ export class Seaweed {
   }
 
   async #storesObjects(): Promise<boolean> {
-    const client = new AwsClient({ ...CREDENTIALS, service: 's3', region: 'us-east-1', retries: 0 });
     const send = async (method: string, path: string, body: Buffer | null = null): Promise<boolean> => {
       const signal = AbortSignal.timeout(10_000);
-      const response = await client.fetch(`${this.endpoint}/${this.bucket}${path}`, { method, body, signal });
+      const response = await this.#client.fetch(`${this.endpoint}/${this.bucket}${path}`, { method, body, signal });
       await response.arrayBuffer();
       return response.ok;
     };

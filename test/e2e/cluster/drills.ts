@@ -10,6 +10,7 @@ import { kafkaTools } from './kafka-tools.ts';
 import { rotation } from './rotation.ts';
 import type { Engine, Roles } from './support/nodes.ts';
 import { textbook } from './textbook.ts';
+import { tiered } from './tiered.ts';
 
 const USAGE = `npm run drills -- NAME [OPTIONS]
 
@@ -17,6 +18,7 @@ const USAGE = `npm run drills -- NAME [OPTIONS]
              --minutes N (20), --seed N, --engines kts,kts,kts, --roles both,both,both, --static, --only WORD,...
   copying    programs that read, write and commit in transactions are killed, and the nodes too; --minutes, --seed, --engines
   dashboard  the dashboard's pages, alerts and history while three nodes are killed; --minutes, --engines, --port FIRST
+  tiered     tiered storage on SeaweedFS, with transactions, kills and outages of the store; --minutes, --seed, --only
   tools      Apache Kafka's own tools on a cluster of three; --engines
   mixed      kts and Apache Kafka in one cluster; --rounds N (1), --only NAME,...
   upgrade    a cluster of Apache Kafka 4.3.1 and kts goes up to the Kafka of today, node by node, under load
@@ -76,6 +78,7 @@ async function main(): Promise<void> {
   if (given.drill === 'rotation') return rotation({ ...given, say });
   if (given.drill === 'copying') return copying({ ...given, say });
   if (given.drill === 'dashboard') return dashboard({ ...given, say });
+  if (given.drill === 'tiered') return tiered({ ...given, say });
   if (given.drill === 'tools') return kafkaTools(given.engines, say);
   // These drills load the conformance tools, which `tools` must load only after it has found Kafka's jars.
   if (given.drill === 'mixed') return (await import('./mixed.ts')).mixed(given.only, given.rounds, say);

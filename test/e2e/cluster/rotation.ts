@@ -142,7 +142,7 @@ export async function rotation(options: RotationOptions): Promise<void> {
   }
 }
 
-function keepForLater(cluster: TestCluster, say: (line: string) => void): void {
+export function keepForLater(cluster: TestCluster, say: (line: string) => void): void {
   for (const node of cluster.nodes) say(`${node.name}: ${node.story()}`);
   const keep = process.env['KTS_DRILL_KEEP'];
   if (keep === undefined) return;

@@ -21,7 +21,7 @@ export interface Fault {
 
 const always = () => undefined;
 
-function pick<T>(list: readonly T[], random: () => number): T {
+export function pick<T>(list: readonly T[], random: () => number): T {
   return list[Math.floor(random() * list.length)] as T;
 }
 
@@ -32,9 +32,9 @@ function shuffled<T>(list: readonly T[], random: () => number): T[] {
     .map(({ one }) => one);
 }
 
-const between = (random: () => number, low: number, high: number) => low + random() * (high - low);
+export const between = (random: () => number, low: number, high: number) => low + random() * (high - low);
 
-async function startAgain(nodes: readonly ClusterNode[]): Promise<void> {
+export async function startAgain(nodes: readonly ClusterNode[]): Promise<void> {
   for (const node of nodes) node.start();
   await Promise.all(nodes.map((node) => node.untilReady()));
 }

@@ -2,7 +2,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DescribeQuorumResponse } from '../../../../src/protocol/messages/describe-quorum.ts';
 import type { MetadataResponse } from '../../../../src/protocol/messages/metadata.ts';
-import { CREATE_TOPICS, DELETE_TOPICS, DESCRIBE_QUORUM, ELECT_LEADERS, METADATA } from './apis.ts';
+import {
+  ALTER_CONFIGS,
+  CREATE_TOPICS,
+  DELETE_TOPICS,
+  DESCRIBE_QUORUM,
+  ELECT_LEADERS,
+  METADATA,
+  REASSIGN,
+} from './apis.ts';
 import { type Api, Wire } from './wire.ts';
 
 export interface PartitionInfo {
@@ -27,6 +35,7 @@ const TIMEOUT_MS = 120_000;
 /** Returned if an earlier attempt succeeded although its response was lost. */
 const TOPIC_ALREADY_EXISTS = 36;
 const UNKNOWN_TOPIC = 3;
+const TOPIC_RESOURCE = 2;
 /** The retriable error codes. */
 const LATER: ReadonlySet<number> = new Set([-1, 5, 6, 7, 8, 13, 38, 41, 77, 89]);
 
@@ -148,6 +157,20 @@ export class Probe {
     await this.any(DELETE_TOPICS, { topicNames: [name], timeoutMs: 20_000 }, (answer) =>
       answer.responses.every(({ errorCode }) => isDone(errorCode)),
     );
+  }
+
+  async configureTopic(name: string, configs: Readonly<Record<string, string>>): Promise<void> {
+    const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }));
+    const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: name, configs: changes }];
+    await this.any(ALTER_CONFIGS, { resources, validateOnly: false }, ({ responses }) => responses[0]?.errorCode === 0);
+  }
+
+  /** Moves partition 0, and waits until exactly these replicas are in sync. */
+  async reassign(name: string, replicas: readonly number[]): Promise<void> {
+    const topics = [{ name, partitions: [{ partitionIndex: 0, replicas: [...replicas] }] }];
+    await this.any(REASSIGN, { topics }, ({ responses }) => responses[0]?.partitions[0]?.errorCode === 0);
+    const isMoved = ([one]: readonly PartitionInfo[]) => String(one?.isr.toSorted()) === String(replicas.toSorted());
+    await this.until(`${name} is on brokers ${replicas}`, isMoved, [name]);
   }
 
   /** Elects the preferred leaders of all partitions. */
