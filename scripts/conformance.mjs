@@ -10,7 +10,9 @@ import { fileURLToPath } from 'node:url';
 import { fetchApplications } from './foreign-applications.ts';
 import { fetchClients } from './foreign-clients.ts';
 import {
+  AIVEN_KAFKA_VERSION,
   FORMER_KAFKAS,
+  fetchAivenPlugin,
   fetchAvro,
   fetchKafka,
   fetchMirrorMaker,
@@ -35,6 +37,7 @@ const mayRun = (name) => files.length === 0 || files.some((file) => file.include
 // Fetch the jars here, because Maven's repository does not support two test files doing so at once.
 if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
 if (mayRun('mirror-maker') && jars !== null) fetchMirrorMaker();
+if (mayRun('tiered') && jars !== null && fetchKafka(AIVEN_KAFKA_VERSION) !== null) fetchAivenPlugin();
 if (mayRun('clients')) {
   const found = fetchClients();
   env.KTS_TEST_CLIENTS = JSON.stringify(found.clients);

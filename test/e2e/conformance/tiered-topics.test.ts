@@ -1,4 +1,4 @@
-/** In a cluster whose Apache Kafka controller allows tiered storage, kts brokers host no replica of a tiered topic. */
+/** In a cluster whose Apache Kafka controller allows tiered storage, kts brokers without a store host no tiered replica. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -8,14 +8,21 @@ import { KAFKA_JARS } from './support/tools.ts';
 
 it.skipIf(KAFKA_JARS === undefined)('declines new replicas and hands over existing ones', async () => {
   const brokers = [1, 2].map((id) => ({ id, engine: 'kts', roles: 'broker' }) as const);
-  const cluster = await TestCluster.start({
+  const cluster = await TestCluster.make({
     nodes: [...brokers, { id: 3, engine: 'kafka', roles: 'controller' }],
-    properties: { 'remote.log.storage.system.enable': 'true' },
   });
   onTestFinished(() => cluster.close());
+  cluster.writeProperties(cluster.node(3), { 'remote.log.storage.system.enable': 'true' });
+  await cluster.startAll();
   const { probe } = cluster;
   const until = (topic: string, leader: number, isr: string) =>
     probe.until(`${topic} is led by ${leader}`, ([one]) => one?.leader === leader && String(one.isr) === isr, [topic]);
+  const warnings = () =>
+    cluster
+      .node(1)
+      .log()
+      .match(/Topic old now uses tiered storage, which is not enabled on this broker/g);
+  const untilWithdrawn = (times: number) => expect.poll(warnings, { timeout: 60_000 }).toHaveLength(times);
   const alter = async (configs: string) => {
     const target = ['--bootstrap-server', cluster.bootstrap().join(','), '--topic', 'old'];
     expect(await kts(['configs', '--alter', ...target, '--add-config', configs])).toMatchObject({ code: 0 });
@@ -30,19 +37,11 @@ it.skipIf(KAFKA_JARS === undefined)('declines new replicas and hands over existi
   await until('old', 1, '1,2');
   await expect.poll(() => fs.existsSync(path.join(cluster.node(1).data, 'old-0')), { timeout: 60_000 }).toBe(true);
   await alter('remote.storage.enable=true');
+  await untilWithdrawn(1);
   await until('old', 2, '2');
   await cluster.node(1).stop();
   await cluster.startAll();
-  await expect
-    .poll(
-      () =>
-        cluster
-          .node(1)
-          .log()
-          .match(/Topic old now uses tiered storage/g),
-      { timeout: 60_000 },
-    )
-    .toHaveLength(2);
+  await untilWithdrawn(2);
   await until('old', 2, '2');
   await alter('remote.storage.enable=false,remote.log.delete.on.disable=true');
   await until('old', 2, '2,1');
