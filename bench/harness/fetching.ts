@@ -31,16 +31,25 @@ function readResponse(frame: Buffer, fetchOffset: number): Fetched {
     if (baseOffset !== nextOffset) throw new Error(`a Fetch returned offset ${baseOffset} instead of ${nextOffset}`);
     nextOffset = nextOffsetAt(batches, at);
   });
-  if (bytes === 0) throw new Error(`a Fetch at offset ${fetchOffset} returned no records`);
   return { bytes, nextOffset, highWatermark: partition.highWatermark };
+}
+
+/** Sends one Fetch. `offset` must be the start of a batch. */
+export function fetchOnce(
+  connection: WireConnection,
+  topic: string,
+  partition: number,
+  offset: number,
+): Promise<Fetched> {
+  return connection.exchange(fetchFrame(topic, partition, offset), (response) => readResponse(response, offset));
 }
 
 /** Reads a partition from offset 0 until it reaches the high watermark. The result's size is that of all batches. */
 export async function fetchToEnd(connection: WireConnection, topic: string, partition = 0): Promise<Fetched> {
   let bytes = 0;
   for (let offset = 0; ; ) {
-    const frame = fetchFrame(topic, partition, offset);
-    const fetched = await connection.exchange(frame, (response) => readResponse(response, offset));
+    const fetched = await fetchOnce(connection, topic, partition, offset);
+    if (fetched.bytes === 0) throw new Error(`a Fetch at offset ${offset} returned no records`);
     bytes += fetched.bytes;
     offset = fetched.nextOffset;
     if (offset >= fetched.highWatermark) return { ...fetched, bytes };

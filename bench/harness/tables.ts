@@ -142,6 +142,25 @@ export const TABLES: Readonly<Record<string, string>> = {
 | A record after a pause, from its acknowledgement until it is committed and read in the target: median | {mirror-idle.median} ms |
 | The same: p99 | {mirror-idle.p99} ms |
 `,
+  tiered: `
+| Store in a directory | kts | Kafka |
+| Reading 5 GB from remote storage | {tiered-read.kts} MB/s | {tiered-read.rival} MB/s |
+| Broker CPU time per GB of that | {tiered-read-cpu.kts} s | {tiered-read-cpu.rival} s |
+| A quiet client's p99 during that read | {tiered-read-p99.kts} ms | {tiered-read-p99.rival} ms |
+| Uploading the 5 GB | {tiered-upload.kts} MB/s | {tiered-upload.rival} MB/s |
+| A quiet client's p99 during the upload | {tiered-upload-p99.kts} ms | {tiered-upload-p99.rival} ms |
+| Peak memory with 20 remote readers | {tiered-readers-memory.kts} MB | {tiered-readers-memory.rival} MB |
+| A new replica of the partition, until it is in sync | {tiered-replica.kts} ms | {tiered-replica.rival} ms |
+`,
+  'tiered-alone': `
+| Measurement | kts |
+| S3 with 50 ms per request: one sequential reader | {tiered-s3.rate} MB/s |
+| The first record at an offset that is not cached | {tiered-s3.first} ms |
+| Peak memory with 20 readers | {tiered-s3.memory} MB |
+| 100,000 remote segments in one partition: process start until the node is ready | {tiered-segments.start} ms |
+| The same, until the first remote record | {tiered-segments.first} ms |
+| Peak memory until then | {tiered-segments.memory} MB |
+`,
   testing: `
 | Measurement | Median | Slowest |
 | Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |
