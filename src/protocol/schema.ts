@@ -41,6 +41,8 @@ export interface RecordsSource {
   copyTo(target: Uint8Array, position: number): void;
   /** Present if the bytes are in a file. Returns null if they must be copied after all. */
   lend?(): FileRange | null;
+  /** Set if `lend` would return null. The bytes then go into the frame, whose buffer is reused. */
+  readonly isInMemory?: boolean;
 }
 
 /** Copies records into a new buffer, unless they are already in memory. */

@@ -23,6 +23,7 @@ export class ZeroCopy {
   /** `sending` is undefined if the event loop encrypts the connection. */
   applies(sending: FileSending | undefined, source: RecordsSource): boolean {
     if (sending === undefined || source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
+    if (source.isInMemory) return false;
     if (!sending.isZeroCopy) return true;
     const obstacle = this.#isEnabled ? sending.obstacle() : `${ZERO_COPY} is false`;
     const isActive = obstacle === null;

@@ -3,11 +3,12 @@
  *
  * Invariants: the cache stays within its capacity, except for one batch that is larger than the room left. A chunk that
  * a reader waits for is not evicted until the reader has used it or has gone, so readers progress however many there
- * are. A chunk's buffer is never reused, so a response may keep it.
+ * are. Returned bytes stay valid beyond the next load only under a BufferLease.
  */
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
+import { BufferLease, ChunkBuffers } from './chunk-buffers.ts';
 import { type Attempt, FAILURE_MS } from './load-cache.ts';
 
 export const CHUNK_BYTES = 1024 * 1024;
@@ -33,6 +34,7 @@ export interface RemoteObject {
 
 interface Chunk {
   readonly charge: number;
+  readonly lease: BufferLease;
   content: Buffer | Promise<void> | { readonly error: unknown };
   /** `open`: a reader has stopped within the chunk. `passed`: it has read to the chunk's end. */
   use: 'wanted' | 'open' | 'passed';
@@ -47,6 +49,7 @@ export class ChunkCache {
   readonly #chunks = new Map<string, Chunk>();
   /** When each sequential reader last read, in ascending order. */
   readonly #readers = new Map<object, number>();
+  readonly #buffers = new ChunkBuffers(CHUNK_BYTES);
   #sizeInBytes = 0;
   /** The object whose batch may exceed the capacity. */
   #overdraft: { readonly key: string; readonly sinceMs: number } | null = null;
@@ -123,6 +126,7 @@ export class ChunkCache {
   sweep(): void {
     this.#forgetIdleReaders();
     for (const [id, chunk] of this.#chunks) if (this.#isIdle(chunk)) this.#remove(id);
+    this.#buffers.clear();
   }
 
   #forgetIdleReaders(): void {
@@ -151,7 +155,7 @@ export class ChunkCache {
     const size = Math.min(CHUNK_BYTES, object.size - index * CHUNK_BYTES);
     const charge = Math.max(size, MIN_CHARGE_BYTES);
     if (!this.#makeRoom(charge, need) && !(need === 'rest' && this.#mayOverdraw(object))) return null;
-    const bytes = Buffer.allocUnsafeSlow(size);
+    const bytes = this.#buffers.take(size);
     const settle = (content: Chunk['content']): void => {
       chunk.content = content;
       chunk.usedMs = this.#runtime.clock.monotonicMs();
@@ -160,7 +164,7 @@ export class ChunkCache {
       () => settle(bytes),
       (error: unknown) => settle({ error }),
     );
-    const chunk: Chunk = { charge, content, use: 'wanted', usedMs: nowMs };
+    const chunk: Chunk = { charge, lease: new BufferLease([bytes]), content, use: 'wanted', usedMs: nowMs };
     this.#chunks.set(id, chunk);
     this.#sizeInBytes += charge;
     return chunk;
@@ -191,7 +195,10 @@ export class ChunkCache {
   }
 
   #remove(id: string): void {
-    this.#sizeInBytes -= this.#chunks.get(id)?.charge ?? 0;
+    const chunk = this.#chunks.get(id);
+    // A read that has failed may still write to its buffer.
+    if (chunk?.content instanceof Uint8Array) chunk.lease.end();
+    this.#sizeInBytes -= chunk?.charge ?? 0;
     this.#chunks.delete(id);
   }
 
