@@ -1,4 +1,5 @@
 /** The state that tiered storage must reach once the faults are over. Each function returns what is still wrong, or null. */
+import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { MANIFEST_OBJECT, objectKey } from '../../../src/storage/remote/segment-objects.ts';
 import type { MemoryBucket } from '../../support/memory-store.ts';
@@ -66,7 +67,12 @@ export function garbage(auditor: Auditor, bucket: MemoryBucket): string | null {
     const leader = leaderOf(auditor, history);
     if (leader === undefined) return `${history.name} has no leader`;
     const { finished, unsettled } = leader.storage.context.metadata.segmentsOf(history);
-    for (const { id, state } of unsettled) return `segment ${id} of ${history.name} remains in state ${state}`;
+    for (const segment of unsettled) {
+      // An upload is deleted only once its offsets have another copy, which the shorter log may never reach.
+      const isCutOff = history.hadUncleanElection && segment.endOffset >= leader.partition.log.lastStableOffset;
+      if (isCutOff && segment.state === SegmentState.COPY_STARTED) needed.add(objectKey(segment, ''));
+      else return `segment ${segment.id} of ${history.name} remains in state ${segment.state}`;
+    }
     for (const segment of finished) {
       if (segment.endOffset < leader.partition.log.logStartOffset) continue;
       if (!bucket.objects.has(objectKey(segment, MANIFEST_OBJECT))) return `${objectKey(segment, '')} has no objects`;

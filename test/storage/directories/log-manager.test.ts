@@ -60,6 +60,22 @@ const request = (topic: string, partition = 0, more = {}) => ({
 });
 
 describe('LogManager', () => {
+  it('keeps the uncopied segments and the epochs before the start of a tiered log until that is checkpointed', async () => {
+    const { manager } = await open();
+    const log = manager.getOrCreateLog(request('t', 0, { config: logConfig({ isTiered: true }) }));
+    for (let epoch = 0; epoch < 2; epoch++) {
+      log.appendAsLeader(batch(), epoch);
+      log.roll();
+    }
+    log.updateHighWatermark(2);
+    log.deleteRecordsBefore(1);
+    expect([log.deleteOldSegments(), log.leaderEpochCache.epochFor(0)]).toEqual([0, 0]);
+
+    await manager.tasks.deleteOldSegments();
+    expect(fs.readFileSync(join(log.directory, 'log-start-offset-checkpoint'), 'utf8')).toContain('t 0 1');
+    expect([log.segments[0]?.baseOffset, log.leaderEpochCache.epochFor(0)]).toEqual([1, -1]);
+  });
+
   it('spreads logs over its directories and honours a directory id', async () => {
     const { manager } = await open();
     for (let i = 0; i < 4; i++) manager.getOrCreateLog(request('t', i));

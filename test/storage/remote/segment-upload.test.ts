@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
+import { MemoryStore } from '../../support/memory-store.ts';
 import { batch, openLog, TOPIC_ID } from '../support.ts';
 import { OffloadedLog } from './offloaded-log.ts';
 
@@ -50,6 +51,18 @@ describe('an upload', () => {
     bytes.writeUInt8(bytes.readUInt8(at) ^ 4, at);
     writeFileSync(path, bytes);
     await expect(logs.uploadOf(0).checkRecords()).rejects.toThrow(path);
+  });
+
+  it('writes the same bytes in every attempt', async () => {
+    const store = new MemoryStore();
+    const upload = logs.uploadOf(1);
+    const attempt = async (nowMs: number) => {
+      await upload.run({ store, admit: async () => {}, chunkBytes: 1, brokerId: 1, nowMs });
+      return new Map(store.bucket.objects);
+    };
+    const first = await attempt(1);
+    logs.log.onStartCheckpointed(logs.log.deleteRecordsBefore(3));
+    expect(await attempt(2)).toEqual(first);
   });
 
   it('fails if the log is truncated meanwhile', async () => {
