@@ -2,6 +2,7 @@
 import type { Random } from '../runtime/runtime.ts';
 import { type ObjectStore, ObjectStoreError } from './object-store.ts';
 
+export const PROBE_PREFIX = '.kts-probe-';
 const PROBE_BYTES = 64;
 const RANGE_START = 16;
 const RANGE_END = 48;
@@ -9,7 +10,7 @@ const RANGE_END = 48;
 /** Writes, reads, lists and removes a probe object. Rejects with an ObjectStoreError that says what to do. */
 export async function checkStore(store: ObjectStore, random: Random): Promise<void> {
   // Each probe has its own key, because the nodes of a cluster may start at the same time.
-  const key = `.kts-probe-${Buffer.from(random.bytes(8)).toString('hex')}`;
+  const key = `${PROBE_PREFIX}${Buffer.from(random.bytes(8)).toString('hex')}`;
   await store.prepare?.();
   const content = random.bytes(PROBE_BYTES);
   await store.put(key, content);

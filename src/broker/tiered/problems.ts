@@ -11,11 +11,11 @@ import type { Clock } from '../../runtime/runtime.ts';
 const TASKS = {
   check: { action: 'use', consequence: 'Records stay on local disks, and remote records may be unreadable' },
   metadata: { action: 'read the remote log metadata of', consequence: 'Local segments are kept' },
-  copy: { action: 'copy to remote storage a segment of', consequence: 'Local segments are kept' },
+  copy: { action: 'upload a segment of', consequence: 'Local segments are kept' },
   verify: { action: 'verify the remote segments of', consequence: 'Local segments are kept' },
   read: { action: 'read the remote records of', consequence: 'Local records are still served' },
   delete: { action: 'delete the remote segments of', consequence: 'The deletion will be retried' },
-  restore: { action: 'restore from remote storage the follower of', consequence: 'The replica stays out of the ISR' },
+  restore: { action: 'restore the remote state of', consequence: 'The replica stays out of the ISR' },
 } as const;
 
 export type Task = keyof typeof TASKS;

@@ -33,6 +33,7 @@ export async function deleteSegments(
     const metrics = services.replicas.partitionsOf(topic)[0]?.metrics ?? services.replicas.topicMetrics.elsewhere;
     const complete = new Set(step.filter(({ state }) => state === SegmentState.COPY_FINISHED));
     for (const segment of step) if (segment.state === SegmentState.COPY_STARTED) abandoned.set(segment, null);
+    const unfinished = new Set(step.filter(({ state }) => state === SegmentState.COPY_STARTED));
     const remove = async (segment: RemoteSegment): Promise<void> => {
       metrics.remoteDeleteRequests++;
       if (!complete.has(segment)) await store.abortUploads(objectKey(segment, ''));
@@ -50,8 +51,10 @@ export async function deleteSegments(
       removed.filter(({ state }) => state === SegmentState.DELETE_STARTED),
       SegmentState.DELETE_FINISHED,
     );
-    for (const { id, startOffset, endOffset } of removed) {
-      logger.info(`Deleted remote segment ${id} of ${topic}-${partition}, with offsets ${startOffset} to ${endOffset}`);
+    for (const segment of removed) {
+      const offsets = `with offsets ${segment.startOffset} to ${segment.endOffset}`;
+      const what = unfinished.has(segment) ? 'the unfinished upload' : 'remote segment';
+      logger.info(`Deleted ${what} ${segment.id} of ${topic}-${partition}, ${offsets}`);
     }
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }

@@ -35,6 +35,8 @@ export class TieredPartition extends TieredLog {
   readonly #refreshes = new GroupCommit(() => this.#refreshNow());
   /** The outcome of the last refresh that a read has asked for. */
   #readRefresh: Promise<void> | { readonly atMs: number; readonly error: unknown } | null = null;
+  /** The offset of the last read that has found its records missing or corrupt. */
+  #lostOffset: number | null = null;
   readonly #running = new Set<Task>();
   readonly #awaited = new WeakSet<Promise<void>>();
 
@@ -60,13 +62,13 @@ export class TieredPartition extends TieredLog {
     try {
       slice = this.#remote.read(offset, maxBytes, options);
     } catch (error) {
-      return this.#refreshAfter(error);
+      return this.#refreshAfter(error, offset);
     }
     if (slice instanceof Promise) return slice;
     metrics.remoteFetchRequests++;
     metrics.remoteFetchBytes += slice.sizeInBytes;
     fetchQuota.record(slice.sizeInBytes);
-    problems.succeeded('read', name);
+    if (this.#isRepaired(offset)) problems.succeeded('read', name);
     return slice;
   }
 
@@ -153,13 +155,14 @@ export class TieredPartition extends TieredLog {
   }
 
   /** A segment may only seem to be missing, because the metadata has not been read yet or retention has deleted it. */
-  #refreshAfter(error: unknown): Promise<void> {
+  #refreshAfter(error: unknown, offset: number): Promise<void> {
     const isMissing = error instanceof ObjectStoreError && error.failure === 'missing';
-    if (!isMissing && !(error instanceof MissingSegmentError)) throw this.#readFailure(error);
+    if (!isMissing && !(error instanceof MissingSegmentError)) throw this.#readFailure(error, offset);
     const { clock } = this.context.services.runtime;
     const last = this.#readRefresh;
     if (last instanceof Promise) return last;
-    if (last !== null && clock.monotonicMs() - last.atMs < FAILURE_MS) throw this.#readFailure(last.error ?? error);
+    if (last !== null && clock.monotonicMs() - last.atMs < FAILURE_MS)
+      throw this.#readFailure(last.error ?? error, offset);
     const ended = (failure: unknown): void => {
       this.#readRefresh = { atMs: clock.monotonicMs(), error: failure };
     };
@@ -168,15 +171,28 @@ export class TieredPartition extends TieredLog {
     return refresh;
   }
 
+  /** A successful read at `offset` says nothing about lost records elsewhere. */
+  #isRepaired(offset: number): boolean {
+    const lost = this.#lostOffset;
+    if (lost === offset || (lost ?? -1) < this.log.logStartOffset) this.#lostOffset = null;
+    return this.#lostOffset === null;
+  }
+
   /** Returns the error for the client, which retries a KAFKA_STORAGE_ERROR. */
-  #readFailure(error: unknown): KafkaError {
+  #readFailure(error: unknown, offset?: number): KafkaError {
     if (error instanceof KafkaError && error.code === ErrorCode.OFFSET_OUT_OF_RANGE) return error;
     const { metrics, name, isLeader } = this.partition;
     metrics.remoteFetchRequests++;
     metrics.remoteFetchErrors++;
-    this.context.problems.failed('read', name, error);
+    let text = causeText(error);
+    if (offset !== undefined && (isMissingOrCorrupt(error) || error instanceof MissingSegmentError)) {
+      this.#lostOffset = offset;
+      const segment = this.segments.find(offset, this.log.leaderEpochCache);
+      if (segment !== null) text += ` (reading offset ${offset}; the next segment starts at ${segment.endOffset + 1})`;
+    }
+    this.context.problems.failed('read', name, text === causeText(error) ? error : new Error(text));
     // A follower may not know yet that its leader has deleted the segment.
     const code = isMissingOrCorrupt(error) && isLeader ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR;
-    return new KafkaError(code, `Cannot read the remote records of ${name}: ${causeText(error)}`, { cause: error });
+    return new KafkaError(code, `Cannot read the remote records of ${name}: ${text}`, { cause: error });
   }
 }

@@ -37,6 +37,8 @@ export interface TieredStorageOptions extends TieredHost {
   readonly settings: TieredSettings;
   /** Checks the store. It is called periodically until it has succeeded once. */
   readonly check: () => Promise<void>;
+  /** The outcome of the check at start, if that has failed. */
+  readonly startFailure: Error | null;
 }
 
 export class TieredStorage implements RemoteTier {
@@ -93,6 +95,8 @@ export class TieredStorage implements RemoteTier {
   }
 
   start(): void {
+    const { startFailure } = this.#options;
+    if (startFailure !== null) this.context.problems.failed('check', this.#storeName, startFailure);
     this.#schedule(0);
   }
 
@@ -190,9 +194,12 @@ export class TieredStorage implements RemoteTier {
     );
   }
 
+  get #storeName(): string {
+    return `the remote store ${this.context.store.location}`;
+  }
+
   async #check(): Promise<void> {
-    const { problems, store } = this.context;
     this.#needsCheck = false;
-    this.#needsCheck = !(await problems.attempt('check', `the remote store ${store.location}`, this.#options.check));
+    this.#needsCheck = !(await this.context.problems.attempt('check', this.#storeName, this.#options.check));
   }
 }

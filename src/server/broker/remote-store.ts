@@ -8,7 +8,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { type TieredSettings, tieredSettings } from '../../broker/tiered/settings.ts';
 import { type TieredHost, TieredStorage } from '../../broker/tiered/tiered-storage.ts';
-import { checkStore } from '../../object-store/check-store.ts';
+import { checkStore, PROBE_PREFIX } from '../../object-store/check-store.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import { openObjectStore } from '../../object-store/open-store.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
@@ -36,6 +36,8 @@ export class RemoteStore {
   readonly #store: ObjectStore;
   readonly #isKnown: boolean;
   #isChecked = false;
+  /** Why the node has started without having checked a new store. */
+  #startFailure: ObjectStoreError | null = null;
 
   /** `offloaded` lists directories of logs that start in remote storage. Rejects with a KtsError. */
   static async open(options: Options, offloaded: readonly string[]): Promise<RemoteStore> {
@@ -61,7 +63,14 @@ export class RemoteStore {
   }
 
   attach(host: TieredHost): TieredStorage {
-    return new TieredStorage({ ...host, store: this.#store, settings: this.#settings, check: () => this.#check() });
+    const check = (): Promise<void> => this.#check();
+    return new TieredStorage({
+      ...host,
+      store: this.#store,
+      settings: this.#settings,
+      check,
+      startFailure: this.#startFailure,
+    });
   }
 
   close(): void {
@@ -71,12 +80,11 @@ export class RemoteStore {
   async #checkAtStart(offloaded: readonly string[]): Promise<void> {
     const { runtime } = this.#options;
     const store = this.#store;
-    // The running node repeats the check, and logs the failure.
-    const tolerate = (isFatal: (error: ObjectStoreError) => boolean) => (error: unknown) => {
-      if (!(error instanceof ObjectStoreError) || isFatal(error)) throw error;
-    };
     if (this.#isKnown) {
-      const sampled = this.#sample(offloaded).catch(tolerate((error) => error instanceof UnreadableSegmentError));
+      // The running node reports any other failure.
+      const sampled = this.#sample(offloaded).catch((error: unknown) => {
+        if (!(error instanceof ObjectStoreError) || error instanceof UnreadableSegmentError) throw error;
+      });
       await unlessLate(runtime, KNOWN_WAIT_MS, sampled, null);
       return;
     }
@@ -86,8 +94,18 @@ export class RemoteStore {
         { hint: "Configure the store and the prefix that hold them. kts reads only the layout of Aiven's plugin." },
       );
     }
-    const checked = this.#checkOnce().catch(tolerate(({ failure }) => failure !== 'unavailable'));
-    await unlessLate(runtime, FIRST_WAIT_MS, checked, null);
+    const checked = this.#checkOnce().then(
+      () => null,
+      (error: unknown) => {
+        if (error instanceof ObjectStoreError && error.failure === 'unavailable') return error;
+        throw error;
+      },
+    );
+    const late = new ObjectStoreError(
+      'unavailable',
+      `it has not passed its check within ${FIRST_WAIT_MS} ms; check its endpoint`,
+    );
+    this.#startFailure = await unlessLate(runtime, FIRST_WAIT_MS, checked, late);
   }
 
   /** Reads one manifest of each log. Resolves to false if the store has none. */
@@ -112,9 +130,9 @@ export class RemoteStore {
 
   async #checkOnce(): Promise<void> {
     if (this.#isChecked) return;
-    // A known directory that is missing may be an unmounted disk, and the check would create it.
-    if (this.#isKnown) await this.#store.list(REMOTE_STORE_FILE)[Symbol.asyncIterator]().next();
-    await checkStore(this.#store, this.#options.runtime.random);
+    // A known store is only listed. A directory that is missing may be an unmounted disk, and a probe would create it.
+    if (this.#isKnown) await this.#store.list(PROBE_PREFIX)[Symbol.asyncIterator]().next();
+    else await checkStore(this.#store, this.#options.runtime.random);
     this.#isChecked = true;
   }
 

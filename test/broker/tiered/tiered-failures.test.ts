@@ -39,7 +39,7 @@ describe('a failing store', () => {
     const port = await freePort();
     await tiered.start({ 'kts.metrics.port': String(port), 'kts.metrics.host': '127.0.0.1' });
     expect(await tiered.node.produce('t', ['e'])).toBe(0);
-    await tiered.logged(/ERROR Cannot copy to remote storage a segment of t-0: .*Local segments are kept/);
+    await tiered.logged(/ERROR Cannot upload a segment of t-0: .*Local segments are kept/);
     await tiered.logged(/ERROR Cannot use the remote store/);
     expect(await tiered.read(4)).toEqual({ values: ['e'], errorCode: 0 });
     expect(await tiered.read(0)).toEqual({ values: [], errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
@@ -52,7 +52,7 @@ describe('a failing store', () => {
     fs.renameSync(`${tiered.store}.away`, tiered.store);
     await offloaded(tiered.client);
     await vi.waitFor(async () => expect((await tiered.read()).values).toEqual([...ALL.values, 'e']), WAIT);
-    await tiered.logged(/INFO Able to copy/);
+    await tiered.logged(/INFO Able to upload/);
   });
 
   it('is caught up with even if the disk has filled up meanwhile', async () => {
@@ -65,7 +65,7 @@ describe('a failing store', () => {
     await tiered.fill(['a']);
     fs.renameSync(tiered.store, `${tiered.store}.away`);
     await tiered.node.produce('t', ['b']);
-    await tiered.logged(/ERROR Cannot copy/);
+    await tiered.logged(/ERROR Cannot upload/);
     usableBytes = RESERVED_BYTES - 1;
     expect(await tiered.node.produce('t', ['c'.repeat(3000)])).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     fs.renameSync(`${tiered.store}.away`, tiered.store);
@@ -78,7 +78,13 @@ describe('a failing store', () => {
     fs.rmSync(tiered.objects('.log')[1] as string);
     expect(await tiered.read()).toEqual({ values: ['a', 'b'], errorCode: ErrorCode.CORRUPT_MESSAGE });
     expect(await tiered.read(3)).toEqual({ values: ['d'], errorCode: 0 });
-    await tiered.logged(/ERROR Cannot read the remote records of t-0: .*00000000000000000002-/);
+    await tiered.logged(
+      /ERROR Cannot read the remote records of t-0: .*00000000000000000002-.*the next segment starts at 3/,
+    );
+    expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
+    await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);
+    await tiered.read(3);
+    await tiered.logged(/INFO Able to read the remote records of t-0 again/);
   });
 
   it('gets a new copy if the first has vanished before the local segment expires', async () => {

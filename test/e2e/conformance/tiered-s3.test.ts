@@ -44,7 +44,7 @@ it.skipIf(weed === undefined || !HAS_KCAT)('keeps serving new records while the 
   await node.kill();
   await cluster.startAll();
   await produce(numbers(OLD_RECORDS, 100));
-  await eventually('the failure is logged', async () => /Cannot copy .* events-0: .*ECONNREFUSED/.test(node.log()));
+  await eventually('the failure is logged', async () => /Cannot upload .* events-0: .*ECONNREFUSED/.test(node.log()));
   expect(await consume(OLD_RECORDS)).toEqual(numbers(OLD_RECORDS, 100));
   expect(await listOffset(probe, PLACE, Timestamp.EARLIEST_LOCAL)).toMatchObject({ offset: OLD_RECORDS });
 
