@@ -14,6 +14,7 @@ const COPY_BYTES = 1024 * 1024;
 const SYNC_BYTES = 64 * COPY_BYTES;
 const TIMEOUT_MS = 30_000;
 const CREATE_ATTEMPTS = 10;
+const SURROGATE = /[\ud800-\udfff]/;
 const UPLOAD_SUFFIX = /\.[0-9a-f]{16}\.kts-upload$/;
 const NEEDS_OPERATOR: readonly unknown[] = ['EACCES', 'EPERM', 'EROFS', 'ENOTDIR', 'EISDIR', 'ENAMETOOLONG'];
 
@@ -219,17 +220,17 @@ export class DirectoryStore implements ObjectStore {
       await this.#checkRoot();
       return [];
     });
-    const entries: { name: string; order: Buffer; size: number }[] = [];
-    for (const name of names.map((each) => folder + each).filter((each) => each.startsWith(start))) {
-      const found = await this.#stat(join(this.#root, name));
-      if (found === null) continue;
-      const key = found.isDirectory ? `${name}/` : name;
-      entries.push({ name: key, order: Buffer.from(key), size: found.size });
-    }
-    // S3 orders keys by their UTF-8 bytes.
-    for (const { name, size } of entries.sort((a, b) => a.order.compare(b.order))) {
-      if (name.endsWith('/')) yield* this.#walk(name, start);
-      else yield { key: name.slice(this.#prefix.length), size };
+    const sorted = names.filter((name) => (folder + name).startsWith(start)).sort(byUtf8);
+    // A folder's keys continue with a slash, so it comes after siblings such as `NAME.log`.
+    const folders: string[] = [];
+    for (const name of [...sorted, null]) {
+      while (folders.length > 0 && (name === null || byUtf8(folders.at(-1) as string, name) < 0)) {
+        yield* this.#walk(folder + folders.pop(), start);
+      }
+      // Files are inspected only on demand, because a caller may need just the first of very many.
+      const found = name === null ? null : await this.#stat(join(this.#root, folder + name));
+      if (found?.isDirectory) folders.push(`${name}/`);
+      else if (found !== null) yield { key: (folder + name).slice(this.#prefix.length), size: found.size };
     }
   }
 
@@ -288,6 +289,12 @@ export class DirectoryStore implements ObjectStore {
     const failure = NEEDS_OPERATOR.includes(code) ? 'rejected' : 'unavailable';
     return new ObjectStoreError(failure, `cannot ${action} ${path}: ${reason}${hint}`, { cause: error });
   }
+}
+
+/** S3 orders keys by their UTF-8 bytes, which differs from the order of strings only if there are surrogates. */
+function byUtf8(a: string, b: string): number {
+  if (SURROGATE.test(a) || SURROGATE.test(b)) return Buffer.from(a).compare(Buffer.from(b));
+  return a < b ? -1 : Number(a > b);
 }
 
 /** Empty folders stay, because `Files` can remove only a whole tree, to which another process may just have added. */

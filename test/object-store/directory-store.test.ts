@@ -90,3 +90,19 @@ it('fails a call on a mount that hangs', async () => {
   const store = await open(newRoot(), { ...hanging, timers });
   expect(await failureOf(store.read('a', Buffer.alloc(1), 0))).toMatch(/^unavailable: .*did not respond within 30 s/);
 });
+
+it('lists folders and files in the order of their keys, and inspects files only on demand', async () => {
+  const root = newRoot();
+  const keys = ['a-b/c', 'a.log', 'a/b', 'a0', '\uff5e', '\u{1f375}'];
+  let stats = 0;
+  const statSync: Files['statSync'] = (path) => {
+    stats++;
+    return nodeFiles.statSync(path);
+  };
+  const store = await open(root, withFiles({ pooledCalls: undefined, statSync }));
+  for (const key of keys) await store.put(key, X);
+  expect(await keysOf(store)).toEqual(keys);
+  stats = 0;
+  await store.list('')[Symbol.asyncIterator]().next();
+  expect(stats).toBeLessThan(keys.length);
+});
