@@ -139,7 +139,10 @@ function remoteResult(
 ): Promise<PartitionResponse> | null {
   const index = request.partitionIndex;
   const partition = services.replicas.get(topic, index);
-  if (!partition?.tier || checkRequest(partition, request, requester) !== ErrorCode.NONE) return null;
+  if (!partition?.tier) return null;
+  // A later check might pass, and the lookup would then miss the remote records.
+  const rejected = checkRequest(partition, request, requester);
+  if (rejected !== ErrorCode.NONE) return Promise.resolve(rejection(index, rejected));
   const lookup = remoteLookup(partition.tier, partition, boundedTime(request.timestamp));
   if (lookup === null) return null;
   const result = lookup.then(
@@ -263,6 +266,8 @@ function offsetAt(partition: Partition, timestamp: number, requester: Requester)
     case EARLIEST_PENDING_UPLOAD:
       return requester.remote && requester.remote.offset < end ? withEpoch(log, requester.remote) : NOTHING;
     default: {
+      // Retention may have deleted local segments while the request waited for the disk.
+      if (requester.remote === undefined && log.logStartOffset < log.localStartOffset) return null;
       const search = () =>
         timestamp === MAX_TIMESTAMP ? log.offsetOfMaxTimestamp() : log.offsetForTimestamp(timestamp);
       const found = requester.remote === undefined ? search() : requester.remote;

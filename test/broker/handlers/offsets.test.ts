@@ -94,6 +94,15 @@ describe('ListOffsets', () => {
     expect(await list(MAX_TIMESTAMP, { topic: 'empty' })).toMatchObject({ errorCode: 0, offset: -1, timestamp: -1 });
   });
 
+  it('returns a retriable error if records are offloaded while a search by time waits for the disk', async () => {
+    fill();
+    const { log } = broker.partition('t');
+    vi.spyOn(log, 'prefetchTimestamp').mockImplementation(async () => {
+      vi.spyOn(log, 'localStartOffset', 'get').mockReturnValue(2);
+    });
+    expect(await list(T0)).toMatchObject({ errorCode: ErrorCode.OFFSET_NOT_AVAILABLE });
+  });
+
   it('reports no tiered records and treats all records as local', async () => {
     fill();
     expect(await list(EARLIEST_LOCAL)).toMatchObject({ errorCode: 0, offset: 0 });
