@@ -76,6 +76,10 @@ export class Examination {
     this.skipped.set(`${check} ${reason}`, { check, reason });
   }
 
+  unskip(check: SkippedCheck['check'], reason: SkippedCheck['reason']): void {
+    this.skipped.delete(`${check} ${reason}`);
+  }
+
   /**
    * Returns the results by `keyOf`. A suspect without a result is missing, and `check` is then reported as skipped,
    * unless it is null. The most important suspects must come first.

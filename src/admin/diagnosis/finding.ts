@@ -181,7 +181,7 @@ export type Action =
   // The remaining actions happen outside the cluster, so they have no command.
   /** `nodes` is empty if it is not known which controllers are down. */
   | { readonly action: 'start-nodes'; readonly nodes: readonly number[] }
-  | { readonly action: 'check-disk' | 'check-broker' | 'check-store'; readonly broker: number }
+  | { readonly action: 'check-disk' | 'check-broker' | 'check-store' | 'restore-object'; readonly broker: number }
   | { readonly action: 'check-consumers' | 'remove-members'; readonly group: string }
   | { readonly action: 'check-producer'; readonly producerId: number }
   | { readonly action: 'change-key' | 'check-partitioner'; readonly topic: string };

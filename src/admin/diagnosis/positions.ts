@@ -1,7 +1,7 @@
 /** Joins the committed offsets of groups with their logs and their trends. */
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { PartitionSnapshot } from '../cluster/snapshot.ts';
-import { exactValue } from '../completeness/measured.ts';
+import { exactValue, gapsOf } from '../completeness/measured.ts';
 import { isCopyGroup } from '../records/copy/progress.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { Examination } from './examination.ts';
@@ -23,6 +23,8 @@ export interface OpenPosition extends TopicPartition {
   readonly lag: number;
   /** The age of the next record, or 0 if it is unknown. */
   readonly ageMs: number;
+  /** The leader returned an error instead of the next record when its age was looked up. */
+  readonly isUnreadable: boolean;
   readonly log: PartitionSnapshot;
   readonly trend: PositionTrend;
   /** How long the offset may stay the same before the group counts as stalled. */
@@ -59,6 +61,7 @@ export function openPositions({ snapshot, trends, graceMs }: Examination): OpenP
         end,
         lag,
         ageMs,
+        isUnreadable: [...gapsOf(delay.behindMs)].some(({ reason }) => reason === 'unreadable'),
         log,
         trend,
         maxStallMs: isWaitingItsTurn ? Math.max(usualMs, SLOW_PERIODS * graceMs) : usualMs,

@@ -86,37 +86,42 @@ function oldestRecords(partitions: readonly PartitionSnapshot[]) {
   return [...oneOfEach('leader'), ...oneOfEach('topic'), ...offloaded];
 }
 
-/** Probes a few offsets: first those at which a group has stalled, and then the oldest records of `partitions`. */
+/** Probes a few offsets: first those at which a group has stalled or cannot read, and then the oldest records of `partitions`. */
 async function checkReads(
   exam: Examination,
   positions: readonly OpenPosition[],
   partitions: readonly PartitionSnapshot[],
 ): Promise<void> {
   const stalled = positions.filter(
-    ({ log, offset, hasMembers, trend }) => hasMembers && trend.stalledMs >= exam.graceMs && isRemoteOnly(log, offset),
+    ({ log, offset, hasMembers, trend, isUnreadable }) =>
+      (isUnreadable || (hasMembers && trend.stalledMs >= exam.graceMs)) && isRemoteOnly(log, offset),
   );
+  stalled.sort((a, b) => Number(b.isUnreadable) - Number(a.isUnreadable));
   const places = stalled.map(({ topic, partition, offset, log }) => ({ topic, partition, offset, leader: log.leader }));
   const distinct = new Map([...places, ...oldestRecords(partitions)].map((one) => [placeKey(one), one]));
   const probes = [...distinct.values()].slice(0, MAX_SUSPECTS.remoteRead);
   const errors = await exam.lookUp('remoteRead', 'remote-reads', probes, placeKey);
   const hasFailed = (place: RecordPlace) => errors.get(placeKey(place));
+  // A store that is down fails some probes and lets others time out, which the finding explains.
+  if (probes.some(hasFailed)) exam.unskip('remote-reads', 'failed');
   for (const [topic, all] of Map.groupBy(probes.filter(hasFailed), ({ topic }) => topic)) {
     const { leader, ...place } = all.sort((a, b) => a.partition - b.partition)[0] as (typeof all)[number];
     const partitionCount = new Set(all.map(({ partition }) => partition)).size;
+    const errorName = hasFailed(place) as string;
     exam.report(
-      { cause: 'remote-read-failing', ...place, partitionCount, errorName: hasFailed(place) as string },
+      { cause: 'remote-read-failing', ...place, partitionCount, errorName },
       {
         subject: topic,
         severity: 'critical',
         link: { to: 'topic', topic },
-        actions: [{ action: 'check-store', broker: leader }],
+        actions: [{ action: errorName === 'CORRUPT_MESSAGE' ? 'restore-object' : 'check-store', broker: leader }],
         symptoms: heldBack(stalled.filter((one) => one.topic === topic && hasFailed(one)).map(({ group }) => group)),
       },
     );
   }
 }
 
-/** Without `probesReads`, remote records are fetched only where a group has stalled. */
+/** Without `probesReads`, remote records are fetched only where a group has stalled or cannot read. */
 export async function checkTieredStorage(
   exam: Examination,
   positions: readonly OpenPosition[],

@@ -205,6 +205,8 @@ function repairText(one: Repair): string {
       return `Check the log, load and network of broker ${one.broker}`;
     case 'check-store':
       return `Find the store's error in the log of broker ${one.broker}, and check the bucket, the credentials and the network`;
+    case 'restore-object':
+      return `Restore the object that the log of broker ${one.broker} names`;
     case 'check-consumers':
       return "Check the consumers' logs for errors, restarts and max.poll.interval.ms";
     case 'remove-members':

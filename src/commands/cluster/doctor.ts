@@ -63,7 +63,7 @@ export async function remoteDoctor(context: CommandContext, options: ParsedOptio
     }
     const diagnosis = await observeCluster(client, { durationMs, signal: stop.signal });
     // The findings of an outage already say which parts of the cluster are missing.
-    if (diagnosis.findings[0]?.severity !== 'critical') printGaps(context.output, diagnosis.gaps);
+    if (diagnosis.findings[0]?.severity !== 'critical') printGaps(context.output, diagnosis.gaps, { isDoctor: true });
     return {
       exitCode: exitCodeOf(diagnosis),
       lines: diagnosisLines(diagnosis, connectionArguments(options)),

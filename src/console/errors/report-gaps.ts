@@ -18,10 +18,13 @@ const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
 
 const FOLLOWING_HINTS: typeof HINTS = { ...HINTS, 'open-transaction': 'reading continues when it has ended' };
 
-/** With `follows`, the command keeps reading. */
-export function printGaps(output: Output, gaps: readonly Gap[], { follows = false } = {}): void {
+const DOCTOR_HINTS: typeof HINTS = { ...HINTS, unreadable: "see the broker's log" };
+
+/** With `follows`, the command keeps reading. With `isDoctor`, no hint refers to `cluster doctor`. */
+export function printGaps(output: Output, gaps: readonly Gap[], { follows = false, isDoctor = false } = {}): void {
+  const hints = follows ? FOLLOWING_HINTS : isDoctor ? DOCTOR_HINTS : HINTS;
   for (const { reason, message } of summarizeGaps(gaps)) {
-    const hint = (follows ? FOLLOWING_HINTS : HINTS)[reason];
+    const hint = hints[reason];
     output.err(`${lineStart(output)}kts: ${printable(message)}${hint === undefined ? '' : `; ${hint}`}\n`);
   }
 }
