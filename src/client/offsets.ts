@@ -15,6 +15,7 @@ import type { Deadline } from '../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import { errorText } from './error-text.ts';
 import { isUnreachable, UnreachableError } from './unreachable-error.ts';
+import { isUnreadable } from './unreadable.ts';
 
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 
@@ -38,6 +39,11 @@ const SPEC_SINCE: ReadonlyMap<number, number> = new Map([
   [OffsetSpec.latestTiered, 9],
   [OffsetSpec.earliestPendingUpload, 11],
 ]);
+
+/** Whether the leader reads records for this lookup. They may be in remote storage. */
+export function searchesRecords(timestamp: number): boolean {
+  return timestamp >= 0 || timestamp === OffsetSpec.maxTimestamp;
+}
 
 /** Identifies a partition of a topic. */
 export interface TopicPartition {
@@ -72,6 +78,8 @@ interface AskOptions {
   readonly silent?: Set<number>;
   /** Collects the last error code that a leader returned for each partition. */
   readonly lastCodes?: Map<string, number>;
+  /** Is called before the retry of a search whose records the leader could not read. */
+  readonly onUnreadable?: (partition: TopicPartition, errorCode: number) => void;
   /** Ends the retries before `deadline`, which still limits each request. There is always one retry. */
   readonly retryUntil?: Deadline;
   /** After this time and one retry, a partition without a leader gets LEADER_NOT_AVAILABLE. */
@@ -242,8 +250,11 @@ async function askLeader(
       const query = asked.get(partitionKey(topic.name, p.partitionIndex));
       if (query === undefined) continue;
       if (p.errorCode !== 0) options.lastCodes?.set(partitionKey(query.topic, query.partition), p.errorCode);
-      if (p.errorCode !== 0 && errorRow(p.errorCode).retriable) again.push(query);
-      else {
+      // Kafka lists CORRUPT_MESSAGE as retriable, but a missing or corrupt segment needs an operator.
+      if (p.errorCode !== 0 && p.errorCode !== ErrorCode.CORRUPT_MESSAGE && errorRow(p.errorCode).retriable) {
+        if (searchesRecords(query.timestamp) && isUnreadable(p.errorCode)) options.onUnreadable?.(query, p.errorCode);
+        again.push(query);
+      } else {
         const { errorCode, offset, timestamp, leaderEpoch } = p;
         const result = { topic: query.topic, partition: query.partition, errorCode, offset, timestamp, leaderEpoch };
         results.set(partitionKey(query.topic, query.partition), result);

@@ -1,7 +1,7 @@
 /** Looks up offsets for results that may be partial: a partition that is unavailable gets a gap after a short wait. */
 
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { isLeaderless, listOffsets, type TopicPartition } from '../../client/offsets.ts';
+import { isLeaderless, listOffsets, searchesRecords, type TopicPartition } from '../../client/offsets.ts';
 import { isUnreadable } from '../../client/unreadable.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { causeOfCode, causeOfReadCode, type Gap } from './gap.ts';
@@ -61,7 +61,7 @@ export async function lookUpOffsets(
     const hasResponded = !silent.has(cluster.metadata.partition(topic, partition)?.leader ?? -1);
     const code = errorCode === ErrorCode.REQUEST_TIMED_OUT && hasResponded ? ErrorCode.LEADER_NOT_AVAILABLE : errorCode;
     const lastCode = lastCodes.get(key) ?? 0;
-    const cause = timestamp >= 0 && hasResponded && isUnreadable(lastCode) ? lastCode : code;
+    const cause = searchesRecords(timestamp) && hasResponded && isUnreadable(lastCode) ? lastCode : code;
     found.set(key, code === 0 ? offset : partitionGap(cluster, { topic, partition }, what, cause, timestamp));
   }
   return found;
@@ -76,7 +76,7 @@ export function partitionGap(
   timestamp = -1,
 ): Gap {
   // A search by time reads records, which may be in remote storage.
-  const gap = { what, topic, partition, ...(timestamp >= 0 ? causeOfReadCode : causeOfCode)(errorCode) };
+  const gap = { what, topic, partition, ...(searchesRecords(timestamp) ? causeOfReadCode : causeOfCode)(errorCode) };
   if (gap.reason !== 'unreachable') return gap;
   if (isLeaderless(cluster, gap)) return { ...gap, reason: 'no-leader' };
   return { ...gap, broker: cluster.metadata.partition(topic, partition)?.leader };

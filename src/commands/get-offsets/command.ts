@@ -25,6 +25,7 @@ import { partitionFilter } from './partition-filter.ts';
 
 const MISSING = 'Missing required argument "[bootstrap-server]"';
 const NOTHING = 'Could not match any topic-partitions with the specified filters';
+const SLOW_SEARCH = 'a broker has not finished the search, which may need remote storage; still waiting';
 const TIMES: ReadonlyMap<string, number> = new Map([
   ['latest', OffsetSpec.latest],
   ['earliest', OffsetSpec.earliest],
@@ -62,6 +63,9 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
       const excludeInternal = options.has('exclude-internal-topics');
       const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp(), {
         isStrict: this.strict,
+        onSlowSearch: () => {
+          if (!this.strict) context.output.err(`kts: ${SLOW_SEARCH}\n`);
+        },
       });
       if (offsets !== undefined) {
         const failed = offsets.filter(({ errorCode }) => errorCode !== 0);

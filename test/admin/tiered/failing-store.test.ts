@@ -1,10 +1,11 @@
 /** The diagnosis and the readers while remote storage fails or is slow. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { diagnoseCluster } from '../../../src/admin/admin-functions.ts';
 import { exact } from '../../../src/admin/completeness/measured.ts';
 import { lookUpOffsets } from '../../../src/admin/completeness/offset-lookup.ts';
 import { nextRecord } from '../../../src/admin/diagnosis/record-lookups.ts';
 import { RecordBrowser } from '../../../src/admin/records/browser.ts';
+import { topicOffsets } from '../../../src/admin/topics/topic-offsets.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { timesOfRecords } from '../../../src/client/record-times.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
@@ -82,6 +83,16 @@ describe('the diagnosis', () => {
     expect(isComplete).toBe(false);
   });
 
+  it('does not list remote reads as unchecked if one probe fails and another times out', async () => {
+    const { diagnoseAfter } = setUp({ remoteRead: async () => ['KAFKA_STORAGE_ERROR', new Error('timed out')] });
+    const remote = { what: 'remote-size', reason: 'denied' } as const;
+    const tiered = { topic: 't', partition: 0, startOffset: 0, localStartOffset: 40, lastTieredOffset: 59, remote };
+    const topics = [{ ...topicOf('t', { tiered }), remoteBytes: exact(1) }];
+    const { findings, skipped } = await diagnoseAfter(8, { topics, groups: [reader('g', 7), reader('h', 9)] });
+    expect(findings).toContainEqual(expect.objectContaining({ cause: 'remote-read-failing' }));
+    expect(skipped).not.toContainEqual({ check: 'remote-reads', reason: 'failed' });
+  });
+
   it('blames the store, not the consumer, for a group that stalls at a remote offset', async () => {
     const { diagnoseAfter } = setUp({ nextRecord: always(new Error('failed')), remoteRead: always('CORRUPT_MESSAGE') });
     const remote = { what: 'remote-size', reason: 'denied' } as const;
@@ -117,6 +128,22 @@ describe('readers', () => {
     const fake = Object.assign(offloaded(), { storeError: ErrorCode.KAFKA_STORAGE_ERROR });
     const found = await fake.until(lookUpOffsets(fake.admin.cluster, [PLACE], 1, { what: 'offsets' }), 10_000, 50);
     expect(found.get('t-0')).toMatchObject({ reason: 'unreadable' });
+  });
+
+  it('report a search by time that is retried, or that is slow', async () => {
+    const fake = Object.assign(offloaded(), { storeError: ErrorCode.KAFKA_STORAGE_ERROR });
+    const { cluster } = fake.admin;
+    const [unreadable, onSlowSearch] = [vi.spyOn(cluster.reporter, 'unreadable'), vi.fn()];
+    const filter = { excludeInternal: true, isSelected: ({ topic }: { topic: string }) => topic === 't' };
+    const search = () => fake.until(topicOffsets(cluster, filter, 1, { onSlowSearch }), 20_000, 50);
+    const longer = cluster.deadline.bind(cluster, 8_000);
+    vi.spyOn(cluster, 'deadline').mockImplementation(longer);
+    expect(await search()).toMatchObject([{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }]);
+    expect(unreadable).toHaveBeenCalledWith(expect.objectContaining({ topic: 't' }), ErrorCode.KAFKA_STORAGE_ERROR);
+    expect(onSlowSearch).not.toHaveBeenCalled();
+    Object.assign(fake, { storeError: ErrorCode.REQUEST_TIMED_OUT });
+    await search();
+    expect(onSlowSearch).toHaveBeenCalledOnce();
   });
 
   it('wait for the broker to load the record whose age or position they look up', async () => {

@@ -93,6 +93,9 @@ export class PositionFinder {
       if (result.errorCode === 0) {
         state.moveTo({ offset: result.offset, leaderEpoch: result.leaderEpoch });
         state.validEpoch = cluster.metadata.partition(state.topic, state.partition)?.leaderEpoch ?? -1;
+      } else if (result.errorCode === ErrorCode.CORRUPT_MESSAGE) {
+        const text = `The broker cannot search ${key} by time, because a segment or remote object is missing or corrupt`;
+        throw toKafkaError(result.errorCode, text, { topic: state.topic, partition: state.partition });
       } else if (!errorRow(result.errorCode).retriable) throw toKafkaError(result.errorCode);
     }
   }
