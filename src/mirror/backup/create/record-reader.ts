@@ -2,7 +2,7 @@
  * Reads the committed batches of many partitions into a records file. A partition that an earlier backup has read is
  * first fetched at its last backed-up offset, because offsets alone do not show that a log was truncated and grew again.
  */
-import { causeOfCode, type Gap } from '../../../admin/completeness/gap.ts';
+import { causeOfCode, causeOfReadCode, type Gap } from '../../../admin/completeness/gap.ts';
 import { committedBatches } from '../../../admin/records/copy/batch-forwarder.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
 import { StallWatch } from '../../../admin/records/stall-watch.ts';
@@ -163,7 +163,7 @@ export class RecordReader {
         : [this.#unfinished.get(partitionKey(topic, partition)) ?? []].flat();
     for (const read of concerned) {
       if (code === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#onOutOfRange(read, error instanceof TruncationError);
-      else this.#giveUp(read, causeOfCode(code));
+      else this.#giveUp(read, causeOfReadCode(code));
     }
   }
 

@@ -23,6 +23,8 @@ const UNLIMITED = '9223372036854775807';
 const [BEFORE, AFTER, DIFFERENCE] = ['before', 'after', 'difference'].map((side) => `message.timestamp.${side}.max.ms`);
 const TIMESTAMP_LIMITS = [BEFORE, AFTER, DIFFERENCE] as string[];
 const MIN_ISR = 'min.insync.replicas';
+const TIERED = 'remote.storage.enable';
+const KEEP_TIERED = `, so all records will be on the brokers' disks; if the cluster has tiered storage, add --config ${TIERED}=true --config local.retention.ms=MS`;
 const ELSEWHERE = 'restore under another name with --rename or --prefix';
 
 const refusal = (message: string, hint: string) => new KtsError(message, { hint, exitCode: EXIT.refused });
@@ -76,8 +78,15 @@ export async function inspectTopics(
     (names) =>
       `the replication factor of ${names} is lower than in the backup; the cluster has ${counted(brokers, 'running broker')}, and kts reassign-partitions adds replicas later`,
   );
-  for (const [key, owners] of dropped)
-    run.warnOf(owners, 'topic', (names) => `${key} of ${names} may not suit this cluster, and is not restored`);
+  const hasTiered = topics.some(({ source }) => source.localConfigs[TIERED] === 'true');
+  for (const [key, owners] of dropped) {
+    const advice = key === TIERED && hasTiered ? KEEP_TIERED : '';
+    run.warnOf(
+      owners,
+      'topic',
+      (names) => `${key} of ${names} may not suit this cluster, and is not restored${advice}`,
+    );
+  }
   return targets;
 }
 

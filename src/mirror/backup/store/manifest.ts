@@ -82,13 +82,20 @@ export function sha256(content: Uint8Array | string): string {
   return cryptoModule().createHash('sha256').update(content).digest('hex');
 }
 
+const LOST_SEGMENT =
+  "a segment or remote object is missing or corrupt (CORRUPT_MESSAGE); backups stop there until you restore the file that the broker's log names, or delete the records up to its end with kts delete-records";
+
+function kindOf({ reason, errorName }: Gap): 'deleted' | 'lost' | 'others' {
+  if (reason === 'records-deleted') return 'deleted';
+  return reason === 'unreadable' && errorName === 'CORRUPT_MESSAGE' ? 'lost' : 'others';
+}
+
 /** Returns one line for each kind of thing that is missing. */
 export function missingIn({ gaps, omissions }: Pick<Manifest, 'gaps' | 'omissions'>): string[] {
-  const { deleted = [], others = [] } = Object.groupBy(gaps, ({ reason }) =>
-    reason === 'records-deleted' ? 'deleted' : 'others',
-  );
+  const { deleted = [], lost = [], others = [] } = Object.groupBy(gaps, kindOf);
   return [
     ...(deleted.length === 0 ? [] : [`records of ${placesText(deleted)} were deleted before a backup could read them`]),
+    ...(lost.length === 0 ? [] : [`records of ${placesText(lost)} were not read: ${LOST_SEGMENT}`]),
     ...summarizeGaps(others).map(({ message }) => message),
     ...omissions.map(({ text }) => text),
   ];
