@@ -13,7 +13,7 @@ import { CONTROLLER_ONLY_KEYS, usesEnsemble } from './keys/controller-keys.ts';
 import { isIneffective } from './keys/ineffective-keys.ts';
 import { KTS_BROKER_KEYS, REMOTE_STORAGE_URL } from './keys/kts-keys.ts';
 import { OLD_LISTENER_KEYS } from './keys/old-listener-keys.ts';
-import { hasCredentials, isSecretKey } from './keys/secret-keys.ts';
+import { hasCredentials, isSecretKey, withoutUnknownParameters } from './keys/secret-keys.ts';
 import { pluginKey } from './keys/tiered-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
 import { unsupportedRestriction } from './rules/access-restrictions.ts';
@@ -32,6 +32,9 @@ export interface ConfigReport {
 /** The prefixes of plugin settings, which are not reported as unknown. */
 const PLUGIN_PREFIX = /^(config\.providers\.|metric\.reporters\.|kafka\.metrics\.)/;
 
+/** The rate limit of Aiven's plugin, without the plugin's prefix. */
+const UPLOAD_LIMIT = 'upload.rate.limit.bytes.per.second';
+
 /** Keys that Kafka's authorizer reads although KafkaConfig does not define them. */
 export const AUTHORIZER_KEYS = new Set(['super.users', 'allow.everyone.if.no.acl.found']);
 
@@ -46,7 +49,8 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
   const given = [...config.values.given].filter(([name]) => explicit.has(name));
   // Unknown keys are excluded, because a misspelt key may hold a password.
   const known = given.filter(([name]) => brokerKey(name) !== undefined || AUTHORIZER_KEYS.has(name));
-  const warnings = [...literalValues(known), ...config.values.repeatedEntries()];
+  const shown = known.map(([name, value]) => [name, printableValue(name, value) ?? value] as const);
+  const warnings = [...literalValues(shown), ...config.values.repeatedEntries()];
   for (const name of [...config.values.given.keys()].filter((key) => explicit.has(key)).sort()) {
     const row = brokerKey(name);
     const plugin = pluginKey(name, config);
@@ -73,6 +77,8 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
     warnings.push(`unknown configuration ${name} is ignored${hint === undefined ? '' : `; ${hint}`}`);
   }
   if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts: ${withoutEffect.join(', ')}`);
+  for (const name of withoutEffect.filter((key) => key.endsWith(UPLOAD_LIMIT)))
+    warnings.push(`${name} does not limit uploads; set remote.log.manager.copy.max.bytes.per.second instead`);
   if (config.isBroker)
     warnings.push(...heartbeatWarning(config), ...coordinatorWarnings(config), ...logWarnings(config));
   warnings.push(...controllerKeyWarnings(config, explicit), ...listenerWarnings(config), ...clientAuthWarnings(config));
@@ -87,9 +93,10 @@ export function hasPrintableValue(name: string): boolean {
   return row !== undefined || isOld || AUTHORIZER_KEYS.has(name) || /^config\.providers\.[^.]+\.class$/.test(name);
 }
 
-/** Like `hasPrintableValue`, for a property that has not been validated yet. */
-export function isPrintableProperty(name: string, value: string): boolean {
-  return hasPrintableValue(name) && !(name === REMOTE_STORAGE_URL && hasCredentials(value));
+/** Returns what may be printed of a property that has not been validated yet, or undefined if all of it is hidden. */
+export function printableValue(name: string, value: string): string | undefined {
+  if (name === REMOTE_STORAGE_URL) return hasCredentials(value) ? undefined : withoutUnknownParameters(value);
+  return hasPrintableValue(name) ? value : undefined;
 }
 
 /** As in Kafka, the key without a prefix does not apply to SASL_SSL listeners, which users rarely expect. */

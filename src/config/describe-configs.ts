@@ -17,6 +17,8 @@ import {
 import { BROKER_KEYS } from './keys/broker-keys.ts';
 import { documentationOf } from './keys/documented-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS, GROUP_SYNONYMS } from './keys/group-keys.ts';
+import { REMOTE_STORAGE_URL } from './keys/kts-keys.ts';
+import { withoutUnknownParameters } from './keys/secret-keys.ts';
 import { TOPIC_KEYS, TOPIC_SYNONYMS } from './keys/topic-keys.ts';
 import { ConfigSource, topicValue } from './topic-config.ts';
 
@@ -118,13 +120,15 @@ interface EntryParts {
 
 function entry(parts: EntryParts, context: DescribeContext): DescribedConfig {
   const { name, row, value, chain, readOnly } = parts;
+  // A controller does not parse the store's URL, so it may run with parameters that a broker rejects.
+  const shown = (text: string | null) => (name === REMOTE_STORAGE_URL && text ? withoutUnknownParameters(text) : text);
   return {
     name,
-    value,
+    value: shown(value),
     readOnly,
     configSource: chain[0]?.source ?? ConfigSource.DEFAULT,
     isSensitive: isSensitive(row),
-    synonyms: context.includeSynonyms ? chain : [],
+    synonyms: context.includeSynonyms ? chain.map((link) => ({ ...link, value: shown(link.value) })) : [],
     configType: row === undefined ? 0 : TYPE_CODES[row.type],
     documentation: context.includeDocumentation
       ? documentationOf(withoutListenerPrefix(name), topicSynonyms(name))

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText, createLogger, type Logger, logTimestamp } from '../../base/logger.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
-import { configReport, isPrintableProperty } from '../../config/config-report.ts';
+import { configReport, printableValue } from '../../config/config-report.ts';
 import { SCHEMA_REGISTRY_PORT, UI_PORT } from '../../config/keys/kts-keys.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
@@ -119,7 +119,7 @@ export default class ServerStart extends Command<void> {
         ? await (await this.#defaultNode(overrides)).properties()
         : await readPropertiesFile(this.context, file);
     const shown = [...properties, ...overrides].map(
-      ([key, value]) => [key, isPrintableProperty(key, value) ? value : HIDDEN] as const,
+      ([key, value]) => [key, printableValue(key, value) ?? HIDDEN] as const,
     );
     this.context.output.out(formatProperties(new Map(shown)));
   }

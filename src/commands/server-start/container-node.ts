@@ -3,7 +3,7 @@ import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
-import { configReport, isPrintableProperty } from '../../config/config-report.ts';
+import { configReport, printableValue } from '../../config/config-report.ts';
 import type { Properties } from '../../config/config-values.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { hasCommands, withCommandValues } from '../../config/sources/container-commands.ts';
@@ -55,7 +55,7 @@ export class ContainerNode {
     const { dialect, properties } = this.config;
     output.out(`configured from the environment (${dialect} conventions):\n`);
     for (const [key, value] of [...properties].sort()) {
-      output.out(`  ${key}=${isPrintableProperty(key, value) ? value : '******'}\n`);
+      output.out(`  ${key}=${printableValue(key, value) ?? '******'}\n`);
     }
     for (const note of [...this.config.notes, ...this.#overriddenSettings()]) output.err(`kts: ${note}\n`);
   }

@@ -16,3 +16,15 @@ const URL_SECRET = /^[^/]*@|\/\/[^/]*(?::.*)?@|[?&][^=&]*(?:secret|password|toke
 export function hasCredentials(url: string): boolean {
   return !url.startsWith('file:///') && URL_SECRET.test(url.replace(/%(?:2f|3a|40)/gi, decodeURIComponent));
 }
+
+/** Hides the values of the parameters that a store's URL does not have, which may be secrets. The URL may be malformed. */
+export function withoutUnknownParameters(url: string): string {
+  if (url.startsWith('/')) return url;
+  return url.replace(/([?&])([^?&]+)/g, (whole, separator: string, parameter: string, at: number) => {
+    if (/^(?:endpoint|region|path-style)=/.test(parameter)) return whole;
+    const name = /^[\w.-]{1,24}=/.exec(parameter)?.[0];
+    // A prefix may contain '&'.
+    if (!parameter.includes('=') && !url.slice(0, at + 1).includes('?')) return whole;
+    return `${separator}${name ?? ''}${HIDDEN}`;
+  });
+}

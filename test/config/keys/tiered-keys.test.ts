@@ -30,6 +30,11 @@ describe('a node', () => {
     expect(() => configOf({ [URL_KEY]: 's3://logs', [ENABLE]: 'false' })).toThrow('cannot be combined');
   });
 
+  it("names the key that replaces the plugin's upload limit", () => {
+    const config = configOf({ [URL_KEY]: 's3://logs', 'rsm.config.upload.rate.limit.bytes.per.second': '1' });
+    expect(configReport(config).warnings.join()).toContain('set remote.log.manager.copy.max.bytes.per.second');
+  });
+
   it('without tiered storage reports its keys as having no effect', () => {
     const keys = { 'log.local.retention.ms': '1', 'rsm.config.chunk.size': '1' };
     expect(configReport(configOf(keys)).withoutEffect).toEqual(Object.keys(keys));
@@ -123,6 +128,23 @@ describe('secrets', () => {
   it.each(['s3://logs/a@b', 'file:///home/me@corp/a', '/home/me@corp', 's3://logs?endpoint=http://minio:9000'])(
     'are not suspected in %s',
     (url) => expect(configOf({ [URL_KEY]: url }).hasRemoteStorage).toBe(true),
+  );
+
+  it.each(['?region=a&sk=hunter2', '?hunter2', '/c&sk=hunter2', '?sk=hunter2 # a comment'])(
+    'are hidden in the unknown parameter of s3://logs%s',
+    async (rest) => {
+      const url = `s3://logs${rest}`;
+      const config = configOf({ [URL_KEY]: url });
+      const context = { config, dynamic: NO_DYNAMIC_CONFIGS, includeSynonyms: true, includeDocumentation: false };
+      const file = join(root, 'unknown.properties');
+      writeFileSync(file, `${URL_KEY}=${url}`);
+      const { stdout } = await runTool(['server-start', file, '--show-config']);
+      expect(stdout).toMatch(/logs.*\[hidden]/);
+      expect(stdout.includes('region')).toBe(rest.includes('region'));
+      expect(JSON.stringify([stdout, describeBrokerConfigs(null, context), configReport(config)])).not.toContain(
+        'hunter2',
+      );
+    },
   );
 
   it('are hidden in the output of server-start --show-config', async () => {
