@@ -268,6 +268,11 @@ export class DirectoryStore implements ObjectStore {
   async #checkRoot(): Promise<void> {
     const found = await this.#stat(this.#root);
     if (found?.isDirectory) return;
+    const parent = dirname(this.#root);
+    if (found === null && (await this.#stat(parent)) === null) {
+      const message = `the store's directory ${this.#root} does not exist, nor does its parent ${parent}; mount its disk or create the parent`;
+      throw new ObjectStoreError('rejected', message);
+    }
     const problem = found === null ? 'does not exist; mount its disk or create it' : 'is not a directory';
     throw new ObjectStoreError('rejected', `the store's directory ${this.#root} ${problem}`);
   }

@@ -48,6 +48,7 @@ function parseS3Url(url: string): S3Location {
   const [, bucket = '', path = '', query = ''] = /^s3:\/\/([^/?]*)\/?([^?]*)\??(.*)$/is.exec(url) ?? [];
   // A secret key may contain a slash, so its '@' may come after the first slash.
   if (bucket.includes('@') || (bucket.includes(':') && url.includes('@'))) throw credentialsInUrl(url);
+  if (/&[\w.-]+=/.test(`${bucket}/${path}`)) throw invalid(url, "write '?' instead of '&' before the first parameter");
   if (!/^[a-z0-9][\w.-]{1,254}$/i.test(bucket)) {
     throw invalid(url, 'expected a bucket name after s3://; name a compatible service with ?endpoint=https://HOST');
   }
@@ -58,8 +59,9 @@ function parseS3Url(url: string): S3Location {
   const parameters = new URLSearchParams(query);
   const names = [...parameters.keys()];
   if (names.some((name) => /key|secret|token|password|credential/i.test(name))) throw credentialsInUrl(url);
-  if (names.some((name, i) => !PARAMETERS.includes(name) || names.indexOf(name) !== i)) {
-    throw invalid(url, 'the only parameters are endpoint, region and path-style, each at most once');
+  for (const [i, name] of names.entries()) {
+    if (!PARAMETERS.includes(name)) throw invalid(url, unknownParameter(name, parameters.get(name)));
+    if (names.indexOf(name) !== i) throw invalid(url, `${name} may be given at most once`);
   }
   const [endpoint, region, pathStyle] = PARAMETERS.map((name) => parameters.get(name) ?? undefined);
   if (endpoint?.includes('@')) throw credentialsInUrl(url);
@@ -72,6 +74,12 @@ function parseS3Url(url: string): S3Location {
   }
   const isPathStyle = pathStyle === undefined ? undefined : pathStyle === 'true';
   return { kind: 's3', bucket, prefix, region, endpoint, isPathStyle };
+}
+
+/** A long name, or one without a value, may itself be a secret. */
+function unknownParameter(name: string, value: string | null): string {
+  const shown = value && /^[\w.-]{1,24}$/.test(name) ? ` '${name}'` : '';
+  return `unknown parameter${shown}; the only parameters are endpoint, region and path-style`;
 }
 
 export function isEndpoint(text: string): boolean {
@@ -93,6 +101,6 @@ function credentialsInUrl(url: string): KtsError {
 
 /** The message leaves out the parts of the URL that could hold a secret. */
 function invalid(url: string, problem: string): KtsError {
-  const shown = /@|\/\/[^/]*:/.test(url) ? '' : ` '${printable(url.replace(/\?.*/s, '?…'))}'`;
+  const shown = /@|\/\/[^/]*:/.test(url) ? '' : ` '${printable(url.replace(/([?&]).*/s, '$1…'))}'`;
   return new KtsError(`invalid store URL${shown}: ${problem}`, { exitCode: EXIT.usage });
 }

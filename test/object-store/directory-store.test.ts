@@ -65,6 +65,12 @@ it('rejects every call if the root is missing', async () => {
   }
 });
 
+it('names the parent of the root if that is missing too', async () => {
+  const parent = join(newRoot(), 'no');
+  const store = await open(join(parent, 'such'));
+  expect(await failureOf(store.put('a', X))).toContain(`nor does its parent ${parent};`);
+});
+
 it('creates only the last component of the root during the check', async () => {
   const root = newRoot();
   await checkStore(await open(join(root, 'new')), nodeRuntime.random);

@@ -33,6 +33,9 @@ it.each([
   ['s3://bucket?region=', /region must/],
   ['s3://bucket?region=a&region=b', /at most once/],
   ['s3://bucket?path-style=yes', /true or false/],
+  ['s3://bucket/c&endpoint=http://127.0.0.1:9', /'\?' instead of '&'/],
+  ['s3://bucket&region=a', /'\?' instead of '&'/],
+  ['s3://bucket?region=a&regoin=x', /unknown parameter 'regoin'/],
   ['file:///a?b', /%3F/],
 ])('rejects %s', (url, message) => {
   expect(() => parseStoreUrl(url)).toThrow(message);
@@ -44,6 +47,8 @@ it.each([
   's3://id:hunter2',
   's3://bucket?secretAccessKey=hunter2',
   's3://bucket?other=hunter2',
+  's3://bucket?hunter2',
+  's3://bucket/c&other=hunter2',
   's3://bucket?endpoint=https://id:hunter2@host',
   'https://id:hunter2@host/bucket',
 ])('rejects %s without repeating the secret', (url) => {

@@ -2,7 +2,7 @@
  * Finds the store in `kts.remote.storage.url`, in the keys of Aiven's plugin, or in both. Each may add what the other
  * leaves out, such as credentials, but they must never name different objects.
  */
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -38,7 +38,11 @@ export function configuredStore(config: BrokerConfig, keys: PluginKeys): StoreLo
   const url = urlLocation(config[REMOTE_STORAGE_URL]);
   const kind = agreed(keys, BACKEND, backendKind(keys), url?.kind);
   if (kind === 's3') return s3Location(keys, url as S3Location | undefined);
-  if (kind === 'directory') return directoryLocation(keys, url as DirectoryLocation | undefined);
+  if (kind === 'directory') {
+    const location = directoryLocation(keys, url as DirectoryLocation | undefined);
+    checkOutsideLogs(config, location, url === undefined ? keys.fullName(ROOT) : REMOTE_STORAGE_URL);
+    return location;
+  }
   throw new ConfigError('tiered storage is enabled, but this broker has no store', {
     hint: `set ${REMOTE_STORAGE_URL}=s3://BUCKET/PREFIX, or ${keys.fullName(BACKEND)} with the other keys of Aiven's plugin`,
   });
@@ -49,8 +53,28 @@ function urlLocation(url: string | null): StoreLocation | undefined {
     return url === null ? undefined : parseStoreUrl(url);
   } catch (error) {
     if (!(error instanceof KtsError)) throw error;
-    const hint = error.hint ?? `for example, ${REMOTE_STORAGE_URL}=s3://BUCKET/PREFIX`;
+    const hint = error.hint ?? `for example, ${REMOTE_STORAGE_URL}=${exampleLike(url ?? '')}`;
     throw new ConfigError(`${REMOTE_STORAGE_URL}: ${error.message}`, { hint });
+  }
+}
+
+/** Returns a valid value of the form that the user seems to have meant. */
+function exampleLike(url: string): string {
+  if (/^file:/i.test(url)) return 'file:///var/lib/kts-remote';
+  if (/endpoint=|^https?:|^s3:\/\/[^/]*:/i.test(url)) return 's3://BUCKET/PREFIX?endpoint=http://HOST:PORT';
+  if (!url.includes(':')) return '/var/lib/kts-remote';
+  return /[?&]/.test(url) ? 's3://BUCKET/PREFIX?region=eu-west-1&path-style=true' : 's3://BUCKET/PREFIX';
+}
+
+/** A node takes the folders in its log directories for partitions, and their disk is the one that the store must relieve. */
+function checkOutsideLogs(config: BrokerConfig, { path, prefix }: DirectoryLocation, name: string): void {
+  const folder = dirname(join(path, `${prefix}topic`));
+  for (const directory of [...config.logDirs, config.metadataLogDir]) {
+    const rest = relative(directory, folder);
+    if (isAbsolute(rest) || rest.split(sep)[0] === '..') continue;
+    throw new ConfigError(`${name} puts the store ${folder} in the log directory ${directory}`, {
+      hint: 'choose a directory outside of log.dirs and metadata.log.dir',
+    });
   }
 }
 

@@ -103,6 +103,25 @@ describe('the store', () => {
     expect(rejection({ [URL_KEY]: 'gs://logs' })).toMatch(/^kts.remote.storage.url: invalid store URL 'gs:\/\/logs'/);
   });
 
+  it.each([
+    ['remote', '/var/lib/kts-remote'],
+    ['file://remote/a?b', 'file:///var/lib/kts-remote'],
+    ['s3://logs?endpoint=minio:9000', 's3://BUCKET/PREFIX?endpoint=http://HOST:PORT'],
+    ['gs://logs', 's3://BUCKET/PREFIX'],
+  ])('gets an example of the same form if it is %s', (url, example) => {
+    const hint = `for example, ${URL_KEY}=${example}`;
+    expect(() => settingsOf({ [URL_KEY]: url })).toThrow(expect.objectContaining({ hint }));
+  });
+
+  it('must be outside of the log directories', () => {
+    const logs = { 'log.dirs': '/a,/b/', 'metadata.log.dir': '/m' };
+    for (const url of ['/a', '/b/remote', '/m/..remote', '/x/../a/'])
+      expect(rejection({ ...logs, [URL_KEY]: url })).toContain('in the log directory');
+    const plugin = { ...FILES, 'rsm.config.storage.root': '/', 'rsm.config.key.prefix': 'a/' };
+    expect(rejection({ ...logs, ...plugin })).toMatch(/^rsm.config.storage.root puts/);
+    for (const url of ['/a-remote', '/']) expect(settingsOf({ ...logs, [URL_KEY]: url })).toBeDefined();
+  });
+
   it("is read from the image's variables", () => {
     const env = {
       KAFKA_KTS_REMOTE_STORAGE_URL: 's3://logs',
