@@ -14,6 +14,8 @@ import { type ChangeWarning, namesOf, namesText, warning } from './warning.ts';
 
 /** Limits what the warnings count and name. By default they cover every topic and group that the client can see. */
 export interface WarningScope {
+  /** The change follows without a confirmation, so advice on an alternative would come too late. */
+  readonly isImmediate?: boolean;
   readonly includesTopic?: (topic: string) => boolean;
   readonly includesGroup?: (group: string) => boolean;
   /** Lets many changes share one reading of the groups' offsets. It replaces `includesGroup`. */
@@ -88,11 +90,15 @@ function policyWarnings(effects: readonly TopicEffect[]): ChangeWarning[] {
   ];
 }
 
-function tieredWarnings(effects: readonly TopicEffect[]): ChangeWarning[] {
+/** Brokers reject `remote.log.copy.disable` unless the local retention equals the total one, which -2 means. */
+export const KEEP_REMOTE = 'remote.log.copy.disable=true,local.retention.ms=-2,local.retention.bytes=-2';
+
+function tieredWarnings(effects: readonly TopicEffect[], isImmediate: boolean): ChangeWarning[] {
   const topics = namesOf(
     effects.filter(({ before, after }) => isTiered(before) && !isTiered(after)).map(({ topic }) => topic),
   );
-  const deletes = `turning off remote storage will permanently delete the records of ${namesText(topics, 'topic')} that are only stored there; to keep them, set remote.log.copy.disable=true instead`;
+  const advice = isImmediate ? '' : `; to keep them, leave it on and set ${KEEP_REMOTE} instead`;
+  const deletes = `turning off remote storage will permanently delete the records of ${namesText(topics, 'topic')} that are only stored there${advice}`;
   const expiring = effects.some(({ topic, before, after }) => {
     const isLowered = (key: 'retention.ms' | 'retention.bytes') => limitOf(after[key]) < limitOf(before[key]);
     return topic === REMOTE_METADATA_TOPIC && (isLowered('retention.ms') || isLowered('retention.bytes'));
@@ -138,7 +144,7 @@ async function effectWarnings(client: AdminClient, target: ConfigTarget, changes
   return [
     ...(await retentionLossWarnings(client.cluster, effects.flatMap(limitedPartitions), commits)),
     ...policyWarnings(effects),
-    ...tieredWarnings(effects),
+    ...tieredWarnings(effects, scope.isImmediate === true),
     ...retentionIgnored(topicsWhere(({ after }) => setsRetention && !hasPolicy(after['cleanup.policy'], 'delete'))),
     ...minIsrWarnings(effects),
     ...overrides,

@@ -63,6 +63,9 @@ async function rejectionHint(
   if (type === undefined || changes === undefined) return undefined;
   if (error.code === ErrorCode.DUPLICATE_RESOURCE)
     return 'the controller accepts one credential per user and request; use a separate command for each';
+  // Kafka's messages suggest this key alone, or reject it without naming the values that would do.
+  if (/`remote\.log\.copy\.disable` is set|,remote\.log\.copy\.disable=true/.test(error.message))
+    return `to stop copying and keep the remote records, set ${(await configChecks()).KEEP_REMOTE}`;
   const keys = [...changes.set.keys(), ...changes.removed];
   const [staticKey] = type === 'brokers' ? await startKeys(keys) : [];
   if (staticKey !== undefined) return (await configChecks()).staticKeyText(staticKey);
@@ -100,7 +103,9 @@ export default class Configs extends Command<ConfigsResult> {
       changes = await changesOf(context, options);
       const dryRun = !this.strict && options.has('dry-run');
       const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
-      const warnings = this.strict ? [] : await (await configChecks()).configWarnings(client, entity, changes);
+      const warnings = this.strict
+        ? []
+        : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun });
       // An invalid change gets its error, without warnings.
       if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
       reportWarnings(context, warnings);
