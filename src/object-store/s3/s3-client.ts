@@ -32,6 +32,8 @@ export interface S3Request {
 
 export interface S3Response extends ResponseHead {
   readonly xml: Xml | undefined;
+  /** Set if an earlier attempt has failed, and may have taken effect all the same. */
+  readonly wasRetried?: boolean;
 }
 
 export interface S3Options {
@@ -93,7 +95,7 @@ export class S3Client {
     for (let failures = 0; ; ) {
       try {
         const response = await this.#attempt(request, corrected);
-        if (response !== undefined) return response;
+        if (response !== undefined) return { ...response, wasRetried: failures > 0 };
       } catch (error) {
         this.throwIfClosed();
         if (!(error instanceof ObjectStoreError) || error.failure !== 'unavailable') throw error;

@@ -26,7 +26,9 @@ export class S3Store implements ObjectStore {
   constructor(location: S3Location, runtime: Runtime, options: Partial<S3Options> = {}) {
     this.#prefix = location.prefix;
     this.#client = new S3Client(location, runtime, { ...DEFAULTS, ...options });
-    this.#uploader = new S3Uploader(this.#client, runtime);
+    this.#uploader = new S3Uploader(this.#client, runtime, (key) =>
+      this.#abortUploads(key.slice(this.#prefix.length), (other) => other === key),
+    );
     this.location = this.#client.urlOf(location.prefix);
   }
 
@@ -114,7 +116,12 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  async abortUploads(prefix: string): Promise<void> {
+  abortUploads(prefix: string): Promise<void> {
+    return this.#abortUploads(prefix, () => true);
+  }
+
+  /** `selects` receives keys that include the store's prefix. */
+  async #abortUploads(prefix: string, selects: (key: string) => boolean): Promise<void> {
     const request = { action: 'ListBucketMultipartUploads', result: 'ListMultipartUploadsResult' } as const;
     const markers = { 'key-marker': 'NextKeyMarker', 'upload-id-marker': 'NextUploadIdMarker' };
     for await (const { key, entry } of this.#listed(
@@ -126,7 +133,7 @@ export class S3Store implements ObjectStore {
       const uploadId = textOf(entry, 'UploadId');
       // Without an id the request would delete the object.
       if (!uploadId) throw invalidResponse(this.location, 'lists an upload without an id');
-      await this.#uploader.abort(key, uploadId);
+      if (selects(key)) await this.#uploader.abort(key, uploadId);
     }
   }
 

@@ -25,12 +25,15 @@ const escapeXml = (text: string): string => text.replaceAll('&', '&amp;').replac
 export class S3Uploader {
   readonly #client: S3Client;
   readonly #runtime: Runtime;
+  readonly #abortAll: (key: string) => Promise<void>;
   /** The references are weak, so that an idle store holds no buffers. */
   readonly #freeBuffers: WeakRef<Buffer>[] = [];
   readonly #waiting: (() => void)[] = [];
   #buffersInUse = 0;
 
-  constructor(client: S3Client, runtime: Runtime) {
+  /** `abortAll` aborts the multipart uploads of one key. */
+  constructor(client: S3Client, runtime: Runtime, abortAll: (key: string) => Promise<void>) {
+    this.#abortAll = abortAll;
     this.#client = client;
     this.#runtime = runtime;
   }
@@ -81,7 +84,7 @@ export class S3Uploader {
     const count = Math.ceil(source.size / PART_BYTES);
     if (count > MAX_PARTS) throw new ObjectStoreError('rejected', `${url} exceeds ${MAX_PARTS * PART_BYTES} bytes`);
     const mark = Buffer.from(this.#runtime.random.bytes(16)).toString('hex');
-    const { xml } = await this.#client.send({
+    const { xml, wasRetried } = await this.#client.send({
       ...{ action: 'PutObject', method: 'POST', key, query: { uploads: '' }, body: new Uint8Array(0) },
       ...{ headers: { ...BINARY, [UPLOAD_HEADER]: mark }, result: 'InitiateMultipartUploadResult' },
     });
@@ -112,6 +115,8 @@ export class S3Uploader {
       await this.abort(key, uploadId, { pace: 'brief' }).catch(() => {});
       throw error;
     }
+    // An attempt whose response was lost has created an upload with an unknown id.
+    if (wasRetried) await this.#abortAll(key).catch(() => {});
   }
 
   async #complete(key: string, uploadId: string, etags: readonly string[], mark: string): Promise<void> {

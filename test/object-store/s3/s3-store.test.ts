@@ -101,6 +101,7 @@ describe('retries', () => {
 
 describe('multipart uploads', () => {
   it.each<[Operation, Fault]>([
+    ['create', 'lose-response'],
     ['part', 'flip-bit'],
     ['complete', errorReply(200, 'InternalError')],
     ['complete', { status: 200, body: '   ' }],
