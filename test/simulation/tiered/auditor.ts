@@ -106,6 +106,8 @@ export class Auditor implements Observer {
   onStartMoved(log: UnifiedLog): void {
     const history = this.#historyOf(log);
     if (history === undefined || !this.exists(history) || this.#world.isVoid) return;
+    // A broker whose metadata lags keeps offloading, and applies the change after the topic was enabled again.
+    if (!log.config.isTiered && history.wasDisabled) history.allowUploaded();
     if (log.logStartOffset > history.allowedStart) {
       if (!this.#hasExpired(history, log)) {
         this.#world.fail(`the start of ${log.name} moved to ${log.logStartOffset} without a cause`);
@@ -139,7 +141,9 @@ export class Auditor implements Observer {
 
   /** Disabling gives up every record that a replica may have deleted locally. */
   #allowIfDisabled(history: History): void {
-    if (this.#disabled.has(history.topic)) history.allowedStart = Math.max(history.allowedStart, history.uploadedEnd);
+    if (!this.#disabled.has(history.topic)) return;
+    history.wasDisabled = true;
+    history.allowUploaded();
   }
 
   /** Reports whether total retention accounts for the log start offset. */
@@ -189,16 +193,23 @@ export class Auditor implements Observer {
     this.#allowIfDisabled(history);
   }
 
+  /** As in Kafka, a leader from an unclean election deletes the segments that precede its earliest epoch. */
+  #precedesLeader(history: History, epoch: number): boolean {
+    const startsLater = ({ partition: { isLeader, log } }: HostedReplica) =>
+      isLeader && log.leaderEpochCache.epochFor(log.logStartOffset) > epoch;
+    return history.hadUncleanElection && this.replicasOf(history).some(startsLater);
+  }
+
   #checkCopies(history: History, log: UnifiedLog): void {
     const { localStartOffset } = log;
     if (localStartOffset <= history.allowedStart) return;
     const isComplete = (copy: string) => SUFFIXES.every((suffix) => this.#bucket.objects.has(copy + suffix));
     let complete = '';
-    for (const { baseOffset, nextOffset, copies } of history.pathOf(log)) {
+    for (const { baseOffset, nextOffset, epoch, copies } of history.pathOf(log)) {
       if (baseOffset >= localStartOffset) return;
       if (nextOffset <= history.allowedStart || copies.has(complete)) continue;
       complete = copies.values().find(isComplete) ?? '';
-      if (complete !== '') continue;
+      if (complete !== '' || this.#precedesLeader(history, epoch)) continue;
       this.#world.fail(
         `a replica of ${log.name} has deleted offset ${baseOffset} locally, and it has no complete copy`,
       );

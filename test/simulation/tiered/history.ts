@@ -66,6 +66,7 @@ export class History {
   /** The offset after the last record that has ever been uploaded. */
   uploadedEnd = 0;
   hadUncleanElection = false;
+  wasDisabled = false;
   readonly #epochs = new Map<number, Epoch>();
 
   constructor(topic: string, topicId: string, partition: number) {
@@ -86,6 +87,10 @@ export class History {
   /** The path to the last batch of the latest epoch. Without an unclean election, it has every committed batch. */
   get latest(): Batch[] {
     return this.#path(Math.max(...this.#epochs.keys()), Number.POSITIVE_INFINITY);
+  }
+
+  allowUploaded(): void {
+    this.allowedStart = Math.max(this.allowedStart, this.uploadedEnd);
   }
 
   /** A batch replaces those whose write has failed at the same offsets. */
