@@ -118,8 +118,8 @@ export class FetchSession {
       update.logStartOffset !== entry.logStartOffset;
     entry.highWatermark = update.highWatermark;
     entry.logStartOffset = update.logStartOffset;
-    if (update.errorCode !== ErrorCode.NONE) {
-      // An error is repeated in every response until it clears.
+    if (update.errorCode !== ErrorCode.NONE || update.diverging) {
+      // An error is repeated in every response until it clears. A diverging follower ignores the offsets.
       entry.highWatermark = -1;
       return true;
     }
