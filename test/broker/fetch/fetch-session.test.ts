@@ -74,6 +74,14 @@ describe('fetch sessions', () => {
     expect(session?.recordResponse(entry, QUIET)).toBe(false);
   });
 
+  it('repeats the offsets after a diverging response, whose own offsets the follower ignores', () => {
+    const { session, entries } = full(cacheOf(10), [wanted('a', 0)]);
+    const entry = entries[0] as CachedPartition;
+    expect(session?.recordResponse(entry, { ...QUIET, diverging: true })).toBe(true);
+    expect(session?.recordResponse(entry, QUIET)).toBe(true);
+    expect(session?.recordResponse(entry, QUIET)).toBe(false);
+  });
+
   it('rejects unknown sessions, wrong epochs and switching between topic names and ids', () => {
     const cache = cacheOf(10);
     full(cache, [wanted('a', 0)]);
