@@ -107,7 +107,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
-  if (!options.config.isTiered) logStartOffset = Math.max(logStartOffset, (segments[0] as LogSegment).baseOffset);
+  logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
   if (logEndOffset < logStartOffset) {
     context.logger.warn(
       `Deleting all segments of ${options.path} because logEndOffset (${logEndOffset}) is smaller than logStartOffset (${logStartOffset}). This could happen if segment files were deleted from the file system.`,
@@ -146,6 +146,13 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     // The node may have been killed before the first flush.
     isNew: isCreated || !options.clean,
   };
+}
+
+/** A tiered log may start before its first segment. */
+function startOf({ config, clean, logStartOffset }: OpenLogOptions, first: LogSegment, logEndOffset: number): number {
+  if (!config.isTiered) return Math.max(logStartOffset, first.baseOffset);
+  // The checkpoint lists every tiered log. After a crash, its entry may be that of a deleted log with the same name.
+  return !clean && first.baseOffset === 0 && logEndOffset < logStartOffset ? 0 : logStartOffset;
 }
 
 /** Such a log needs no repair, so a clean shutdown has no indexes to write or sync. */

@@ -103,6 +103,14 @@ describe('the local log', () => {
     expect(logs.log).toMatchObject({ logStartOffset: 0, logEndOffset: 0, offloadedEnd: 0 });
   });
 
+  it("keeps its records after a crash that has left a deleted namesake's start in the checkpoint", () => {
+    const { path, config } = logs.log;
+    logs.log.abandon();
+    const reopened = openLog(logs.context, '', { path, config, topicId: null, clean: false, logStartOffset: 16 });
+    expect(reopened).toMatchObject({ logStartOffset: 0, logEndOffset: 6 });
+    reopened.abandon();
+  });
+
   it('has its epochs and open transactions after a restart from remote storage and a crash', async () => {
     logs.append(batch({ producerId: 7, producerEpoch: 0, isTransactional: true }), 2);
     logs.log.roll();
