@@ -8,7 +8,6 @@ import { planRetention } from '../../storage/log/log-retention.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { snapshotPath } from '../../storage/producers/producer-loading.ts';
 import { isMissingOrCorrupt, verifyObjects } from '../../storage/remote/segment-objects.ts';
-import { syncFile } from '../../storage/sync-directory.ts';
 import type { TieredLog } from './tiered-log.ts';
 
 export async function releaseLocalSegments(tiered: TieredLog): Promise<void> {
@@ -47,14 +46,12 @@ async function release(tiered: TieredLog, log: UnifiedLog, start: number, end: n
   const { files } = services.runtime;
   const isCurrent = (): boolean => tiered.isActive && tiered.log === log;
   if (!isCurrent()) return;
-  await Promise.all([metadata.flush(tiered.owner), log.flush(), log.writeEpochs()]);
+  await Promise.all([tiered.context.checkStore(), metadata.flush(tiered.owner), log.flush(), log.writeEpochs()]);
   // Any of these may become the first segment. Its snapshot then knows where the transactions that it ends have begun.
   for (const segment of log.segments.filter(({ baseOffset }) => baseOffset > start && baseOffset <= end)) {
     if (!isCurrent() || segment.isDiscarded) return;
-    const path = snapshotPath(log.path, segment.baseOffset);
-    await (files.statSync(path) === null
-      ? files.replaceFile(path, log.snapshotBefore(segment))
-      : syncFile(files, path));
+    // The existing file is not synced, and an earlier power failure may have torn it.
+    await files.replaceFile(snapshotPath(log.path, segment.baseOffset), log.snapshotBefore(segment));
   }
   // With an older recovery point, recovery would take the deleted segments for lost ones.
   await tiered.context.checkpoint(log.directory);

@@ -104,6 +104,7 @@ export class TieredPartition extends TieredLog {
     const { metrics, name } = this.partition;
     metrics.remoteRestoreRequests++;
     try {
+      await this.context.checkStore();
       const start = await findRemoteStart(this);
       if (start === null || !isCurrent() || !this.isActive) return false;
       restart(start);

@@ -51,7 +51,8 @@ export class TieredStorage implements RemoteTier {
   readonly #metadataTopic: MetadataTopic;
   #hasWarnedOfReplicas = false;
   #timer: TimerHandle | null = null;
-  #needsCheck = true;
+  /** Null until the check runs, and again after it has failed. */
+  #checked: Promise<void> | null = null;
   #isStopped = false;
 
   constructor(options: TieredStorageOptions) {
@@ -77,6 +78,7 @@ export class TieredStorage implements RemoteTier {
       requests,
       isStopped,
       remains,
+      checkStore: () => this.#check(),
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
       metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
@@ -155,7 +157,8 @@ export class TieredStorage implements RemoteTier {
   async #runTasks(): Promise<void> {
     const { services, files, problems } = this.context;
     const { onBug } = this.#options;
-    if (this.#needsCheck) void this.#check();
+    // The check reports its own failure.
+    this.#check().catch(() => {});
     files.chunks.sweep();
     problems.sweep();
     this.#warnOfFewReplicas();
@@ -198,8 +201,16 @@ export class TieredStorage implements RemoteTier {
     return `the remote store ${this.context.store.location}`;
   }
 
-  async #check(): Promise<void> {
-    this.#needsCheck = false;
-    this.#needsCheck = !(await this.context.problems.attempt('check', this.#storeName, this.#options.check));
+  #check(): Promise<void> {
+    const { problems } = this.context;
+    this.#checked ??= this.#options.check().then(
+      () => problems.succeeded('check', this.#storeName),
+      (error: unknown) => {
+        this.#checked = null;
+        problems.failed('check', this.#storeName, error);
+        throw error;
+      },
+    );
+    return this.#checked;
   }
 }

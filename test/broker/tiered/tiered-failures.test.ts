@@ -148,6 +148,20 @@ describe('a start', () => {
     expect(await tiered.read()).toEqual({ values: [...ALL.values, 'e'], errorCode: 0 });
   });
 
+  it('repairs a torn producer snapshot before it deletes the records that the snapshot describes', async () => {
+    tiered = await new TieredHome().start();
+    await tiered.node.createTopic('t', { ...TIERED, 'local.retention.ms': '3600000', 'segment.ms': '1' });
+    const producer = tiered.client.producer();
+    for (const aheadMs of [-9000, 600_000])
+      await producer.send({ topic: 't', value: 'x', timestamp: Date.now() + aheadMs });
+    const snapshot = tiered.logFile('t-0/00000000000000000001.snapshot');
+    const intact = fs.readFileSync(snapshot);
+    fs.truncateSync(snapshot, 5);
+    await tiered.client.alterTopicConfigs('t', { 'local.retention.ms': '1' });
+    await vi.waitFor(async () => expect(await offsetAt(tiered.client, -4)).toBe(1), WAIT);
+    expect(fs.readFileSync(snapshot)).toEqual(intact);
+  });
+
   it('recovers a lost log start offset from the deleted segments', async () => {
     await filled();
     await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);

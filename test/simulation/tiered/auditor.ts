@@ -108,8 +108,8 @@ export class Auditor implements Observer {
     if (history === undefined || !this.exists(history) || this.#world.isVoid) return;
     // A broker whose metadata lags keeps offloading, and applies the change after the topic was enabled again.
     if (!log.config.isTiered && history.wasDisabled) history.allowUploaded();
-    // An empty replica that is elected uncleanly deletes the remote segments, which the deposed leader then notices.
-    if (this.#precedesLeader(history, log.latestEpoch)) history.allowUploaded();
+    // An empty replica that is elected uncleanly deletes the remote segments, which any other leader notices.
+    if (history.hadUncleanElection) history.allowUploaded();
     if (log.logStartOffset > history.allowedStart) {
       if (!this.#hasExpired(history, log)) {
         this.#world.fail(`the start of ${log.name} moved to ${log.logStartOffset} without a cause`);
