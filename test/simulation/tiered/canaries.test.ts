@@ -69,6 +69,7 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a follower that is restored without its producers',
+    firstSeed: 3,
     shape: 'oneController',
     says: /after a restore, .* producer/,
     plant: () => {
