@@ -105,7 +105,12 @@ export class Auditor implements Observer {
 
   onStartMoved(log: UnifiedLog): void {
     const history = this.#historyOf(log);
-    if (history === undefined || !this.exists(history) || this.#world.isVoid) return;
+    if (history === undefined || this.#world.isVoid) return;
+    if (!this.exists(history)) {
+      // A broker that has not learnt of the deletion still serves the topic, and applies its retention.
+      history.allowedStart = Math.max(history.allowedStart, log.logStartOffset);
+      return;
+    }
     // A broker whose metadata lags keeps offloading, and applies the change after the topic was enabled again.
     if (!log.config.isTiered && history.wasDisabled) history.allowUploaded();
     // An empty replica that is elected uncleanly deletes the remote segments, which any other leader notices.
