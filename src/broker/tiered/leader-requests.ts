@@ -1,7 +1,6 @@
 /** Asks a partition's leader for offsets, as one of its replicas would. Errors are thrown as ClusterErrors. */
 import { api } from '../../network/api.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
 import {
   offsetForLeaderEpochRequest,
@@ -10,7 +9,7 @@ import {
 import type { EpochEndOffset } from '../../storage/log/leader-epoch-cache.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { TieredContext } from './context.ts';
-import { ClusterError } from './problems.ts';
+import { ClusterError, throwAsClusterError } from './problems.ts';
 
 export const LATEST = -1n;
 export const EARLIEST = -2n;
@@ -47,9 +46,7 @@ async function resultOf<T extends { readonly errorCode: number }>(
   leader: number,
   sent: Promise<T | undefined>,
 ): Promise<T> {
-  const result = await sent.catch((error: unknown) => {
-    throw error instanceof KafkaError ? new ClusterError(error.code, error.message, { cause: error }) : error;
-  });
+  const result = await sent.catch(throwAsClusterError);
   const errorCode = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   if (result !== undefined && errorCode === ErrorCode.NONE) return result;
   throw new ClusterError(errorCode, `broker ${leader} returned ${errorName(errorCode)}`);

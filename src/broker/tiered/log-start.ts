@@ -39,8 +39,9 @@ export function restoreEpochs({ log, segments }: TieredLog): void {
 /** Moves a leader's log start offset past records that are neither local nor remote. */
 export async function settleLogStart(tiered: TieredLog): Promise<void> {
   const { log } = tiered;
-  if (gapEnd(tiered) === null) return;
-  advanceLogStart(tiered, Math.min(gapEnd(tiered) ?? 0, tiered.segments.deletedEnd), 'remote segment deletion');
+  const firstOffset = gapEnd(tiered);
+  if (firstOffset === null) return;
+  advanceLogStart(tiered, Math.min(firstOffset, tiered.segments.deletedEnd), 'remote segment deletion');
   const end = gapEnd(tiered);
   if (end === null) return;
   // Local retention may have deleted the records before the topic became tiered. Then they are not in the store either.

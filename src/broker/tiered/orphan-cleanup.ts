@@ -8,11 +8,10 @@
 import { isTiered } from '../../config/topic-config.ts';
 import { topicConfigs } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { RemoteSegments, TopicIdPartition } from '../../storage/remote/remote-segments.ts';
 import type { TieredContext } from './context.ts';
-import { ClusterError } from './problems.ts';
+import { ClusterError, throwAsClusterError } from './problems.ts';
 import { deleteSegments } from './segment-deletion.ts';
 
 /** How many runs without progress each broker leaves to the one before it. */
@@ -99,9 +98,7 @@ export class OrphanCleanup {
    */
   async #catchUp(): Promise<void> {
     const { services, isStopped } = this.#context;
-    const { first } = await this.#allocateProducerIds().catch((error: unknown) => {
-      throw error instanceof KafkaError ? new ClusterError(error.code, error.message, { cause: error }) : error;
-    });
+    const { first } = await this.#allocateProducerIds().catch(throwAsClusterError);
     const deadline = new Deadline(services.runtime, services.config['request.timeout.ms']);
     while (services.image().nextProducerId <= first) {
       if (deadline.passed || isStopped()) {

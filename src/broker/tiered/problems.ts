@@ -109,3 +109,8 @@ export class Problems {
 
 /** A request to a broker or to the controller has failed, which is normal while leaders change. */
 export class ClusterError extends KafkaError {}
+
+/** For the `catch` of such a request. Errors other than KafkaErrors pass unchanged. */
+export function throwAsClusterError(error: unknown): never {
+  throw error instanceof KafkaError ? new ClusterError(error.code, error.message, { cause: error }) : error;
+}

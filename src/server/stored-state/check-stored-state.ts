@@ -28,7 +28,7 @@ import {
 import { isDiskError } from '../../storage/log/log-context.ts';
 import { StoredMetadata } from './stored-metadata.ts';
 
-/** So many logs show whether a store is the right one. */
+/** The number of logs per directory whose segments are looked up to check that the store is the right one. */
 const SAMPLED_LOGS = 8;
 
 /**
