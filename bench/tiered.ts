@@ -1,6 +1,6 @@
 /**
  * Measures tiered storage: beside Apache Kafka with Aiven's plugin on a directory, on S3 with added latency, and with
- * many remote segments. The full size needs 20 GB of disk.
+ * many remote segments. The full size needs 30 GB of disk.
  * Run: node bench/tiered.ts [--only directory,s3,segments] [--megabytes 5120] [--segments 100000] [--record FILE]
  */
 import process from 'node:process';

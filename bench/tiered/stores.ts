@@ -14,6 +14,7 @@ import { warmUp } from '../harness/warm-up.ts';
 import { millisecondsOf, offsetAt, TieredBroker, type Topic } from './tiered-broker.ts';
 
 const RUNS = 3;
+const UPLOADS = 5;
 const S3_LATENCY_MS = 50;
 
 type Readings = Record<string, number>;
@@ -29,13 +30,18 @@ async function timedRead(broker: TieredBroker, topic: Topic): Promise<{ rate: nu
   return { rate: (topic.megabytes * 1_000) / ms, cpuPerGb: (cpu * 1_024) / topic.megabytes };
 }
 
-async function measureUpload(broker: TieredBroker, topic: Topic): Promise<Readings> {
+async function prepare(broker: TieredBroker, topic: Topic): Promise<void> {
   await broker.cluster.probe.createTopics([{ name: QUIET.topic }]);
   await fill(broker.port, QUIET, WARM_UP_REQUESTS);
   const small = { name: 'warm-up', megabytes: Math.ceil(topic.megabytes / 5) };
   await broker.fill(small);
   await broker.offload(small);
   await warmUp(async () => (await timedRead(broker, small)).cpuPerGb);
+  await broker.fill(topic);
+  await broker.offload(topic);
+}
+
+async function measureUpload(broker: TieredBroker, topic: Topic): Promise<Readings> {
   await broker.fill(topic);
   settleDisk();
   let ms = 0;
@@ -73,10 +79,15 @@ export async function measureDirectory(megabytes: number): Promise<Figures> {
       readings.set(key, runs);
     }
   };
-  for (const broker of [kafka, kts]) add(broker, await measureUpload(broker, topic));
+  const inTurn = (run: number) => (run % 2 === 0 ? [kafka, kts] : [kts, kafka]);
+  for (const broker of [kafka, kts]) await prepare(broker, topic);
+  for (const run of range(UPLOADS)) {
+    const part = { name: `upload-${run}`, megabytes: Math.ceil(megabytes / UPLOADS) };
+    for (const broker of inTurn(run)) add(broker, await measureUpload(broker, part));
+  }
   settleDisk();
   for (const run of range(RUNS)) {
-    for (const broker of run % 2 === 0 ? [kafka, kts] : [kts, kafka]) {
+    for (const broker of inTurn(run)) {
       cacheObjects(broker, topic);
       const { rate, cpuPerGb } = await timedRead(broker, topic);
       add(broker, { read: rate, 'read-cpu': cpuPerGb });

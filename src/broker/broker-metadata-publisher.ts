@@ -21,6 +21,7 @@ import {
 import type { MetadataPublisher } from '../metadata/loader.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { Timers } from '../runtime/runtime.ts';
+import { unlessLate } from '../runtime/scheduling/deadline.ts';
 import { TimeSlicer } from '../runtime/scheduling/time-slicer.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
@@ -69,6 +70,7 @@ export interface BrokerMetadataPublisherOptions {
 
 /** How long to wait before retrying log creation that failed because the disk was full. */
 const FULL_DISK_RETRY_MS = 10_000;
+const CHECKPOINT_WAIT_MS = 2000;
 /** Logs are created or deleted in time slices of at most this many, between which clients are served. */
 const LOGS_PER_TURN = 16;
 
@@ -106,8 +108,18 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   /** Deletes and creates logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
-    const hosting = this.deferred.hostChangedInSlices(delta, image);
-    return hosting?.then(() => this.#prepareLogs(delta, image)) ?? this.#prepareLogs(delta, image);
+    const waits = [this.deferred.hostChangedInSlices(delta, image), this.#untilStartsAreForgotten(delta)];
+    const pending = waits.filter((wait) => wait instanceof Promise);
+    if (pending.length === 0) return this.#prepareLogs(delta, image);
+    return Promise.all(pending).then(() => this.#prepareLogs(delta, image));
+  }
+
+  /** A new log rejects appends while a checkpoint has its deleted predecessor's start, which clients need not see. */
+  #untilStartsAreForgotten(delta: MetadataDelta): Promise<unknown> | undefined {
+    const { logs } = this.#options;
+    if (!logs.liveDirectories.some(({ hasStaleStarts }) => hasStaleStarts)) return undefined;
+    if (!delta.topics.values().some(({ before }) => before === null)) return undefined;
+    return unlessLate(this.#options, CHECKPOINT_WAIT_MS, logs.tasks.rewriteCheckpoints(), null);
   }
 
   #prepareLogs(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {

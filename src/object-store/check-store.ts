@@ -1,8 +1,8 @@
 /** Checks that a store does everything that its users rely on, before any data depends on it. */
 import type { Random } from '../runtime/runtime.ts';
-import { type ObjectStore, ObjectStoreError } from './object-store.ts';
+import { isMissingObject, type ObjectStore, ObjectStoreError } from './object-store.ts';
 
-export const PROBE_PREFIX = '.kts-probe-';
+const PROBE_PREFIX = '.kts-probe-';
 const PROBE_BYTES = 64;
 const RANGE_START = 16;
 const RANGE_END = 48;
@@ -18,8 +18,7 @@ export async function checkStore(store: ObjectStore, random: Random): Promise<vo
     await checkProbe(store, key, content);
   } catch (error) {
     await store.remove(key).catch(() => {});
-    const isLost = error instanceof ObjectStoreError && error.failure === 'missing';
-    throw isLost ? unsuitable(store, 'does not have an object that was just written') : error;
+    throw isMissingObject(error) ? unsuitable(store, 'does not have an object that was just written') : error;
   }
   await store.remove(key);
 }

@@ -1,8 +1,9 @@
 /**
  * The interface of a store for immutable objects, such as an S3 bucket or a directory. The simulator implements it too.
  *
- * Invariants: an object is visible completely or not at all, and no method blocks the event loop. Every method ends in
- * bounded time, after its own retries, and rejects only with an ObjectStoreError or with the error of its source.
+ * Invariants: an object is visible completely or not at all, and no method blocks the event loop. Every method rejects only
+ * with an ObjectStoreError or with the error of its source. It ends in bounded time, after its own retries, except for
+ * a `read` from a directory whose disk hangs.
  */
 
 /** The content of an object that is read in parts while it is uploaded. A part may be read more than once. */
@@ -56,4 +57,8 @@ export class ObjectStoreError extends Error {
     super(message, options);
     this.failure = failure;
   }
+}
+
+export function isMissingObject(error: unknown): boolean {
+  return error instanceof ObjectStoreError && error.failure === 'missing';
 }

@@ -49,7 +49,7 @@ function parseS3Url(url: string): S3Location {
   // A secret key may contain a slash, so its '@' may come after the first slash.
   if (bucket.includes('@') || (bucket.includes(':') && url.includes('@'))) throw credentialsInUrl(url);
   if (/&[\w.-]+=/.test(`${bucket}/${path}`)) throw invalid(url, "write '?' instead of '&' before the first parameter");
-  if (!/^[a-z0-9][\w.-]{1,254}$/i.test(bucket)) {
+  if (!isBucketName(bucket)) {
     throw invalid(url, 'expected a bucket name after s3://; name a compatible service with ?endpoint=https://HOST');
   }
   const prefix = path === '' || path.endsWith('/') ? path : `${path}/`;
@@ -103,4 +103,9 @@ function credentialsInUrl(url: string): KtsError {
 function invalid(url: string, problem: string): KtsError {
   const shown = /@|\/\/[^/]*:/.test(url) ? '' : ` '${printable(url.replace(/([?&]).*/s, '$1…'))}'`;
   return new KtsError(`invalid store URL${shown}: ${problem}`, { exitCode: EXIT.usage });
+}
+
+/** Also accepts the longer names with capitals that old buckets and some compatible services have. */
+export function isBucketName(text: string): boolean {
+  return /^[a-z0-9][\w.-]{1,254}$/i.test(text);
 }

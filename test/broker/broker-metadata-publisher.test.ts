@@ -119,7 +119,7 @@ describe('topics', () => {
     broker.withTopics({ t: {} });
     broker.append('t', 'a');
     broker = await broker.restart('clean');
-    const strays = broker.logs.renameStrays(() => false);
+    const strays = broker.logs.renameStrays(() => null);
     expect(strays).toBe(1);
     const [stray] = names();
     expect(stray).toMatch(/^t-0\..*-stray$/);

@@ -17,18 +17,30 @@ export interface TieredStorageOptions {
   readonly topics?: readonly string[] | undefined;
 }
 
-/** A topic whose configs cannot be read counts as tiered once it has remote records. */
-export async function findTiered(cluster: ClusterClient, topics: readonly TopicView[]): Promise<TopicView[]> {
-  if (topics.length === 0) return [];
+/**
+ * A topic whose configs cannot be read counts as tiered once it has remote records. If its leaders cannot say that
+ * either, it has a gap.
+ */
+export async function findTiered(cluster: ClusterClient, topics: readonly TopicView[]): Promise<Listing<TopicView>> {
+  const found: TopicView[] = [];
+  const gaps: Gap[] = [];
+  if (topics.length === 0) return { found, gaps };
   const names = topics.map(({ name }) => name);
   const configs = await configValues(cluster, 'any', ResourceType.topic, names, [TIERED_KEY]);
   const unread = topics.filter((_, at) => configs[at] instanceof Error);
   const lastTiered = await sampleOffsets(cluster, unread, OffsetSpec.latestTiered);
-  return topics.filter(({ name, partitions }, at) => {
+  for (const [at, topic] of topics.entries()) {
     const values = configs[at];
-    if (values instanceof Map) return values.get(TIERED_KEY)?.trim().toLowerCase() === 'true';
-    return partitions.some(({ partition }) => (numberOf(lastTiered.get(partitionKey(name, partition))) ?? -1) >= 0);
-  });
+    if (values instanceof Map) {
+      if (values.get(TIERED_KEY)?.trim().toLowerCase() === 'true') found.push(topic);
+      continue;
+    }
+    const offsets = topic.partitions.map(({ partition }) => lastTiered.get(partitionKey(topic.name, partition)));
+    const unknown = offsets.filter((offset) => typeof offset === 'object');
+    if (offsets.some((offset) => (numberOf(offset) ?? -1) >= 0)) found.push(topic);
+    else gaps.push(...unknown.map((gap): Gap => ({ ...gap, what: 'remote-size' })));
+  }
+  return { found, gaps };
 }
 
 /** Keeps the segments that it has read, so that a further sample fetches only the new events. */
@@ -66,8 +78,10 @@ export class RemoteSampler {
         if (typeof startOffset !== 'number') return startOffset;
         if (typeof localStartOffset !== 'number') return localStartOffset;
         const remote = log.summarize(startOffset, localStartOffset, nowMs);
-        const isLost = startOffset < localStartOffset && (remote.startOffset ?? localStartOffset) > startOffset;
-        return isLost ? { ...place, reason: 'no-remote-metadata' } : remote;
+        const lastExpected = Math.max(localStartOffset - 1, numberOf(lastTieredOffset) ?? -1);
+        const lacksStart = startOffset < localStartOffset && (remote.startOffset ?? localStartOffset) > startOffset;
+        const lacksEnd = lastExpected >= startOffset && (remote.endOffset ?? -1) < lastExpected;
+        return lacksStart || lacksEnd ? { ...place, reason: 'no-remote-metadata' } : remote;
       };
       const remote = remoteOf(logs[at] as (typeof logs)[number]);
       return { topic, partition, startOffset, localStartOffset, lastTieredOffset, remote };
@@ -89,8 +103,9 @@ export async function describeTieredStorage(
   options: TieredStorageOptions = {},
 ): Promise<Listing<TieredPartition>> {
   const views = await (options.topics ? namedTopics(cluster, options.topics) : currentTopics(cluster));
-  const topics = (await findTiered(cluster, views)).sort((a, b) => compareNames(a.name, b.name));
-  if (topics.length === 0) return { found: [], gaps: [] };
+  const tiered = await findTiered(cluster, views);
+  const topics = tiered.found.toSorted((a, b) => compareNames(a.name, b.name));
+  if (topics.length === 0) return { found: [], gaps: tiered.gaps };
   const [states, directories] = await Promise.all([
     new RemoteSampler(cluster).sample(topics, cluster.settings.apiTimeoutMs),
     liveDirectories(
@@ -101,5 +116,5 @@ export async function describeTieredStorage(
   const sizeOf = sizesOnLeaders(directories);
   const sizes = topics.flatMap(({ name, partitions }) => partitions.map((view) => sizeOf(name, view)));
   const found = states.map((state, at) => ({ ...state, localBytes: sizes[at] as number | Gap }));
-  return { found, gaps: found.flatMap(tieredGaps) };
+  return { found, gaps: [...tiered.gaps, ...found.flatMap(tieredGaps)] };
 }

@@ -38,10 +38,14 @@ export class TieredWatch {
     const isStale = this.#configsUntil?.passed ?? true;
     const asked = topics.filter(({ id }) => isStale || !this.#isTiered.has(id));
     try {
-      const tiered = new Set(await findTiered(this.#cluster, asked));
+      const { found, gaps } = await findTiered(this.#cluster, asked);
+      const [tiered, undecided, previous] = [new Set(found), new Set(gaps.map(({ topic }) => topic)), this.#isTiered];
       if (isStale) this.#isTiered = new Map();
       if (isStale) this.#configsUntil = this.#cluster.deadline(CONFIGS_FRESH_MS);
-      for (const topic of asked) this.#isTiered.set(topic.id, tiered.has(topic));
+      for (const topic of asked) {
+        const isTiered = undecided.has(topic.name) ? previous.get(topic.id) : tiered.has(topic);
+        if (isTiered !== undefined) this.#isTiered.set(topic.id, isTiered);
+      }
     } catch (error) {
       // The previous configs stay in use while the brokers do not respond.
       causeOfError(error);

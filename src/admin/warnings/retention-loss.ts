@@ -43,10 +43,11 @@ async function sizesOf(cluster: ClusterClient, partitions: readonly LimitedParti
   const tiered = partitions.flatMap(({ topic, isTiered }) => (isTiered ? [topic] : []));
   if (tiered.length === 0) return sizes;
   const { describeTieredStorage } = await import('../tiered/tiered-storage.ts');
+  for (const one of partitions) if (one.isTiered) sizes.delete(partitionText(one));
   for (const one of (await describeTieredStorage(cluster, { topics: tiered })).found) {
     const [localBytes, remote] = [numberOf(one.localBytes), remoteLogOf(one)];
-    if (localBytes === undefined || remote === undefined) sizes.delete(partitionText(one));
-    else sizes.set(partitionText(one), localBytes + remote.remoteOnlyBytes);
+    if (localBytes !== undefined && remote !== undefined)
+      sizes.set(partitionText(one), localBytes + remote.remoteOnlyBytes);
   }
   return sizes;
 }

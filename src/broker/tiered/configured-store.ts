@@ -9,6 +9,7 @@ import { ConfigError } from '../../config/config-error.ts';
 import { REMOTE_STORAGE_URL } from '../../config/keys/kts-keys.ts';
 import {
   type DirectoryLocation,
+  isBucketName,
   isEndpoint,
   isPlainKey,
   isRegion,
@@ -129,7 +130,7 @@ function s3Location(keys: PluginKeys, url: S3Location | undefined): S3Location {
   rejectOtherBackend(keys, ROOT);
   const bucket = agreed(keys, BUCKET, keys.text(BUCKET), url?.bucket);
   if (bucket === undefined || bucket === '') throw missing(keys, BUCKET);
-  if (!/^[a-z0-9][\w.-]+$/i.test(bucket)) {
+  if (!isBucketName(bucket)) {
     throw keys.error(BUCKET, 'is not a bucket name', `write only the name, and any folder in ${keys.fullName(PREFIX)}`);
   }
   // If the plugin's keys name a bucket without a prefix, Kafka has used the empty prefix.

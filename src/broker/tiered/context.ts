@@ -32,7 +32,10 @@ export interface TieredContext {
   readonly fetchQuota: Throttle;
   /** Writes a log directory's checkpoints. Concurrent callers share one pass over its logs. */
   checkpoint(directory: string): Promise<void>;
-  /** Resolves once the log directories name the store. Without that, an offloaded log cannot restart during an outage. */
+  /**
+   * Resolves if the store is still the one that the node has used, and a log directory names it. Without that note, an
+   * offloaded log cannot restart during an outage.
+   */
   checkStore(): Promise<void>;
   isStopped(): boolean;
 }

@@ -7,6 +7,7 @@
 import { planRetention } from '../../storage/log/log-retention.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { snapshotPath } from '../../storage/producers/producer-loading.ts';
+import { readSnapshotBefore } from '../../storage/remote/boundary-snapshot.ts';
 import { isMissingOrCorrupt, verifyObjects } from '../../storage/remote/segment-objects.ts';
 import type { TieredLog } from './tiered-log.ts';
 
@@ -16,6 +17,8 @@ export async function releaseLocalSegments(tiered: TieredLog): Promise<void> {
   const wantedEnd = expiredEnd(log, context.services.runtime.clock.nowMs());
   const start = Math.max(log.offloadedEnd, tiered.firstLocalOffset);
   let end = start;
+  // This check and the one in `release` enclose the verification, because a mount may change at any time.
+  if (start < wantedEnd && tiered.segments.find(start, log.leaderEpochCache) !== null) await context.checkStore();
   try {
     while (end < wantedEnd && tiered.isActive) {
       const segment = tiered.segments.find(end, log.leaderEpochCache);
@@ -49,9 +52,10 @@ async function release(tiered: TieredLog, log: UnifiedLog, start: number, end: n
   await Promise.all([tiered.context.checkStore(), metadata.flush(tiered.owner), log.flush(), log.writeEpochs()]);
   // Any of these may become the first segment. Its snapshot then knows where the transactions that it ends have begun.
   for (const segment of log.segments.filter(({ baseOffset }) => baseOffset > start && baseOffset <= end)) {
-    if (!isCurrent() || segment.isDiscarded) return;
+    const snapshot = isCurrent() ? await readSnapshotBefore(files, log, segment) : null;
+    if (snapshot === null || !isCurrent()) return;
     // The existing file is not synced, and an earlier power failure may have torn it.
-    await files.replaceFile(snapshotPath(log.path, segment.baseOffset), log.snapshotBefore(segment));
+    await files.replaceFile(snapshotPath(log.path, segment.baseOffset), snapshot);
   }
   // With an older recovery point, recovery would take the deleted segments for lost ones.
   await tiered.context.checkpoint(log.directory);

@@ -119,7 +119,7 @@ export class SegmentCopier {
     return false;
   }
 
-  #upload(upload: SegmentUpload, isCurrent: () => boolean): Promise<void> {
+  async #upload(upload: SegmentUpload, isCurrent: () => boolean): Promise<void> {
     const { context, partition } = this.#tiered;
     const { services, store, settings, copyQuota } = context;
     const admit = async (bytes: number): Promise<void> => {
@@ -128,6 +128,7 @@ export class SegmentCopier {
       copyQuota.record(bytes);
     };
     partition.metrics.remoteCopyRequests++;
+    await context.checkStore();
     const nowMs = services.runtime.clock.nowMs();
     return upload.run({ store, admit, chunkBytes: settings.chunkBytes, brokerId: services.nodeId, nowMs });
   }

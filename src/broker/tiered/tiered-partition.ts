@@ -1,6 +1,6 @@
 /** The periodic work of one tiered partition, and its reads with their quota, metrics and errors. */
 import { causeText } from '../../base/logger.ts';
-import { ObjectStoreError } from '../../object-store/object-store.ts';
+import { isMissingObject } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
@@ -157,8 +157,7 @@ export class TieredPartition extends TieredLog {
 
   /** A segment may only seem to be missing, because the metadata has not been read yet or retention has deleted it. */
   #refreshAfter(error: unknown, offset: number): Promise<void> {
-    const isMissing = error instanceof ObjectStoreError && error.failure === 'missing';
-    if (!isMissing && !(error instanceof MissingSegmentError)) throw this.#readFailure(error, offset);
+    if (!isMissingObject(error) && !(error instanceof MissingSegmentError)) throw this.#readFailure(error, offset);
     const { clock } = this.context.services.runtime;
     const last = this.#readRefresh;
     if (last instanceof Promise) return last;

@@ -35,7 +35,7 @@ export interface TieredStorageOptions extends TieredHost {
   /** Closed by `stop`. */
   readonly store: ObjectStore;
   readonly settings: TieredSettings;
-  /** Checks the store. It is called periodically until it has succeeded once. */
+  /** Checks the store. Calls do not overlap. */
   readonly check: () => Promise<void>;
   /** The outcome of the check at start, if that has failed. */
   readonly startFailure: Error | null;
@@ -51,8 +51,7 @@ export class TieredStorage implements RemoteTier {
   readonly #metadataTopic: MetadataTopic;
   #hasWarnedOfReplicas = false;
   #timer: TimerHandle | null = null;
-  /** Null until the check runs, and again after it has failed. */
-  #checked: Promise<void> | null = null;
+  readonly #checks = new GroupCommit(() => this.#check());
   #isStopped = false;
 
   constructor(options: TieredStorageOptions) {
@@ -78,7 +77,7 @@ export class TieredStorage implements RemoteTier {
       requests,
       isStopped,
       remains,
-      checkStore: () => this.#check(),
+      checkStore: () => this.#checks.run(),
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
       metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
@@ -158,7 +157,7 @@ export class TieredStorage implements RemoteTier {
     const { services, files, problems } = this.context;
     const { onBug } = this.#options;
     // The check reports its own failure.
-    this.#check().catch(() => {});
+    this.#checks.run().catch(() => {});
     files.chunks.sweep();
     problems.sweep();
     this.#warnOfFewReplicas();
@@ -201,16 +200,14 @@ export class TieredStorage implements RemoteTier {
     return `the remote store ${this.context.store.location}`;
   }
 
-  #check(): Promise<void> {
+  async #check(): Promise<void> {
     const { problems } = this.context;
-    this.#checked ??= this.#options.check().then(
-      () => problems.succeeded('check', this.#storeName),
-      (error: unknown) => {
-        this.#checked = null;
-        problems.failed('check', this.#storeName, error);
-        throw error;
-      },
-    );
-    return this.#checked;
+    try {
+      await this.#options.check();
+    } catch (error) {
+      problems.failed('check', this.#storeName, error);
+      throw error;
+    }
+    problems.succeeded('check', this.#storeName);
   }
 }

@@ -132,7 +132,10 @@ async function prune(store: BackupStore, { keep, dryRun }: PruneOptions): Promis
     // The index comes first, so that an interruption does not look like a loss. On a full disk it must wait for space.
     const isIndexed = await writeIndex().then(
       () => true,
-      () => false,
+      (error: unknown) => {
+        if (!store.canFillUp) throw error;
+        return false;
+      },
     );
     // The newest go first, so that an interruption leaves no increment without the backups that it needs.
     for (const { id } of old.toReversed()) await store.remove(id);

@@ -1,6 +1,7 @@
 /** The settings that AWS's tools take from the environment and from the shared `config` and `credentials` files. */
 import { join } from 'node:path';
 import { asError } from '../../base/as-error.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { printable } from '../../base/printable.ts';
 import type { HttpProxy } from '../../runtime/net/http-client.ts';
 import type { Processes } from '../../runtime/process/processes.ts';
@@ -12,10 +13,6 @@ export type AwsEnvironment = Pick<Processes, 'env' | 'homeDirectory'>;
 type Section = Map<string, string>;
 
 export const rejected = (message: string): ObjectStoreError => new ObjectStoreError('rejected', printable(message));
-
-export function isLoopback(hostname: string): boolean {
-  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
-}
 
 /** An indented key below an empty one, as in a `services` section, is returned as `outer.inner`. */
 function parseSections(text: string): Map<string, Section> {
@@ -98,7 +95,7 @@ export class AwsSettings {
     const either = (name: string) => this.variable(name.toLowerCase()) ?? this.variable(name);
     const name = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
     const text = either(name);
-    if (text === undefined || isLoopback(hostname)) return undefined;
+    if (text === undefined || isLoopbackHost(hostname)) return undefined;
     const excluded = (either('NO_PROXY') ?? '').toLowerCase().match(/[^\s,]+/g) ?? [];
     const matches = (domain: string) => [hostname, host].some((each) => `.${each}`.endsWith(`.${domain}`));
     if (excluded.some((entry) => entry === '*' || matches(entry.replace(/^\*?\./, '')))) return undefined;

@@ -10,7 +10,7 @@ const REREAD_MS = 5 * 60_000;
 const MIN_INTERVAL_MS = 10_000;
 
 export class CredentialCache {
-  readonly #find: (isRefresh: boolean) => Promise<Credentials>;
+  readonly #find: (previous: Credentials | undefined) => Promise<Credentials>;
   readonly #clock: Clock;
   #current: Credentials | undefined;
   #search: Promise<Credentials> | undefined;
@@ -18,7 +18,7 @@ export class CredentialCache {
   #refreshAtMs = 0;
   #validUntilMs = 0;
 
-  constructor(find: (isRefresh: boolean) => Promise<Credentials>, clock: Clock) {
+  constructor(find: (previous: Credentials | undefined) => Promise<Credentials>, clock: Clock) {
     this.#find = find;
     this.#clock = clock;
   }
@@ -40,7 +40,7 @@ export class CredentialCache {
   }
 
   #refresh(): Promise<Credentials> {
-    this.#search ??= this.#find(this.#current !== undefined)
+    this.#search ??= this.#find(this.#current)
       .then((found) => {
         const [nowMs, { expiresAtMs }] = [this.#clock.nowMs(), found];
         // The local clock may be wrong, so S3 decides whether credentials that look expired are.

@@ -4,12 +4,13 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { excerpt } from '../../base/excerpt.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { isObject } from '../../base/is-object.ts';
 import { printable } from '../../base/printable.ts';
 import { type HttpResponse, type HttpRoute, httpRequest } from '../../runtime/net/http-client.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import { isEndpoint } from '../store-location.ts';
-import { type AwsSettings, awsEndpoint, isLoopback, rejected } from './aws-settings.ts';
+import { type AwsSettings, awsEndpoint, rejected } from './aws-settings.ts';
 import { textOf, xmlOf } from './xml.ts';
 
 export interface Credentials {
@@ -25,14 +26,16 @@ export interface CredentialSearch {
   readonly settings: AwsSettings;
   readonly region: string;
   readonly signal: AbortSignal;
-  /** Whether an earlier search has succeeded. If so, a metadata service that does not respond is an outage. */
-  readonly isRefresh: boolean;
+  /** The result of an earlier search. If there is one, a metadata service that does not respond is an outage. */
+  readonly previous: Credentials | undefined;
 }
 
 const TIMEOUT_MS = 5000;
 /** Outside EC2 nothing responds at the address of the metadata service. */
 const INSTANCE_TIMEOUT_MS = 2000;
 const CONTAINER_HOSTS = ['169.254.170.2', '169.254.170.23', '[fd00:ec2::23]'];
+const CONTAINER_SOURCE = "the container's credential endpoint";
+const INSTANCE_SOURCE = "EC2's instance metadata";
 const UNSUPPORTED_KEYS = ['sso_session', 'sso_start_url', 'login_session', 'credential_process'];
 
 /** Takes the access key id, the secret, and optionally the session token and the expiration. */
@@ -57,10 +60,19 @@ export async function findCredentials(search: CredentialSearch): Promise<Credent
   );
   if (keys[0] ?? keys[1]) return credentialsOf('AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY', keys);
   const tokenFile = settings.variable('AWS_WEB_IDENTITY_TOKEN_FILE');
-  if (tokenFile === undefined) return fromProfile(search) ?? fromContainer(search) ?? fromInstance(search);
+  if (tokenFile === undefined) return fromProfile(search) ?? fromMachine(search);
   const role = settings.variable('AWS_ROLE_ARN');
   if (role === undefined) throw rejected('AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not; set both');
   return fromWebIdentity(search, { tokenFile, role, session: settings.variable('AWS_ROLE_SESSION_NAME') });
+}
+
+/** A profile's file may be empty for a moment while it is rotated, which must not select the machine's role. */
+function fromMachine(search: CredentialSearch): Promise<Credentials> {
+  const { previous } = search;
+  if (previous !== undefined && ![CONTAINER_SOURCE, INSTANCE_SOURCE].includes(previous.source)) {
+    throw failure(previous.source, 'the profile has no credentials any more', true);
+  }
+  return fromContainer(search) ?? fromInstance(search);
 }
 
 function fromProfile(search: CredentialSearch): Credentials | Promise<Credentials> | undefined {
@@ -155,12 +167,12 @@ function fromJson(source: string, response: HttpResponse): Credentials {
 /** ECS task roles and EKS Pod Identity. */
 function fromContainer(search: CredentialSearch): Promise<Credentials> | undefined {
   const { settings } = search;
-  const source = "the container's credential endpoint";
+  const source = CONTAINER_SOURCE;
   const path = settings.variable('AWS_CONTAINER_CREDENTIALS_RELATIVE_URI');
   const text = path ? `http://${CONTAINER_HOSTS[0]}${path}` : settings.variable('AWS_CONTAINER_CREDENTIALS_FULL_URI');
   if (text === undefined) return undefined;
   const url = URL.parse(text);
-  const isLocal = url?.protocol === 'http:' && (isLoopback(url.hostname) || CONTAINER_HOSTS.includes(url.hostname));
+  const isLocal = url?.protocol === 'http:' && (isLoopbackHost(url.hostname) || CONTAINER_HOSTS.includes(url.hostname));
   if (!isLocal && url?.protocol !== 'https:') {
     throw rejected(
       'AWS_CONTAINER_CREDENTIALS_FULL_URI must use https, a loopback address or the address of ECS or EKS',
@@ -176,8 +188,8 @@ function fromContainer(search: CredentialSearch): Promise<Credentials> | undefin
 
 /** The instance's role, through version 2 of EC2's metadata service. */
 async function fromInstance(search: CredentialSearch): Promise<Credentials> {
-  const { settings, isRefresh } = search;
-  const source = "EC2's instance metadata";
+  const { settings, previous } = search;
+  const source = INSTANCE_SOURCE;
   const none = (reason: string) =>
     rejected(
       `no AWS credentials were found (${reason}); set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or attach a role`,
@@ -189,14 +201,18 @@ async function fromInstance(search: CredentialSearch): Promise<Credentials> {
     `http://${isIpv6 ? '[fd00:ec2::254]' : '169.254.169.254'}`;
   if (!isEndpoint(endpoint)) throw rejected('AWS_EC2_METADATA_SERVICE_ENDPOINT must be an http:// or https:// URL');
   const base = `${endpoint.replace(/\/$/, '')}/latest`;
-  const session = await call(source, search, {
-    url: `${base}/api/token`,
-    method: 'PUT',
-    headers: { 'x-aws-ec2-metadata-token-ttl-seconds': '60' },
-    timeoutMs: INSTANCE_TIMEOUT_MS,
-  }).catch((error: unknown) => {
-    throw isRefresh ? error : none(`${source} does not respond`);
-  });
+  const requestToken = () =>
+    call(source, search, {
+      url: `${base}/api/token`,
+      method: 'PUT',
+      headers: { 'x-aws-ec2-metadata-token-ttl-seconds': '60' },
+      timeoutMs: INSTANCE_TIMEOUT_MS,
+    });
+  const session = await requestToken()
+    .catch(requestToken)
+    .catch((error: unknown) => {
+      throw previous === undefined ? none(`${source} does not respond`) : error;
+    });
   if (session.status >= 400 && session.status <= 405) throw none(`${source} has HTTP status ${session.status}`);
   const headers = { 'x-aws-ec2-metadata-token': bodyOf(source, session).trim() };
   const url = `${base}/meta-data/iam/security-credentials/`;

@@ -80,7 +80,7 @@ export class S3Client {
     this.#runtime = runtime;
     this.#options = options;
     const clock = { ...runtime.clock, nowMs: () => this.#nowMs() };
-    this.#credentials = new CredentialCache((isRefresh) => this.#findCredentials(isRefresh), clock);
+    this.#credentials = new CredentialCache((previous) => this.#findCredentials(previous), clock);
   }
 
   urlOf(key: string): string {
@@ -213,12 +213,12 @@ export class S3Client {
     return new AwsSettings(this.#options.environment, this.#runtime.files);
   }
 
-  async #findCredentials(isRefresh: boolean): Promise<Credentials> {
+  async #findCredentials(previous: Credentials | undefined): Promise<Credentials> {
     const given = this.#location.credentials;
     if (given !== undefined) return credentialsOf('the configuration', [given.accessKeyId, given.secretAccessKey]);
     const settings = this.#settings();
     const region = settings.region() ?? this.#route().region;
-    return findCredentials({ settings, region, signal: this.#closing.signal, isRefresh });
+    return findCredentials({ settings, region, signal: this.#closing.signal, previous });
   }
 
   #nowMs(): number {

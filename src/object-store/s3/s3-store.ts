@@ -2,7 +2,13 @@
 import type { ResponseHead } from '../../runtime/net/http-pool.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { type ObjectSource, type ObjectStore, ObjectStoreError, type StoredObject } from '../object-store.ts';
+import {
+  isMissingObject,
+  type ObjectSource,
+  type ObjectStore,
+  ObjectStoreError,
+  type StoredObject,
+} from '../object-store.ts';
 import { checkedKey, endsEarlyError, tooLargeError } from '../store-calls.ts';
 import type { S3Location } from '../store-location.ts';
 import { S3Client, type S3Options, type S3Request } from './s3-client.ts';
@@ -112,7 +118,7 @@ export class S3Store implements ObjectStore {
 
   async remove(key: string): Promise<void> {
     await this.#client.send({ action: 'DeleteObject', method: 'DELETE', key: this.#fullKey(key) }).catch((error) => {
-      if (!(error instanceof ObjectStoreError && error.failure === 'missing')) throw error;
+      if (!isMissingObject(error)) throw error;
     });
   }
 

@@ -11,7 +11,7 @@ import type { S3Client, S3Request, S3Response } from './s3-client.ts';
 import { S3Error } from './s3-errors.ts';
 import { textOf } from './xml.ts';
 
-const PART_BYTES = 8 * 1024 * 1024;
+export const PART_BYTES = 8 * 1024 * 1024;
 const PART_BUFFERS = 4;
 const MAX_PARTS = 10_000;
 /** Hashing this much takes about a millisecond. */

@@ -5,7 +5,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Uuid } from '../../base/uuid.ts';
+import { UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
@@ -267,8 +267,9 @@ export class BrokerNode {
     await logs.completeTransactionIndexes(loader.image.topics.byName(TRANSACTION_STATE.name) !== undefined);
     const { deferred } = this.#metadataPublisher;
     while (deferred.isOpeningRequired(loader.image)) await deferred.openRequired(loader.image);
-    const strays = logs.renameStrays((log) => isAssigned(loader.image, config.nodeId, log));
-    if (strays > 0) logger.warn(`${strays} logs belong to no topic of this cluster and were renamed to -stray`);
+    const strays = logs.renameStrays((log) => assignedDirectory(loader.image, config.nodeId, log));
+    if (strays > 0)
+      logger.warn(`${strays} logs are not assigned to this broker's directories and were renamed to -stray`);
     this.#unfollow = loader.addPublisher(this.#metadataPublisher);
     // Call this even without dynamic configs, so that the listeners resolve any doubts about the static configuration
     // now.
@@ -569,7 +570,10 @@ const STILL_LOADING: BrokerServices['transactions'] = {
 /** The longest that an unresponsive controller can keep a node from stopping. */
 const CONTROLLED_SHUTDOWN_MS = 5 * 60_000;
 
-function isAssigned(image: MetadataImage, nodeId: number, log: UnifiedLog): boolean {
+function assignedDirectory(image: MetadataImage, nodeId: number, log: UnifiedLog): Uuid | null {
   const topic = image.topics.byName(log.topic);
-  return topic?.id === log.topicId && topic.partitions[log.partition]?.replicas.includes(nodeId) === true;
+  const state = topic?.id === log.topicId ? topic.partitions[log.partition] : undefined;
+  return state?.replicas.includes(nodeId)
+    ? (state.directories[state.replicas.indexOf(nodeId)] ?? UNASSIGNED_DIR)
+    : null;
 }

@@ -1,15 +1,16 @@
 /**
  * Opens the store of tiered storage before the node writes anything, and stops the start if it is the wrong one or holds
  * segments that kts cannot read. A store that has passed once is noted in the log directories, so that its outage does
- * not keep the node from restarting.
+ * not keep the node from restarting. It also gets a marker object, which distinguishes it from an empty mount point or a
+ * bucket with the same name at another endpoint.
  */
 import { basename, join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { type TieredSettings, tieredSettings } from '../../broker/tiered/settings.ts';
 import { type TieredHost, TieredStorage } from '../../broker/tiered/tiered-storage.ts';
-import { checkStore, PROBE_PREFIX } from '../../object-store/check-store.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
+import { checkStore } from '../../object-store/check-store.ts';
+import { isMissingObject, type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import { openObjectStore } from '../../object-store/open-store.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { PARTITION_METADATA, parsePartitionDirectory, REMOTE_STORE_FILE } from '../../storage/file-names.ts';
@@ -24,6 +25,7 @@ import {
 import type { NodeOptions } from '../node.ts';
 
 const FILE_VERSION = 1;
+const MARKER_OBJECT = '.kts-store';
 /** How long a start waits for a store that it can do without. */
 const KNOWN_WAIT_MS = 1000;
 const FIRST_WAIT_MS = 5000;
@@ -35,7 +37,8 @@ export class RemoteStore {
   readonly #settings: TieredSettings;
   readonly #store: ObjectStore;
   readonly #isKnown: boolean;
-  #isChecked = false;
+  #isMarked: boolean;
+  #isInUse = false;
   /** Why the node has started without having checked a new store. */
   #startFailure: ObjectStoreError | null = null;
 
@@ -60,6 +63,7 @@ export class RemoteStore {
     this.#settings = settings;
     this.#store = store;
     this.#isKnown = options.config.logDirs.some((directory) => this.#isNoted(directory));
+    this.#isMarked = this.#isKnown;
   }
 
   attach(host: TieredHost): TieredStorage {
@@ -94,7 +98,7 @@ export class RemoteStore {
         { hint: "Configure the store and the prefix that hold them. kts reads only the layout of Aiven's plugin." },
       );
     }
-    const checked = this.#checkOnce().then(
+    const checked = this.#checkStore().then(
       () => null,
       (error: unknown) => {
         if (error instanceof ObjectStoreError && error.failure === 'unavailable') return error;
@@ -128,24 +132,35 @@ export class RemoteStore {
     return (await Promise.all(paths.map(hasManifest))).includes(true);
   }
 
-  async #checkOnce(): Promise<void> {
-    if (this.#isChecked) return;
-    // A known store is only listed. A directory that is missing may be an unmounted disk, and a probe would create it.
-    if (this.#isKnown) await this.#store.list(PROBE_PREFIX)[Symbol.asyncIterator]().next();
-    else await checkStore(this.#store, this.#options.runtime.random);
-    this.#isChecked = true;
+  /** A known store is only read. A directory that is missing may be an unmounted disk, and a probe would create it. */
+  async #checkStore(): Promise<void> {
+    const store = this.#store;
+    if (this.#isMarked) {
+      await store.sizeOf(MARKER_OBJECT).catch((error: unknown) => {
+        if (!isMissingObject(error)) throw error;
+        const message = `it lacks the object ${MARKER_OBJECT}, so it may be another store than before; mount its disk or check its endpoint`;
+        throw new ObjectStoreError('rejected', message);
+      });
+      return;
+    }
+    await checkStore(store, this.#options.runtime.random);
+    await store.put(MARKER_OBJECT, Buffer.from(`${JSON.stringify({ version: FILE_VERSION })}\n`));
+    this.#isMarked = true;
   }
 
   /** Runs once the node holds its directories. */
   async #check(): Promise<void> {
     const { config, runtime, logger } = this.#options;
-    await this.#checkOnce();
-    logger.named('kafka.server.BrokerServer').info(`Using ${this.#store.location} for tiered storage`);
-    const missing = config.logDirs.filter((directory) => !this.#isNoted(directory));
+    await this.#checkStore();
+    if (this.#isInUse) return;
+    const note = async (path: string): Promise<void> => {
+      if (!this.#isNoted(path)) await runtime.files.replaceFile(join(path, REMOTE_STORE_FILE), this.#note);
+    };
     // The other directories serve if one has failed.
-    await Promise.allSettled(
-      missing.map((path) => runtime.files.replaceFile(join(path, REMOTE_STORE_FILE), this.#note)),
-    );
+    const results = await Promise.allSettled(config.logDirs.map(note));
+    if (results.every((result) => result.status === 'rejected')) throw results[0]?.reason;
+    this.#isInUse = true;
+    logger.named('kafka.server.BrokerServer').info(`Using ${this.#store.location} for tiered storage`);
   }
 
   get #note(): string {

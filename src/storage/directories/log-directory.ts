@@ -74,6 +74,9 @@ export class LogDirectory {
   cleanShutdown: (CleanShutdown & { readonly isByKts: boolean }) | null = null;
   /** Whether every aborted transaction in the logs is recorded in a transaction index. */
   hasTransactionIndexes = false;
+  /** The number of the removal of each log whose start offset may still be in the checkpoint. */
+  readonly #staleStarts = new Map<string, number>();
+  #removals = 0;
   readonly #files: Files;
   readonly #logger: Logger;
   #lock: FileLock | null = null;
@@ -161,12 +164,34 @@ export class LogDirectory {
     };
   }
 
+  /** Called for a log whose directory has been renamed or removed. The caller rewrites the checkpoints. */
+  noteRemoval({ name, logStartOffset }: Pick<FoundLog, 'name' | 'logStartOffset'>): void {
+    if (logStartOffset > 0) this.#staleStarts.set(name, ++this.#removals);
+  }
+
+  forgetUnopened(name: string): void {
+    const found = this.unopened.get(name);
+    if (found !== undefined) this.noteRemoval(found);
+    this.unopened.delete(name);
+  }
+
+  get hasStaleStarts(): boolean {
+    return this.#staleStarts.size > 0;
+  }
+
+  /** Whether a crash would give a new log with this name the start offset of a removed one, and so hide its records. */
+  hasStaleStart(name: string): boolean {
+    return this.hasStaleStarts && this.#staleStarts.has(name);
+  }
+
   /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
   async writeOffsetCheckpoints(): Promise<void> {
     await this.#recoveryPoints.write();
     const moved = [...this.logs].filter((log) => log.awaitsStartCheckpoint);
     const starts = new Map(moved.map((log) => [log, log.logStartOffset]));
+    const removals = this.#removals;
     await this.#logStartOffsets.write();
+    for (const [name, removal] of this.#staleStarts) if (removal <= removals) this.#staleStarts.delete(name);
     for (const [log, offset] of starts) log.onStartCheckpointed(offset);
     await this.writeCleanerOffsets();
   }

@@ -33,7 +33,7 @@ import { DEFAULT_LOG_MANAGER_INTERVALS, type LogManagerOptions, type ProducerSet
 import { chooseDirectory } from './log-placement.ts';
 import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
-import { LogTable } from './log-table.ts';
+import { type AssignedDirectory, LogTable } from './log-table.ts';
 import { PageCacheProbe } from './page-cache-probe.ts';
 import { SpaceGuard } from './space-guard.ts';
 
@@ -173,7 +173,7 @@ export class LogManager {
     }
     // Clear the old entry first: creating the log may fail on a full disk now and succeed later.
     if (this.#table.unusable.delete(name)) {
-      for (const { unopened } of this.directories) unopened.delete(name);
+      for (const directory of this.directories) directory.forgetUnopened(name);
       void this.tasks.rewriteCheckpoints();
     }
     if (this.#closing) {
@@ -216,9 +216,9 @@ export class LogManager {
     this.#table.deleteLog(log);
   }
 
-  /** Marks the logs that `isAssigned` rejects as stray, and returns their number. Called once the metadata is known. */
-  renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
-    return this.#table.renameStrays(isAssigned);
+  /** Marks the logs that the cluster has not assigned as stray, and returns their number. Needs the metadata. */
+  renameStrays(assignedDirectory: AssignedDirectory): number {
+    return this.#table.renameStrays(assignedDirectory);
   }
 
   /**
@@ -321,6 +321,7 @@ export class LogManager {
       flushTimes: this.flushTimes,
       space: new SpaceGuard(files, directory.path, this.#logger),
       disk: directory.disk,
+      hasStaleStart: (name) => directory.hasStaleStart(name),
       coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),
       logger: logger.named('kafka.log.UnifiedLog'),
       get producerIdExpirationMs() {

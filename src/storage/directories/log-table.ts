@@ -3,11 +3,15 @@
  * when it is deleted, found to be stray, or lost with its directory.
  */
 import { basename } from 'node:path';
+import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
+
+/** Returns the directory id that the metadata has for the log's replica, or null if this node has no such replica. */
+export type AssignedDirectory = (log: UnifiedLog) => Uuid | null;
 
 interface LogTableOptions {
   readonly directories: readonly LogDirectory[];
@@ -25,9 +29,7 @@ export class LogTable {
    */
   readonly unusable = new Map<string, { readonly reason: string; readonly topicId: Uuid | null }>();
   readonly #logs = new Map<string, UnifiedLog>();
-  /**
-   * Logs that have the same name as a log of a different topic. Only the metadata can tell which of the two is stray.
-   */
+  /** Logs that have the same name as one in another directory. Only the metadata can tell which of them is stray. */
   readonly #duplicates: UnifiedLog[] = [];
   readonly #options: LogTableOptions;
 
@@ -86,14 +88,18 @@ export class LogTable {
     if (path !== null) this.#options.logger.warn(`Log for partition ${log.name} is stray and is renamed to ${path}`);
   }
 
-  renameStrays(isAssigned: (log: UnifiedLog) => boolean): number {
-    const all = [...this.#logs.values(), ...this.#duplicates.splice(0)];
-    const strays = all.filter((log) => !isAssigned(log));
+  renameStrays(assignedDirectory: AssignedDirectory): number {
+    const all = [...this.#logs.values(), ...this.#duplicates];
+    const assigned = all.filter((log) => assignedDirectory(log) !== null);
+    const copies = this.#duplicates.length === 0 ? null : Map.groupBy(assigned, ({ name }) => name);
+    const kept = new Set(copies?.values().map((logs) => chooseCopy(logs, assignedDirectory)) ?? assigned);
+    const strays = all.filter((log) => !kept.has(log));
+    this.#duplicates.length = 0;
     for (const log of strays) {
       this.#logs.set(log.name, log);
       this.renameToStray(log);
     }
-    for (const log of all) if (isAssigned(log) && log.health.failure === null) this.#logs.set(log.name, log);
+    for (const log of kept) if (log.health.failure === null) this.#logs.set(log.name, log);
     return strays.length;
   }
 
@@ -107,6 +113,7 @@ export class LogTable {
     const path = this.#options.removal.markedPath(directory, log, kind);
     this.#logs.delete(log.name);
     directory.logs.delete(log);
+    directory.noteRemoval(log);
     try {
       log.abandon();
       log.rename(path);
@@ -118,4 +125,15 @@ export class LogTable {
       return null;
     }
   }
+}
+
+/** A replica that was assigned again while its disk was offline has two logs once that disk returns. */
+function chooseCopy(logs: readonly UnifiedLog[], assignedDirectory: AssignedDirectory): UnifiedLog {
+  const [first, second] = logs as [UnifiedLog, ...UnifiedLog[]];
+  if (second === undefined) return first;
+  const [chosen, other] = logs.filter((log) => log.directoryId === assignedDirectory(log));
+  if (chosen !== undefined && other === undefined) return chosen;
+  throw new KtsError(
+    `Duplicate log directories for ${first.name} are found in both ${first.path} and ${second.path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
+  );
 }

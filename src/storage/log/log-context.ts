@@ -35,6 +35,8 @@ export interface LogContext {
   readonly recoveredDirectory: string | null;
   /** Deletes a file with the `.deleted` suffix in the background. If absent, obsolete files are deleted at once. */
   removeInBackground?(path: string): void;
+  /** Whether the checkpoint still has the start offset of a removed log with this name. */
+  hasStaleStart?(name: string): boolean;
   /** Called when an append is rejected because the disk is full. */
   onFullDisk?(): void;
   /** Called when a log's disk has failed and its directory must go offline. */

@@ -18,11 +18,14 @@ export class LogHealth {
   readonly #context: LogContext;
   readonly #name: string;
   readonly #directory: () => string;
+  /** A disk that has filled up during an outage of the remote store can be freed only by recording uploads. */
+  readonly #mayUseReserve: boolean;
 
   constructor(context: LogContext, name: string, directory: () => string) {
     this.#context = context;
     this.#name = name;
     this.#directory = directory;
+    this.#mayUseReserve = name.startsWith('__remote_log_metadata-');
   }
 
   check(): void {
@@ -37,10 +40,13 @@ export class LogHealth {
     this.#context.onStorageFailure(text, cause);
   }
 
-  /** Throws if the remaining disk space is reserved for metadata. */
+  /** Throws a retriable error if a crash would hide the records, or the remaining space is reserved for metadata. */
   admit(bytes: number): void {
-    // A disk that has filled up during an outage of the store can be freed only by recording uploads.
-    if (this.#name.startsWith('__remote_log_metadata-')) return;
+    if (this.#context.hasStaleStart?.(this.#name)) {
+      const text = `${this.#name} accepts records once the start offset of its deleted predecessor has been removed`;
+      throw new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER, text);
+    }
+    if (this.#mayUseReserve) return;
     try {
       this.#context.space?.admit(bytes);
     } catch (error) {

@@ -1,6 +1,5 @@
 /** Finds the partition logs in one log directory and opens or defers them, yielding to the event loop between logs. */
 import { join } from 'node:path';
-import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -20,7 +19,6 @@ import {
 import type { LogConfig } from '../log/log-config.ts';
 import { isDiskError, type LogContext } from '../log/log-context.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
-import { topicIdOfDirectory } from '../log/partition-metadata.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
 
 export interface DirectoryLoad {
@@ -34,7 +32,7 @@ export interface DirectoryLoad {
   /** Returns the log of that name in another directory, if there is one. */
   readonly loaded: (name: string) => UnifiedLog | undefined;
   readonly onLog: (log: UnifiedLog) => void;
-  /** Called for a log that has the same name as another topic's log in a different directory. */
+  /** Called for a log that has the same name as a log in a different directory. */
   readonly onDuplicate: (log: UnifiedLog) => void;
   /** Called for a log that cannot be opened; loading continues with the other logs. */
   readonly onBroken: (name: string, reason: string) => void;
@@ -215,9 +213,8 @@ function register(load: DirectoryLoad, { name, cleaning }: FoundLog, log: Unifie
 
 /**
  * Decides whether to open a log if another directory has one with the same name. If a disk failure interrupted the
- * creation of a log, which was then created in another directory, one of the two is empty. A disk that was offline
- * while a topic was deleted and recreated brings back the old topic's log. Two non-empty logs of the same topic need an
- * operator's decision.
+ * creation of a log, which was then created in another directory, one of the two is empty. If both have records, both
+ * are opened, and the metadata decides later.
  */
 function resolveDuplicate(load: DirectoryLoad, at: FoundLog, path: string): boolean {
   const duplicate = load.loaded(at.name);
@@ -232,17 +229,8 @@ function resolveDuplicate(load: DirectoryLoad, at: FoundLog, path: string): bool
   if (duplicate.logEndOffset === 0) {
     warnEmpty(duplicate.path, path);
     load.onReplaced(duplicate);
-    return true;
   }
-  if (isOfOtherTopic(load.files, path, duplicate)) return true;
-  throw new KtsError(
-    `Duplicate log directories for ${at.name} are found in both ${duplicate.path} and ${path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
-  );
-}
-
-function isOfOtherTopic(files: Files, path: string, { topicId }: UnifiedLog): boolean {
-  const stored = topicIdOfDirectory(files, path);
-  return stored !== null && topicId !== ZERO_UUID && stored !== topicId;
+  return true;
 }
 
 function wasNeverUsed(files: Files, path: string): boolean {

@@ -151,8 +151,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
 /** A tiered log may start before its first segment. */
 function startOf({ config, clean, logStartOffset }: OpenLogOptions, first: LogSegment, logEndOffset: number): number {
   if (!config.isTiered) return Math.max(logStartOffset, first.baseOffset);
-  // The checkpoint lists every tiered log. After a crash, its entry may be that of a deleted log with the same name.
-  return !clean && first.baseOffset === 0 && logEndOffset < logStartOffset ? 0 : logStartOffset;
+  // A log that has never had a record may have the checkpoint entry of a deleted log with the same name.
+  return !clean && logEndOffset === 0 ? 0 : logStartOffset;
 }
 
 /** Such a log needs no repair, so a clean shutdown has no indexes to write or sync. */

@@ -3,6 +3,7 @@
  *
  * Invariant: only intact records are uploaded, because every replica deletes its own segment once one copy exists.
  */
+import { assert } from '../../base/assert.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import {
@@ -23,6 +24,7 @@ import type { UnifiedLog } from '../log/unified-log.ts';
 import { corruptBatchError } from '../segment/batch-scan.ts';
 import type { EntryFile } from '../segment/entry-file.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
+import { readSnapshotBefore } from './boundary-snapshot.ts';
 import type { RemoteSegment } from './remote-segments.ts';
 import {
   encodeManifest,
@@ -137,12 +139,12 @@ export class SegmentUpload {
 
   async #readIndexes(): Promise<ManifestContent['indexes']> {
     this.#checkCurrent();
+    const producerSnapshot = await readSnapshotBefore(this.#files, this.#log, this.#next);
+    this.#checkCurrent();
+    assert(producerSnapshot !== null, 'the segment after a current one exists');
     const segment = this.#segment;
     const epochs = this.#log.leaderEpochCache.entries.filter(({ startOffset }) => startOffset <= this.remote.endOffset);
-    this.#fixed ??= {
-      producerSnapshot: this.#log.snapshotBefore(this.#next),
-      leaderEpoch: Buffer.from(encodeEpochCheckpoint(epochs)),
-    };
+    this.#fixed ??= { producerSnapshot, leaderEpoch: Buffer.from(encodeEpochCheckpoint(epochs)) };
     segment.seal();
     const read = async (index: EntryFile): Promise<Buffer> => {
       const bytes = Buffer.allocUnsafeSlow(index.entries * index.entrySize);

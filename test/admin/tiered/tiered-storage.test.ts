@@ -60,6 +60,7 @@ suite('describeTieredStorage', () => {
     ['has no leader', 'no-leader', (fake) => Object.assign(fake.events, { leader: 9 })],
     ['does not exist', 'no-remote-metadata', (fake) => fake.topics.delete(REMOTE_METADATA_TOPIC)],
     ['has lost the oldest segment', 'no-remote-metadata', (fake) => fake.events.log.deleteBefore(2)],
+    ['lacks the newest segments', 'no-remote-metadata', (fake) => Object.assign(fake, { localStart: 80 })],
     ['holds an unknown record', 'error', (fake) => fake.events.log.write(['nonsense'])],
   ])('gives a reason instead of a size if the metadata topic %s', async (_, reason, arrange) => {
     const fake = offloaded();
@@ -67,6 +68,21 @@ suite('describeTieredStorage', () => {
     const { found, gaps } = await described(fake);
     expect(gaps).toMatchObject([{ what: 'remote-size', topic: 't', partition: 0, reason }]);
     expect(found).toMatchObject([{ remote: gaps[0], localBytes: LOCAL_BYTES }]);
+  });
+
+  it('has a gap for a topic if neither its configs nor its leader say whether it is tiered', async () => {
+    const fake = offloaded();
+    fake.answers.set('DescribeConfigs', ({ body }) => ({
+      results: body.resources.map((one: object) => ({
+        ...one,
+        errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+        errorMessage: null,
+        configs: [],
+      })),
+    }));
+    fake.log.leader = 9;
+    const { found, gaps } = await fake.until(describeTieredStorage(fake.admin, { topics: ['t'] }));
+    expect([found, gaps]).toMatchObject([[], [{ what: 'remote-size', topic: 't', reason: 'no-leader' }]]);
   });
 
   it('rejects a topic that does not exist', async () => {

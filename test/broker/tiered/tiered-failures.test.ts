@@ -19,6 +19,8 @@ async function filled(properties = {}, directories = 1): Promise<void> {
   await tiered.fill(['a', 'b'], ['c'], ['d']);
 }
 
+const filesWith = (replaced: Partial<typeof nodeFiles>) =>
+  new Proxy(nodeFiles, { get: (real, name) => Reflect.get(replaced, name) ?? Reflect.get(real, name)?.bind(real) });
 const ALL = { values: ['a', 'b', 'c', 'd'], errorCode: 0 };
 const objectCount = (count: number) => vi.waitFor(() => expect(tiered.objects()).toHaveLength(count), WAIT);
 const setGroup = (name: string, configs: Record<string, string>) =>
@@ -58,10 +60,7 @@ describe('a failing store', () => {
   it('is caught up with even if the disk has filled up meanwhile', async () => {
     let usableBytes = RESERVED_BYTES + 2000;
     const freeBytesSync = () => ({ totalBytes: 1e9, usableBytes });
-    const files = new Proxy(nodeFiles, {
-      get: (real, name) => (name === 'freeBytesSync' ? freeBytesSync : Reflect.get(real, name)?.bind(real)),
-    });
-    tiered = await new TieredHome().start({}, files);
+    tiered = await new TieredHome().start({}, filesWith({ freeBytesSync }));
     await tiered.fill(['a']);
     fs.renameSync(tiered.store, `${tiered.store}.away`);
     await tiered.node.produce('t', ['b']);
@@ -85,6 +84,35 @@ describe('a failing store', () => {
     await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);
     await tiered.read(3);
     await tiered.logged(/INFO Able to read the remote records of t-0 again/);
+  });
+
+  it('gets no segments while an empty directory is in its place', async () => {
+    await filled();
+    await tiered.stop();
+    fs.renameSync(tiered.store, `${tiered.store}.unmounted`);
+    fs.mkdirSync(tiered.store);
+    await tiered.start();
+    expect(await tiered.node.produce('t', ['e'])).toBe(0);
+    await tiered.logged(/Cannot upload a segment of t-0: it lacks the object .kts-store/);
+    expect([fs.readdirSync(tiered.store), await offsetAt(tiered.client, -4)]).toEqual([[], 4]);
+    fs.renameSync(`${tiered.store}.unmounted`, tiered.store);
+    await offloaded(tiered.client);
+    expect((await tiered.read()).values).toEqual([...ALL.values, 'e']);
+  });
+
+  it('gets no segments until a log directory names it', async () => {
+    let isFailing = true;
+    const replaceFile = (file: string, content: Uint8Array | string) =>
+      isFailing && file.endsWith('.kts_remote_storage')
+        ? Promise.reject(new Error('too many open files'))
+        : nodeFiles.replaceFile(file, content);
+    tiered = await new TieredHome().start({}, filesWith({ replaceFile }));
+    await tiered.node.createTopic('t', TIERED);
+    expect(await tiered.node.produce('t', ['a'])).toBe(0);
+    await tiered.logged(/Cannot upload a segment of t-0: too many open files/);
+    isFailing = false;
+    await offloaded(tiered.client);
+    expect(fs.existsSync(tiered.logFile('.kts_remote_storage'))).toBe(true);
   });
 
   it('gets a new copy if the first has vanished before the local segment expires', async () => {

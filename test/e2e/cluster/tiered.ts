@@ -170,8 +170,8 @@ class TieredDrill {
       keys.push(...(page.match(/(?<=<Key>)[^<]+/g) ?? []).map((key) => key.slice(PREFIX.length)));
       token = /<NextContinuationToken>([^<]+)/.exec(page)?.[1];
     }
-    // A node's check at start leaves its probe behind if the node or the store is killed at that moment.
-    return keys.filter((key) => !key.startsWith('.kts-probe-'));
+    // Besides its marker, a node's check at start leaves its probe behind if it is interrupted.
+    return keys.filter((key) => !key.startsWith('.kts-'));
   }
 
   async #checkBucket(): Promise<string> {

@@ -126,6 +126,17 @@ it('prefers the environment to a profile, and a profile to a role', async () => 
   expect([usedId(), issued]).toEqual(['file', 0]);
 });
 
+it("does not switch to the machine's role while a profile's file is empty", async () => {
+  write('credentials', '[default]', 'aws_access_key_id=file', 'aws_secret_access_key=secret');
+  mock.accounts.set('file', { secret: 'secret' });
+  const store = open(ROLES.container());
+  await store.remove('a');
+  write('credentials');
+  mock.accounts.set('file', { secret: 'rotated' });
+  expect(await failureOf(store.remove('a'))).toMatch(/^unavailable: .* the profile has no credentials any more$/);
+  expect(issued).toBe(0);
+});
+
 it('takes the region, the endpoint and a web identity from a named profile', async () => {
   write(
     'config',

@@ -32,6 +32,7 @@ export class Auditor implements Observer {
   readonly #world: World;
   readonly #brokers: readonly SimNode[];
   readonly #bucket: MemoryBucket;
+  readonly #requestedStarts = new Map<string, number>();
   /** By the prefix of the partition's objects. Only partitions that have ever been tiered have one. */
   readonly #histories = new Map<string, History>();
   /** The names of the topics that exist, by id. */
@@ -69,6 +70,15 @@ export class Auditor implements Observer {
       const isHosted = partition && !partition.isClosed && partition.log.topicId === topicId;
       return isHosted ? [{ node: name, partition, storage }] : [];
     });
+  }
+
+  /** DeleteRecords names its partition, so a request that is retried may reach a topic that has no history yet. */
+  async whileDeleting(name: string, beforeOffset: number, request: () => Promise<unknown>): Promise<void> {
+    for (const history of this.histories) {
+      if (history.name === name) history.allowedStart = Math.max(history.allowedStart, beforeOffset);
+    }
+    this.#requestedStarts.set(name, beforeOffset);
+    await request().finally(() => this.#requestedStarts.delete(name));
   }
 
   onCommitted({ type, value }: MetadataRecord): void {
@@ -141,7 +151,9 @@ export class Auditor implements Observer {
   #historyOf(log: UnifiedLog): History | undefined {
     const prefix = prefixOf(log);
     if (!this.#histories.has(prefix) && (log.config.isTiered || this.#disabled.has(log.topic))) {
-      this.#histories.set(prefix, new History(log.topic, log.topicId, log.partition));
+      const history = new History(log.topic, log.topicId, log.partition);
+      history.allowedStart = this.#requestedStarts.get(history.name) ?? 0;
+      this.#histories.set(prefix, history);
     }
     return this.#histories.get(prefix);
   }

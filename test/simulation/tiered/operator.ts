@@ -91,11 +91,13 @@ export class Operator {
     elect: (partition) => this.#admin.electLeaders('preferred', [{ topic: ARCHIVE, partition }]),
     deleteRecords: (partition) => {
       const { auditor, random } = this.#context;
-      const histories = auditor.histories.filter(({ name }) => name === `${ARCHIVE}-${partition}`);
-      const last = random.pick(histories.at(-1)?.latest ?? []) as Batch | undefined;
+      const name = `${ARCHIVE}-${partition}`;
+      const last = random.pick(auditor.histories.findLast((one) => one.name === name)?.latest ?? []) as
+        | Batch
+        | undefined;
       const beforeOffset = Math.max(0, (last?.nextOffset ?? 0) - random.int(2));
-      for (const history of histories) history.allowedStart = Math.max(history.allowedStart, beforeOffset);
-      return this.#admin.deleteRecords([{ topic: ARCHIVE, partition, beforeOffset }]);
+      const request = () => this.#admin.deleteRecords([{ topic: ARCHIVE, partition, beforeOffset }]);
+      return auditor.whileDeleting(name, beforeOffset, request);
     },
     pauseCopies: () =>
       this.#alterForAWhile({

@@ -2,6 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AssertionFailure } from '../../../src/base/assert.ts';
+import { UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { LogManager } from '../../../src/storage/directories/log-manager.ts';
 import type { DirectoryFailure, LogManagerOptions } from '../../../src/storage/directories/log-manager-options.ts';
@@ -60,6 +61,26 @@ const request = (topic: string, partition = 0, more = {}) => ({
 });
 
 describe('LogManager', () => {
+  it("rejects appends to a new log until the checkpoint has lost its deleted predecessor's start", async () => {
+    const { manager } = await open({ directories: [a] });
+    const old = manager.getOrCreateLog(request('t'));
+    for (let i = 0; i < 3; i++) old.appendAsLeader(batch(), 0);
+    old.updateHighWatermark(3);
+    old.deleteRecordsBefore(2);
+    await manager.tasks.checkpointOffsets();
+    manager.deleteLog(old);
+    const log = manager.getOrCreateLog(request('t', 0, { topicId: DIR_B }));
+    const notYet = expect.objectContaining({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+    expect(() => log.appendAsLeader(batch(), 0)).toThrow(notYet);
+
+    await manager.tasks.rewriteCheckpoints();
+    log.appendAsLeader(batch(), 0);
+    manager.abandon();
+    const reopened = (await open({ directories: [a] })).manager;
+    expect(reopened.getLog('t', 0)).toMatchObject({ logStartOffset: 0, logEndOffset: 1 });
+    reopened.abandon();
+  });
+
   it('keeps the uncopied segments and the epochs before the start of a tiered log until that is checkpointed', async () => {
     const { manager } = await open();
     const log = manager.getOrCreateLog(request('t', 0, { config: logConfig({ isTiered: true }) }));
@@ -174,7 +195,8 @@ describe('LogManager', () => {
     await first.manager.tasks.checkpointHighWatermarks();
     first.manager.deleteLog(previous);
     const log = first.manager.getOrCreateLog(request('t'));
-    for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
+    await vi.waitFor(() => log.appendAsLeader(batch(), 0), 30_000);
+    for (let i = 0; i < 2; i++) log.appendAsLeader(batch(), 0);
     const highWatermarks = join(a, 'replication-offset-checkpoint');
     await vi.waitFor(() => expect(fs.readFileSync(highWatermarks, 'utf8')).toBe('0\n1\nt 0 0\n'), 30_000);
     first.manager.abandon();
@@ -215,7 +237,7 @@ describe('LogManager', () => {
     const { manager } = await open({ directories: [a] });
     expect([...manager.logs()].map((log) => log.name).sort()).toEqual(['u-0', 'v-0', 'w-0']);
     manager.getOrCreateLog(request('u', 0, { topicId: 'zzzzzzzzzzzzzzzzzzzzzA' }));
-    expect(manager.renameStrays((log) => log.topic !== 'v')).toBe(1);
+    expect(manager.renameStrays((log) => (log.topic === 'v' ? null : log.directoryId))).toBe(1);
     const strays = fs.readdirSync(a).filter((n) => n.endsWith('-stray'));
     expect(strays.map((n) => n.slice(0, 3)).sort()).toEqual(['t-0', 'u-0', 'v-0']);
     manager.abandon();
@@ -467,7 +489,7 @@ describe('LogManager', () => {
     fs.writeFileSync(join(a, 't-0', '00000000000000000000.log.swap'), Buffer.alloc(100, 7));
     const second = await open({ directories: [a] });
     const next = second.manager.getOrCreateLog(request('t', 0, { topicId: 'zzzzzzzzzzzzzzzzzzzzzA' }));
-    next.appendAsLeader(batch(), 0);
+    await vi.waitFor(() => next.appendAsLeader(batch(), 0), 30_000);
     await second.manager.tasks.checkpointOffsets();
     await second.manager.tasks.checkpointHighWatermarks();
     second.manager.abandon();
@@ -506,13 +528,28 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  it('rejects two directories with the same partition', async () => {
+  async function openWithDuplicate(): Promise<LogManager> {
     const first = await open();
     const log = first.manager.getOrCreateLog(request('t'));
     log.appendAsLeader(batch({ records: 1 }), 0);
     await first.manager.shutdown();
     fs.cpSync(log.path, join(log.directory === a ? b : a, 't-0'), { recursive: true });
-    await expect(open()).rejects.toThrow(/Duplicate log directories for t-0/);
+    return (await open()).manager;
+  }
+
+  it('rejects two directories with the same partition if the cluster has assigned neither', async () => {
+    const manager = await openWithDuplicate();
+    expect(() => manager.renameStrays(() => UNASSIGNED_DIR)).toThrow(/Duplicate log directories for t-0/);
+    expect([a, b].map((path) => fs.existsSync(join(path, 't-0')))).toEqual([true, true]);
+    manager.abandon();
+  });
+
+  it.each([DIR_A, DIR_B])('serves the one of two copies that is in the assigned directory %s', async (assigned) => {
+    const manager = await openWithDuplicate();
+    expect(manager.renameStrays(() => assigned)).toBe(1);
+    expect(manager.getLog('t', 0)?.directoryId).toBe(assigned);
+    expect(fs.globSync('t-0.*-stray', { cwd: assigned === DIR_A ? b : a })).toHaveLength(1);
+    manager.abandon();
   });
 
   it.each(['first', 'second'])(
@@ -526,7 +563,7 @@ describe('LogManager', () => {
       }
       const { manager } = await open();
       const wanted = present === 'first' ? 0 : 1;
-      expect(manager.renameStrays(({ topicId }) => topicId === ids[wanted])).toBe(1);
+      expect(manager.renameStrays(({ topicId }) => (topicId === ids[wanted] ? DIR_A : null))).toBe(1);
       const log = manager.getLog('t', 0);
       expect([log?.topicId, log?.logEndOffset, log?.directory]).toEqual([ids[wanted], wanted + 1, [a, b][wanted]]);
       expect(fs.readdirSync([b, a][wanted] as string)).toContainEqual(expect.stringMatching(/^t-0\..*-stray$/));

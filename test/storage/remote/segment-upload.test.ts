@@ -1,6 +1,6 @@
 /** The objects of an uploaded segment, and the local retention around the upload. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { batch, openLog, TOPIC_ID } from '../support.ts';
@@ -19,6 +19,14 @@ beforeEach(() => {
 afterEach(() => logs.remove());
 
 describe('an upload', () => {
+  it('reads an intact producer snapshot in the thread pool', async () => {
+    const rebuild = vi.spyOn(logs.log, 'snapshotBefore');
+    const torn = logs.local(2);
+    writeFileSync(torn.pathOf('.snapshot'), 'torn');
+    await logs.offload();
+    expect(rebuild.mock.calls.map(([segment]) => segment.baseOffset)).toEqual([torn.baseOffset]);
+  });
+
   it("writes the objects of Aiven's plugin", async () => {
     const local = logs.local(1);
     const read = (suffix: string) => readFileSync(local.pathOf(suffix));
@@ -103,11 +111,15 @@ describe('the local log', () => {
     expect(logs.log).toMatchObject({ logStartOffset: 0, logEndOffset: 0, offloadedEnd: 0 });
   });
 
-  it("keeps its records after a crash that has left a deleted namesake's start in the checkpoint", () => {
+  it.each([
+    ['keeps a start beyond the records that a crash has left', 6, 16],
+    ["ignores a deleted predecessor's start if it has never had a record", 0, 0],
+  ])('%s', (_, endOffset, expected) => {
     const { path, config } = logs.log;
+    if (endOffset === 0) logs.log.truncateFullyAndStartAt(0);
     logs.log.abandon();
     const reopened = openLog(logs.context, '', { path, config, topicId: null, clean: false, logStartOffset: 16 });
-    expect(reopened).toMatchObject({ logStartOffset: 0, logEndOffset: 6 });
+    expect(reopened).toMatchObject({ logStartOffset: expected, logEndOffset: expected });
     reopened.abandon();
   });
 

@@ -29,6 +29,8 @@ export interface Draft {
 export abstract class BackupStore {
   /** The directory or the URL, as the user gave it. */
   abstract readonly path: string;
+  /** Whether writing the index may need the space that removing a backup frees. */
+  abstract readonly canFillUp: boolean;
 
   /** Throws if the place has no backups, and never had any. */
   abstract checkExists(): void;

@@ -1,10 +1,12 @@
 /** The records file of a backup in a bucket, which is split into objects because its size is not known in advance. */
+
 import type { ObjectStore, StoredObject } from '../../../object-store/object-store.ts';
+import { PART_BYTES } from '../../../object-store/s3/s3-uploader.ts';
 import { explained } from './errors.ts';
 import type { RecordsSink, RecordsSource } from './records-file.ts';
 
 /** The largest object that needs no multipart upload, so that a killed backup leaves nothing that a listing hides. */
-const OBJECT_BYTES = 8 * 1024 * 1024;
+const OBJECT_BYTES = PART_BYTES;
 const UPLOADS_IN_FLIGHT = 3;
 const WINDOW_BYTES = 2 * 1024 * 1024;
 const WINDOWS_AHEAD = 8;

@@ -5,7 +5,7 @@
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
-import { ObjectStoreError, type StoredObject } from '../../../object-store/object-store.ts';
+import { isMissingObject, type StoredObject } from '../../../object-store/object-store.ts';
 import { S3Store } from '../../../object-store/s3/s3-store.ts';
 import { parseStoreUrl, type S3Location } from '../../../object-store/store-location.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
@@ -39,7 +39,7 @@ const sizeOf = (objects: readonly StoredObject[]): number => objects.reduce((sum
 const manifestKey = (id: number): string => `${folderName(id)}/${NAMES.manifest}`;
 
 function ifMissing(error: unknown): undefined {
-  if (!(error instanceof ObjectStoreError && error.failure === 'missing')) throw error;
+  if (!isMissingObject(error)) throw error;
 }
 
 function ifCorrupt(error: unknown): undefined {
@@ -61,6 +61,7 @@ export async function withBucket<Result>(
 
 class BackupBucket extends BackupStore {
   readonly path: string;
+  readonly canFillUp = false;
   readonly #store: S3Store;
   readonly #folders = new Map<number, BackupObject[]>();
   #index: StoredFile | undefined;
@@ -144,7 +145,7 @@ class BackupBucket extends BackupStore {
     };
   }
 
-  /** Keeps what another writer has recorded meanwhile. Both ids only ever grow. */
+  /** Keeps what another writer has recorded before this call reads the index. */
   async writeIndex({ first, last }: Index): Promise<void> {
     const stored = await this.#currentIndex();
     const merged = { first: Math.max(first, stored?.first ?? 0), last: Math.max(last, stored?.last ?? 0) };

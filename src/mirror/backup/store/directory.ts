@@ -26,6 +26,7 @@ const LOCK = 'kts-backups.lock';
 
 export class BackupDirectory extends BackupStore {
   readonly path: string;
+  readonly canFillUp = true;
   readonly #files: Files;
 
   constructor(files: Files, path: string) {

@@ -114,6 +114,13 @@ it('finishes an interrupted prune, and removes no other objects', async () => {
   expect(keys()).toEqual(['backup-000001/notes.txt', ...filesOf(3), 'kts-backups.jsonl']);
 });
 
+it('prunes nothing if it may not write the index', async () => {
+  for (const full of [true, true]) await toBucket({ full });
+  mock.fault = (request) => (writes('kts-backups')(request) ? DENIED : undefined);
+  await expect(pruneBackups({ directory: url, keep: 1 })).rejects.toThrow('allow s3:PutObject');
+  expect(keys()).toEqual([...filesOf(1), ...filesOf(2), 'kts-backups.jsonl']);
+});
+
 it('reports corrupt and missing objects, and then starts a new chain', async () => {
   await toBucket();
   const [key = '', records = Buffer.alloc(1)] = [...mock.objects].find(([name]) => name.includes('records')) ?? [];
