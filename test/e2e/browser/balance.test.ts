@@ -98,7 +98,11 @@ it('drains a broker from its page', async () => {
 
 it('warns about a retention that deletes messages, and about an ACL that matches nothing', async () => {
   const { page } = dashboard;
+  const configs = Promise.withResolvers<void>();
+  await page.route('**/editable-configs*', (route) => configs.promise.then(() => route.continue()), { times: 1 });
   await visit('topics/orders?action=retention');
+  expect(await page.getByRole('dialog').getByLabel('retention.ms').first().isEditable()).toBe(false);
+  configs.resolve();
   await fill('retention.ms', '30');
   await shown('This permanently deletes up to 120 messages of orders.');
   await shown('means 30 milliseconds');

@@ -116,6 +116,7 @@ function ConfigDialog(props: { type: EntityType; name: string; title: string; in
           type={entry?.isSecret ? 'password' : 'text'}
           hint={quantity && strings.unitHints[quantity]}
           value={value}
+          isLoading={entries === undefined && error === undefined}
           suggestions={isLogger ? LOG_LEVELS : undefined}
           onChange={setValue}
         />

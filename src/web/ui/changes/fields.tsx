@@ -18,6 +18,8 @@ interface TextFieldProps {
   readonly hint?: string | undefined;
   readonly placeholder?: string | undefined;
   readonly suggestions?: readonly string[] | undefined;
+  /** Set while the initial value is loading, which would otherwise merge with the first keystrokes. */
+  readonly isLoading?: boolean;
 }
 
 export function TextField({
@@ -28,10 +30,11 @@ export function TextField({
   hint = '',
   placeholder,
   suggestions,
+  isLoading = false,
 }: TextFieldProps) {
   const list = useId();
   const onInput = (event: Event) => onChange((event.currentTarget as HTMLInputElement).value);
-  const shared = { class: 'field', value, placeholder, onInput, spellcheck: false };
+  const shared = { class: 'field', value, placeholder, onInput, spellcheck: false, readOnly: isLoading };
   if (type === 'lines') {
     return (
       <Field label={label} hint={hint}>
