@@ -117,8 +117,11 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** A new log rejects appends while a checkpoint has its deleted predecessor's start, which clients need not see. */
   #untilStartsAreForgotten(delta: MetadataDelta): Promise<unknown> | undefined {
     const { logs } = this.#options;
-    if (!logs.liveDirectories.some(({ hasStaleStarts }) => hasStaleStarts)) return undefined;
-    if (!delta.topics.values().some(({ before }) => before === null)) return undefined;
+    const directories = logs.liveDirectories.filter(({ hasStaleStarts }) => hasStaleStarts);
+    if (directories.length === 0) return undefined;
+    const created = delta.topics.values().filter(({ before }) => before === null);
+    const names = created.flatMap(({ name, partitions }) => partitions.keys().map((id) => `${name}-${id}`));
+    if (!names.some((name) => directories.some((directory) => directory.hasStaleStart(name)))) return undefined;
     return unlessLate(this.#options, CHECKPOINT_WAIT_MS, logs.tasks.rewriteCheckpoints(), null);
   }
 

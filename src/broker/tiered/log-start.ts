@@ -49,6 +49,7 @@ export async function settleLogStart(tiered: TieredLog): Promise<void> {
   const remembersRecords = log.leaderEpochCache.epochFor(end - 1) >= 0;
   if (remembersRecords && next === null) return;
   // An empty listing proves nothing if it comes from the wrong store.
+  await tiered.context.checkStore();
   if (next !== null) await verifyObjects(tiered.context.store, next);
   if (await hasUnknownObjects(tiered, end)) return;
   if (tiered.isLeading && tiered.log === log && gapEnd(tiered) === end) {

@@ -29,6 +29,8 @@ export async function deleteSegments(
       .filter(({ state }) => state !== SegmentState.DELETE_FINISHED);
     const [first] = step;
     if (first === undefined) continue;
+    // Another store would report the objects as removed.
+    await context.checkStore();
     const { topic, partition } = first.owner;
     const metrics = services.replicas.partitionsOf(topic)[0]?.metrics ?? services.replicas.topicMetrics.elsewhere;
     const complete = new Set(step.filter(({ state }) => state === SegmentState.COPY_FINISHED));

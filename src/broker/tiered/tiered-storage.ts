@@ -178,8 +178,11 @@ export class TieredStorage implements RemoteTier {
 
   #checkpoint(directory: string): Promise<void> {
     const { tasks } = this.context.services.logs;
-    const writes =
-      this.#checkpoints.get(directory) ?? new GroupCommit(async () => void (await tasks.checkpointOffsets(directory)));
+    const write = async (): Promise<void> => {
+      if (!(await tasks.checkpointOffsets(directory)))
+        throw new Error(`the checkpoints of ${directory} cannot be written`);
+    };
+    const writes = this.#checkpoints.get(directory) ?? new GroupCommit(write);
     this.#checkpoints.set(directory, writes);
     return writes.run();
   }

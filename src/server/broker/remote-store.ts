@@ -1,7 +1,7 @@
 /**
  * Opens the store of tiered storage before the node writes anything, and stops the start if it is the wrong one or holds
  * segments that kts cannot read. A store that has passed once is noted in the log directories, so that its outage does
- * not keep the node from restarting. It also gets a marker object, which distinguishes it from an empty mount point or a
+ * not keep the node from restarting. Each node also leaves a marker object there, which distinguishes it from an empty mount point or a
  * bucket with the same name at another endpoint.
  */
 import { basename, join } from 'node:path';
@@ -25,7 +25,7 @@ import {
 import type { NodeOptions } from '../node.ts';
 
 const FILE_VERSION = 1;
-const MARKER_OBJECT = '.kts-store';
+const MARKER_PREFIX = '.kts-store-';
 /** How long a start waits for a store that it can do without. */
 const KNOWN_WAIT_MS = 1000;
 const FIRST_WAIT_MS = 5000;
@@ -37,7 +37,8 @@ export class RemoteStore {
   readonly #settings: TieredSettings;
   readonly #store: ObjectStore;
   readonly #isKnown: boolean;
-  #isMarked: boolean;
+  /** The key of this node's marker object, once the store has it. */
+  #marker: string | undefined;
   #isInUse = false;
   /** Why the node has started without having checked a new store. */
   #startFailure: ObjectStoreError | null = null;
@@ -62,8 +63,9 @@ export class RemoteStore {
     this.#options = options;
     this.#settings = settings;
     this.#store = store;
-    this.#isKnown = options.config.logDirs.some((directory) => this.#isNoted(directory));
-    this.#isMarked = this.#isKnown;
+    const notes = options.config.logDirs.flatMap((directory) => this.#noteIn(directory) ?? []);
+    this.#isKnown = notes.length > 0;
+    this.#marker = notes.find(({ marker }) => marker !== undefined)?.marker;
   }
 
   attach(host: TieredHost): TieredStorage {
@@ -134,18 +136,20 @@ export class RemoteStore {
 
   /** A known store is only read. A directory that is missing may be an unmounted disk, and a probe would create it. */
   async #checkStore(): Promise<void> {
+    const { config, runtime } = this.#options;
     const store = this.#store;
-    if (this.#isMarked) {
-      await store.sizeOf(MARKER_OBJECT).catch((error: unknown) => {
+    if (this.#marker !== undefined) {
+      await store.sizeOf(this.#marker).catch((error: unknown) => {
         if (!isMissingObject(error)) throw error;
-        const message = `it lacks the object ${MARKER_OBJECT}, so it may be another store than before; mount its disk or check its endpoint`;
+        const message = `it lacks the object ${this.#marker}, so it may be another store than before; mount its disk or check its endpoint`;
         throw new ObjectStoreError('rejected', message);
       });
       return;
     }
-    await checkStore(store, this.#options.runtime.random);
-    await store.put(MARKER_OBJECT, Buffer.from(`${JSON.stringify({ version: FILE_VERSION })}\n`));
-    this.#isMarked = true;
+    await checkStore(store, runtime.random);
+    const marker = `${MARKER_PREFIX}${config.nodeId}-${Buffer.from(runtime.random.bytes(8)).toString('hex')}`;
+    await store.put(marker, Buffer.from(`${JSON.stringify({ version: FILE_VERSION })}\n`));
+    this.#marker ??= marker;
   }
 
   /** Runs once the node holds its directories. */
@@ -153,28 +157,29 @@ export class RemoteStore {
     const { config, runtime, logger } = this.#options;
     await this.#checkStore();
     if (this.#isInUse) return;
-    const note = async (path: string): Promise<void> => {
-      if (!this.#isNoted(path)) await runtime.files.replaceFile(join(path, REMOTE_STORE_FILE), this.#note);
+    const { location } = this.#store;
+    const note = `${JSON.stringify({ version: FILE_VERSION, location, marker: this.#marker })}\n`;
+    const write = async (path: string): Promise<void> => {
+      if (this.#noteIn(path)?.marker !== this.#marker)
+        await runtime.files.replaceFile(join(path, REMOTE_STORE_FILE), note);
     };
     // The other directories serve if one has failed.
-    const results = await Promise.allSettled(config.logDirs.map(note));
+    const results = await Promise.allSettled(config.logDirs.map(write));
     if (results.every((result) => result.status === 'rejected')) throw results[0]?.reason;
     this.#isInUse = true;
-    logger.named('kafka.server.BrokerServer').info(`Using ${this.#store.location} for tiered storage`);
+    logger.named('kafka.server.BrokerServer').info(`Using ${location} for tiered storage`);
   }
 
-  get #note(): string {
-    return `${JSON.stringify({ version: FILE_VERSION, location: this.#store.location })}\n`;
-  }
-
-  #isNoted(directory: string): boolean {
+  /** Returns the directory's note if it names this store. One that an operator has written has no marker. */
+  #noteIn(directory: string): { readonly marker: string | undefined } | undefined {
     try {
-      const { version, location } = JSON.parse(
+      const { version, location, marker } = JSON.parse(
         this.#options.runtime.files.readFileSync(join(directory, REMOTE_STORE_FILE)).toString(),
       );
-      return version === FILE_VERSION && location === this.#store.location;
+      if (version !== FILE_VERSION || location !== this.#store.location) return undefined;
+      return { marker: typeof marker === 'string' ? marker : undefined };
     } catch {
-      return false;
+      return undefined;
     }
   }
 }

@@ -3,7 +3,7 @@
  * own timers and waits only for its own disk, so a disk that hangs does not delay the work on the others.
  */
 import type { Logger } from '../../base/logger.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
+import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
@@ -22,10 +22,14 @@ export interface DirectoryTasksOptions {
   readonly failDirectory: (path: string, message: string, cause: unknown) => void;
 }
 
+/** A new log may be waiting for a rewrite that has lacked space or descriptors. */
+const REWRITE_RETRY_MS = 1000;
+
 /** Without a `path`, each method works on all online directories. */
 export class DirectoryTasks {
   readonly #options: DirectoryTasksOptions;
   #nextRewrite: Promise<unknown> | null = null;
+  #retry: TimerHandle | null = null;
 
   constructor(options: DirectoryTasksOptions) {
     this.#options = options;
@@ -89,12 +93,18 @@ export class DirectoryTasks {
    */
   rewriteCheckpoints(): Promise<unknown> {
     // The removals of one slice share a rewrite.
-    this.#nextRewrite ??= Promise.resolve().then(() => {
+    this.#nextRewrite ??= Promise.resolve().then(async () => {
       this.#nextRewrite = null;
-      return this.eachDirectory(async (directory) => {
+      const isComplete = await this.eachDirectory(async (directory) => {
         await directory.writeOffsetCheckpoints();
         await directory.writeHighWatermarks();
       });
+      if (isComplete || this.#retry !== null || !this.#online().some(({ hasStaleStarts }) => hasStaleStarts)) return;
+      const retry = (): void => {
+        this.#retry = null;
+        void this.rewriteCheckpoints();
+      };
+      this.#retry = this.#options.runtime.timers.after(REWRITE_RETRY_MS, retry, { unref: true });
     });
     return this.#nextRewrite;
   }
@@ -143,7 +153,7 @@ export class DirectoryTasks {
     }
   }
 
-  #online(path: string | undefined): readonly LogDirectory[] {
+  #online(path?: string): readonly LogDirectory[] {
     return this.#options.directories.filter(
       (directory) => !directory.offline && (path ?? directory.path) === directory.path,
     );

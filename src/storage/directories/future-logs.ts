@@ -1,7 +1,7 @@
 /**
  * Future logs, which replace a partition's current log in a different log directory (KIP-113). A future log has a
  * `-future` name until it has caught up. Then the current log is renamed away first, and the future log takes its name
- * last. Two logs of one partition would prevent the node from starting, whereas start-up promotes a future log that is
+ * last. Start-up could not tell which of two current logs is complete, whereas it promotes a future log that is
  * left on its own.
  */
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import type { LogRemoval } from './log-removal.ts';
 /** The LogManager operations on current logs and failed directories that FutureLogs needs. */
 export interface CurrentLogs {
   readonly directories: readonly LogDirectory[];
+  readonly tasks: { rewriteCheckpoints(): Promise<unknown> };
   deleteLog(log: UnifiedLog): void;
   takeLog(log: UnifiedLog): void;
   failDirectory(path: string, message: string, cause: unknown): void;
@@ -65,6 +66,8 @@ export class FutureLogs {
     if (directory === undefined) return;
     try {
       this.#removal.discard(directory, future.path, future);
+      directory.noteRemoval(future);
+      void this.#current.tasks.rewriteCheckpoints();
     } catch (error) {
       this.#current.failDirectory(directory.path, `Error while renaming ${future.path}`, error);
     }

@@ -74,8 +74,8 @@ export class LogDirectory {
   cleanShutdown: (CleanShutdown & { readonly isByKts: boolean }) | null = null;
   /** Whether every aborted transaction in the logs is recorded in a transaction index. */
   hasTransactionIndexes = false;
-  /** The number of the removal of each log whose start offset may still be in the checkpoint. */
-  readonly #staleStarts = new Map<string, number>();
+  /** The removed logs whose start offsets may still be in the checkpoint. Removals are numbered. */
+  readonly #staleStarts = new Map<string, { readonly topicId: Uuid | undefined; readonly removal: number }>();
   #removals = 0;
   readonly #files: Files;
   readonly #logger: Logger;
@@ -165,8 +165,8 @@ export class LogDirectory {
   }
 
   /** Called for a log whose directory has been renamed or removed. The caller rewrites the checkpoints. */
-  noteRemoval({ name, logStartOffset }: Pick<FoundLog, 'name' | 'logStartOffset'>): void {
-    if (logStartOffset > 0) this.#staleStarts.set(name, ++this.#removals);
+  noteRemoval({ name, logStartOffset, topicId }: Pick<FoundLog, 'name' | 'logStartOffset'> & { topicId?: Uuid }): void {
+    if (logStartOffset > 0) this.#staleStarts.set(name, { topicId, removal: ++this.#removals });
   }
 
   forgetUnopened(name: string): void {
@@ -179,9 +179,10 @@ export class LogDirectory {
     return this.#staleStarts.size > 0;
   }
 
-  /** Whether a crash would give a new log with this name the start offset of a removed one, and so hide its records. */
+  /** Whether a crash would give a log with this name the start offset of another topic's, and so hide its records. */
   hasStaleStart(name: string): boolean {
-    return this.hasStaleStarts && this.#staleStarts.has(name);
+    const stale = this.hasStaleStarts ? this.#staleStarts.get(name) : undefined;
+    return stale !== undefined && !this.logs.values().some((log) => log.name === name && log.topicId === stale.topicId);
   }
 
   /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
@@ -191,7 +192,7 @@ export class LogDirectory {
     const starts = new Map(moved.map((log) => [log, log.logStartOffset]));
     const removals = this.#removals;
     await this.#logStartOffsets.write();
-    for (const [name, removal] of this.#staleStarts) if (removal <= removals) this.#staleStarts.delete(name);
+    for (const [name, { removal }] of this.#staleStarts) if (removal <= removals) this.#staleStarts.delete(name);
     for (const [log, offset] of starts) log.onStartCheckpointed(offset);
     await this.writeCleanerOffsets();
   }

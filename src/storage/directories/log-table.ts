@@ -2,7 +2,7 @@
  * Records which log is each partition's current one, and which partitions have no usable log. A log leaves the table
  * when it is deleted, found to be stray, or lost with its directory.
  */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -93,6 +93,7 @@ export class LogTable {
     const assigned = all.filter((log) => assignedDirectory(log) !== null);
     const copies = this.#duplicates.length === 0 ? null : Map.groupBy(assigned, ({ name }) => name);
     const kept = new Set(copies?.values().map((logs) => chooseCopy(logs, assignedDirectory)) ?? assigned);
+    for (const log of kept) this.#checkNoBrokenCopy(log, assignedDirectory(log));
     const strays = all.filter((log) => !kept.has(log));
     this.#duplicates.length = 0;
     for (const log of strays) {
@@ -101,6 +102,13 @@ export class LogTable {
     }
     for (const log of kept) if (log.health.failure === null) this.#logs.set(log.name, log);
     return strays.length;
+  }
+
+  /** The log may be an old copy, which must not be served in place of the assigned one. */
+  #checkNoBrokenCopy(log: UnifiedLog, assigned: Uuid | null): void {
+    const broken = this.#options.directories.find(({ unopened }) => unopened.has(log.name));
+    if (broken !== undefined && (broken.id === assigned || log.directoryId !== assigned))
+      throw duplicateError(log, join(broken.path, log.name));
   }
 
   /**
@@ -133,7 +141,11 @@ function chooseCopy(logs: readonly UnifiedLog[], assignedDirectory: AssignedDire
   if (second === undefined) return first;
   const [chosen, other] = logs.filter((log) => log.directoryId === assignedDirectory(log));
   if (chosen !== undefined && other === undefined) return chosen;
-  throw new KtsError(
-    `Duplicate log directories for ${first.name} are found in both ${first.path} and ${second.path}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
+  throw duplicateError(first, second.path);
+}
+
+function duplicateError({ name, path }: UnifiedLog, otherPath: string): KtsError {
+  return new KtsError(
+    `Duplicate log directories for ${name} are found in both ${path} and ${otherPath}. It is likely because log directory failure happened while broker was replacing current replica with future replica. Recover broker from this failure by manually deleting one of the two directories for this partition. It is recommended to delete the partition in the log directory that is known to have failed recently.`,
   );
 }

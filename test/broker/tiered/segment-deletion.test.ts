@@ -10,6 +10,7 @@ function setUp(state: number) {
   const segment = { owner, id: 'segment', startOffset: 0, endOffset: 9, state } as RemoteSegment;
   const world = { nowMs: 0, objects: new Set([objectKey(segment, LOG_OBJECT)]) };
   const context = {
+    checkStore: async () => {},
     store: { remove: async (key: string) => world.objects.delete(key), abortUploads: async () => {} },
     metadata: {
       write: async (segments: readonly RemoteSegment[], next: number) => {

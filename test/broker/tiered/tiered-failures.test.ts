@@ -157,6 +157,16 @@ describe('a start', () => {
     await expectRejected({ 'kts.remote.storage.url': path.join(tiered.store, 'a/b') }, /Cannot use the remote store/);
   });
 
+  it('accepts a store without its marker if an operator has written the note', async () => {
+    await filled();
+    await tiered.stop();
+    for (const marker of fs.globSync('.kts-store-*', { cwd: tiered.store })) fs.rmSync(path.join(tiered.store, marker));
+    fs.writeFileSync(tiered.logFile('.kts_remote_storage'), JSON.stringify({ version: 1, location: tiered.store }));
+    await tiered.start();
+    await tiered.append(['e']);
+    expect(fs.globSync('.kts-store-*', { cwd: tiered.store })).toHaveLength(1);
+  });
+
   it('accepts a store that has been moved', async () => {
     await filled();
     await tiered.stop();

@@ -195,8 +195,7 @@ describe('LogManager', () => {
     await first.manager.tasks.checkpointHighWatermarks();
     first.manager.deleteLog(previous);
     const log = first.manager.getOrCreateLog(request('t'));
-    await vi.waitFor(() => log.appendAsLeader(batch(), 0), 30_000);
-    for (let i = 0; i < 2; i++) log.appendAsLeader(batch(), 0);
+    for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
     const highWatermarks = join(a, 'replication-offset-checkpoint');
     await vi.waitFor(() => expect(fs.readFileSync(highWatermarks, 'utf8')).toBe('0\n1\nt 0 0\n'), 30_000);
     first.manager.abandon();
@@ -528,12 +527,13 @@ describe('LogManager', () => {
     manager.abandon();
   });
 
-  async function openWithDuplicate(): Promise<LogManager> {
+  async function openWithDuplicate(prepare = () => {}): Promise<LogManager> {
     const first = await open();
     const log = first.manager.getOrCreateLog(request('t'));
     log.appendAsLeader(batch({ records: 1 }), 0);
     await first.manager.shutdown();
     fs.cpSync(log.path, join(log.directory === a ? b : a, 't-0'), { recursive: true });
+    prepare();
     return (await open()).manager;
   }
 
@@ -541,6 +541,12 @@ describe('LogManager', () => {
     const manager = await openWithDuplicate();
     expect(() => manager.renameStrays(() => UNASSIGNED_DIR)).toThrow(/Duplicate log directories for t-0/);
     expect([a, b].map((path) => fs.existsSync(join(path, 't-0')))).toEqual([true, true]);
+    manager.abandon();
+  });
+
+  it('does not serve a copy in place of the assigned one that cannot be opened', async () => {
+    const manager = await openWithDuplicate(() => fs.writeFileSync(join(b, 't-0', 'partition.metadata'), 'garbage'));
+    expect(() => manager.renameStrays(() => DIR_B)).toThrow(/Duplicate log directories for t-0/);
     manager.abandon();
   });
 
