@@ -1,0 +1,4 @@
+/** The plugins that kts includes, under their Java class names. A plugin's code is loaded when a config names it. */
+import type { PluginEntry } from './plugin-entry.ts';
+
+export const BUILT_IN_PLUGINS: readonly PluginEntry[] = [];

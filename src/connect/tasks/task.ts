@@ -1,0 +1,47 @@
+/** The interface between the worker and the tasks that it runs. */
+import type { PluginContext, Properties } from '../plugin/plugin.ts';
+import type { PluginRegistry } from '../plugin/registry.ts';
+import type { OffsetStore } from './offsets/offset-store.ts';
+
+/** What clients and config providers need of the worker. */
+export interface WorkerContext extends PluginContext {
+  /** The worker's config as the user wrote it, with provider references resolved. Defaults need not be filled in. */
+  readonly worker: Properties;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export interface TaskHost extends WorkerContext {
+  readonly plugins: PluginRegistry;
+  readonly offsets: OffsetStore;
+}
+
+export type TaskStatus =
+  | { readonly state: 'RUNNING' | 'PAUSED' | 'RESTARTING' }
+  /** The trace contains no secret of the config. */
+  | { readonly state: 'FAILED'; readonly trace: string };
+
+export interface TaskOptions {
+  readonly connector: string;
+  readonly task: number;
+  /** Both configs are as stored, with their provider references. */
+  readonly connectorConfig: Properties;
+  readonly taskConfig: Properties;
+  readonly isPaused: boolean;
+  /** Called for each change, never synchronously, and not after `stop`. A failed task has released its resources. */
+  readonly onStatus: (status: TaskStatus) => void;
+  /** Called for the first record of each topic, and again after `resetTopics`. */
+  readonly onTopic: (topic: string) => void;
+  /**
+   * Called after an exactly-once task has fenced its predecessor. Rejects if the task has been reassigned or
+   * reconfigured meanwhile, in which case it fails before it writes anything.
+   */
+  readonly checkOwnership?: () => Promise<void>;
+}
+
+export interface RunningTask {
+  pause(): void;
+  resume(): void;
+  resetTopics(): void;
+  /** Commits the final offsets. Takes at most about `task.shutdown.graceful.timeout.ms`, and never rejects. */
+  stop(): Promise<void>;
+}
