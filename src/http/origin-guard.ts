@@ -3,6 +3,7 @@
  * and the origin check defeats cross-site requests. Programs send neither Origin nor Sec-Fetch-Site, so only the Host
  * check applies to them.
  */
+import { isAddress } from '../base/ip-address.ts';
 
 export interface GuardedRequest {
   readonly method: string;
@@ -35,6 +36,11 @@ export function hostName(host: string): string {
     .replace(/:\d+$/, '')
     .replace(/^\[(.*)\]$/, '$1')
     .toLowerCase();
+}
+
+/** An address, a name without a dot, and a name below these reserved domains cannot be registered on the internet. */
+export function isLocalName(name: string): boolean {
+  return /^[^.]*$|\.(?:localhost|internal)$/.test(name) || isAddress(name);
 }
 
 function isOriginAllowed(request: GuardedRequest, host: string, policy: OriginPolicy): boolean {

@@ -2,11 +2,10 @@
  * The registry's configuration, from the properties of Confluent's `schema-registry.properties`. A security setting
  * that kts cannot apply stops the start; any other unknown setting is a warning.
  */
-import { decodeText } from '../base/text-encoding.ts';
 import { clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import type { ClientSettings } from '../client/settings.ts';
 import { ConfigError } from '../config/config-error.ts';
-import { splitList } from '../config/listeners.ts';
+import { PropertyReader, parseHttpListener, readNamedFile } from '../config/service-properties.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
 import type { Environment } from '../config/sources/environment.ts';
 import { JAAS_FILE_PROPERTY, systemProperties } from '../config/sources/java-options.ts';
@@ -14,7 +13,7 @@ import { parseProperties } from '../config/sources/properties.ts';
 import type { Files, ServerTls } from '../runtime/runtime.ts';
 import { COMPATIBILITY_LEVELS } from '../schemas/registry-api.ts';
 import { parseJaasFile } from '../security/sasl/jaas.ts';
-import { BasicAuth } from './http/basic-auth.ts';
+import { BasicAuth } from '../security/basic-auth.ts';
 import type { TopicOptions } from './store/topic.ts';
 
 type Properties = ReadonlyMap<string, string>;
@@ -56,57 +55,12 @@ export interface RegistryConfig extends TopicOptions {
   readonly warnings: readonly string[];
 }
 
-/** Records which keys have been read, so that the others can be reported. */
-class Reader {
-  readonly properties: Properties;
-  readonly #read = new Set<string>();
-
-  constructor(properties: Properties) {
-    this.properties = properties;
-  }
-
-  get unread(): string[] {
-    return [...this.properties].flatMap(([key, value]) => (this.#read.has(key) || value.trim() === '' ? [] : [key]));
-  }
-
-  text(key: string): string | undefined {
-    this.#read.add(key);
-    return this.properties.get(key)?.trim() || undefined;
-  }
-
-  list(key: string, fallback = ''): readonly string[] {
-    return splitList(this.text(key) ?? fallback);
-  }
-
-  integer(key: string, fallback: number, min: number, max: number): number {
-    const text = this.text(key) ?? String(fallback);
-    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
-    throw new ConfigError(`invalid ${key} '${text}'`, { hint: `use a number from ${min} to ${max}` });
-  }
-
-  choice(key: string, allowed: readonly string[]): string | undefined {
-    const text = this.text(key);
-    if (text === undefined || allowed.includes(text.toUpperCase())) return text?.toUpperCase();
-    throw new ConfigError(`${key}=${text} is not supported`, { hint: `use one of ${allowed.join(', ')}` });
-  }
-}
-
 /** In a container, the loopback interface would be unreachable even through a published port. */
 export function defaultListener(env: Environment, port: string | undefined): string {
   return `http://${env['KTS_CONTAINER'] ? '0.0.0.0' : '127.0.0.1'}:${port?.trim() || 8081}`;
 }
 
-function readListeners(reader: Reader, env: Environment): { host: string; port: number; isSecure: boolean }[] {
-  return reader.list('listeners', defaultListener(env, reader.text('port'))).map((text) => {
-    const [, scheme, host = '', port] = /^(https?):\/\/(\[[^\]]+\]|[^:/]*):(\d+)\/?$/i.exec(text) ?? [];
-    if (scheme === undefined || Number(port) > 65_535) {
-      throw new ConfigError(`invalid listener '${text}'`, { hint: 'write http://HOST:PORT or https://HOST:PORT' });
-    }
-    return { host: host.replace(/^\[|\]$/g, '') || '0.0.0.0', port: Number(port), isSecure: scheme.length === 5 };
-  });
-}
-
-async function readTls(reader: Reader, files: Files, isUsed: boolean): Promise<ServerTls | undefined> {
+async function readTls(reader: PropertyReader, files: Files, isUsed: boolean): Promise<ServerTls | undefined> {
   const keys = reader.unread.filter((key) => TLS_KEY.test(key));
   const values = new Map(keys.map((key) => [key, reader.text(key)]));
   const legacy = reader.choice('ssl.client.auth', ['TRUE', 'FALSE']) === 'TRUE' ? 'REQUIRED' : 'NONE';
@@ -125,19 +79,11 @@ async function readTls(reader: Reader, files: Files, isUsed: boolean): Promise<S
   return serverTls((key) => values.get(key) ?? null, files);
 }
 
-function readFile(files: Files, path: string, source: string): string {
-  try {
-    return decodeText(files.readFileSync(path), 'utf8');
-  } catch (error) {
-    throw new ConfigError(`cannot read ${path}, which ${source} names: ${(error as Error).message}`);
-  }
-}
-
 /** Finds the password file as Confluent's registry does: in the JAAS section that is named like the realm. */
 function jaasUsersFile(realm: string | undefined, javaOptions: string, files: Files): string {
   const system = systemProperties(javaOptions);
   const path = system.get(JAAS_FILE_PROPERTY);
-  const sections = path === undefined ? undefined : parseJaasFile(readFile(files, path, JAAS_FILE_PROPERTY), system);
+  const sections = path === undefined ? undefined : parseJaasFile(readNamedFile(files, path, JAAS_FILE_PROPERTY), system);
   const [module, ...others] = sections?.get(realm ?? '') ?? [];
   if (module === undefined) {
     throw new ConfigError(`authentication.method=BASIC needs users, but no JAAS file has a section '${realm ?? ''}'`, {
@@ -151,7 +97,7 @@ function jaasUsersFile(realm: string | undefined, javaOptions: string, files: Fi
   });
 }
 
-function readAuth(reader: Reader, javaOptions: string, files: Files): BasicAuth | undefined {
+function readAuth(reader: PropertyReader, javaOptions: string, files: Files): BasicAuth | undefined {
   // An empty value, as from an unset shell variable, must not turn authentication off.
   const empty = [USERS_FILE, 'authentication.method'].find((key) => reader.properties.get(key)?.trim() === '');
   if (empty !== undefined) throw new ConfigError(`${empty} is empty`, { hint: 'give it a value, or remove it' });
@@ -159,7 +105,7 @@ function readAuth(reader: Reader, javaOptions: string, files: Files): BasicAuth 
   const [realm, roles] = [reader.text('authentication.realm'), reader.list('authentication.roles', '*')];
   const path = reader.text(USERS_FILE) ?? (isBasic ? jaasUsersFile(realm, javaOptions, files) : undefined);
   if (path !== undefined)
-    return new BasicAuth(path, parseProperties(readFile(files, path, 'the configuration')), roles);
+    return new BasicAuth(path, parseProperties(readNamedFile(files, path, 'the configuration')), roles);
   if (realm === undefined && roles.join() === '*') return undefined;
   throw new ConfigError('authentication.realm and authentication.roles have no effect without a method', {
     hint: 'set authentication.method=BASIC',
@@ -167,7 +113,7 @@ function readAuth(reader: Reader, javaOptions: string, files: Files): BasicAuth 
 }
 
 /** The remaining `kafkastore.*` keys are client properties. */
-function readClient(reader: Reader, javaOptions: string): { settings: Partial<ClientSettings>; warnings: string[] } {
+function readClient(reader: PropertyReader, javaOptions: string): { settings: Partial<ClientSettings>; warnings: string[] } {
   const servers = reader.list(`${STORE_PREFIX}bootstrap.servers`);
   if (servers.length === 0) {
     throw new ConfigError('kafkastore.bootstrap.servers is not set', {
@@ -190,7 +136,7 @@ function readClient(reader: Reader, javaOptions: string): { settings: Partial<Cl
   return { settings: { ...clientSettings(values, javaOptions), bootstrapServers }, warnings: clientReport(values) };
 }
 
-function checkUnread(reader: Reader): string[] {
+function checkUnread(reader: PropertyReader): string[] {
   const unread = reader.unread.filter((key) => !WITHOUT_EFFECT.test(key)).sort();
   const unsupported = unread.find((key) => SECURITY_KEY.test(key));
   if (unsupported !== undefined) {
@@ -203,9 +149,9 @@ function checkUnread(reader: Reader): string[] {
 
 /** Throws a ConfigError that names the setting at fault. */
 export async function registryConfig(given: Properties, env: Environment, files: Files): Promise<RegistryConfig> {
-  const reader = new Reader(resolveProviders(given, { env, files }));
+  const reader = new PropertyReader(resolveProviders(given, { env, files }));
   const javaOptions = [env['KAFKA_OPTS'], env['SCHEMA_REGISTRY_OPTS']].filter(Boolean).join(' ');
-  const listeners = readListeners(reader, env);
+  const listeners = reader.list('listeners', defaultListener(env, reader.text('port'))).map(parseHttpListener);
   const tls = await readTls(
     reader,
     files,

@@ -3,10 +3,10 @@
  * server directly, because a framework loads the Fetch API, which would take a third of the registry's start-up time.
  */
 
-import { isAddress } from '../../base/ip-address.ts';
 import { causeText } from '../../base/logger.ts';
+import { applyCors } from '../../http/cors.ts';
 import type { LoginLimits, LoginThrottle } from '../../http/login-throttle.ts';
-import { checkOrigin } from '../../http/origin-guard.ts';
+import { checkOrigin, isLocalName } from '../../http/origin-guard.ts';
 import type { HttpIncoming, HttpOutgoing } from '../../runtime/net/http-server.ts';
 import { InvalidSchemaError } from '../../schemas/errors.ts';
 import { REGISTRY_CONTENT_TYPE, RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
@@ -45,26 +45,11 @@ function respond(response: HttpOutgoing, body: unknown, status = 200): void {
     .end(text);
 }
 
-/** Sets the CORS headers. Returns whether the request is a preflight, which has no credentials. */
-function applyCors(request: HttpRequest, response: HttpOutgoing, options: AppOptions): boolean {
-  const { allowedOrigins, allowedMethods } = options;
-  if (allowedOrigins.length === 0) return false;
-  const origin = allowedOrigins.includes('*') ? '*' : allowedOrigins.find((one) => one === request.header('origin'));
-  if (origin !== undefined) response.setHeader('access-control-allow-origin', origin);
-  response.setHeader('vary', 'Origin');
-  if (request.method !== 'OPTIONS') return false;
-  response.setHeader('access-control-allow-methods', allowedMethods.join(','));
-  response.setHeader('access-control-allow-headers', request.header('access-control-request-headers') ?? '');
-  return true;
-}
-
 /** Keeps web pages from using a registry that their visitor can reach, directly or by DNS rebinding. */
 function checkBrowser(request: HttpRequest, { allowedOrigins, reliesOnLoopback, hostName }: AppOptions): void {
-  // A name without a dot, or below these reserved domains, cannot be registered on the internet.
   const isExpectedHost = (name: string): boolean =>
     !reliesOnLoopback ||
-    /^[^.]*$|\.(?:localhost|internal)$/.test(name) ||
-    isAddress(name) ||
+    isLocalName(name) ||
     name === hostName?.toLowerCase();
   const verdict = checkOrigin(request, { isExpectedHost, allowedOrigins, foreignAccess: 'get' });
   if (verdict === 'allowed') return;

@@ -19,6 +19,8 @@ export interface ServiceDefinition {
   /** The path of the file that calls `runService`, relative to src and without the extension. */
   readonly worker: string;
   readonly maxHeapMb: number;
+  /** Replaces STOP_TIMEOUT_MS. */
+  readonly stopTimeoutMs?: number;
 }
 
 export interface ServiceThread {
@@ -33,7 +35,7 @@ interface Service {
 }
 
 export function startServiceThread(
-  { name, worker, maxHeapMb }: ServiceDefinition,
+  { name, worker, maxHeapMb, stopTimeoutMs = STOP_TIMEOUT_MS }: ServiceDefinition,
   options: object,
   timers: Timers,
   log: (line: string) => void,
@@ -62,7 +64,7 @@ export function startServiceThread(
   return {
     url: url.promise,
     async stop() {
-      const timer = timers.after(isListening ? STOP_TIMEOUT_MS : 0, () => void thread.stop());
+      const timer = timers.after(isListening ? stopTimeoutMs : 0, () => void thread.stop());
       thread.post('stop');
       await stopped.promise;
       timer.cancel();

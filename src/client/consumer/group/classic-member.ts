@@ -27,7 +27,6 @@ const JOIN_GROUP = api(joinGroupRequest, joinGroupResponse);
 const SYNC_GROUP = api(syncGroupRequest, syncGroupResponse);
 const HEARTBEAT = api(heartbeatRequest, heartbeatResponse);
 const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
-const PROTOCOL_TYPE = 'consumer';
 const LEAVE_TIMEOUT_MS = 3_000;
 /** The additional time that the coordinator gets beyond the rebalance timeout. */
 const SLACK_MS = 5_000;
@@ -38,6 +37,10 @@ export interface GroupMemberOptions {
   readonly settings: ConsumerSettings;
   readonly assignors: readonly GroupAssignor[];
   readonly groupId: string;
+  /** Defaults to `consumer`. */
+  readonly protocolType?: string;
+  /** Called when the coordinator has renewed the session, with the monotonic time at which the request was sent. */
+  readonly onRenewed?: (sentAtMs: number) => void;
   /** The current topics, requested at each join. */
   readonly topics: () => Promise<readonly string[]>;
   /** The currently owned partitions. */
@@ -247,7 +250,7 @@ export class ClassicMember implements Membership {
         rebalanceTimeoutMs,
         memberId: this.#memberId,
         groupInstanceId: settings.groupInstanceId ?? null,
-        protocolType: PROTOCOL_TYPE,
+        protocolType: this.#options.protocolType ?? 'consumer',
         protocols: assignors.map((assignor) => ({ name: assignor.name, metadata: encodeSubscription(assignor, own) })),
       },
       {
@@ -290,6 +293,7 @@ export class ClassicMember implements Membership {
     if (assignor === undefined) throw toKafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const leads = joined.leader === this.#memberId;
     this.#counts = undefined;
+    const sentAtMs = this.#now();
     const response = await coordinators.call(
       groupId,
       SYNC_GROUP,
@@ -298,7 +302,7 @@ export class ClassicMember implements Membership {
         generationId: this.#generation,
         memberId: this.#memberId,
         groupInstanceId: settings.groupInstanceId ?? null,
-        protocolType: PROTOCOL_TYPE,
+        protocolType: this.#options.protocolType ?? 'consumer',
         protocolName: joined.protocolName,
         assignments: leads ? await this.#assignAll(joined, assignor) : [],
       },
@@ -314,6 +318,7 @@ export class ClassicMember implements Membership {
       return false;
     }
     this.problem = undefined;
+    this.#options.onRenewed?.(sentAtMs);
     this.#joined = { partitions: decodeAssignment(response.assignment), isCooperative: this.isCooperative };
     this.#scheduleHeartbeat(settings.heartbeatIntervalMs);
     return true;
@@ -362,7 +367,9 @@ export class ClassicMember implements Membership {
     this.#isBeating = true;
     let nextMs = settings.heartbeatIntervalMs;
     try {
+      const sentAtMs = this.#now();
       const code = await this.#sendHeartbeat(identity);
+      if (code === 0 || code === ErrorCode.REBALANCE_IN_PROGRESS) this.#options.onRenewed?.(sentAtMs);
       this.problem = isCoordinatorGone(code) ? toKafkaError(code) : undefined;
       // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
       if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#handleHeartbeatError(code);

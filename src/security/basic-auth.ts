@@ -1,6 +1,6 @@
-/** Basic authentication against a password file in Jetty's format, which is the one that Confluent's registry uses. */
+/** HTTP basic authentication against a password file: in Jetty's format, as Confluent's registry uses, or in Kafka Connect's. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { ConfigError } from '../../config/config-error.ts';
+import { ConfigError } from '../config/config-error.ts';
 
 interface User {
   /** The hash algorithm of `digest`. */
@@ -43,10 +43,17 @@ export class BasicAuth {
   readonly #users = new Map<string, User>();
   readonly #roles: readonly string[];
 
-  /** `entries` maps each user to `password[,role…]`. A user needs one of `roles`, unless they include `*` or `**`. */
-  constructor(path: string, entries: ReadonlyMap<string, string>, roles: readonly string[]) {
+  /**
+   * `entries` maps each user to `password[,role…]`, or in the `plain` format to the literal password. A user needs one of
+   * `roles`, unless they include `*` or `**`.
+   */
+  constructor(path: string, entries: ReadonlyMap<string, string>, roles: readonly string[], format: 'jetty' | 'plain' = 'jetty') {
     this.#roles = roles;
     for (const [name, entry] of entries) {
+      if (format === 'plain' && entry !== '') {
+        this.#users.set(name, { algorithm: 'sha256', digest: digestOf('sha256', entry), roles: [] });
+        continue;
+      }
       const [password = '', ...userRoles] = entry.split(',').map((part) => part.trim());
       const parsed = parsePassword(password);
       if (parsed === undefined) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { BasicAuth } from '../../../src/registry/http/basic-auth.ts';
+import { BasicAuth } from '../../src/security/basic-auth.ts';
 
 const authOf = (entry: string) => new BasicAuth('users', new Map([['ann', entry]]), ['*']);
 const header = (userInfo: string) => `Basic ${Buffer.from(userInfo).toString('base64')}`;
