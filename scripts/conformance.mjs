@@ -14,12 +14,15 @@ import {
   FORMER_KAFKAS,
   fetchAivenPlugin,
   fetchAvro,
+  fetchConnect,
+  fetchConnectPlugin,
   fetchKafka,
   fetchMirrorMaker,
   fetchPytestPython,
   fetchSchemaPython,
   fetchSeaweed,
   installKcat,
+  installPostgres,
 } from './foreign-programs.ts';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
@@ -38,6 +41,13 @@ const mayRun = (name) => files.length === 0 || files.some((file) => file.include
 if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
 if (mayRun('mirror-maker') && jars !== null) fetchMirrorMaker();
 if (mayRun('tiered') && jars !== null && fetchKafka(AIVEN_KAFKA_VERSION) !== null) fetchAivenPlugin();
+if (mayRun('connect')) {
+  if (!installPostgres()) leftOut.push('PostgreSQL: not on this machine and apt could not install it');
+  if (jars !== null) {
+    fetchConnect();
+    fetchConnectPlugin('debezium');
+  }
+}
 if (mayRun('clients')) {
   const found = fetchClients();
   env.KTS_TEST_CLIENTS = JSON.stringify(found.clients);

@@ -17,15 +17,29 @@ export function runs(command: string, ...args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 }
 
-export function installKcat(): boolean {
-  if (runs('kcat', '-V')) return true;
+function installWithApt(name: string): boolean {
   if (!runs('apt-get', '--version')) return false;
   const asRoot = process.getuid?.() === 0 ? [] : ['sudo', '-n'];
   const apt = (...args: readonly string[]) => {
     const [command, ...rest] = [...asRoot, 'apt-get', ...args] as [string, ...string[]];
     return spawnSync(command, rest, { stdio: ['ignore', 2, 2], timeout: 300_000 }).status === 0;
   };
-  return apt('update', '-q') && apt('install', '-y', '-q', 'kcat') && runs('kcat', '-V');
+  return apt('update', '-q') && apt('install', '-y', '-q', name);
+}
+
+export function installKcat(): boolean {
+  return runs('kcat', '-V') || (installWithApt('kcat') && runs('kcat', '-V'));
+}
+
+/** Returns the directory with PostgreSQL's server programs, from the PATH or from Debian's packages, or null. */
+export function findPostgres(): string | null {
+  const debian = fs.globSync('/usr/lib/postgresql/*/bin').sort().reverse();
+  const directories = [...(process.env['PATH'] ?? '').split(path.delimiter), ...debian];
+  return directories.find((directory) => fs.existsSync(path.join(directory, 'initdb'))) ?? null;
+}
+
+export function installPostgres(): boolean {
+  return findPostgres() !== null || (installWithApt('postgresql') && findPostgres() !== null);
 }
 
 /** The cache directory for third-party programs. */
@@ -86,6 +100,33 @@ export function fetchMirrorMaker(): string {
   const pom = path.join(POMS, '..', 'mirror-maker', 'pom.xml');
   const home = fetchJars('mirror', MIRROR_MAKER_VERSION, pom, '-DincludeScope=runtime');
   if (home === null) throw new Error(`Maven could not fetch MirrorMaker ${MIRROR_MAKER_VERSION}`);
+  return home;
+}
+
+const CONNECT_VERSION = '4.3.1';
+const CONNECT_PLUGIN_VERSIONS = { debezium: '3.7.1.Final', jdbc: '3.3.1.Final' } as const;
+/** Debezium's PostgreSQL source, or its JDBC sink. */
+export type ConnectPlugin = keyof typeof CONNECT_PLUGIN_VERSIONS;
+
+/** Returns the directory with the jars of Kafka's Connect worker and file connectors. Throws if Maven fails. */
+export function fetchConnect(): string {
+  const pom = path.join(POMS, '..', 'connect', 'runtime', 'pom.xml');
+  const home = fetchJars('connect', CONNECT_VERSION, pom, '-DincludeScope=runtime');
+  if (home === null) throw new Error(`Maven could not fetch Kafka Connect ${CONNECT_VERSION}`);
+  return home;
+}
+
+/** Returns the directory with a plugin's jars, without those that the worker supplies. Throws if Maven fails. */
+export function fetchConnectPlugin(plugin: ConnectPlugin): string {
+  const project = plugin === 'jdbc' ? 'debezium-jdbc' : 'debezium-postgres';
+  const options = [
+    '-DincludeScope=runtime',
+    '-DexcludeGroupIds=org.slf4j,com.fasterxml.jackson',
+    '-DexcludeArtifactIds=kafka-clients,connect-api,connect-runtime,connect-json,connect-transforms',
+  ];
+  const pom = path.join(POMS, '..', 'connect', plugin, 'pom.xml');
+  const home = fetchJars(project, CONNECT_PLUGIN_VERSIONS[plugin], pom, ...options);
+  if (home === null) throw new Error(`Maven could not fetch ${project} ${CONNECT_PLUGIN_VERSIONS[plugin]}`);
   return home;
 }
 

@@ -122,6 +122,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ['web', 'testing'],
   'openid-client': ['web'],
   nodemailer: ['runtime'],
+  pg: ['connect'],
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],

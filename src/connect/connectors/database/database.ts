@@ -1,0 +1,176 @@
+/**
+ * A connection to PostgreSQL. Values arrive as the server's text, in formats that do not depend on the server's or the
+ * worker's settings. A failure that may pass becomes a RetriableError, and no error contains the password.
+ */
+import pg from 'pg';
+import { causeText } from '../../../base/logger.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import { unlessLate } from '../../../runtime/scheduling/deadline.ts';
+import { RetriableError } from '../../plugin/plugin.ts';
+
+/** The values of libpq's `sslmode`. */
+export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
+export type SslMode = (typeof SSL_MODES)[number];
+
+export interface DatabaseOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly database: string;
+  readonly user: string;
+  readonly password: string;
+  readonly sslMode: SslMode;
+  /** The paths of PEM files. Without `sslRootCert`, the verifying modes use the CAs that Node trusts. */
+  readonly sslRootCert?: string | undefined;
+  readonly sslCert?: string | undefined;
+  readonly sslKey?: string | undefined;
+  readonly sslPassword?: string | undefined;
+  readonly applicationName: string;
+  readonly connectTimeoutMs?: number | undefined;
+  /** Whether the connection also accepts replication commands. It then takes no query parameters. */
+  readonly isReplication?: boolean | undefined;
+}
+
+type ConnectionOptions = Exclude<pg.ClientConfig['ssl'], boolean | undefined>;
+
+export type Row = readonly (string | null)[];
+
+/** An error response that a retry would not change. */
+export class SqlError extends Error {
+  /** The SQLSTATE, such as `42P01`. */
+  readonly code: string;
+
+  constructor(message: string, code: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const SESSION_SETTINGS = [
+  "DateStyle = 'ISO, MDY'",
+  "IntervalStyle = 'postgres'",
+  "TimeZone = 'UTC'",
+  "bytea_output = 'hex'",
+  'extra_float_digits = 3',
+  'standard_conforming_strings = on',
+];
+const CONNECT_TIMEOUT_MS = 30_000;
+const KEEPALIVE_DELAY_MS = 30_000;
+const CLOSE_TIMEOUT_MS = 2000;
+const MAX_PEM_BYTES = 1 << 20;
+/** Connection failures, conflicts between transactions, exhausted resources, shutdowns, and objects in use. */
+const RETRIABLE_STATE = /^(?:08(?!P01)|40|53|57P0[1235]|55006|55P03|25P03)/;
+/** The errors that pg and Node raise for a connection that a retry would not repair. */
+const PERMANENT_FAILURE = /SASL|SSL|certificate|password|PEM|decrypt/i;
+const RAW_TEXT = { getTypeParser: () => (text: string) => text } as unknown as pg.CustomTypesConfig;
+
+export class Database {
+  /** For COPY streams. Pass their errors to `translate`. */
+  readonly client: pg.Client;
+  readonly #address: string;
+  readonly #runtime: Runtime;
+
+  private constructor(options: DatabaseOptions, ssl: ConnectionOptions | false, runtime: Runtime) {
+    this.#address = `${options.host}:${options.port}`;
+    this.#runtime = runtime;
+    this.client = new pg.Client({
+      host: options.host,
+      port: options.port,
+      database: options.database,
+      user: options.user,
+      // A function keeps pg from falling back to the worker's PGPASSWORD and ~/.pgpass.
+      password: () => options.password,
+      ssl,
+      application_name: options.applicationName,
+      connectionTimeoutMillis: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
+      keepAlive: true,
+      keepAliveInitialDelayMillis: KEEPALIVE_DELAY_MS,
+      types: RAW_TEXT,
+      ...(options.isReplication ? { replication: 'database' } : {}),
+    });
+    // The current or the next query reports the error. Without a listener, it would end the process.
+    this.client.on('error', () => {});
+  }
+
+  /** Aborting `signal` interrupts the attempt, but does not affect the connection once it is open. */
+  static async connect(options: DatabaseOptions, runtime: Runtime, signal?: AbortSignal): Promise<Database> {
+    const tls = options.sslMode === 'disable' ? false : tlsOptions(options, runtime);
+    const open = async (ssl: ConnectionOptions | false): Promise<Database> => {
+      signal?.throwIfAborted();
+      const database = new Database(options, ssl, runtime);
+      const destroy = (): void => database.destroy();
+      signal?.addEventListener('abort', destroy);
+      try {
+        await database.client.connect();
+        await database.client.query(SESSION_SETTINGS.map((setting) => `SET ${setting}`).join(';'));
+        return database;
+      } catch (error) {
+        destroy();
+        throw database.translate(error);
+      } finally {
+        signal?.removeEventListener('abort', destroy);
+      }
+    };
+    if (options.sslMode !== 'prefer' && options.sslMode !== 'allow') return open(tls);
+    const [first, second] = options.sslMode === 'prefer' ? [tls, false as const] : [false as const, tls];
+    return open(first).catch((error: unknown) => {
+      // 28000 means that pg_hba.conf has no line for this kind of connection.
+      const isRejected = error instanceof SqlError ? error.code === '28000' : !(error instanceof RetriableError);
+      if (!isRejected) throw error;
+      return open(second).catch((next: unknown) => {
+        throw error instanceof SqlError && !(next instanceof SqlError) ? error : next;
+      });
+    });
+  }
+
+  /** Returns the rows of the last statement. Without parameters, `text` may hold several statements. */
+  async query(text: string, parameters: readonly (string | Buffer | null)[] = []): Promise<Row[]> {
+    try {
+      const results = await this.client.query<(string | null)[]>({ text, values: [...parameters], rowMode: 'array' });
+      return [results].flat().at(-1)?.rows ?? [];
+    } catch (error) {
+      throw this.translate(error);
+    }
+  }
+
+  /** Turns an error of pg into a RetriableError, a SqlError or, for TLS and authentication, a plain Error. */
+  translate(error: unknown): Error {
+    const cause = error instanceof AggregateError ? error.errors[0] : error;
+    const message = `PostgreSQL at ${this.#address}: ${causeText(cause)}`;
+    if (error instanceof pg.DatabaseError) {
+      const code = error.code ?? '';
+      return RETRIABLE_STATE.test(code) ? new RetriableError(message) : new SqlError(message, code);
+    }
+    return PERMANENT_FAILURE.test(causeText(cause)) ? new Error(message) : new RetriableError(message);
+  }
+
+  /** Closes the socket at once. A running query fails, and the server rolls its transaction back. */
+  destroy(): void {
+    this.client.connection.stream.destroy();
+  }
+
+  /** Never rejects, and does not wait long for a server that hangs. */
+  async close(): Promise<void> {
+    const ended = this.client.end().catch(() => {});
+    await unlessLate(this.#runtime, CLOSE_TIMEOUT_MS, ended, undefined);
+    this.destroy();
+  }
+}
+
+function tlsOptions(options: DatabaseOptions, { files }: Runtime): ConnectionOptions {
+  const read = (path: string | undefined): Buffer | undefined => {
+    try {
+      return path ? files.readFileSync(path, MAX_PEM_BYTES) : undefined;
+    } catch (error) {
+      throw new Error(`cannot read the TLS file '${path}': ${causeText(error)}`);
+    }
+  };
+  return {
+    ca: read(options.sslRootCert),
+    cert: read(options.sslCert),
+    key: read(options.sslKey),
+    passphrase: options.sslPassword,
+    host: options.host,
+    rejectUnauthorized: options.sslMode.startsWith('verify'),
+    ...(options.sslMode === 'verify-full' ? {} : { checkServerIdentity: () => undefined }),
+  };
+}

@@ -1,0 +1,16 @@
+/** Quoting for the places in SQL that take no parameters. */
+
+function checked(text: string): string {
+  if (text.includes('\0')) throw new Error(`PostgreSQL does not allow the NUL character in ${JSON.stringify(text)}`);
+  return text;
+}
+
+/** Quotes each part of a name, and joins the parts with dots. */
+export function quoteName(...parts: readonly string[]): string {
+  return parts.map((part) => `"${checked(part).replaceAll('"', '""')}"`).join('.');
+}
+
+/** Requires `standard_conforming_strings`, which `Database` turns on. */
+export function quoteLiteral(text: string): string {
+  return `'${checked(text).replaceAll("'", "''")}'`;
+}
