@@ -20,9 +20,11 @@ function shortNames(className: string): string[] {
 
 export class PluginRegistry {
   readonly entries: readonly PluginEntry[];
+  readonly #brokenModules: readonly string[];
 
-  /** `external` are the plugins from `plugin.path`. */
-  constructor(external: readonly PluginEntry[] = []) {
+  /** `external` are the plugins from `plugin.path`, and `brokenModules` are its files that could not be loaded. */
+  constructor(external: readonly PluginEntry[] = [], brokenModules: readonly string[] = []) {
+    this.#brokenModules = brokenModules;
     this.entries = [...BUILT_IN_PLUGINS, ...external];
   }
 
@@ -44,8 +46,10 @@ export class PluginRegistry {
     const known = this.entries.filter((other) => kindOf(other) === kind).map(({ className }) => className);
     const nearest = nearestWord(excerpt(name.trim(), 200), [...known, ...known.flatMap(shortNames)]);
     const suggestion = nearest === undefined ? '' : ` (the closest is ${nearest})`;
+    const broken =
+      this.#brokenModules.length === 0 ? '' : ` (the log says why ${this.#brokenModules.join(', ')} did not load)`;
     throw new ConfigError(
-      `kts has no ${kind} '${excerpt(name, 200)}'${suggestion} and cannot load Java classes; run Java's Kafka Connect against the kts brokers, or add a TypeScript plugin to plugin.path`,
+      `kts has no ${kind} '${excerpt(name, 200)}'${suggestion} and cannot load Java classes; run Java's Kafka Connect against the kts brokers, or add a TypeScript plugin to plugin.path${broken}`,
     );
   }
 }

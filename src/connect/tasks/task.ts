@@ -16,9 +16,9 @@ export interface TaskHost extends WorkerContext {
 }
 
 export type TaskStatus =
-  | { readonly state: 'RUNNING' | 'PAUSED' | 'RESTARTING' }
-  /** The trace contains no secret of the config. */
-  | { readonly state: 'FAILED'; readonly trace: string };
+  | { readonly state: 'RUNNING' | 'PAUSED' }
+  /** The trace gives the reason, and contains no secret of the config. */
+  | { readonly state: 'RESTARTING' | 'FAILED'; readonly trace: string };
 
 export interface TaskOptions {
   readonly connector: string;

@@ -9,6 +9,8 @@ export interface OffsetChange {
 }
 
 export interface OffsetStore {
+  /** Absent in standalone mode. */
+  readonly topic?: string;
   /** Returns all offsets of a connector, including every write that completed before the call. */
   read(connector: string, signal?: AbortSignal): Promise<SourceOffset[]>;
   /** Resolves when the changes are durable. */

@@ -1,0 +1,119 @@
+/**
+ * The offsets of one source connector (KIP-618). With `offsets.storage.topic` or exactly-once delivery, the connector's own
+ * clients write them. If that topic is not the worker's, it takes precedence and the worker's topic receives a copy.
+ */
+import { KtsError } from '../../../base/kts-error.ts';
+import { subConfig } from '../../plugin/config.ts';
+import type { Properties, SourceOffset } from '../../plugin/plugin.ts';
+import { connectorClient, openCluster } from '../config/clients.ts';
+import { errorLine } from '../failures.ts';
+import { isExactlyOnce } from '../source/fencing.ts';
+import type { TaskHost } from '../task.ts';
+import { ensureTopic, newTopic } from '../topic-creation.ts';
+import { partitionId } from './offset-json.ts';
+import type { OffsetChange } from './offset-store.ts';
+import { OffsetTopic } from './offset-topic.ts';
+
+export class SourceOffsets {
+  /** Undefined if the worker's store is the only one. */
+  readonly own: OffsetTopic | undefined;
+  readonly #host: TaskHost;
+  readonly #connector: string;
+  readonly #config: Properties;
+  /** Whether `own` is another topic than the worker's. */
+  readonly #isSeparate: boolean = false;
+  /** The offsets that wait to be copied to the worker's topic. */
+  readonly #uncopied = new Map<string, OffsetChange>();
+  #copying: Promise<void> | undefined;
+
+  constructor(host: TaskHost, connector: string, config: Properties) {
+    this.#host = host;
+    this.#connector = connector;
+    this.#config = config;
+    const { worker, offsets } = host;
+    const topic = config['offsets.storage.topic']?.trim() ?? (isExactlyOnce(host) ? offsets.topic : undefined);
+    if (topic === undefined || offsets.topic === undefined) return;
+    const [consumer, producer] = [
+      connectorClient(worker, config, 'consumer'),
+      connectorClient(worker, config, 'producer'),
+    ];
+    const servers = producer.properties.get('bootstrap.servers');
+    if (consumer.properties.get('bootstrap.servers') !== servers) {
+      throw new KtsError(`the offset topic ${topic} would be read from other brokers than it is written to`, {
+        hint: 'override bootstrap.servers for the producer, the consumer and the admin client alike',
+      });
+    }
+    this.#isSeparate = topic !== offsets.topic || servers !== worker['bootstrap.servers'];
+    const reader = openCluster(host, consumer, `connector-consumer-${connector}`);
+    this.own = new OffsetTopic(topic, reader, openCluster(host, producer, `connector-producer-${connector}`));
+  }
+
+  /** Creates the connector's own topic with the settings of the worker's. */
+  async create(): Promise<void> {
+    if (this.own === undefined || !this.#isSeparate) return;
+    const { worker } = this.#host;
+    const admin = openCluster(
+      this.#host,
+      connectorClient(worker, this.#config, 'admin'),
+      `connector-adminclient-${this.#connector}`,
+    );
+    try {
+      const replicas = Math.min(3, (await admin.refresh([])).brokers.length);
+      const { topic: _topic, 'file.filename': _file, ...settings } = subConfig(worker, 'offset.storage.');
+      const complete = {
+        partitions: '25',
+        'replication.factor': String(replicas),
+        ...settings,
+        'cleanup.policy': 'compact',
+      };
+      await ensureTopic(admin, newTopic(this.own.topic, complete), "the worker's offset.storage.* settings");
+    } finally {
+      admin.close();
+    }
+  }
+
+  async read(signal?: AbortSignal): Promise<SourceOffset[]> {
+    const stores = [
+      ...(this.own === undefined || this.#isSeparate ? [this.#host.offsets] : []),
+      ...(this.own ? [this.own] : []),
+    ];
+    const offsets = (await Promise.all(stores.map((store) => store.read(this.#connector, signal)))).flat();
+    return [...new Map(offsets.map((one) => [partitionId(one.partition), one])).values()];
+  }
+
+  async write(changes: readonly OffsetChange[]): Promise<void> {
+    const deletions = changes.filter(({ offset }) => offset === null);
+    // The copy is deleted first, because it would apply as soon as the connector's own topic has no offset.
+    if (this.#isSeparate && deletions.length > 0) await this.#host.offsets.write(this.#connector, deletions);
+    await (this.own ?? this.#host.offsets).write(this.#connector, changes);
+    this.copy(changes.filter(({ offset }) => offset !== null));
+  }
+
+  /** Copies offsets that `own` has stored to the worker's topic, in the background. */
+  copy(changes: readonly OffsetChange[]): void {
+    if (!this.#isSeparate || changes.length === 0) return;
+    for (const change of changes) this.#uncopied.set(partitionId(change.partition), change);
+    this.#copying ??= this.#copyAll();
+  }
+
+  async #copyAll(): Promise<void> {
+    const { offsets, logger } = this.#host;
+    while (this.#uncopied.size > 0) {
+      const changes = [...this.#uncopied.values()];
+      this.#uncopied.clear();
+      await offsets.write(this.#connector, changes).catch((error) => {
+        logger.warn(`cannot copy offsets to ${offsets.topic}: ${errorLine(error)}`);
+      });
+    }
+    this.#copying = undefined;
+  }
+
+  /** Waits for the copies, so that none can follow a later deletion. */
+  async settle(): Promise<void> {
+    await this.#copying;
+  }
+
+  close(): void {
+    void this.own?.close();
+  }
+}

@@ -1,0 +1,129 @@
+/** The two ways to commit a source task's offsets: after its records (at least once), or in their transaction (exactly once). */
+import { ignoreRejection } from '../../../client/ignore-rejection.ts';
+import type { Producer } from '../../../client/producer/producer.ts';
+import { TransactionError } from '../../../client/producer/transaction/transaction-error.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { RetriableError, type SourceOffset } from '../../plugin/plugin.ts';
+import type { Attempt } from '../attempt.ts';
+import { errorLine, isOutage } from '../failures.ts';
+import type { OffsetTopic } from '../offsets/offset-topic.ts';
+import type { SourceOffsets } from '../offsets/source-offsets.ts';
+import type { PendingBatches } from './pending-batches.ts';
+
+export interface Delivery {
+  /** Runs `send`, which sends and seals one batch. */
+  deliver(send: () => Promise<void>): Promise<void>;
+  /** Commits the offsets that are ready. */
+  commit(): Promise<void>;
+  /** Makes the final commit. */
+  finish(): Promise<void>;
+}
+
+export interface DeliveryParts {
+  readonly attempt: Attempt;
+  readonly producer: Producer;
+  readonly pending: PendingBatches;
+  readonly offsets: SourceOffsets;
+  readonly onCommitted: (offsets: ReadonlyMap<string, SourceOffset>) => Promise<void>;
+}
+
+/** Returns a function that runs its operations one at a time. */
+function serially(): (operation: () => Promise<void>) => Promise<void> {
+  let last: Promise<void> = Promise.resolve();
+  return (operation) => {
+    const result = last.then(operation);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}
+
+export function atLeastOnce({ attempt, pending, offsets, onCommitted }: DeliveryParts): Delivery {
+  const { runtime, logger } = attempt.host;
+  const inTurn = serially();
+  const commit = () =>
+    inTurn(async () => {
+      const ready = pending.take();
+      if (ready.size === 0 || attempt.isClosed) return;
+      try {
+        await offsets.write([...ready.values()]);
+      } catch (error) {
+        pending.putBack(ready);
+        if (!isOutage(error)) throw error;
+        return logger.warn(`cannot commit offsets: ${errorLine(error)}`);
+      }
+      await onCommitted(ready);
+    });
+  return {
+    deliver: (send) => send(),
+    commit,
+    async finish() {
+      // The other half of the time is for committing the batches that were acknowledged by then.
+      await waitAtMost(runtime.timers, attempt.stopTimeoutMs / 2, pending.shrinkTo(0));
+      await commit();
+    },
+  };
+}
+
+/** The errors of a transaction that the brokers have aborted, either at its timeout or for a newer producer. */
+const ABORTED_CODES: readonly number[] = [
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+  ErrorCode.INVALID_TXN_STATE,
+  ErrorCode.PRODUCER_FENCED,
+  ErrorCode.TRANSACTION_ABORTABLE,
+];
+
+/** Aborts the failed transaction, and returns the error that decides whether the task restarts. A fenced task must not. */
+async function abortAfter(producer: Producer, failure: Error | undefined): Promise<Error | undefined> {
+  const abortError = await producer.abortTransaction().catch((error: unknown) => error);
+  if (abortError instanceof TransactionError && abortError.outcome === 'over') return abortError;
+  const isAborted = failure instanceof KafkaError && ABORTED_CODES.includes(failure.code);
+  return isAborted ? new RetriableError(errorLine(failure)) : failure;
+}
+
+/** With `commitsEachBatch`, the commit of a batch overlaps with the next poll. */
+export function exactlyOnce(parts: DeliveryParts, topic: OffsetTopic, commitsEachBatch: boolean): Delivery {
+  const { attempt, producer, pending, offsets, onCommitted } = parts;
+  const inTurn = serially();
+  let isOpen = false;
+  /** Set if the transaction may hold a part of a batch, or if the outcome of its commit is unknown. */
+  let isBroken = false;
+  const guarded = (operation: () => Promise<void>) =>
+    inTurn(async () => {
+      if (isBroken) return;
+      isBroken = true;
+      await operation();
+      isBroken = false;
+    });
+  const commit = () =>
+    guarded(async () => {
+      if (!isOpen) return;
+      await pending.shrinkTo(0);
+      const ready = pending.take();
+      const changes = [...ready.values()];
+      // The commit rejects if any record has failed, including these.
+      ignoreRejection(producer.sendAll(topic.topic, topic.records(attempt.context.connector, changes)));
+      await producer.commitTransaction();
+      isOpen = false;
+      offsets.copy(changes);
+      await onCommitted(ready);
+    });
+  return {
+    async deliver(send) {
+      await guarded(() => {
+        if (!isOpen) producer.beginTransaction();
+        isOpen = true;
+        return send();
+      });
+      if (commitsEachBatch) commit().catch(attempt.fail);
+    },
+    commit,
+    async finish() {
+      const error = await commit().catch((thrown: unknown) => thrown);
+      if (isOpen) attempt.failure = await abortAfter(producer, attempt.failure);
+      if (error !== undefined && attempt.failure === undefined) throw error;
+    },
+  };
+}
