@@ -53,4 +53,13 @@ if (flags.has('--clean')) fs.rmSync(DIST, { recursive: true, force: true });
 const written = await Promise.all([buildCommands(), buildLibrary(), buildCommonJs(), buildBrowserCode()]);
 if (!flags.has('--clean')) removeOlder(written.flat());
 if (flags.has('--types'))
-  buildTypes(path.join(DIST, 'types'), ['index', 'client', 'broker', 'kafkajs', 'schemas', 'plugin', 'testing']);
+  buildTypes(path.join(DIST, 'types'), [
+    'index',
+    'client',
+    'broker',
+    'kafkajs',
+    'schemas',
+    'plugin',
+    'connect',
+    'testing',
+  ]);

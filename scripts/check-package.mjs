@@ -62,7 +62,7 @@ check('the tarball holds the build with its types, the pages, the examples, and 
   ]) {
     if (!names.includes(name)) throw new Error(`${name} is missing`);
   }
-  for (const name of ['index', 'client', 'broker', 'kafkajs', 'plugin']) {
+  for (const name of ['index', 'client', 'broker', 'kafkajs', 'plugin', 'connect']) {
     if (!names.includes(`dist/types/entry/${name}.d.ts`)) throw new Error(`the types of ${name} are missing`);
   }
 });

@@ -59,7 +59,7 @@ export async function buildCommonJs(): Promise<string[]> {
   // These are included, because they have no CommonJS build.
   const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name) || name.startsWith('@peculiar/');
   const external = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
-  const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'testing'];
+  const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'connect', 'testing'];
   const { written, inputs } = await buildSharedFile('library', entries, { outdir, external });
   const aliases = ['client', 'broker'].map((name) =>
     writeFile(path.join(outdir, `${name}.cjs`), "module.exports = require('./index.cjs');\n"),

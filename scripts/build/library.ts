@@ -56,7 +56,7 @@ async function buildOtherEntries(): Promise<string[]> {
       );
     },
   };
-  const entryPoints = ['kafkajs', 'schemas', 'plugin'].map(entryFile);
+  const entryPoints = ['kafkajs', 'schemas', 'plugin', 'connect'].map(entryFile);
   const options = { entryPoints, external: ['#re2'], define: LIBRARY_DEFINES, plugins: [sharedClient] };
   return (await buildSingleFiles(options, rewriteForLibrary)).written;
 }

@@ -75,6 +75,7 @@ export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'schemas.ts': ['runtime', 'schemas'],
   'testing.ts': ['runtime', 'testing'],
   'plugin.ts': ['runtime', 'console'],
+  'connect.ts': ['connect'],
   'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };
