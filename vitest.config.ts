@@ -39,6 +39,8 @@ const LONG_TESTS = [
   'test/controller/replay.property.test.ts',
   'test/coordinator/group/model.test.ts',
   'test/coordinator/transaction/transactions.property.test.ts',
+  'test/connect/worker/processes.test.ts',
+  'test/connect/worker/worker.test.ts',
   'test/e2e/cluster/client-failover.test.ts',
   'test/e2e/cluster/share-group.test.ts',
   'test/e2e/cluster/three-nodes.test.ts',

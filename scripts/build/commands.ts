@@ -17,8 +17,8 @@ const QUICK: Readonly<Record<string, readonly string[]>> = {
   admin: ['topics', 'consumer-groups', 'configs', 'groups', 'get-offsets', 'ready', 'storage'],
   console: ['console-producer', 'console-consumer'],
 };
-/** These workers run the same code as `kts ui` and `kts schema-registry`, so they share its chunks. */
-const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worker'];
+/** These workers run the same code as `kts ui`, `kts schema-registry` and `kts connect`, so they share its chunks. */
+const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worker', 'connect/worker/connect-worker'];
 
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
 const PAGES = path.join(SOURCE, 'console', 'oclif', 'pages.ts');

@@ -12,6 +12,9 @@ import { clientMetricsTable } from './client-metrics/options.ts';
 import { clusterTable } from './cluster/options.ts';
 import { completionTable } from './completion/options.ts';
 import { configsTable } from './configs/options.ts';
+import { connectTable } from './connect/options.ts';
+import { connectDistributedTable } from './connect-distributed/options.ts';
+import { connectStandaloneTable } from './connect-standalone/options.ts';
 import { consoleConsumerTable } from './console-consumer/options.ts';
 import { consoleProducerTable } from './console-producer/options.ts';
 import { consoleShareConsumerTable } from './console-share-consumer/options.ts';
@@ -95,6 +98,9 @@ export const ALL_TABLES: readonly ToolTable[] = [
   uiTable,
   schemasTable,
   schemaRegistryTable,
+  connectTable,
+  connectDistributedTable,
+  connectStandaloneTable,
   uiAccessTable,
   configsTable,
   aclsTable,

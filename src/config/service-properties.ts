@@ -42,11 +42,11 @@ export class PropertyReader {
 }
 
 export function parseHttpListener(text: string): { host: string; port: number; isSecure: boolean } {
-    const [, scheme, host = '', port] = /^(https?):\/\/(\[[^\]]+\]|[^:/]*):(\d+)\/?$/i.exec(text) ?? [];
-    if (scheme === undefined || Number(port) > 65_535) {
-      throw new ConfigError(`invalid listener '${text}'`, { hint: 'write http://HOST:PORT or https://HOST:PORT' });
-    }
-    return { host: host.replace(/^\[|\]$/g, '') || '0.0.0.0', port: Number(port), isSecure: scheme.length === 5 };
+  const [, scheme, host = '', port] = /^(https?):\/\/(\[[^\]]+\]|[^:/]*):(\d+)\/?$/i.exec(text) ?? [];
+  if (scheme === undefined || Number(port) > 65_535) {
+    throw new ConfigError(`invalid listener '${text}'`, { hint: 'write http://HOST:PORT or https://HOST:PORT' });
+  }
+  return { host: host.replace(/^\[|\]$/g, '') || '0.0.0.0', port: Number(port), isSecure: scheme.length === 5 };
 }
 
 /** `source` is the setting that names the file. */
@@ -57,4 +57,3 @@ export function readNamedFile(files: Files, path: string, source: string): strin
     throw new ConfigError(`cannot read ${path}, which ${source} names: ${(error as Error).message}`);
   }
 }
-

@@ -10,6 +10,10 @@ export const FLUME_CLASS = 'org.apache.flume.node.Application';
 /** The class name in MirrorMaker's command line, which stop scripts search for. */
 export const MIRROR_MAKER_CLASS = 'org.apache.kafka.connect.mirror.MirrorMaker';
 
+/** The class names in the command lines of Connect's workers, which stop scripts search for. */
+export const CONNECT_DISTRIBUTED_CLASS = 'org.apache.kafka.connect.cli.ConnectDistributed';
+export const CONNECT_STANDALONE_CLASS = 'org.apache.kafka.connect.cli.ConnectStandalone';
+
 /** The classes of each `kafka-NAME.sh` by NAME, with the Kafka 4 class first. */
 const CLASSES: Readonly<Record<string, readonly string[]>> = {
   'server-start': ['kafka.Kafka'],
@@ -54,6 +58,8 @@ const CLASSES: Readonly<Record<string, readonly string[]>> = {
     'org.apache.zookeeper.server.ZooKeeperServerMain',
   ],
   'mirror-maker': [MIRROR_MAKER_CLASS],
+  'connect-distributed': [CONNECT_DISTRIBUTED_CLASS],
+  'connect-standalone': [CONNECT_STANDALONE_CLASS],
   'flume-ng': [FLUME_CLASS],
   'streams-application-reset': ['org.apache.kafka.tools.StreamsResetter', 'kafka.tools.StreamsResetter'],
 };

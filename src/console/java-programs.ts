@@ -10,15 +10,10 @@ interface JavaProgram {
 
 const PROGRAMS: readonly JavaProgram[] = [
   {
-    scripts: ['connect-distributed', 'connect-standalone', 'connect-plugin-path', 'connect'],
-    classes: [
-      'org.apache.kafka.connect.cli.ConnectDistributed',
-      'org.apache.kafka.connect.cli.ConnectStandalone',
-      'org.apache.kafka.tools.ConnectPluginPath',
-    ],
-    why: 'Kafka Connect runs Java plugins and is not part of kts',
-    instead:
-      "Apache Kafka's Connect works with these brokers; to move files in and out of topics, use kts import and kts export",
+    scripts: ['connect-plugin-path'],
+    classes: ['org.apache.kafka.tools.ConnectPluginPath'],
+    why: 'kts cannot load Java plugins, so it has no tool for their manifests',
+    instead: 'run kts connect, which lists its plugins at /connector-plugins',
   },
   {
     scripts: ['kafka-mirror-maker'],

@@ -2,7 +2,14 @@
  * Generates scripts that are named like Kafka's and run kts in strict mode. They use only shell built-ins and absolute
  * paths, because programs call them over ssh with an empty PATH.
  */
-import { FLUME_CLASS, MIRROR_MAKER_CLASS, NODE_CLASS, PREFERRED_ELECTION_CLASS } from './java-classes.ts';
+import {
+  CONNECT_DISTRIBUTED_CLASS,
+  CONNECT_STANDALONE_CLASS,
+  FLUME_CLASS,
+  MIRROR_MAKER_CLASS,
+  NODE_CLASS,
+  PREFERRED_ELECTION_CLASS,
+} from './java-classes.ts';
 import { CONFLUENT_SCRIPTS } from './schemas/confluent-classes.ts';
 
 /** Marks the scripts that kts has written, so that other scripts are not overwritten. */
@@ -113,7 +120,13 @@ export function shimFiles(tools: readonly string[], paths: ShimPaths, others: Ot
   }
   scripts.set('kafka-server-start', nodeScript(paths, { className: NODE_CLASS, tool: 'server-start' }));
   scripts.set('schema-registry-start', `${head}${FOLDER}${LOG_DIR}exec ${kts} schema-registry "$@"\n`);
-  scripts.set('connect-mirror-maker', `${head}${FOLDER}${LOG_DIR}exec ${kts} ${MIRROR_MAKER_CLASS} "$@"\n`);
+  for (const [name, className] of [
+    ['connect-distributed', CONNECT_DISTRIBUTED_CLASS],
+    ['connect-standalone', CONNECT_STANDALONE_CLASS],
+    ['connect-mirror-maker', MIRROR_MAKER_CLASS],
+  ] as const) {
+    scripts.set(name, `${head}${FOLDER}${LOG_DIR}exec ${kts} ${className} "$@"\n`);
+  }
   for (const { name, tool, option, className } of CONFLUENT_SCRIPTS) {
     const withOwnClass = `case " $* " in *" ${option}"[\\ =]*) exec ${kts} ${tool} "$@" ;; esac`;
     scripts.set(name, `${head}${withOwnClass}\nexec ${kts} ${tool} ${option} ${className} "$@"\n`);

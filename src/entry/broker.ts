@@ -36,6 +36,11 @@ export interface BrokerOptions {
    * Confluent's `schema-registry.properties`. Its address is `schemaRegistryUrl`.
    */
   readonly schemaRegistry?: boolean | number | Readonly<Record<string, string | number | boolean>>;
+  /**
+   * Also runs a Kafka Connect worker: on a free port with `true`, on the given port, or with the given properties of
+   * Kafka's `connect-distributed.properties`. The address of its REST API is `connectUrl`.
+   */
+  readonly connect?: boolean | number | Readonly<Record<string, string | number | boolean>>;
   /** Receives the broker's log, one line per call. By default the log is discarded. */
   readonly log?: (line: string) => void;
   /**
@@ -57,6 +62,8 @@ export interface Broker extends AsyncDisposable {
   readonly uiUrl?: string;
   /** The URL of the schema registry, if the `schemaRegistry` option is set. */
   readonly schemaRegistryUrl?: string;
+  /** The URL of Kafka Connect's REST API, if the `connect` option is set. */
+  readonly connectUrl?: string;
   /** Performs a controlled shutdown, and removes the data directory if it is temporary. */
   stop(): Promise<void>;
 }
@@ -96,7 +103,9 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
     });
     let registry: Service | undefined;
     let dashboard: Service | undefined;
+    let connect: Service | undefined;
     const stop = async () => {
+      await connect?.stop();
       await Promise.all([dashboard?.stop(), registry?.stop()]);
       await node.stop();
       removeData();
@@ -104,13 +113,18 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
     try {
       await applyFile?.(node);
       registry = await startSchemaRegistry(options, node);
+      connect = await startConnect(options, node);
       dashboard = await startUi(options, node, registry?.url);
     } catch (error) {
       await stop();
       throw error;
     }
     const { bootstrapServers, clusterId } = node;
-    const urls = { ...(dashboard && { uiUrl: dashboard.url }), ...(registry && { schemaRegistryUrl: registry.url }) };
+    const urls = {
+      ...(dashboard && { uiUrl: dashboard.url }),
+      ...(registry && { schemaRegistryUrl: registry.url }),
+      ...(connect && { connectUrl: connect.url }),
+    };
     return { bootstrapServers, clusterId, dataDirectory, ...urls, stop, [Symbol.asyncDispose]: stop };
   } catch (error) {
     removeData();
@@ -154,6 +168,19 @@ async function startSchemaRegistry(
   return { url: await thread.url, stop: thread.stop };
 }
 
+async function startConnect(
+  { connect, log = () => {} }: BrokerOptions,
+  node: EmbeddedNode,
+): Promise<Service | undefined> {
+  if (connect === undefined || connect === false) return undefined;
+  const given = typeof connect === 'object' ? connect : { 'rest.port': connect === true ? 0 : connect };
+  const { startConnectThread } = await import('../connect/worker/connect-thread.ts');
+  const { nodeConnectProperties } = await import('../server/connect-target.ts');
+  const properties = nodeConnectProperties(node, overridesOf({ 'rest.port': 0, ...given }));
+  const thread = startConnectThread({ properties, env: { ...nodeProcesses.env } }, nodeRuntime.timers, log);
+  return { url: await thread.url, stop: thread.stop };
+}
+
 async function startUi(
   { ui = false, uiProperties, log = () => {} }: BrokerOptions,
   node: EmbeddedNode,
@@ -174,7 +201,7 @@ async function startUi(
   return { url: await thread.url, stop: thread.stop };
 }
 
-// `ui` is omitted, because it is so short that unrelated names such as `id` would resemble it.
+// `ui` and `connect` are omitted, because unrelated names such as `id` and `connection` would resemble them.
 const OPTION_NAMES = [
   'port',
   'dataDirectory',

@@ -19,4 +19,3 @@ export function applyCors(request: GuardedRequest, response: HttpOutgoing, polic
   response.setHeader('access-control-allow-headers', request.header('access-control-request-headers') ?? '');
   return true;
 }
-

@@ -12,8 +12,8 @@ import { JAAS_FILE_PROPERTY, systemProperties } from '../config/sources/java-opt
 import { parseProperties } from '../config/sources/properties.ts';
 import type { Files, ServerTls } from '../runtime/runtime.ts';
 import { COMPATIBILITY_LEVELS } from '../schemas/registry-api.ts';
-import { parseJaasFile } from '../security/sasl/jaas.ts';
 import { BasicAuth } from '../security/basic-auth.ts';
+import { parseJaasFile } from '../security/sasl/jaas.ts';
 import type { TopicOptions } from './store/topic.ts';
 
 type Properties = ReadonlyMap<string, string>;
@@ -83,7 +83,8 @@ async function readTls(reader: PropertyReader, files: Files, isUsed: boolean): P
 function jaasUsersFile(realm: string | undefined, javaOptions: string, files: Files): string {
   const system = systemProperties(javaOptions);
   const path = system.get(JAAS_FILE_PROPERTY);
-  const sections = path === undefined ? undefined : parseJaasFile(readNamedFile(files, path, JAAS_FILE_PROPERTY), system);
+  const sections =
+    path === undefined ? undefined : parseJaasFile(readNamedFile(files, path, JAAS_FILE_PROPERTY), system);
   const [module, ...others] = sections?.get(realm ?? '') ?? [];
   if (module === undefined) {
     throw new ConfigError(`authentication.method=BASIC needs users, but no JAAS file has a section '${realm ?? ''}'`, {
@@ -113,7 +114,10 @@ function readAuth(reader: PropertyReader, javaOptions: string, files: Files): Ba
 }
 
 /** The remaining `kafkastore.*` keys are client properties. */
-function readClient(reader: PropertyReader, javaOptions: string): { settings: Partial<ClientSettings>; warnings: string[] } {
+function readClient(
+  reader: PropertyReader,
+  javaOptions: string,
+): { settings: Partial<ClientSettings>; warnings: string[] } {
   const servers = reader.list(`${STORE_PREFIX}bootstrap.servers`);
   if (servers.length === 0) {
     throw new ConfigError('kafkastore.bootstrap.servers is not set', {

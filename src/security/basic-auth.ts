@@ -47,7 +47,12 @@ export class BasicAuth {
    * `entries` maps each user to `password[,role…]`, or in the `plain` format to the literal password. A user needs one of
    * `roles`, unless they include `*` or `**`.
    */
-  constructor(path: string, entries: ReadonlyMap<string, string>, roles: readonly string[], format: 'jetty' | 'plain' = 'jetty') {
+  constructor(
+    path: string,
+    entries: ReadonlyMap<string, string>,
+    roles: readonly string[],
+    format: 'jetty' | 'plain' = 'jetty',
+  ) {
     this.#roles = roles;
     for (const [name, entry] of entries) {
       if (format === 'plain' && entry !== '') {

@@ -57,6 +57,7 @@ const RULES: readonly Rule[] = [
       ...each('it needs no cluster', 'storage version-mapping', 'storage feature-dependencies'),
       ...each('it needs no cluster', 'features version-mapping', 'features feature-dependencies'),
       ...each("it has another program's options", 'flume-ng', 'mirror-maker', 'jps', 'efak', 'zk-server', 'zk-cli'),
+      ...each("it has another program's options", 'connect-distributed', 'connect-standalone'),
       ...each("it has another program's options", 'zookeeper-server-start', 'zookeeper-server-stop'),
     },
   },
@@ -73,6 +74,7 @@ const RULES: readonly Rule[] = [
     exceptions: {
       ...each('it always prints JSON', 'export', 'schemas export', ...VERIFIABLE),
       ...each('it runs a server', 'mirror run', 'server-start', 'ui', 'schema-registry'),
+      ...each('it runs a server', 'connect', 'connect-distributed', 'connect-standalone'),
       ...each('it prints no result', 'console-producer', 'shims'),
       ...each('it prints a script', 'completion'),
       ...each('--output names a topic, and --report writes JSON', 'chaos'),

@@ -5,7 +5,7 @@ import { javaProgram } from '../../src/console/java-programs.ts';
 
 describe('javaProgram', () => {
   it.each([
-    ['connect-distributed.sh', 'Connect'],
+    ['connect-plugin-path.sh', 'kts connect'],
     ['bin/kafka-mirror-maker.sh', 'kts copy'],
     ['kafka.tools.MirrorMaker', 'kts copy'],
     ['trogdor.sh', 'kts producer-perf-test'],
@@ -15,7 +15,7 @@ describe('javaProgram', () => {
   });
 
   it('names only commands that exist, and hides none', () => {
-    for (const name of ['connect', 'kafka-mirror-maker', 'trogdor', 'jmx']) {
+    for (const name of ['connect-plugin-path', 'kafka-mirror-maker', 'trogdor', 'jmx']) {
       expect(Object.hasOwn(COMMANDS, name)).toBe(false);
       const named = javaProgram(name)?.instead.matchAll(/kts ([a-z][a-z0-9-]+)/g) ?? [];
       for (const [, command] of named) expect(COMMANDS).toHaveProperty([command as string]);

@@ -92,6 +92,8 @@ function listed(words: readonly string[]): string {
 const OWN_SCRIPTS = new Map([
   ['flume-ng', 'flume-ng'],
   ['mirror-maker', 'connect-mirror-maker.sh'],
+  ['connect-distributed', 'connect-distributed.sh'],
+  ['connect-standalone', 'connect-standalone.sh'],
 ]);
 
 /** Describes the exit codes, and how the command behaves when it is called through Kafka's script name. */

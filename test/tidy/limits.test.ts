@@ -27,6 +27,11 @@ import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { KTS_BROKER_KEYS, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
+import { MAX_WRONG_PASSWORDS as CONNECT_MAX_WRONG_PASSWORDS } from '../../src/connect/rest/guards.ts';
+import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/connect/rest/request.ts';
+import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/connect-thread.ts';
+import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/connect/worker/connector-request.ts';
+import { STORE_TIMEOUT_MS as CONNECT_STORE_TIMEOUT_MS } from '../../src/connect/worker/state/state-log.ts';
 import { MAX_JSON_DEPTH } from '../../src/console/files/json-scanner.ts';
 import { MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
 import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
@@ -345,6 +350,16 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Heap of a registry beside a node | ${size(REGISTRY_MAX_HEAP_MB * 2 ** 20)} | The registry stops, and the node keeps running. |
 | Response of a schema registry to a client | ${size(REGISTRY_MAX_RESPONSE_BYTES)} | The request fails. |
 | Changed lines in a schema diff | ${count(MAX_CHANGED_LINES)} | One schema is shown as removed and the other as added. |
+
+## Kafka Connect's worker
+
+| Limit | Value | When it is exceeded |
+|---|---|---|
+| Request to the REST API | ${size(CONNECT_MAX_BODY_BYTES)} | The request fails with status 413. |
+| Connector name | ${count(MAX_CONNECTOR_NAME_LENGTH)} characters | The request fails with status 400. |
+| Different wrong passwords from one address within five minutes | ${count(CONNECT_MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
+| Time to write to an internal topic, or to read it to its end | ${seconds(CONNECT_STORE_TIMEOUT_MS)} | The request fails with status 500. The change may still take effect. |
+| Heap of a worker beside a node | ${size(CONNECT_MAX_HEAP_MB * 2 ** 20)} | The worker stops, and the node keeps running. |
 
 ## Security
 

@@ -160,7 +160,9 @@ export default class Ready extends Command<Error | undefined> {
       return { name: 'the dashboard', host: '127.0.0.1', port: Number(consolePort(replaced, env, runtime.files)) };
     }
     const { isRegistryContainer, registryAddress } = await import('../../console/image/registry-container.ts');
-    return isRegistryContainer(env) ? { name: 'the schema registry', ...registryAddress(env) } : undefined;
+    if (isRegistryContainer(env)) return { name: 'the schema registry', ...registryAddress(env) };
+    const { isConnectContainer, connectAddress } = await import('../../console/image/connect-container.ts');
+    return isConnectContainer(env) ? { name: 'Kafka Connect', ...connectAddress(env) } : undefined;
   }
 
   /** Waits until the container's service listens. Returns false in a container that runs a node. */

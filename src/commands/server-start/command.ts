@@ -5,7 +5,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText, createLogger, type Logger, logTimestamp } from '../../base/logger.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
 import { configReport, printableValue } from '../../config/config-report.ts';
-import { SCHEMA_REGISTRY_PORT, UI_PORT } from '../../config/keys/kts-keys.ts';
+import { CONNECT_PORT, SCHEMA_REGISTRY_PORT, UI_PORT } from '../../config/keys/kts-keys.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { ignoredJavaOptions, JAAS_FILE_PROPERTY, nodeSystemProperties } from '../../config/sources/java-options.ts';
@@ -130,6 +130,7 @@ export default class ServerStart extends Command<void> {
       const logger = this.#nodeLog(log);
       const config = await this.nodeConfig(file, overrides, logger);
       await this.#checkRegistry(config[SCHEMA_REGISTRY_PORT]);
+      await this.#checkConnect(config[CONNECT_PORT]);
       const { runtime } = this.context;
       const { hostname } = nodeProcesses;
       const systemProperties = nodeSystemProperties(this.context.env);
@@ -204,8 +205,9 @@ export default class ServerStart extends Command<void> {
   async #withoutFile(overrides: ReadonlyMap<string, string>): Promise<void> {
     const { output } = this.context;
     const node = await this.#defaultNode(overrides);
-    const given = overrides.has(SCHEMA_REGISTRY_PORT) ? overrides : node.container?.config.properties;
-    await this.#checkRegistry(Number(given?.get(SCHEMA_REGISTRY_PORT) ?? -1));
+    const portOf = (key: string) => Number(overrides.get(key) ?? node.container?.config.properties.get(key) ?? -1);
+    await this.#checkRegistry(portOf(SCHEMA_REGISTRY_PORT));
+    await this.#checkConnect(portOf(CONNECT_PORT));
     this.print(`data directory: ${node.dataDirectory}`);
     node.container?.describe();
     output.flush();
@@ -222,6 +224,9 @@ export default class ServerStart extends Command<void> {
 
   async #supervised(overrides: ReadonlyMap<string, string>): Promise<void> {
     const { context, options } = this;
+    if (this.#hasConnect(Number(overrides.get(CONNECT_PORT) ?? -1))) {
+      throw usageError('--supervised cannot run Kafka Connect', 'run kts connect beside the cluster');
+    }
     const registryPort = Number(overrides.get(SCHEMA_REGISTRY_PORT) ?? -1);
     await this.#checkRegistry(registryPort);
     const { startSupervisedCluster, whenInputEnds } = await import('./supervised-cluster.ts');
@@ -249,15 +254,25 @@ export default class ServerStart extends Command<void> {
     if (this.#hasRegistry(port)) await (await import('./schema-registry.ts')).checkRegistryVariables(this.context);
   }
 
-  /** Starts the schema registry and the dashboard if they are wanted. The result stops them and then the node. */
+  #hasConnect(port: number): boolean {
+    return port >= 0 || this.options.has('connect');
+  }
+
+  async #checkConnect(port: number): Promise<void> {
+    if (this.#hasConnect(port)) await (await import('./connect.ts')).checkConnectVariables(this.context);
+  }
+
+  /** Starts the schema registry, Connect and the dashboard if they are wanted. The result stops them and then the node. */
   async #withServices(node: RunningNode, config: BrokerConfig): Promise<Served> {
     const { context, options } = this;
     const hasRegistry = this.#hasRegistry(config[SCHEMA_REGISTRY_PORT]);
     const hasDashboard = config[UI_PORT] >= 0 || options.has('ui');
-    if (!hasRegistry && !hasDashboard) return node;
+    const hasConnect = this.#hasConnect(config[CONNECT_PORT]);
+    if (!hasRegistry && !hasDashboard && !hasConnect) return node;
     const registries = hasRegistry ? await import('./schema-registry.ts') : undefined;
     const registry = registries?.startNodeRegistry(context, node, config);
     void registry?.url.then((url) => registries?.announceRegistry(context, url));
+    const stopConnect = hasConnect ? (await import('./connect.ts')).startNodeConnect(context, node, config) : undefined;
     const dashboard = hasDashboard ? await import('./dashboard.ts') : undefined;
     // The dashboard needs the registry's URL. Stopping the registry settles that promise too.
     const stopDashboard = Promise.resolve(registry?.url).then((url) =>
@@ -266,6 +281,7 @@ export default class ServerStart extends Command<void> {
     return {
       isDiskBlocked: () => node.isDiskBlocked(),
       async stop() {
+        await stopConnect?.();
         await registry?.stop();
         await (await stopDashboard)?.();
         await node.stop();
@@ -359,7 +375,7 @@ export default class ServerStart extends Command<void> {
       ...(file === undefined ? ['--data-dir', dataDirectory] : [file]),
       ...(port === undefined ? [] : ['--port', String(port)]),
       ...(uiPort === undefined ? [] : ['--ui-port', String(uiPort)]),
-      ...['ui', 'schema-registry'].flatMap((name) => (options.has(name) ? [`--${name}`] : [])),
+      ...['ui', 'schema-registry', 'connect'].flatMap((name) => (options.has(name) ? [`--${name}`] : [])),
       ...options.values('apply').flatMap((path) => ['--apply', path]),
       ...options.values('override').flatMap((pair) => ['--override', pair]),
     ];

@@ -29,6 +29,7 @@ export const serverStartTable = tool({
     flag('--schema-registry', 'also run a schema registry, on kts.schema.registry.port (default: 8081)', {
       ktsOnly: true,
     }),
+    flag('--connect', 'also run a Kafka Connect worker, on kts.connect.port (default: 8083)', { ktsOnly: true }),
     flag(
       '--supervised',
       'for tests: serve a control API for faults, print a ready line as JSON, and stop when standard input closes',

@@ -8,6 +8,8 @@ const OTHER_SCRIPTS: Readonly<Record<string, string>> = {
   'kafka-run-class': '',
   'kafka-preferred-replica-election': PREFERRED_ELECTION_CLASS,
   'schema-registry-start': 'schema-registry',
+  'connect-distributed': 'connect-distributed',
+  'connect-standalone': 'connect-standalone',
   'connect-mirror-maker': 'mirror-maker',
   'flume-ng': FLUME_CLASS,
   ke: 'efak --',
@@ -30,6 +32,8 @@ const KE_HOME = withDefault('KE_HOME', '');
 const PREPARATIONS: Readonly<Record<string, readonly string[]>> = {
   'kafka-server-start': [LOG_DIR],
   'schema-registry-start': [LOG_DIR],
+  'connect-distributed': [LOG_DIR],
+  'connect-standalone': [LOG_DIR],
   'connect-mirror-maker': [LOG_DIR],
   'zookeeper-server-start': [LOG_DIR],
   // ZooKeeper's zkServer.cmd takes no action, and runs the server in the foreground.

@@ -18,7 +18,7 @@ const EXECUTABLE = 0o755;
 /** Kafka scripts that do not run a Java class. */
 const WITHOUT_CLASS = ['server-stop'];
 /** Commands whose scripts are not named `kafka-COMMAND`. */
-const OTHER_NAMES = ['flume-ng', 'mirror-maker'];
+const OTHER_NAMES = ['flume-ng', 'mirror-maker', 'connect-distributed', 'connect-standalone'];
 
 export default class Shims extends Command<readonly string[]> {
   static readonly table = shimsTable;

@@ -453,6 +453,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'A file of client properties with the TLS and SASL settings that the dashboard uses to connect to this node.',
   'kts.ui.port':
     'The port of the web dashboard that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
+  'kts.connect.port':
+    'The port of the Kafka Connect worker that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
   'kts.schema.registry.port':
     'The port of the schema registry that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
   'kts.remote.storage.url':

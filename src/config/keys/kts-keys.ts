@@ -27,6 +27,9 @@ export const UI_CLIENT_CONFIG = 'kts.ui.client.config';
 /** The port of the schema registry on localhost. Port -1 disables the registry, and port 0 picks a free port. */
 export const SCHEMA_REGISTRY_PORT = 'kts.schema.registry.port';
 
+/** The port of a Connect worker's REST API on localhost. Port -1 disables the worker, and port 0 picks a free port. */
+export const CONNECT_PORT = 'kts.connect.port';
+
 /**
  * Lets the node receive client metrics (KIP-714), for which Kafka needs a plugin. If disabled, the APIs are not
  * advertised, as in Kafka without a plugin.
@@ -103,6 +106,7 @@ const ROWS = [
   key(METRICS_HOST, 'STRING', '127.0.0.1', 'MEDIUM', { effect: true, internal: true }),
   key(UI_CLIENT_CONFIG, 'STRING', null, 'MEDIUM', { effect: true, internal: true }),
   key(UI_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
+  key(CONNECT_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
   key(SCHEMA_REGISTRY_PORT, 'INT', '-1', 'MEDIUM', { valid: between(-1, 65_535), effect: true, internal: true }),
   key(REMOTE_STORAGE_URL, 'STRING', null, 'MEDIUM', { valid: storeUrl, effect: true, internal: true }),
   key(REMOTE_READ_CACHE, 'LONG', '50331648', 'LOW', { valid: atLeast(8_388_608), effect: true, internal: true }),

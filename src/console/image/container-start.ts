@@ -19,7 +19,7 @@ export async function runForeignCommand(
   return runForeign(program, args, env);
 }
 
-/** In a container that was configured for a web console or a schema registry, the start command runs that service. */
+/** In a container that was configured for a web console, a schema registry or Connect, the start command runs that service. */
 export async function withContainerService(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -30,7 +30,9 @@ export async function withContainerService(
   const { replacedConsole } = await import('./dashboard-container.ts');
   if (replacedConsole(env, files) !== undefined) return ['ui'];
   const { isRegistryContainer } = await import('./registry-container.ts');
-  return isRegistryContainer(env) ? ['schema-registry'] : argv;
+  if (isRegistryContainer(env)) return ['schema-registry'];
+  const { isConnectContainer } = await import('./connect-container.ts');
+  return isConnectContainer(env) ? ['connect'] : argv;
 }
 
 /** Finds the node in this container. The lookup is slow, so it is skipped if the arguments name a server. */

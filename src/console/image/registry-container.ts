@@ -10,12 +10,19 @@ export function isRegistryContainer(env: NodeJS.ProcessEnv): boolean {
   );
 }
 
-/** Returns the address of the registry's first listener as it was configured, without validating it. */
 export function registryAddress(env: NodeJS.ProcessEnv): { readonly host: string; readonly port: number } {
   const properties = registryProperties(env);
-  const [, host = '', port] = /:\/\/\[?([^,]*?)\]?:(\d+)\/?\s*(?:,|$)/.exec(properties.get('listeners') ?? '') ?? [];
+  return listenerTarget(properties.get('listeners') ?? '', Number(properties.get('port') ?? 8081));
+}
+
+/** Returns the address of a service's first listener as it was configured, without validating it. */
+export function listenerTarget(
+  listeners: string,
+  defaultPort: number,
+): { readonly host: string; readonly port: number } {
+  const [, host = '', port] = /:\/\/\[?([^,]*?)\]?:(\d+)\/?\s*(?:,|$)/.exec(listeners) ?? [];
   return {
     host: ['', '0.0.0.0', '::'].includes(host) ? '127.0.0.1' : host,
-    port: Number(port ?? properties.get('port') ?? 8081),
+    port: Number(port ?? defaultPort),
   };
 }

@@ -9,6 +9,9 @@ const SERVERS = new Set([
   'zookeeper-server-start',
   'ui',
   'schema-registry',
+  'connect',
+  'connect-distributed',
+  'connect-standalone',
   'flume-ng',
   'mirror-maker',
 ]);

@@ -48,9 +48,7 @@ function respond(response: HttpOutgoing, body: unknown, status = 200): void {
 /** Keeps web pages from using a registry that their visitor can reach, directly or by DNS rebinding. */
 function checkBrowser(request: HttpRequest, { allowedOrigins, reliesOnLoopback, hostName }: AppOptions): void {
   const isExpectedHost = (name: string): boolean =>
-    !reliesOnLoopback ||
-    isLocalName(name) ||
-    name === hostName?.toLowerCase();
+    !reliesOnLoopback || isLocalName(name) || name === hostName?.toLowerCase();
   const verdict = checkOrigin(request, { isExpectedHost, allowedOrigins, foreignAccess: 'get' });
   if (verdict === 'allowed') return;
   const message =

@@ -263,6 +263,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
     ...['producer-perf-test', 'consumer-perf-test', 'share-consumer-perf-test', 'e2e-latency'],
   ],
   'runs a server': ['ui', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
+  'runs a worker; test/connect has its failures': ['connect', 'connect-distributed', 'connect-standalone'],
   'needs two clusters; test/mirror has their failures': ['mirror', 'mirror-maker'],
   'needs a directory of backups; test/mirror/backup has their failures': ['backup', 'restore'],
   'runs a test cluster of its own': ['chaos'],

@@ -1,0 +1,12 @@
+/** The options of Kafka's connect-distributed.sh. */
+import { flag, HELP, tool } from '../../console/options/table.ts';
+
+export const connectDistributedTable = tool({
+  name: 'connect-distributed',
+  hidden: true,
+  parser: 'joptsimple',
+  summary: "run a Kafka Connect worker from the file of Kafka's connect-distributed.sh",
+  word: { name: 'connect-distributed.properties', help: "the worker's configuration file" },
+  options: [flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }), HELP],
+  examples: [{ what: 'run a worker', line: 'kts connect-distributed connect-distributed.properties' }],
+});

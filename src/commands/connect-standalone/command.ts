@@ -1,0 +1,50 @@
+/** `connect-standalone.sh`: runs a worker that keeps its connectors in memory, and starts it with the given files. */
+import { isObject } from '../../base/is-object.ts';
+import { flatConfig, type NewConnector, newConnector, parseObject } from '../../connect/worker/connector-request.ts';
+import { RequestError } from '../../connect/worker/request-error.ts';
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { readPropertiesFile } from '../../console/files/properties-file.ts';
+import { readText } from '../../console/files/text-file.ts';
+import { CONNECT_STANDALONE_CLASS } from '../../console/java-classes.ts';
+import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { runWorker } from '../connect-run.ts';
+import { connectStandaloneTable } from './options.ts';
+
+export default class ConnectStandalone extends Command<void> {
+  static readonly table = connectStandaloneTable;
+  static readonly strictFailure = oneLineFailure('connect-standalone');
+
+  run(): Promise<void> {
+    const { context, options } = this;
+    const [file, ...connectorFiles] = options.words;
+    if (file === undefined)
+      throw usageError('missing properties file', "give the worker's file, then the connectors' files");
+    return runWorker(context, options, {
+      word: CONNECT_STANDALONE_CLASS,
+      outputName: 'connectStandalone.out',
+      mode: 'standalone',
+      read: async () => ({
+        properties: await readPropertiesFile(context, file),
+        connectors: await Promise.all(connectorFiles.map((path) => this.#readConnector(path))),
+      }),
+    });
+  }
+
+  /** As in Kafka, the content decides: properties, a flat JSON object, or the body of `POST /connectors`. */
+  async #readConnector(path: string): Promise<NewConnector> {
+    const text = (await readText(this.context, path)).trim();
+    try {
+      const object = text.startsWith('{')
+        ? parseObject(text)
+        : Object.fromEntries(await readPropertiesFile(this.context, path));
+      if (isObject(object['config'])) return newConnector(object);
+      const { name, ...config } = flatConfig(object);
+      return newConnector({ name, config });
+    } catch (error) {
+      throw error instanceof RequestError ? usageError(`${path}: ${error.message}`) : error;
+    }
+  }
+
+  render(): void {}
+}

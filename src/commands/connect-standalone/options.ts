@@ -1,0 +1,17 @@
+/** The options of Kafka's connect-standalone.sh. */
+import { flag, HELP, tool } from '../../console/options/table.ts';
+
+export const connectStandaloneTable = tool({
+  name: 'connect-standalone',
+  hidden: true,
+  parser: 'joptsimple',
+  summary: 'run connectors from files in one Kafka Connect worker, with offsets in a local file',
+  word: {
+    name: 'FILE…',
+    help: "the worker's connect-standalone.properties, then one .properties or .json file for each connector",
+  },
+  options: [flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }), HELP],
+  examples: [
+    { what: 'run one connector', line: 'kts connect-standalone connect-standalone.properties file-source.properties' },
+  ],
+});

@@ -1,0 +1,54 @@
+/** `kts connect`: runs a distributed Connect worker, which needs no configuration file. */
+import { resolve } from 'node:path';
+import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
+import { HTTPS_PREFIX, USERS_FILE } from '../../connect/rest/config.ts';
+import { withWorkerDefaults } from '../../connect/worker/config.ts';
+import { Command } from '../../console/command.ts';
+import { usageError } from '../../console/command-error.ts';
+import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
+import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { runWorker } from '../connect-run.ts';
+import { applyConnection, applyListener, usersFileOf } from '../service-options.ts';
+import { connectTable } from './options.ts';
+
+export default class Connect extends Command<void> {
+  static readonly table = connectTable;
+  static readonly strictFailure = oneLineFailure('connect');
+
+  run(): Promise<void> {
+    const read = async () => ({ properties: await this.#properties() });
+    return runWorker(this.context, this.options, {
+      word: 'connect',
+      outputName: 'connect.out',
+      mode: 'distributed',
+      read,
+    });
+  }
+
+  async #properties(): Promise<Map<string, string>> {
+    const { context, options } = this;
+    const [file, extra] = options.words;
+    if (extra !== undefined) {
+      throw usageError(`unexpected argument '${extra}'`, 'to start connectors from files, use kts connect-standalone');
+    }
+    const properties = file === undefined ? connectProperties(context.env) : await readPropertiesFile(context, file);
+    for (const [key, value] of parsePairs(options.values('override'))) properties.set(key, value);
+    if (properties.has('offset.storage.file.filename') && !properties.has('offset.storage.topic')) {
+      throw usageError('offset.storage.file.filename is for a standalone worker', 'use kts connect-standalone');
+    }
+    await applyConnection(context, options, properties, {
+      prefix: '',
+      isConfigured: properties.has('bootstrap.servers'),
+    });
+    const fallback = defaultConnectListener((key) => properties.get(key)?.trim(), context.env);
+    await applyListener(context, options, properties, { fallback, tlsPrefix: HTTPS_PREFIX });
+    const [group, pluginPath, usersFile] = [options.value('group'), options.value('plugin-path'), usersFileOf(options)];
+    if (group !== undefined) properties.set('group.id', group);
+    if (pluginPath !== undefined) properties.set('plugin.path', resolve(nodeProcesses.workingDirectory, pluginPath));
+    if (usersFile !== undefined) properties.set(USERS_FILE, usersFile);
+    return withWorkerDefaults(properties);
+  }
+
+  render(): void {}
+}

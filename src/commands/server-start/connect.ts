@@ -1,0 +1,66 @@
+/**
+ * Starts a Connect worker beside a node. An invalid configuration stops the start before the node runs. Any later
+ * failure, such as a port that is in use, is a notice and never a failure of the node.
+ */
+import { KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
+import type { BrokerConfig } from '../../config/broker-config.ts';
+import { CONNECT_PORT } from '../../config/keys/kts-keys.ts';
+import { connectProperties } from '../../config/sources/connect-environment.ts';
+import type { Environment } from '../../config/sources/environment.ts';
+import { startConnectThread } from '../../connect/worker/connect-thread.ts';
+import type { CommandContext } from '../../console/command.ts';
+import { causeWithHint } from '../../console/nodes/reporting-start.ts';
+import type { ServiceThread } from '../../runtime/threads/service-thread.ts';
+import { nodeConnectProperties } from '../../server/connect-target.ts';
+import type { RunningNode } from '../../server/node.ts';
+import { ignoringErrors } from './log-output.ts';
+
+/** KAFKA_OPTS is left out, because its JAAS file holds the node's own accounts. */
+function workerEnvironment(env: Environment): Environment {
+  return { ...env, KAFKA_OPTS: undefined };
+}
+
+/** Throws if the `CONNECT_*` variables hold a setting that the worker cannot apply. */
+export async function checkConnectVariables({ env, runtime }: CommandContext): Promise<void> {
+  const given = connectProperties(env);
+  if (given.size === 0) return;
+  const { withWorkerDefaults, workerConfig } = await import('../../connect/worker/config.ts');
+  // The node's address is not known yet, and no connection is made.
+  const properties = withWorkerDefaults(new Map([['bootstrap.servers', 'localhost:9092'], ...given]));
+  const context = { env: workerEnvironment(env), files: runtime.files };
+  await workerConfig(properties, 'distributed', context).catch((error: unknown) => {
+    if (!(error instanceof KtsError)) throw error;
+    const { message, hint, exitCode } = error;
+    throw new KtsError(`CONNECT_* variables: ${message}`, { exitCode, ...(hint ? { hint } : {}) });
+  });
+}
+
+/** Returns a function that stops the worker. */
+export function startNodeConnect(
+  { env, output, runtime }: CommandContext,
+  { listeners }: RunningNode,
+  config: BrokerConfig,
+): () => Promise<void> {
+  const notice = (text: string) => ignoringErrors(() => output.err(`kts: ${text}\n`));
+  let thread: ServiceThread | undefined;
+  let isStopping = false;
+  const start = async (): Promise<void> => {
+    const properties = nodeConnectProperties({ config, listeners }, connectProperties(env));
+    if (config[CONNECT_PORT] >= 0) properties.set('rest.port', String(config[CONNECT_PORT]));
+    thread = startConnectThread({ properties, env: workerEnvironment(env) }, runtime.timers, notice);
+    const url = await thread.url;
+    ignoringErrors(() => {
+      output.out(`connect: ${url}\n`);
+      output.flush();
+    });
+  };
+  start().catch((error: unknown) => {
+    const reason = error instanceof KtsError ? causeWithHint(error) : causeText(error);
+    if (!isStopping) notice(`${reason}; the node runs without Kafka Connect`);
+  });
+  return async () => {
+    isStopping = true;
+    await thread?.stop();
+  };
+}

@@ -1,0 +1,92 @@
+/** Keeps one assigned job in step with the config topic. The steps of a job never overlap, and never delay another job. */
+import { causeText } from '../../base/logger.ts';
+import type { TimerHandle } from '../../runtime/runtime.ts';
+import type { TaskHost } from '../tasks/task.ts';
+import { type Job, jobName } from './job.ts';
+import { pluginVersion } from './plugin-info.ts';
+import { statusRecords } from './state/status-state.ts';
+import type { StatusWriter } from './status-writer.ts';
+import type { Store } from './store.ts';
+
+const RETRY_MS = 1_000;
+/** A trace must fit into a record of the status topic. */
+const MAX_TRACE_LENGTH = 16_384;
+
+export interface JobContext {
+  readonly host: TaskHost;
+  readonly store: Store;
+  readonly statusWriter: StatusWriter;
+  readonly workerId: string;
+  readonly tracksTopics: boolean;
+  generation(): number;
+}
+
+export abstract class JobRunner {
+  readonly job: Job;
+  protected readonly context: JobContext;
+  protected isReleased = false;
+  protected version: string | null = null;
+  #steps = Promise.resolve();
+  #isQueued = false;
+  #needsRestart = false;
+  #retry: TimerHandle | undefined;
+  #state: string | undefined;
+
+  constructor(job: Job, context: JobContext) {
+    this.job = job;
+    this.context = context;
+  }
+
+  /** Brings the job to the state that the config topic asks for. It is called again after it has thrown. */
+  protected abstract reconcile(): Promise<void>;
+
+  /** Stops whatever runs, so that the next `reconcile` starts it again. */
+  protected abstract stop(): Promise<void>;
+
+  update(): void {
+    if (this.#isQueued) return;
+    this.#isQueued = true;
+    this.#steps = this.#steps.then(() => this.#step());
+  }
+
+  restart(): void {
+    this.#needsRestart = true;
+    this.update();
+  }
+
+  /** Stops the job for good. It does not wait for a step, which may be waiting for the brokers. */
+  async release(): Promise<void> {
+    this.isReleased = true;
+    this.#retry?.cancel();
+    await this.stop();
+  }
+
+  report(state: string, trace?: string): void {
+    const { host, statusWriter, workerId } = this.context;
+    if (state === this.#state && trace === undefined) return;
+    this.#state = state;
+    host.logger.info(`${jobName(this.job)} is ${state}`);
+    const shortTrace = trace?.slice(0, MAX_TRACE_LENGTH) ?? null;
+    const status = { state, trace: shortTrace, worker_id: workerId, generation: this.context.generation() };
+    statusWriter.write(statusRecords.job(this.job, { ...status, version: this.version }));
+  }
+
+  async #step(): Promise<void> {
+    const { host, store } = this.context;
+    this.#isQueued = false;
+    this.#retry?.cancel();
+    try {
+      if (this.#needsRestart && !this.isReleased) {
+        this.#needsRestart = false;
+        this.report('RESTARTING');
+        await this.stop();
+      }
+      this.version = await pluginVersion(host.plugins, store.configs.connectors.get(this.job.connector)?.config);
+      if (!this.isReleased) await this.reconcile();
+    } catch (error) {
+      if (this.isReleased) return;
+      host.logger.warn(`${jobName(this.job)} is waiting: ${causeText(error)}`);
+      this.#retry = host.runtime.timers.after(RETRY_MS, () => this.update(), { unref: true });
+    }
+  }
+}

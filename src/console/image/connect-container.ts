@@ -1,0 +1,15 @@
+/** Recognises a container that was configured for Confluent's Kafka Connect image, and so runs a worker and no node. */
+import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
+import { NODE_VARIABLE } from './dashboard-container.ts';
+import { listenerTarget } from './registry-container.ts';
+
+/** Every Connect container names its brokers, and a worker beside a node does not need to. */
+export function isConnectContainer(env: NodeJS.ProcessEnv): boolean {
+  if (!env['KTS_CONTAINER'] || Object.keys(env).some((name) => NODE_VARIABLE.test(name))) return false;
+  return Boolean(env['CONNECT_BOOTSTRAP_SERVERS']);
+}
+
+export function connectAddress(env: NodeJS.ProcessEnv): { readonly host: string; readonly port: number } {
+  const properties = connectProperties(env);
+  return listenerTarget(properties.get('listeners') || defaultConnectListener((key) => properties.get(key), env), 8083);
+}
