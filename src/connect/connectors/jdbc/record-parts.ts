@@ -1,0 +1,132 @@
+/** Finds the operation, the row and the primary key in a record, which is a Debezium envelope or a flat struct. */
+import { DataError } from '../../data/data-error.ts';
+import { fieldIndex } from '../../data/fields.ts';
+import type { SinkRecord } from '../../data/record.ts';
+import type { Field, Schema } from '../../data/schema.ts';
+import { Struct, type Value } from '../../data/value.ts';
+import { shownName } from './names.ts';
+import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
+import { structField } from './value-text.ts';
+
+/** Fields with their values, in the same order. */
+export interface Tuple {
+  readonly fields: readonly Field[];
+  readonly values: readonly Value[];
+}
+
+export interface RecordEvent {
+  readonly kind: 'write' | 'delete' | 'truncate';
+  /** Empty unless the event is a write. */
+  readonly row: Tuple;
+  /** The envelope's `source` block, or null for a flat record. */
+  readonly source: Value;
+}
+
+/** Marks the delete event that Debezium sends for the old key when an update changes the key. */
+export const NEW_KEY_HEADER = '__debezium.newkey';
+export const EMPTY_TUPLE: Tuple = { fields: [], values: [] };
+export const COORDINATE_FIELDS: readonly Field[] = [
+  { name: '__connect_topic', schema: { type: 'string', optional: false } },
+  { name: '__connect_partition', schema: { type: 'int32', optional: false } },
+  { name: '__connect_offset', schema: { type: 'int64', optional: false } },
+];
+const TOMBSTONE: RecordEvent = { kind: 'delete', row: EMPTY_TUPLE, source: null };
+const NEEDS_SCHEMA = 'use a converter with schemas, such as JsonConverter with schemas.enable=true';
+
+function tupleOf({ schema, values }: Struct): Tuple {
+  return { fields: schema.fields, values };
+}
+
+function isEnvelope({ schema }: Struct): boolean {
+  if (schema.name !== undefined) return schema.name.endsWith('.Envelope');
+  return fieldIndex(schema, 'op') >= 0 && fieldIndex(schema, 'after') >= 0;
+}
+
+function envelopeEvent(envelope: Struct): RecordEvent {
+  const [op, source] = [structField(envelope, 'op'), structField(envelope, 'source')];
+  if (op === 'd' || op === 't') return { kind: op === 'd' ? 'delete' : 'truncate', row: EMPTY_TUPLE, source };
+  const after = structField(envelope, 'after');
+  if (after instanceof Struct) return { kind: 'write', row: tupleOf(after), source };
+  throw new DataError("the change event has no row in 'after'; the sink needs the events of a relational source");
+}
+
+export function readEvent({ value, valueSchema }: SinkRecord, settings: SinkSettings): RecordEvent {
+  if (value === null) {
+    if (settings.deletes || settings.flavor === 'debezium') return TOMBSTONE;
+    throw new DataError('the record is a tombstone; set delete.enabled=true, or drop it with the Filter transform');
+  }
+  if (typeof value === 'string' && valueSchema !== null && settings.stringColumn !== null) {
+    const fields = [{ name: settings.stringColumn, schema: valueSchema }];
+    return { kind: 'write', row: { fields, values: [value] }, source: null };
+  }
+  if (!(value instanceof Struct)) throw new DataError(`the value is not a struct; ${NEEDS_SCHEMA}`);
+  if (settings.flavor === 'debezium') {
+    const name = value.schema.name ?? '';
+    if (name.includes('SchemaChangeValue') || name.endsWith('CloudEvents.Envelope')) {
+      throw new DataError(`records of type ${shownName(name)} are not supported; exclude the topic from the sink`);
+    }
+    if (isEnvelope(value)) return envelopeEvent(value);
+  }
+  return { kind: 'write', row: tupleOf(value), source: null };
+}
+
+function recordKey({ key, keySchema }: SinkRecord, { flavor, keyFields }: SinkSettings): Tuple {
+  if (key instanceof Struct) return tupleOf(key);
+  const names = KEY_NAMES[flavor];
+  if (key === null) throw new DataError(`the record has no key, which ${names.keyMode}=record_key requires`);
+  if (keySchema === null) throw new DataError(`the key has no schema; ${NEEDS_SCHEMA}`);
+  const [name] = keyFields;
+  if (name === undefined || keyFields.length > 1) {
+    throw new DataError(`the key is not a struct; name its one column in ${names.keyFields}`);
+  }
+  return { fields: [{ name, schema: keySchema }], values: [key] };
+}
+
+function headerKey(record: SinkRecord, { keyFields }: SinkSettings): Tuple {
+  const headers = record.headers.filter(({ key }) => keyFields.length === 0 || keyFields.includes(key));
+  const missing = (name: string): Schema => {
+    throw new DataError(`header ${shownName(name)} has no schema; leave it out of primary.key.fields`);
+  };
+  return {
+    fields: headers.map(({ key, schema }) => ({ name: key, schema: schema ?? missing(key) })),
+    values: headers.map(({ value }) => value),
+  };
+}
+
+/** Returns the part of the record from which the primary key's fields are chosen. */
+export function readKey(record: SinkRecord, row: Tuple, settings: SinkSettings): Tuple {
+  switch (settings.keyMode) {
+    case 'none':
+      return EMPTY_TUPLE;
+    case 'kafka':
+      return {
+        fields: COORDINATE_FIELDS.map(({ name, schema }, index) => ({
+          name: settings.keyFields[index] ?? name,
+          schema,
+        })),
+        values: [record.topic, record.origin.partition, BigInt(record.origin.offset)],
+      };
+    case 'record_key':
+      return recordKey(record, settings);
+    case 'record_value':
+      return row;
+    case 'record_header':
+      return headerKey(record, settings);
+  }
+}
+
+/**
+ * Returns the key that a row has after the update that this delete event is part of. Returns null if there is none, or
+ * if the header converter may have changed its values, which is the case for all but integers and strings.
+ */
+export function readNewKey(record: SinkRecord, keyFields: readonly Field[]): Value[] | null {
+  const header = record.headers.find(({ key }) => key === NEW_KEY_HEADER)?.value ?? null;
+  if (header === null) return null;
+  const values = keyFields.map(({ name, schema }): Value => {
+    const value: Value = header instanceof Map ? (header.get(name) ?? null) : structField(header, name);
+    if (schema.type === 'string') return typeof value === 'string' ? value : null;
+    const isInteger = typeof value === 'bigint' || Number.isSafeInteger(value);
+    return isInteger && schema.type.startsWith('int') && !schema.name?.startsWith('org.apache.') ? value : null;
+  });
+  return values.includes(null) ? null : values;
+}

@@ -1,0 +1,53 @@
+/** The statements that create a table and add columns to it. */
+import { DataError } from '../../data/data-error.ts';
+import { quoteLiteral, quoteName } from '../database/sql-text.ts';
+import { shownName, shownTable, type TableName } from './names.ts';
+import type { Column, RowLayout } from './row-layout.ts';
+import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
+import { createFormatter } from './value-text.ts';
+
+/** A table in the database. */
+export interface Table extends TableName {
+  readonly schema: string;
+  /** The type of each column, without its length and with a domain replaced by its base type. */
+  readonly types: ReadonlyMap<string, string>;
+}
+
+const NUMBER_TYPE = /^(?:smallint|integer|bigint|real|double precision|numeric(?:\([\d,]+\))?)$/;
+
+function defaultClause({ field, type }: Column, settings: SinkSettings): string {
+  const value = field.schema.defaultValue ?? null;
+  if (value === null || type.endsWith('serial')) return '';
+  const text = createFormatter(field.schema, type, settings)(value);
+  return ` DEFAULT ${NUMBER_TYPE.test(type) && /^-?\d+(?:\.\d+)?$/.test(text) ? text : quoteLiteral(text)}`;
+}
+
+function columnDefinition(column: Column, settings: SinkSettings): string {
+  const withDefault = defaultClause(column, settings);
+  // Confluent's sink leaves a column with a default nullable.
+  const isNullable = column.field.schema.optional || (settings.flavor === 'confluent' && withDefault !== '');
+  return `${quoteName(column.name)} ${column.type}${withDefault}${isNullable && !column.isKey ? '' : ' NOT NULL'}`;
+}
+
+export function createTableSql(schema: string, name: string, { declared }: RowLayout, settings: SinkSettings): string {
+  const parts = declared.map((column) => columnDefinition(column, settings));
+  const keys = declared.filter(({ isKey }) => isKey).map((column) => quoteName(column.name));
+  if (keys.length > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`);
+  return `CREATE TABLE ${quoteName(schema, name)} (${parts.join(', ')})`;
+}
+
+/** Returns null if the table has all columns. Throws a DataError if a missing column cannot be added. */
+export function alterTableSql(table: Table, { declared }: RowLayout, settings: SinkSettings): string | null {
+  const missing = declared.filter(({ name }) => !table.types.has(name));
+  for (const { name, field, isKey } of missing) {
+    const problem = `table ${shownTable(table)} has no column ${shownName(name)}`;
+    if (isKey) throw new DataError(`${problem}, which is part of the primary key; add it`);
+    if (!settings.addsColumns) throw new DataError(`${problem}; add it, or set ${KEY_NAMES[settings.flavor].evolve}`);
+    if (!field.schema.optional && (field.schema.defaultValue ?? null) === null) {
+      throw new DataError(`${problem}, and its field is required but has no default for the existing rows; add it`);
+    }
+  }
+  if (missing.length === 0) return null;
+  const additions = missing.map((column) => `ADD COLUMN ${columnDefinition(column, settings)}`);
+  return `ALTER TABLE ${quoteName(table.schema, table.name)} ${additions.join(', ')}`;
+}

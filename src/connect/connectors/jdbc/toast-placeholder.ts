@@ -1,0 +1,33 @@
+/** Recognizes the placeholder that Debezium sends for a large value that an update did not change, in each of its forms. */
+import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import type { Value } from '../../data/value.ts';
+
+/** Java's `UUID.nameUUIDFromBytes`. */
+function nameUuid(bytes: Buffer): string {
+  const hash = createHash('md5').update(bytes).digest();
+  hash.writeUInt8((hash.readUInt8(6) & 0x0f) | 0x30, 6);
+  hash.writeUInt8((hash.readUInt8(8) & 0x3f) | 0x80, 8);
+  return hash.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+/** `configured` is the value of `unavailable.value.placeholder`. */
+export function placeholderTest(configured: string): (value: Value) => boolean {
+  const bytes = configured.startsWith('hex:') ? Buffer.from(configured.slice(4), 'hex') : Buffer.from(configured);
+  const text = bytes.toString();
+  const uuid = nameUuid(bytes);
+  // An hstore as JSON, and bytes under each `binary.handling.mode`.
+  const texts = [text, JSON.stringify({ [text]: text }), bytes.toString('base64'), bytes.toString('hex')];
+  const isByte = (item: Value, index: number): boolean =>
+    (typeof item === 'number' || typeof item === 'bigint') && Number(item) === bytes.readInt8(index);
+  const isPlaceholder = (value: Value): boolean => {
+    if (typeof value === 'string') return texts.includes(value);
+    if (typeof value !== 'object') return false;
+    if (value instanceof Uint8Array) return bytes.equals(value);
+    if (value instanceof Map) return value.size === 1 && value.get(text) === text;
+    if (!Array.isArray(value)) return false;
+    if (value.length === 1 && (value[0] === uuid || isPlaceholder(value[0]))) return true;
+    return value.length === bytes.length && value.every(isByte);
+  };
+  return isPlaceholder;
+}

@@ -1,0 +1,169 @@
+/**
+ * Turns Connect's values into PostgreSQL's input text. No number passes through a float, and no time through the
+ * worker's time zone.
+ */
+import { Buffer } from 'node:buffer';
+import { DAY_MS, offsetText } from '../../../base/time-zone.ts';
+import { DataError } from '../../data/data-error.ts';
+import { decimalFromBytes, decimalPlainText } from '../../data/decimal.ts';
+import { fieldIndex } from '../../data/fields.ts';
+import { LogicalType, type Schema } from '../../data/schema.ts';
+import { Decimal, Struct, type Value } from '../../data/value.ts';
+import { numberParameter, UNLIMITED_BITS } from './column-types.ts';
+import type { SinkSettings } from './sink-settings.ts';
+import { clockText, dateText, isoText, timestampText } from './time-text.ts';
+
+/** Formats a value that is not null. Throws a DataError if PostgreSQL cannot hold it. */
+export type Formatter = (value: Value) => string;
+
+const MS_NS = 1_000_000n;
+/** The numbers that Debezium sends for infinite timestamps, whatever the unit. */
+const INFINITIES: ReadonlyMap<Value, string> = new Map([
+  [9_223_372_036_825_200_000n, 'infinity'],
+  [-9_223_372_036_832_400_000n, '-infinity'],
+]);
+const TEMPORAL_TYPE = /^(?:date|interval|time(?:stamp)?(?:tz)?)\b/;
+const NUMBER_TYPE = /^(?:smallint|integer|bigint|numeric|real|double precision)\b/;
+const MAX_BITS = 83_886_080;
+
+function mismatch(expected: string): never {
+  throw new DataError(`the value is not ${expected}`);
+}
+
+function integer(value: Value): bigint {
+  if (typeof value === 'bigint') return value;
+  return typeof value === 'number' && Number.isFinite(value) ? BigInt(Math.round(value)) : mismatch('a number');
+}
+
+function epochMs(value: Value): number {
+  return value instanceof Date && !Number.isNaN(value.getTime()) ? value.getTime() : mismatch('a valid date');
+}
+
+function bytes(value: Value): Buffer {
+  return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : mismatch('bytes');
+}
+
+/** Returns null if the value is no struct or lacks the field. */
+export function structField(value: Value, name: string): Value {
+  return value instanceof Struct ? (value.values[fieldIndex(value.schema, name)] ?? null) : null;
+}
+
+function scalarText(value: Value): string {
+  if (typeof value === 'string') {
+    if (!value.includes('\0') && value.isWellFormed()) return value;
+    throw new DataError('the text contains a NUL character or a lone surrogate, which PostgreSQL cannot store');
+  }
+  if (typeof value !== 'object') return Object.is(value, -0) ? '-0' : String(value);
+  if (value instanceof Decimal) return decimalPlainText(value);
+  return value instanceof Uint8Array ? `\\x${bytes(value).toString('hex')}` : mismatch('of a primitive type');
+}
+
+function quoted(text: string | null): string {
+  return text === null ? 'NULL' : `"${text.replace(/["\\]/g, '\\$&')}"`;
+}
+
+export function arrayLiteral(items: readonly (string | null)[]): string {
+  return `{${items.map(quoted).join(',')}}`;
+}
+
+function items(value: Value): readonly Value[] {
+  return Array.isArray(value) ? value : mismatch('an array');
+}
+
+function textEntries(value: Value): (readonly [string, string | null])[] {
+  if (!(value instanceof Map)) return mismatch('a map');
+  return [...value].map(([key, item]) => [scalarText(key), item === null ? null : scalarText(item)]);
+}
+
+function hstoreText(value: Value): string {
+  return textEntries(value)
+    .map(([key, item]) => `${quoted(key)}=>${quoted(item)}`)
+    .join(',');
+}
+
+/** Debezium sends an hstore as a JSON object of strings by default. */
+function jsonEntries(value: Value): Value {
+  try {
+    return new Map(Object.entries(JSON.parse(String(value)) as Record<string, Value>));
+  } catch {
+    return mismatch('a JSON object');
+  }
+}
+
+/** Debezium's bits are little-endian, and have no leading zeros. */
+function bitsFormatter(schema: Schema): Formatter {
+  const length = numberParameter(schema, 'length') ?? UNLIMITED_BITS;
+  return (value) => {
+    const digits = Array.from(bytes(value), (byte) => byte.toString(2).padStart(8, '0'));
+    const significant = digits.reverse().join('').replace(/^0+/, '');
+    return significant.padStart(length > MAX_BITS ? 0 : length, '0');
+  };
+}
+
+function timestampFormatter(unitNs: bigint): Formatter {
+  return (value) => INFINITIES.get(value) ?? timestampText(integer(value) * unitNs);
+}
+
+function clockFormatter(unitNs: bigint): Formatter {
+  return (value) => clockText(integer(value) * unitNs);
+}
+
+const DEBEZIUM_TIMES = new Map<string | undefined, Formatter>([
+  ['io.debezium.time.Date', (value) => dateText(Number(integer(value)))],
+  ['io.debezium.time.Time', clockFormatter(MS_NS)],
+  ['io.debezium.time.MicroTime', clockFormatter(1000n)],
+  ['io.debezium.time.NanoTime', clockFormatter(1n)],
+  ['io.debezium.time.MicroDuration', clockFormatter(1000n)],
+  ['io.debezium.time.Timestamp', timestampFormatter(MS_NS)],
+  ['io.debezium.time.MicroTimestamp', timestampFormatter(1000n)],
+  ['io.debezium.time.NanoTimestamp', timestampFormatter(1n)],
+  ...['ZonedTimestamp', 'IsoDate', 'IsoTimestamp'].map(
+    (name) => [`io.debezium.time.${name}`, (value: Value) => isoText(scalarText(value))] as const,
+  ),
+]);
+
+function logicalFormatter(schema: Schema, type: string, { timeZone, dateZone }: SinkSettings): Formatter | undefined {
+  switch (schema.name) {
+    case LogicalType.date:
+      return (value) => dateText(Math.floor((epochMs(value) + dateZone(epochMs(value))) / DAY_MS));
+    case LogicalType.time:
+      return (value) => {
+        const ms = epochMs(value) + timeZone(epochMs(value));
+        return clockText(BigInt(((ms % DAY_MS) + DAY_MS) % DAY_MS) * MS_NS);
+      };
+    case LogicalType.timestamp:
+      // A column without a time zone ignores the offset, and so gets the time on the zone's clocks.
+      return (value) => {
+        const offsetMs = timeZone(epochMs(value));
+        return timestampText(BigInt(epochMs(value) + offsetMs) * MS_NS, offsetText(offsetMs));
+      };
+    case 'io.debezium.data.VariableScaleDecimal':
+      return (value) =>
+        scalarText(decimalFromBytes(bytes(structField(value, 'value')), Number(integer(structField(value, 'scale')))));
+    case 'io.debezium.data.geometry.Point':
+      return (value) => `(${scalarText(structField(value, 'x'))},${scalarText(structField(value, 'y'))})`;
+    case 'io.debezium.data.Bits':
+      return type === 'bytea' ? undefined : bitsFormatter(schema);
+    case 'io.debezium.data.Json':
+      return type.endsWith('hstore') ? (value) => hstoreText(jsonEntries(value)) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** `type` is the type of the column that receives the values. */
+export function createFormatter(schema: Schema, type: string, settings: SinkSettings): Formatter {
+  // Confluent's sink stores Debezium's times as the numbers that they are, unless the column is made for times.
+  const wantsTime = settings.flavor === 'debezium' ? !NUMBER_TYPE.test(type) : TEMPORAL_TYPE.test(type);
+  const logical = (wantsTime ? DEBEZIUM_TIMES.get(schema.name) : undefined) ?? logicalFormatter(schema, type, settings);
+  if (logical !== undefined) return logical;
+  if (schema.type === 'map') {
+    return /^jsonb?$/.test(type) ? (value) => JSON.stringify(Object.fromEntries(textEntries(value))) : hstoreText;
+  }
+  if (schema.type === 'boolean' && /^"?bit\b/.test(type)) return (value) => (value ? '1' : '0');
+  if (schema.type !== 'array') return scalarText;
+  const format = createFormatter(schema.items, type.replace(/\[\]$/, ''), settings);
+  if (/\b(?:vector|halfvec)\b/.test(type)) return (value) => `[${items(value).map(format).join(',')}]`;
+  if (schema.items.type === 'array') return (value) => `{${items(value).map(format).join(',')}}`;
+  return (value) => arrayLiteral(items(value).map((item) => (item === null ? null : format(item))));
+}

@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest';
+import { columnType } from '../../../../src/connect/connectors/jdbc/column-types.ts';
+import { placeholderTest } from '../../../../src/connect/connectors/jdbc/toast-placeholder.ts';
+import { createFormatter } from '../../../../src/connect/connectors/jdbc/value-text.ts';
+import type { Schema } from '../../../../src/connect/data/schema.ts';
+import { decimalSchema, OPTIONAL } from '../../../../src/connect/data/schema-builders.ts';
+import { Decimal, type Value } from '../../../../src/connect/data/value.ts';
+import { logical, PLACEHOLDER, settingsOf } from './support/records.ts';
+
+const MICROS = logical('int64', 'time.MicroTimestamp');
+
+function propagated(type: string, length = ''): Schema {
+  const parameters = { '__debezium.source.column.type': type, '__debezium.source.column.length': length };
+  return { ...OPTIONAL.string, parameters };
+}
+
+it.each<[Schema, Value, string, string]>([
+  [MICROS, -1n, 'timestamp(6)', '1969-12-31 23:59:59.999999000'],
+  [MICROS, 9_223_372_036_825_200_000n, 'timestamp(6)', 'infinity'],
+  [logical('int32', 'time.Date'), -719_163, 'date', '0001-12-31 BC'],
+  [logical('int64', 'time.MicroTime'), 86_400_000_000n, 'time(6)', '24:00:00.000000000'],
+  [logical('int64', 'time.MicroDuration'), -90_000_000_001n, 'interval', '-25:00:00.000001000'],
+  [logical('string', 'time.ZonedTimestamp'), '-0001-02-03T04:05:06Z', 'timestamptz(6)', '0002-02-03T04:05:06Z BC'],
+  [logical('bytes', 'data.Bits', { length: '10' }), Uint8Array.of(1, 1), 'bit(10)', '0100000001'],
+  [decimalSchema(2), new Decimal(-5n, 2), 'numeric(38,2)', '-0.05'],
+  [decimalSchema(-2), new Decimal(5n, -2), 'numeric', '500'],
+  [OPTIONAL.float64, -0, 'double precision', '-0'],
+  [{ type: 'array', optional: true, items: OPTIONAL.string }, ['a"', null, 'NULL'], 'text[]', '{"a\\"",NULL,"NULL"}'],
+  [
+    { type: 'array', optional: true, items: OPTIONAL.float64, name: 'io.debezium.data.DoubleVector' },
+    [1, 2.5],
+    'vector',
+    '[1,2.5]',
+  ],
+  [propagated('VARCHAR', '7'), 'a', 'varchar(7)', 'a'],
+  [propagated('VARCHAR', '7); DROP TABLE t; --'), 'a', 'text', 'a'],
+  [propagated('INET); DROP TABLE t; --'), 'a', 'text', 'a'],
+])('chooses the column type and the text of case %#', (schema, value, type, text) => {
+  expect(columnType('debezium', schema, 'f')).toBe(type);
+  expect(createFormatter(schema, type, settingsOf('debezium'))(value)).toBe(text);
+});
+
+it("stores Debezium's times as numbers for Confluent's sink, unless the column is made for times", () => {
+  const settings = settingsOf('confluent');
+  expect(columnType('confluent', MICROS, 'f')).toBe('bigint');
+  expect(createFormatter(MICROS, 'bigint', settings)(1n)).toBe('1');
+  expect(createFormatter(MICROS, 'timestamp with time zone', settings)(1n)).toBe('1970-01-01 00:00:00.000001000');
+});
+
+it("writes Connect's times in db.timezone", () => {
+  const zone = { 'db.timezone': 'America/New_York' };
+  const text = (schema: Schema, config = zone): string =>
+    createFormatter(schema, '', settingsOf('confluent', config))(new Date(0));
+  expect(text(OPTIONAL.timestamp)).toBe('1969-12-31 19:00:00.000000000-05:00');
+  expect(text(OPTIONAL.time)).toBe('19:00:00.000000000');
+  expect(text(OPTIONAL.date)).toBe('1969-12-31');
+  const datesInUtc = { ...zone, 'date.timezone': 'UTC' };
+  expect(text(OPTIONAL.date, datesInUtc)).toBe('1970-01-01');
+});
+
+it.each(['a\0', '\ud800'])('rejects the text %j', (text) => {
+  expect(() => createFormatter(OPTIONAL.string, 'text', settingsOf('debezium'))(text)).toThrow('cannot store');
+});
+
+it('recognizes the TOAST placeholder in each of its forms', () => {
+  const bytes = Buffer.from(PLACEHOLDER);
+  const forms: Value[] = [
+    ...[PLACEHOLDER, bytes, [PLACEHOLDER], [bytes], [...bytes], Array.from(bytes, BigInt)],
+    ...[new Map([[PLACEHOLDER, PLACEHOLDER]]), `{"${PLACEHOLDER}":"${PLACEHOLDER}"}`, bytes.toString('base64')],
+    ['b68a35a7-17ad-35b3-af2a-ae46edb4545a'],
+  ];
+  const isPlaceholder = placeholderTest(PLACEHOLDER);
+  expect(forms.filter((form) => !isPlaceholder(form))).toEqual([]);
+  expect([`${PLACEHOLDER} `, [PLACEHOLDER, 'a'], [], '', 1].filter(isPlaceholder)).toEqual([]);
+  expect(placeholderTest('hex:00ff')(Uint8Array.of(0, 255))).toBe(true);
+});

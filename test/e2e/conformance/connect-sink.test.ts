@@ -1,0 +1,257 @@
+/** The JDBC sink on a real PostgreSQL. */
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Flavor } from '../../../src/connect/connectors/jdbc/sink-settings.ts';
+import type { Schema } from '../../../src/connect/data/schema.ts';
+import { decimalSchema, OPTIONAL, REQUIRED } from '../../../src/connect/data/schema-builders.ts';
+import { Decimal, type Value } from '../../../src/connect/data/value.ts';
+import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import {
+  COPY,
+  envelope,
+  keyChange,
+  logical,
+  PLACEHOLDER,
+  record,
+  row,
+  struct,
+  tombstone,
+} from '../../connect/connectors/jdbc/support/records.ts';
+import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
+import { startSink, type TestSink } from './support/jdbc-sink.ts';
+
+const WAIT = { timeout: 120_000, interval: 20 };
+const TOLERANT = { 'errors.tolerance': 'all' };
+let postgres: Postgres;
+let schemas = 0;
+
+const url = (): string => `jdbc:postgresql://127.0.0.1:${postgres.port}/postgres?currentSchema=s${schemas},public`;
+
+/** Runs SQL in the schema of the current test, and returns each row as one text. */
+async function sql(text: string): Promise<string[]> {
+  const rows = await postgres.query(`SET search_path = s${schemas}, public; ${text}`);
+  return rows.map((values) => values.map((value) => value ?? 'NULL').join('|'));
+}
+
+const items = (): Promise<string[]> => sql('SELECT * FROM items ORDER BY 1');
+
+function sink(config: Properties = {}, flavor: Flavor = 'debezium'): Promise<TestSink> {
+  return startSink(flavor, {
+    ...COPY[flavor],
+    'connection.url': `${url()}&user=postgres`,
+    'flush.retry.delay.ms': '10',
+    ...config,
+  });
+}
+
+/** Opens a transaction that has run `text`. */
+async function otherSession(text: string): Promise<(next: string) => Promise<unknown>> {
+  const connection = await postgres.connect();
+  onTestFinished(() => connection.close());
+  await connection.query(`SET search_path = s${schemas}; BEGIN; ${text}`);
+  return (next) => connection.query(next);
+}
+
+async function sinkIsBlocked(): Promise<void> {
+  const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE '%"s${schemas}"%'`;
+  await vi.waitFor(async () => expect(await sql(waiting)).toHaveLength(1), WAIT);
+}
+
+describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
+  beforeAll(async () => {
+    postgres = await Postgres.start({ timezone: 'Asia/Kathmandu', datestyle: 'German' });
+    await postgres.query('CREATE EXTENSION hstore');
+  });
+  afterAll(() => postgres.close());
+  beforeEach(async () => {
+    await postgres.query(`CREATE SCHEMA s${++schemas}`);
+  });
+
+  it.each(['debezium', 'confluent'] as const)('creates, fills and extends a table for %s', async (flavor) => {
+    const { put } = await sink({}, flavor);
+    await put(tombstone(9));
+    await put(row(1, { a: 'x' }), row(2, { a: 'y' }), tombstone(1), row(2, { a: 'z' }), row(3, { a: '' }));
+    const withDefault = { ...OPTIONAL.int32, defaultValue: 7 };
+    await put(row(3, { a: 'NULL ', n: [withDefault, null] }), row(1, { n: [withDefault, 1] }));
+    expect(await items()).toEqual(['1|NULL|1', '2|z|7', '3|NULL |NULL']);
+  });
+
+  it('inserts, updates and truncates', async () => {
+    const inserter = await sink({ 'insert.mode': 'insert', 'truncate.enabled': 'true' });
+    await inserter.put(row(1, { a: 'old' }), envelope('t', record(null, null)), envelope('c', row(1, { a: 'x' })));
+    await expect(inserter.put(row(1, { a: 'y' }))).rejects.toThrow('duplicate key');
+    const updater = await sink({ 'insert.mode': 'update' });
+    await updater.put(row(1, { a: 'y' }), row(2, { a: 'y' }), row(1, { a: 'z' }), row(1, { a: PLACEHOLDER }));
+    expect(await items()).toEqual(['1|z']);
+  });
+
+  it('writes values exactly, also into columns of other types', async () => {
+    const variable = struct(
+      { scale: [REQUIRED.int32, 20], value: [REQUIRED.bytes, Buffer.alloc(9, 0x7f)] },
+      'io.debezium.data.VariableScaleDecimal',
+    );
+    const point = struct({ x: [REQUIRED.float64, 0.1], y: [REQUIRED.float64, -2] }, 'io.debezium.data.geometry.Point');
+    const array = (of: Schema): Schema => ({ type: 'array', optional: true, items: of });
+    const map: Schema = { type: 'map', optional: true, keys: REQUIRED.string, values: OPTIONAL.string };
+    const zoned = logical('string', 'time.ZonedTimestamp');
+    const cases: [string, Schema, Value, string][] = [
+      ['bigint', OPTIONAL.int64, 2n ** 63n - 1n, '9223372036854775807'],
+      ['real', OPTIONAL.float32, Math.fround(0.1), '0.1'],
+      ['float8', OPTIONAL.float64, Number.NaN, 'NaN'],
+      ['numeric', variable.schema, variable, '23.51923699311548792703'],
+      ['money', decimalSchema(2), new Decimal(-1234n, 2), '-$12.34'],
+      ['point', point.schema, point, '(0.1,-2)'],
+      ['timestamptz', logical('int64', 'time.MicroTimestamp'), 1n, '1970-01-01 00:00:00.000001+00'],
+      ['timestamp', logical('int64', 'time.Timestamp'), -62_167_219_200_000n, '0001-01-01 00:00:00 BC'],
+      ['timestamp', OPTIONAL.timestamp, new Date(-62_167_219_199_999), '0001-01-01 00:00:00.001 BC'],
+      ['timestamp', zoned, '2020-01-01T10:00:00+02:00', '2020-01-01 08:00:00'],
+      ['timestamptz', zoned, '+12345-01-02T03:04:05.000006Z', '12345-01-02 03:04:05.000006+00'],
+      ['timestamptz', zoned, '0000-01-02T03:04:05Z', '0001-01-02 03:04:05+00 BC'],
+      ['date', logical('string', 'time.IsoDate'), '2020-01-02Z', '2020-01-02'],
+      ['time', logical('int64', 'time.MicroTime'), 86_400_000_000n, '24:00:00'],
+      ['interval', logical('int64', 'time.MicroDuration'), -360_000_000_001n, '-100:00:00.000001'],
+      ['bit(1)', OPTIONAL.boolean, true, '1'],
+      ['hstore', map, new Map([['a"\\', null]]), '"a\\"\\\\"=>NULL'],
+      ['hstore', logical('string', 'data.Json'), '{"a":"b"}', '"a"=>"b"'],
+      ['jsonb', map, new Map([['__proto__', 'b']]), '{"__proto__": "b"}'],
+      ['mood', OPTIONAL.string, 'ok', 'ok'],
+      ['bytea[]', array(OPTIONAL.bytes), [Uint8Array.of(0, 92), null], '{"\\\\x005c",NULL}'],
+      ['int[]', array(array(OPTIONAL.int32)), [[1], [2]], '{{1},{2}}'],
+    ];
+    await sql(
+      `CREATE TYPE mood AS ENUM ('ok'); CREATE TABLE items (id int PRIMARY KEY, ${cases.map(([type], at) => `c${at} ${type}`)})`,
+    );
+    await (await sink()).put(
+      row(1, Object.fromEntries(cases.map(([, schema, value], at) => [`c${at}`, [schema, value] as const]))),
+    );
+    expect((await items())[0]?.split('|')).toEqual(['1', ...cases.map(([, , , text]) => text)]);
+  });
+
+  it('treats names, defaults and values as data', async () => {
+    const text = `"'); drop table x; --\\ $1 {,}`;
+    await (await sink()).put(
+      row(1, { [text]: [{ ...OPTIONAL.string, defaultValue: text }, text] }, text),
+      row(1, {}, 'pg_class'),
+    );
+    const name = `"${text.replaceAll('"', '""')}"`;
+    expect(await sql(`INSERT INTO ${name} VALUES (2); SELECT t.${name} FROM ${name} t`)).toEqual([text, text]);
+    expect(await sql(`SELECT * FROM s${schemas}.pg_class`)).toEqual(['1']);
+  });
+
+  it('keeps a large value through updates, key changes and a replay', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, a text, doc jsonb NOT NULL)');
+    const { put, warnings } = await sink();
+    const change = [
+      row(1, { a: 'y', doc: PLACEHOLDER }),
+      keyChange(1, 2),
+      keyChange(1, 2),
+      row(2, { a: 'z', doc: PLACEHOLDER }),
+    ];
+    await put(row(1, { a: 'x', doc: '[1]' }));
+    for (const one of change) await put(one);
+    expect([await items(), warnings]).toEqual([['2|z|[1]'], []]);
+    await put(...change);
+    expect(await items()).toEqual(['2|z|[1]']);
+  });
+
+  it('warns when a new row has only the placeholder', async () => {
+    const { put, warnings } = await sink();
+    await put(row(1, { a: PLACEHOLDER }));
+    expect(await items()).toEqual([`1|${PLACEHOLDER}`]);
+    expect(warnings).toEqual([expect.stringContaining('REPLICA IDENTITY FULL')]);
+  });
+
+  it('reports each bad record and writes the others', async () => {
+    await sql(`CREATE DOMAIN short AS varchar(3);
+      CREATE TABLE items (id int PRIMARY KEY, a short UNIQUE DEFERRABLE INITIALLY DEFERRED, b varchar(2))`);
+    const { put, reports } = await sink({ ...TOLERANT, 'schema.evolution': 'none' });
+    const bad = [
+      row(2, { a: 'long' }),
+      row(3, { b: 'long' }),
+      row(4, { a: '\0' }),
+      row(5, { a: 'x' }),
+      row(6, { c: '' }),
+    ];
+    const records = [row(1, { a: 'x' }), ...bad, row(7, { a: 'y' })];
+    await put(...records.map((one, offset) => ({ ...one, origin: { ...one.origin, offset } })));
+    expect(await items()).toEqual(['1|x|NULL', '7|y|NULL']);
+    const reasons = [
+      'too long',
+      'too long',
+      "field 'a'.*NUL",
+      'duplicate key',
+      "no column 'c'.*schema.evolution=basic",
+    ];
+    expect(reports).toEqual(
+      reasons.map((reason, at) => expect.stringMatching(`offset ${at + 1} of items-0: .*${reason}`)),
+    );
+  });
+
+  it('writes nothing of a batch with a bad record unless errors are tolerated', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, a int)');
+    const { put } = await sink({ 'trim.sensitive.log': 'true' }, 'confluent');
+    await expect(put(row(1, { a: '1' }), row(2, { a: 'secret' }))).rejects.toThrow(
+      /items-0: PostgreSQL returned SQLSTATE 22P02$/,
+    );
+    await expect(put(row(1, { b: [REQUIRED.int32, 1] }))).rejects.toThrow('required but has no default');
+    expect(await items()).toEqual([]);
+  });
+
+  it('falls back to the order of the records if grouping violates a constraint', async () => {
+    await sql("CREATE TABLE items (id int PRIMARY KEY, a text UNIQUE); INSERT INTO items VALUES (1, 'x')");
+    await (await sink()).put(row(2, { a: 'y' }), tombstone(1), row(3, { a: 'x' }));
+    expect(await items()).toEqual(['2|y', '3|x']);
+  });
+
+  it('fails instead of reporting records if the table, the permission or the password is missing', async () => {
+    await sql(`CREATE ROLE guest LOGIN PASSWORD 'right'; GRANT USAGE ON SCHEMA s${schemas} TO guest`);
+    const guest = { ...TOLERANT, 'schema.evolution': 'none', 'connection.url': url(), 'connection.username': 'guest' };
+    await expect(sink({ ...guest, 'connection.password': 'wrong' })).rejects.toThrow('password authentication failed');
+    const { put, reports } = await sink({ ...guest, 'connection.password': 'right' });
+    await expect(put(row(1))).rejects.toThrow("table 'items' does not exist; create it, or set schema.evolution=basic");
+    await sql('CREATE TABLE items (id int PRIMARY KEY)');
+    await expect(put(row(1))).rejects.toThrow('permission denied');
+    expect(reports).toEqual([]);
+  });
+
+  it('lets several tasks create and extend one table', async () => {
+    const tasks = await Promise.all([sink(), sink(), sink()]);
+    await Promise.all(tasks.map(({ put }, id) => put(row(id))));
+    await Promise.all(tasks.map(({ put }, id) => put(row(id, { a: 'x' }))));
+    expect(await items()).toEqual(['0|x', '1|x', '2|x']);
+  });
+
+  it('retries a batch after a deadlock', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, a text)');
+    // A real deadlock could end either session, so a trigger raises the error on the first attempt.
+    await sql(`CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        IF nextval('attempt') = 1 THEN RAISE 'deadlock detected' USING ERRCODE = '40P01'; END IF; RETURN NEW; END $$;
+      CREATE SEQUENCE attempt; CREATE TRIGGER hold BEFORE INSERT ON items FOR EACH ROW EXECUTE FUNCTION hold()`);
+    const { put, warnings } = await sink();
+    await put(row(1, { a: 'x' }));
+    expect([await items(), warnings]).toEqual([['1|x'], [expect.stringContaining('deadlock detected; retrying')]]);
+  });
+
+  it('stops while it waits for a lock', async () => {
+    const { put, abort } = await sink();
+    await put(row(1));
+    await otherSession('LOCK items');
+    const failed = expect(put(row(2))).rejects.toThrow(RetriableError);
+    await sinkIsBlocked();
+    abort();
+    await failed;
+  });
+
+  it('continues after a crash of the server', async () => {
+    const [patient, impatient] = [
+      await sink({ 'flush.max.retries': '100000' }),
+      await sink({ 'flush.max.retries': '1' }),
+    ];
+    await patient.put(row(1));
+    await postgres.stop();
+    const written = patient.put(row(2));
+    await expect(impatient.put(row(3))).rejects.toThrow(RetriableError);
+    await postgres.restart();
+    await written;
+    expect(await items()).toEqual(['1', '2']);
+  });
+});

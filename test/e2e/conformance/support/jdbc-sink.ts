@@ -1,0 +1,42 @@
+/** Runs a task of the JDBC sink without a worker. */
+import { onTestFinished } from 'vitest';
+import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
+import { confluentJdbcSink, debeziumJdbcSink } from '../../../../src/connect/connectors/jdbc/jdbc-sink.ts';
+import type { Flavor } from '../../../../src/connect/connectors/jdbc/sink-settings.ts';
+import type { SinkRecord } from '../../../../src/connect/data/record.ts';
+import { parseConfig } from '../../../../src/connect/plugin/config.ts';
+import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
+import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
+
+export interface TestSink {
+  put(...records: readonly SinkRecord[]): Promise<void>;
+  abort(): void;
+  /** The messages of the reported records. Without `errors.tolerance=all`, a report fails the batch instead. */
+  readonly reports: string[];
+  readonly warnings: string[];
+}
+
+export async function startSink(flavor: Flavor, config: Properties): Promise<TestSink> {
+  const connector = flavor === 'debezium' ? debeziumJdbcSink : confluentJdbcSink;
+  const controller = new AbortController();
+  const [reports, warnings]: [string[], string[]] = [[], []];
+  const task = await connector.start(parseConfig(connector.config, config), {
+    runtime: nodeRuntime,
+    logger: { ...SILENT_LOGGER, warn: (message) => warnings.push(message) },
+    connector: 'sink',
+    task: 0,
+    signal: controller.signal,
+    partitionCount: async () => 1,
+    async report(_record, error) {
+      if (config['errors.tolerance'] !== 'all') throw error;
+      reports.push(error.message);
+    },
+  });
+  onTestFinished(() => task.stop());
+  return {
+    put: (...records) => task.put(records),
+    abort: () => controller.abort(),
+    reports,
+    warnings,
+  };
+}
