@@ -14,8 +14,15 @@ const MAX_FLOAT_DIGITS = 9;
 export function javaFloatText(value: number): string {
   if (value === 0) return javaDoubleText(value);
   for (let digits = 2; digits < MAX_FLOAT_DIGITS; digits++) {
-    const short = Number(value.toPrecision(digits));
+    const short = roundedHalfEven(value, digits);
     if (Math.fround(short) === value) return javaDoubleText(short);
   }
-  return javaDoubleText(Number(value.toPrecision(MAX_FLOAT_DIGITS)));
+  return javaDoubleText(roundedHalfEven(value, MAX_FLOAT_DIGITS));
+}
+
+/** `toPrecision` rounds a tie away from zero, and Java rounds it to the even digit. */
+function roundedHalfEven(value: number, digits: number): number {
+  const longer = value.toExponential(digits);
+  const isTieAfterEvenDigit = /[02468]5e/.test(longer) && Number(longer) === value;
+  return Number(isTieAfterEvenDigit ? longer.replace('5e', 'e') : value.toPrecision(digits));
 }

@@ -82,6 +82,11 @@ export function inMapOrder<V>(entries: ReadonlyMap<string, V>): Map<string, V> {
   return new Map(inSetOrder([...entries], ([key]) => key));
 }
 
+/** Returns the order of a HashMap with string keys that was created with an initial capacity. */
+export function inSizedMapOrder<V>(entries: ReadonlyMap<string, V>, capacity: number): Map<string, V> {
+  return new Map(inBuckets([...entries], ([key]) => javaHashCode(key), powerOfTwo(capacity)));
+}
+
 /** Returns the order of a default-sized HashSet of integers. */
 export function numbersInSetOrder(numbers: readonly number[]): number[] {
   return inBuckets(numbers, (number) => number);

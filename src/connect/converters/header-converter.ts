@@ -16,7 +16,11 @@ const WHOLE_DECIMAL = decimalSchema(0);
 const TEMPORALS = [
   { shape: /^\d{4}-\d\d-\d\d$/, schema: REQUIRED.date, parse: dateParser(ISO_PATTERNS.date) },
   { shape: /^\d\d:\d\d:\d\d\.\d{3}Z$/, schema: REQUIRED.time, parse: dateParser(ISO_PATTERNS.time) },
-  { shape: /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/, schema: REQUIRED.timestamp, parse: dateParser(ISO_PATTERNS.timestamp) },
+  {
+    shape: /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/,
+    schema: REQUIRED.timestamp,
+    parse: dateParser(ISO_PATTERNS.timestamp),
+  },
 ];
 
 function integerOf(value: bigint): TypedValue {
@@ -36,9 +40,7 @@ function candidate(text: string): TypedValue | undefined {
   return temporal && { schema: temporal.schema, value: new Date(temporal.parse(text)) };
 }
 
-function infer(bytes: Uint8Array): TypedValue {
-  if (!isUtf8(bytes)) return { schema: REQUIRED.bytes, value: bytes };
-  const text = utf8Text(bytes);
+export function inferHeaderValue(text: string): TypedValue {
   const typed = candidate(text);
   const isLossless = typed !== undefined && literalText(typed.schema, typed.value) === text;
   return isLossless ? typed : { schema: REQUIRED.string, value: text };
@@ -50,6 +52,9 @@ export const simpleHeaderConverter: ConverterPlugin = {
   config: [],
   create: () => ({
     encode: (_topic, { schema, value }) => (value === null ? null : utf8Bytes(literalText(schema, value))),
-    decode: (_topic, bytes) => (bytes === null ? { schema: null, value: null } : infer(bytes)),
+    decode(_topic, bytes) {
+      if (bytes === null) return { schema: null, value: null };
+      return isUtf8(bytes) ? inferHeaderValue(utf8Text(bytes)) : { schema: REQUIRED.bytes, value: bytes };
+    },
   }),
 };

@@ -38,7 +38,10 @@ const CHARSETS: readonly Charset[] = [
   {
     names: /^(?:us-)?ascii$/i,
     encode: (text) => Buffer.from(text.replace(/\P{ASCII}/gu, '?'), 'latin1'),
-    decode: (bytes) => bufferOf(bytes).toString('latin1').replace(/\P{ASCII}/gu, '\ufffd'),
+    decode: (bytes) =>
+      bufferOf(bytes)
+        .toString('latin1')
+        .replace(/\P{ASCII}/gu, '\ufffd'),
   },
 ];
 
@@ -66,7 +69,12 @@ export const stringConverter: ConverterPlugin = {
 };
 
 function plugin(name: string, converter: Converter): ConverterPlugin {
-  return { type: 'converter', className: `org.apache.kafka.connect.converters.${name}`, config: [], create: () => converter };
+  return {
+    type: 'converter',
+    className: `org.apache.kafka.connect.converters.${name}`,
+    config: [],
+    create: () => converter,
+  };
 }
 
 function wrongType(name: string, type: PrimitiveType, { schema, value }: TypedValue): DataError {

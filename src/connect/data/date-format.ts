@@ -16,7 +16,8 @@ interface Instant extends CalendarDate {
 
 type FieldFormat = (instant: Instant, width: number) => string | number;
 
-const nameText = (name: string | undefined, width: number): string => (name as string).slice(0, width < 4 ? 3 : undefined);
+const nameText = (name: string | undefined, width: number): string =>
+  (name as string).slice(0, width < 4 ? 3 : undefined);
 const hour = ({ msOfDay }: Instant): number => Math.floor(msOfDay / 3_600_000);
 const dayOfYear = (days: number): number => days - epochDay({ year: calendarDate(days).year, month: 1, day: 1 }) + 1;
 /** A week ends on Saturday, and belongs to the year of that day. */
@@ -62,7 +63,9 @@ export function patternParts(pattern: string): PatternPart[] {
     if (token === "'") throw new KtsError(`the date pattern ${pattern} has an unclosed quote`);
     if (letter === undefined) return (quoted ?? token).replaceAll("''", "'");
     if (FIELDS[letter] === undefined || (letter === 'X' && token.length > 3)) {
-      throw new KtsError(`the date pattern ${pattern} has the unknown field ${token}; put literal text in single quotes`);
+      throw new KtsError(
+        `the date pattern ${pattern} has the unknown field ${token}; put literal text in single quotes`,
+      );
     }
     return { letter, width: token.length };
   });

@@ -75,8 +75,10 @@ function stepOf(part: PatternPart, next: PatternPart | undefined): Step | undefi
 /** Returns a function from text to epoch milliseconds. Throws for a pattern that kts cannot parse exactly as Java does. */
 export function dateParser(pattern: string): (text: string) => number {
   const parts = patternParts(pattern);
-  const has = (letters: string): boolean => parts.some((part) => typeof part === 'object' && letters.includes(part.letter));
-  const unsupported = (field: string): KtsError => new KtsError(`kts cannot parse dates with ${field} in the pattern ${pattern}`);
+  const has = (letters: string): boolean =>
+    parts.some((part) => typeof part === 'object' && letters.includes(part.letter));
+  const unsupported = (field: string): KtsError =>
+    new KtsError(`kts cannot parse dates with ${field} in the pattern ${pattern}`);
   if (has('E') && !has('d')) throw unsupported('E but without d');
   if (has('a') && has('Hk')) throw unsupported('both a and a 24-hour field');
   const steps = parts.map((part, index) => {
@@ -85,7 +87,18 @@ export function dateParser(pattern: string): (text: string) => number {
     throw unsupported(part.letter.repeat(part.width));
   });
   return (text) => {
-    const time = { year: 1970, month: 1, day: 1, hour: 0, halfDay: 1, minute: 0, second: 0, ms: 0, offsetMinutes: 0, weekday: 0 };
+    const time = {
+      year: 1970,
+      month: 1,
+      day: 1,
+      hour: 0,
+      halfDay: 1,
+      minute: 0,
+      second: 0,
+      ms: 0,
+      offsetMinutes: 0,
+      weekday: 0,
+    };
     let at = 0;
     for (const { regex, slot, read } of steps) {
       regex.lastIndex = at;

@@ -1,6 +1,13 @@
 /** Ready-made schemas, and functions that build others. Build a schema once: converters cache by its identity. */
 import { DataError } from './data-error.ts';
-import { type Field, LogicalType, type PrimitiveSchema, type PrimitiveType, type Schema, type StructSchema } from './schema.ts';
+import {
+  type Field,
+  LogicalType,
+  type PrimitiveSchema,
+  type PrimitiveType,
+  type Schema,
+  type StructSchema,
+} from './schema.ts';
 
 type Primitives = Readonly<Record<PrimitiveType | 'date' | 'time' | 'timestamp', PrimitiveSchema>>;
 

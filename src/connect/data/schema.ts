@@ -1,7 +1,16 @@
 /** Connect's schemas. A schema is immutable, so converters and transforms may cache by its identity. */
 import type { Value } from './value.ts';
 
-export type PrimitiveType = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64' | 'boolean' | 'string' | 'bytes';
+export type PrimitiveType =
+  | 'int8'
+  | 'int16'
+  | 'int32'
+  | 'int64'
+  | 'float32'
+  | 'float64'
+  | 'boolean'
+  | 'string'
+  | 'bytes';
 
 interface SchemaBase {
   readonly optional: boolean;

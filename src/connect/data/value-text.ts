@@ -21,7 +21,9 @@ const isoTime = dateFormatter(ISO_PATTERNS.time);
 const isoTimestamp = dateFormatter(ISO_PATTERNS.timestamp);
 
 export function base64Text(bytes: Uint8Array): string {
-  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString('base64');
+  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString(
+    'base64',
+  );
 }
 
 export const itemSchema = (schema: Schema | null): Schema | null => (schema?.type === 'array' ? schema.items : null);

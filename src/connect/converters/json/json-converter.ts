@@ -29,7 +29,10 @@ const SCHEMA_LABEL = '{"schema":';
 const PAYLOAD_LABEL = ',"payload":';
 const PAYLOAD_LABEL_BYTES = Buffer.from(PAYLOAD_LABEL);
 const CLOSING_BRACE = 0x7d;
-const SCHEMALESS_ENCODING: Encoding = { prefix: Buffer.from(`${SCHEMA_LABEL}null${PAYLOAD_LABEL}`), print: schemalessJson };
+const SCHEMALESS_ENCODING: Encoding = {
+  prefix: Buffer.from(`${SCHEMA_LABEL}null${PAYLOAD_LABEL}`),
+  print: schemalessJson,
+};
 const SCHEMALESS_DECODING: Decoding = { schema: null, read: readSchemaless };
 /** Bounds the schema cache by the size of the schemas' text, beside `schemas.cache.size`. */
 const MAX_CACHED_CHARACTERS = 4 * 1024 * 1024;
@@ -129,7 +132,8 @@ class JsonConverter implements Converter {
     const schema = readSchema(parseJson(text), replacesNullWithDefault);
     const decoding = { schema, read: compileReader(schema, replacesNullWithDefault) };
     for (const oldest of this.#decodings.keys()) {
-      if (this.#decodings.size < this.#cacheSize && this.#cachedCharacters + text.length <= MAX_CACHED_CHARACTERS) break;
+      if (this.#decodings.size < this.#cacheSize && this.#cachedCharacters + text.length <= MAX_CACHED_CHARACTERS)
+        break;
       this.#decodings.delete(oldest);
       this.#cachedCharacters -= oldest.length;
     }

@@ -21,7 +21,9 @@ export function schemaJson(schema: Schema, settings: PrintSettings, fieldName?: 
   else if (schema.type === 'map') {
     members.push(`"keys":${schemaJson(schema.keys, settings)}`, `"values":${schemaJson(schema.values, settings)}`);
   } else if (schema.type === 'struct') {
-    members.push(`"fields":[${schema.fields.map((field) => schemaJson(field.schema, settings, field.name)).join(',')}]`);
+    members.push(
+      `"fields":[${schema.fields.map((field) => schemaJson(field.schema, settings, field.name)).join(',')}]`,
+    );
   }
   members.push(`"optional":${schema.optional === true}`);
   if (schema.name !== undefined) members.push(`"name":${jsonString(schema.name)}`);
@@ -47,11 +49,9 @@ export function readSchema(json: Json | undefined, replacesNullWithDefault: bool
     parameters: readParameters(json.get('parameters')),
   };
   const defaultJson = json.get('default');
-  // A struct's default refers to the schema that holds it, so the schema is completed in place.
-  if (defaultJson !== undefined) {
-    Object.assign(schema, { defaultValue: compileReader(schema, replacesNullWithDefault)(defaultJson) });
-  }
-  return schema;
+  if (defaultJson === undefined) return schema;
+  if (schema.type === 'struct' && defaultJson !== null) throw new DataError("a struct's schema cannot have a default");
+  return { ...schema, defaultValue: compileReader(schema, replacesNullWithDefault)(defaultJson) };
 }
 
 function textOf(json: Json | undefined): string | undefined {
@@ -62,7 +62,8 @@ function readShape(json: JsonObject, replacesNullWithDefault: boolean): Schema {
   const type = json.get('type');
   const inner = (member: Json | undefined): Schema => readSchema(member, replacesNullWithDefault);
   if (type === 'array') return { type, optional: false, items: inner(json.get('items')) };
-  if (type === 'map') return { type, optional: false, keys: inner(json.get('keys')), values: inner(json.get('values')) };
+  if (type === 'map')
+    return { type, optional: false, keys: inner(json.get('keys')), values: inner(json.get('values')) };
   if (type === 'struct') {
     const fields = json.get('fields');
     if (!Array.isArray(fields)) throw new DataError("a struct's schema needs an array in 'fields'");
@@ -81,6 +82,7 @@ function readShape(json: JsonObject, replacesNullWithDefault: boolean): Schema {
 
 function readParameters(json: Json | undefined): Record<string, string> | undefined {
   if (!(json instanceof Map) || json.size === 0) return undefined;
-  if (json.values().some((value) => typeof value !== 'string')) throw new DataError('schema parameters must be strings');
+  if (json.values().some((value) => typeof value !== 'string'))
+    throw new DataError('schema parameters must be strings');
   return Object.fromEntries(json) as Record<string, string>;
 }

@@ -18,7 +18,6 @@ export interface PrintSettings {
 
 export type Printer = (value: Value) => string;
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON escapes the control characters
 const NEEDS_ESCAPE = /["\\\x00-\x1f\ud800-\udfff]/;
 const ESCAPED = new RegExp(NEEDS_ESCAPE.source, 'g');
 

@@ -33,7 +33,8 @@ export function parseJson(text: string): Json {
 }
 
 export function unexpectedJson(expected: string, json: Json): DataError {
-  const found = json instanceof JsonNumber ? 'number' : Array.isArray(json) ? 'array' : json === null ? 'null' : typeof json;
+  const found =
+    json instanceof JsonNumber ? 'number' : Array.isArray(json) ? 'array' : json === null ? 'null' : typeof json;
   return new DataError(`expected ${expected}, found a JSON ${found}`);
 }
 
@@ -150,7 +151,10 @@ function mapReader(schema: MapSchema, replacesNullWithDefault: boolean): Reader 
 }
 
 function structReader(schema: StructSchema, replacesNullWithDefault: boolean): Reader {
-  const fields = schema.fields.map(({ name, schema }) => ({ name, read: compileReader(schema, replacesNullWithDefault) }));
+  const fields = schema.fields.map(({ name, schema }) => ({
+    name,
+    read: compileReader(schema, replacesNullWithDefault),
+  }));
   return (json) => {
     if (!(json instanceof Map)) throw unexpectedJson('an object', json);
     const values: Value[] = [];
