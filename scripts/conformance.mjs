@@ -45,7 +45,7 @@ if (mayRun('connect')) {
   if (!installPostgres()) leftOut.push('PostgreSQL: not on this machine and apt could not install it');
   if (jars !== null) {
     fetchConnect();
-    fetchConnectPlugin('debezium');
+    for (const plugin of ['debezium', 'jdbc']) fetchConnectPlugin(plugin);
   }
 }
 if (mayRun('clients')) {

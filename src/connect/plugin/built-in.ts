@@ -1,6 +1,7 @@
 /** The plugins that kts includes, under their Java class names. A plugin's code is loaded when a config names it. */
 import { FILE_ENTRIES } from '../connectors/file/file-entries.ts';
 import { JDBC_ENTRIES } from '../connectors/jdbc/jdbc-entries.ts';
+import { POSTGRES_ENTRIES } from '../connectors/postgres/postgres-entries.ts';
 import { CONVERTER_ENTRIES } from '../converters/converter-entries.ts';
 import { TRANSFORM_ENTRIES } from '../transforms/transform-entries.ts';
 import type { PluginEntry } from './plugin-entry.ts';
@@ -8,6 +9,7 @@ import type { PluginEntry } from './plugin-entry.ts';
 export const BUILT_IN_PLUGINS: readonly PluginEntry[] = [
   ...FILE_ENTRIES,
   ...JDBC_ENTRIES,
+  ...POSTGRES_ENTRIES,
   ...CONVERTER_ENTRIES,
   ...TRANSFORM_ENTRIES,
 ];

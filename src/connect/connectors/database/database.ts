@@ -111,7 +111,7 @@ export class Database {
       }
     };
     if (options.sslMode !== 'prefer' && options.sslMode !== 'allow') return open(tls);
-    const [first, second] = options.sslMode === 'prefer' ? [tls, false as const] : [false as const, tls];
+    const [first, second] = options.sslMode === 'prefer' ? ([tls, false] as const) : ([false, tls] as const);
     return open(first).catch((error: unknown) => {
       // 28000 means that pg_hba.conf has no line for this kind of connection.
       const isRejected = error instanceof SqlError ? error.code === '28000' : !(error instanceof RetriableError);

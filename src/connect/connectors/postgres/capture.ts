@@ -1,0 +1,163 @@
+/**
+ * The course of one task: it decides from the stored offset and the slot whether to take a snapshot, and then streams.
+ * It never continues across a gap unless the config asks for that.
+ */
+import type { SourcePosition } from '../../data/record.ts';
+import type { SourceBatch } from '../../plugin/plugin.ts';
+import type { Database } from '../database/database.ts';
+import { Catalog } from './catalog.ts';
+import { ChangeReader } from './events/change-reader.ts';
+import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
+import { preparePublication } from './replication/publication.ts';
+import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
+import { createSlot, findGap, readServerSettings, readSlot, type Slot } from './replication/slot.ts';
+import type { Session } from './session.ts';
+import { type OpenSnapshot, openSnapshot, readSnapshot } from './snapshot.ts';
+
+/** Limits how often a position without a record is written to Kafka. */
+const IDLE_OFFSET_INTERVAL_MS = 1000;
+const AFTER_GAP = 'stop the connector and reset its offsets to take a new snapshot, or set snapshot.mode=when_needed';
+
+interface Server extends ServerSettings {
+  /** The connection for the catalog and the slot's state. */
+  readonly database: Database;
+}
+
+export class Capture {
+  readonly #session: Session;
+  #stream: ReplicationStream | null = null;
+  #confirmedLsn = 0n;
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  /** Prepares the publication and the slot, and returns the task's batches. They end only with `initial_only`. */
+  async start(stored: SourcePosition | null): Promise<AsyncGenerator<SourceBatch>> {
+    const session = this.#session;
+    const mode = session.settings.snapshotMode;
+    const point = stored && resumePoint(stored);
+    if (mode === 'initial_only') {
+      return this.#run(
+        null,
+        point === null || point.isInSnapshot ? await openSnapshot(session, null) : null,
+        null,
+        null,
+      );
+    }
+    if (mode === 'no_data' && point?.isInSnapshot) {
+      throw new Error(
+        "the previous snapshot was interrupted; set snapshot.mode=initial, or reset the connector's offsets",
+      );
+    }
+    const database = await session.connect();
+    const server = { ...(await readServerSettings(database)), database };
+    let slot = await readSlot(database, session);
+    const gap = point && (await findGap(database, session, slot, point.lsn));
+    if (gap && mode !== 'when_needed' && mode !== 'always') throw new Error(`${gap}; ${AFTER_GAP}`);
+    if (gap)
+      session.warnOnce(`${gap}; taking a new snapshot, which cannot remove the rows that were deleted meanwhile`);
+    const continues = point !== null && !gap;
+    const needsSnapshot = mode !== 'no_data' && (!continues || point.isInSnapshot || mode === 'always');
+    const isNewPublication = await preparePublication(database, session, !continues);
+    // pgoutput cannot decode the changes from before its publication existed.
+    if (slot !== null && !continues && (slot.isInvalid || isNewPublication)) {
+      await this.#discardBacklog(database, slot, needsSnapshot);
+      slot = await readSlot(database, session);
+    }
+    if (slot !== null && !needsSnapshot) {
+      const start = point !== null && point.lsn >= slot.confirmedLsn ? stored : this.#at(slot.confirmedLsn);
+      return this.#run(server, null, null, start);
+    }
+    const exported = await createSlot(session, server, slot !== null);
+    const snapshot = needsSnapshot ? await openSnapshot(session, exported) : null;
+    await exported.connection.close();
+    return this.#run(server, snapshot, slot && this.#at(slot.confirmedLsn), this.#at(exported.lsn));
+  }
+
+  confirm(lsn: bigint): void {
+    if (lsn > this.#confirmedLsn) this.#confirmedLsn = lsn;
+    this.#stream?.confirm(lsn);
+  }
+
+  async close(): Promise<void> {
+    await this.#stream?.close();
+    await this.#session.close();
+  }
+
+  #at(lsn: bigint): SourcePosition {
+    return commitOffset(lsn, this.#session.nowUs());
+  }
+
+  async #discardBacklog(database: Database, slot: Slot, needsSnapshot: boolean): Promise<void> {
+    const name = this.#session.settings.slot;
+    const reason = slot.isInvalid ? 'has been invalidated' : 'is older than the publication';
+    this.#session.warnOnce(
+      `replication slot '${name}' ${reason}; starting with ${needsSnapshot ? 'a snapshot' : 'new changes'}`,
+    );
+    const action = slot.isInvalid
+      ? 'pg_drop_replication_slot($1)'
+      : 'pg_replication_slot_advance($1, pg_current_wal_lsn())';
+    await database.query(`SELECT ${action}`, [name]);
+  }
+
+  async *#run(
+    server: Server | null,
+    snapshot: OpenSnapshot | null,
+    backlog: SourcePosition | null,
+    start: SourcePosition | null,
+  ): AsyncGenerator<SourceBatch> {
+    if (server !== null && snapshot !== null && backlog !== null) {
+      // An earlier snapshot may have written rows that are gone by now. Only the slot knows about their deletion.
+      const sourceOffset = snapshotOffset(snapshot.lsn, snapshot.origin.timeUs);
+      for await (const { records } of this.#changes(server, backlog, snapshot.lsn)) {
+        yield { records: records.map((record) => ({ ...record, sourceOffset })) };
+      }
+    }
+    if (snapshot !== null) yield* readSnapshot(this.#session, snapshot);
+    if (server !== null && start !== null) yield* this.#changes(server, start, null);
+  }
+
+  async #open(server: Server, offset: SourcePosition): Promise<ReplicationStream> {
+    const session = this.#session;
+    const { lsn } = resumePoint(offset);
+    const gap = await findGap(server.database, session, await readSlot(server.database, session), lsn);
+    if (gap !== null) throw new Error(`${gap}; ${AFTER_GAP}`);
+    // The connection outlives the task's signal, so that the last offsets can still be confirmed.
+    const connection = await session.connect({ isReplication: true, survivesAbort: true });
+    this.#stream = new ReplicationStream(connection, lsn, session.settings, server, session.context.runtime);
+    this.#stream.confirm(this.#confirmedLsn);
+    return this.#stream;
+  }
+
+  /** Streams from an offset, until `endLsn` if there is one. */
+  async *#changes(server: Server, start: SourcePosition, endLsn: bigint | null): AsyncGenerator<SourceBatch> {
+    const { settings, events, context } = this.#session;
+    const catalog = new Catalog(server.database);
+    const heartbeatIntervalMs = endLsn === null ? settings.heartbeatIntervalMs : 0;
+    let reader = new ChangeReader(this.#session, catalog, start, endLsn);
+    let stream = await this.#open(server, start);
+    let reported: SourcePosition | null = null;
+    let [nextOffsetMs, nextHeartbeatMs] = [0, 0];
+    while (!reader.hasEnded) {
+      const nowMs = context.runtime.clock.monotonicMs();
+      const messages = reported === null ? [] : await stream.read();
+      if (messages === null) {
+        stream = await this.#open(server, reader.offset);
+        reader = new ChangeReader(this.#session, catalog, reader.offset, endLsn);
+        continue;
+      }
+      const records = await reader.read(messages);
+      if (heartbeatIntervalMs > 0 && nowMs >= nextHeartbeatMs) {
+        nextHeartbeatMs = nowMs + heartbeatIntervalMs;
+        if (settings.heartbeatQuery) await server.database.query(settings.heartbeatQuery);
+        records.push(events.heartbeat(reader.offset));
+      }
+      if (records.length === 0 && (reader.offset === reported || nowMs < nextOffsetMs)) continue;
+      reported = reader.offset;
+      nextOffsetMs = nowMs + IDLE_OFFSET_INTERVAL_MS;
+      yield { records, offsets: [{ partition: events.partition, offset: reported }] };
+    }
+    await stream.close();
+  }
+}

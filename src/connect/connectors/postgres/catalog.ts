@@ -1,0 +1,162 @@
+/** Reads tables, columns, keys and types from PostgreSQL's catalog. */
+import type { Database } from '../database/database.ts';
+import type { TableName } from './config/settings.ts';
+import type { PostgresType } from './types/column-type.ts';
+
+export interface CatalogTable extends TableName {
+  readonly oid: number;
+  readonly isPartitioned: boolean;
+  /** Whether PostgreSQL can identify a row in an update or delete. If not, publishing the table forbids both. */
+  readonly hasIdentity: boolean;
+}
+
+export interface Column {
+  readonly name: string;
+  readonly type: PostgresType;
+  readonly modifier: number;
+  readonly isOptional: boolean;
+  readonly defaultExpression: string | null;
+  readonly comment: string | null;
+}
+
+export interface TableDefinition extends TableName {
+  readonly columns: readonly Column[];
+  /** The columns of the primary key, or else of the first unique index. */
+  readonly key: readonly string[];
+}
+
+/** A table as pgoutput describes it at the time of a change. */
+export interface Relation extends TableName {
+  readonly oid: number;
+  /** `d` for the primary key, `i` for another index, `f` for all columns and `n` for none. */
+  readonly identity: string;
+  readonly columns: readonly { name: string; isIdentity: boolean; typeOid: number; modifier: number }[];
+}
+
+const TABLES = `
+  SELECT c.oid, n.nspname, c.relname, c.relkind = 'p', c.relreplident = 'f' OR EXISTS (
+    SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indimmediate
+      AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END)
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+  WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
+  ORDER BY n.nspname, c.relname`;
+const COLUMNS = `
+  SELECT a.attname, a.atttypid, a.atttypmod, NOT (a.attnotnull OR t.typnotnull), pg_get_expr(d.adbin, d.adrelid),
+    col_description(a.attrelid, a.attnum), a.attgenerated <> ''
+  FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+    LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+  WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`;
+const KEY = `
+  SELECT a.attname FROM (
+    SELECT i.indkey, i.indnkeyatts FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
+    WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL ORDER BY i.indisprimary DESC, c.relname LIMIT 1
+  ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
+    JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
+  WHERE k.position <= i.indnkeyatts ORDER BY k.position`;
+const TYPE = `
+  SELECT t.typname, t.typtype, t.typbasetype, t.typtypmod, CASE WHEN t.typinput = 'array_in'::regproc THEN t.typelem END,
+    t.typnamespace = 'pg_catalog'::regnamespace OR EXISTS (
+      SELECT FROM pg_depend WHERE classid = 'pg_type'::regclass AND objid = t.oid AND deptype = 'e'),
+    (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid), scale(0::money::numeric)
+  FROM pg_type t WHERE t.oid = $1`;
+/** The type was dropped after the change, so only the text of its values is known. */
+const DROPPED_TYPE: PostgresType = { name: 'text', isStandard: true, modifier: -1, isDomain: false };
+/** Objects below this id are built in, and never change. */
+const FIRST_USER_OID = 16_384;
+
+export class Catalog {
+  readonly #database: Database;
+  readonly #builtInTypes = new Map<number, PostgresType>();
+
+  constructor(database: Database) {
+    this.#database = database;
+  }
+
+  /** Returns the tables that can be published. */
+  async tables(): Promise<CatalogTable[]> {
+    return (await this.#database.query(TABLES)).map(([oid, schema, name, isPartitioned, hasIdentity]) => ({
+      oid: Number(oid),
+      schema: schema ?? '',
+      name: name ?? '',
+      isPartitioned: isPartitioned === 't',
+      hasIdentity: hasIdentity === 't',
+    }));
+  }
+
+  async describeTable({ oid, schema, name }: CatalogTable): Promise<TableDefinition> {
+    const columns: Column[] = [];
+    for (const column of await this.#columns(oid)) columns.push({ ...column, type: await this.#type(column.typeOid) });
+    return { schema, name, columns, key: await this.#key(oid) };
+  }
+
+  /**
+   * The relation decides the columns, their types and, if it can, the key. The catalog may be newer than the change, and
+   * only adds what pgoutput does not send.
+   */
+  async describeRelation(relation: Relation): Promise<TableDefinition> {
+    const current = new Map((await this.#columns(relation.oid)).map((column) => [column.name, column]));
+    const columns: Column[] = [];
+    for (const { name, typeOid, modifier, isIdentity } of relation.columns) {
+      const known = current.get(name);
+      columns.push({
+        name,
+        type: await this.#type(typeOid),
+        modifier,
+        isOptional: known?.isOptional ?? !(isIdentity && relation.identity !== 'f'),
+        defaultExpression: known?.typeOid === typeOid ? known.defaultExpression : null,
+        comment: known?.comment ?? null,
+      });
+    }
+    const currentKey = await this.#key(relation.oid);
+    const identity = relation.columns.filter((column) => column.isIdentity).map((column) => column.name);
+    const isSame = identity.length === currentKey.length && identity.every((name) => currentKey.includes(name));
+    const isPresent = currentKey.every((name) => columns.some((column) => column.name === name));
+    const key = relation.identity === 'd' && identity.length > 0 && !isSame ? identity : isPresent ? currentKey : [];
+    return { schema: relation.schema, name: relation.name, columns, key };
+  }
+
+  /** A transaction is decoded once its commit is in the WAL, which is just before other sessions see its changes. */
+  async isRunning(transactionId: number): Promise<boolean> {
+    const sql = "SELECT FROM pg_locks WHERE locktype = 'transactionid' AND transactionid::text = $1 AND granted";
+    return (await this.#database.query(sql, [String(transactionId)])).length > 0;
+  }
+
+  async #columns(oid: number) {
+    const rows = await this.#database.query(COLUMNS, [String(oid)]);
+    return rows.map(([name, typeOid, modifier, isOptional, expression = null, comment = null, isGenerated]) => ({
+      name: name ?? '',
+      typeOid: Number(typeOid),
+      modifier: Number(modifier),
+      isOptional: isOptional === 't',
+      defaultExpression: isGenerated === 't' ? null : expression,
+      comment,
+    }));
+  }
+
+  async #key(oid: number): Promise<string[]> {
+    return (await this.#database.query(KEY, [String(oid)])).map(([name]) => name ?? '');
+  }
+
+  async #type(oid: number): Promise<PostgresType> {
+    const cached = this.#builtInTypes.get(oid);
+    if (cached !== undefined) return cached;
+    const [row] = await this.#database.query(TYPE, [String(oid)]);
+    if (row === undefined) return DROPPED_TYPE;
+    const [name, kind, baseOid, modifier, elementOid, isStandard, labels, scale] = row;
+    if (kind === 'd') {
+      const base = await this.#type(Number(baseOid));
+      return { ...base, isDomain: true, modifier: Number(modifier) < 0 ? base.modifier : Number(modifier) };
+    }
+    const type: PostgresType = {
+      name: name ?? '',
+      isStandard: isStandard === 't',
+      modifier: -1,
+      isDomain: false,
+      labels: kind === 'e' ? JSON.parse(labels ?? '[]') : undefined,
+      element: elementOid ? await this.#type(Number(elementOid)) : undefined,
+      scale: Number(scale),
+    };
+    if (oid < FIRST_USER_OID) this.#builtInTypes.set(oid, type);
+    return type;
+  }
+}

@@ -1,0 +1,82 @@
+/** The tables that the replication stream has described, each in the version that its next change belongs to. */
+import { pause } from '../../../../runtime/scheduling/deadline.ts';
+import type { Catalog, Relation } from '../catalog.ts';
+import type { Session } from '../session.ts';
+import type { Table, Tuple } from './table.ts';
+
+interface Entry {
+  readonly relation: Relation;
+  readonly table: Table;
+  readonly requiredIndexes: readonly number[];
+  /** The labels that each enum column is known to have. */
+  readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<string | null | undefined> }[];
+}
+
+const VISIBILITY_CHECKS = 500;
+const VISIBILITY_PAUSE_MS = 10;
+
+export class Relations {
+  readonly #session: Session;
+  readonly #catalog: Catalog;
+  /** Null for a table that is not captured. */
+  readonly #entries = new Map<number, Entry | null>();
+
+  constructor(session: Session, catalog: Catalog) {
+    this.#session = session;
+    this.#catalog = catalog;
+  }
+
+  /** Returns null for a table that is not captured. */
+  table(oid: number): Table | null {
+    const entry = this.#entries.get(oid);
+    if (entry === undefined) throw new Error(`pgoutput sent a change of the table ${oid} without describing it`);
+    return entry?.table ?? null;
+  }
+
+  async describe(relation: Relation, transactionId: number): Promise<void> {
+    if (!this.#session.settings.isCaptured(relation)) return void this.#entries.set(relation.oid, null);
+    for (let check = 0; check < VISIBILITY_CHECKS && (await this.#catalog.isRunning(transactionId)); check++) {
+      await pause(this.#session.context.runtime, VISIBILITY_PAUSE_MS);
+    }
+    await this.#load(relation, null);
+  }
+
+  /** Whether a new row has a null in a column that is NOT NULL by now, or an enum label that was added since. */
+  contradicts(oid: number, row: Tuple): boolean {
+    const entry = this.#entries.get(oid);
+    if (!entry) return false;
+    for (const index of entry.requiredIndexes) if (row[index] === null) return true;
+    for (const { index, labels } of entry.enums) if (!labels.has(row[index])) return true;
+    return false;
+  }
+
+  /** Replaces the table with a version that fits the row. */
+  async adapt(oid: number, row: Tuple): Promise<void> {
+    const entry = this.#entries.get(oid);
+    if (entry) await this.#load(entry.relation, { entry, row });
+  }
+
+  async #load(relation: Relation, misfit: { readonly entry: Entry; readonly row: Tuple } | null): Promise<void> {
+    const definition = await this.#catalog.describeRelation(relation);
+    const columns = definition.columns.map((column, index) => {
+      const hadNull = misfit !== null && (misfit.row[index] === null || !misfit.entry.requiredIndexes.includes(index));
+      return hadNull && !column.isOptional ? { ...column, isOptional: true, defaultExpression: null } : column;
+    });
+    const table = this.#session.table({ ...definition, columns });
+    const enums = columns.flatMap(({ type }, index) => {
+      const earlier = misfit?.entry.enums.find((other) => other.index === index)?.labels ?? [];
+      return type.labels
+        ? { index, labels: new Set([null, undefined, misfit?.row[index], ...earlier, ...type.labels]) }
+        : [];
+    });
+    const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
+    this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
+    const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
+    if (missing !== undefined) {
+      this.#session.warnOnce(
+        `the key column ${table.id}.${columns[missing]?.name} is outside the table's replica identity, so deletes have ` +
+          'no usable key; set REPLICA IDENTITY FULL',
+      );
+    }
+  }
+}

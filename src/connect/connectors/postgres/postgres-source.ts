@@ -1,0 +1,93 @@
+/** Debezium's PostgreSQL connector: a snapshot of the captured tables, and then their changes from a replication slot. */
+import { causeText } from '../../../base/logger.ts';
+import { ConfigError } from '../../../config/config-error.ts';
+import type {
+  ConfigProblem,
+  PluginContext,
+  Properties,
+  SourceBatch,
+  SourceConnector,
+  SourceContext,
+  SourceTask,
+} from '../../plugin/plugin.ts';
+import { Database } from '../database/database.ts';
+import { Capture } from './capture.ts';
+import { SUPPORTED_KEYS } from './config/keys.ts';
+import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
+import { readSettings } from './config/settings.ts';
+import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
+import { confirmableLsn, resumePoint } from './offset.ts';
+import { readServerSettings } from './replication/slot.ts';
+import { Session } from './session.ts';
+
+const VALIDATION_TIMEOUT_MS = 10_000;
+const EMPTY: SourceBatch = { records: [] };
+
+async function validate(config: Properties, { runtime }: PluginContext): Promise<readonly ConfigProblem[]> {
+  const problems = crossKeyProblems(config);
+  if (problems.length > 0) return problems;
+  const settings = readSettings(config);
+  const isReplication = settings.snapshotMode !== 'initial_only';
+  let database: Database | undefined;
+  try {
+    database = await Database.connect(
+      { ...settings.database, isReplication, connectTimeoutMs: VALIDATION_TIMEOUT_MS },
+      runtime,
+    );
+    if (isReplication) await readServerSettings(database);
+    return [];
+  } catch (error) {
+    return [{ key: 'database.hostname', message: causeText(error) }];
+  } finally {
+    await database?.close();
+  }
+}
+
+async function start(config: Properties, context: SourceContext): Promise<SourceTask> {
+  const [problem] = crossKeyProblems(config);
+  if (problem !== undefined) throw new ConfigError(problem.message);
+  const session = new Session(readSettings(config), context);
+  const capture = new Capture(session);
+  const stored = await context.offset(session.events.partition);
+  const batches = await capture.start(stored).catch(async (error: unknown) => {
+    await capture.close();
+    throw error;
+  });
+  const { signal } = context;
+  return {
+    poll: () =>
+      new Promise((resolve, reject) => {
+        const onAbort = (): void => resolve(EMPTY);
+        if (signal.aborted) return onAbort();
+        signal.addEventListener('abort', onAbort, { once: true });
+        // After the last batch, the task stays idle until it is stopped.
+        const deliver = ({ done, value }: IteratorResult<SourceBatch>): void => {
+          if (done) return;
+          signal.removeEventListener('abort', onAbort);
+          resolve(value);
+        };
+        batches.next().then(deliver, reject);
+      }),
+    committed(offsets) {
+      for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
+    },
+    stop: () => capture.close(),
+  };
+}
+
+export const postgresSource: SourceConnector = {
+  type: 'source',
+  className: 'io.debezium.connector.postgresql.PostgresConnector',
+  version: DEBEZIUM_VERSION,
+  config: [...SUPPORTED_KEYS, ...OTHER_KEYS],
+  validate,
+  supportsExactlyOnce: () => true,
+  checkOffset(config, partition, offset) {
+    if (offset === null) return;
+    if (Object.keys(partition).length !== 1 || partition['server'] !== config['topic.prefix']) {
+      throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
+    }
+    resumePoint(offset);
+  },
+  start,
+};
