@@ -28,12 +28,17 @@ export interface Line {
 function splitLines(bytes: Buffer, position: number, maxLines: number, isComplete: boolean): Line[] {
   const lines: Line[] = [];
   let start = 0;
-  for (let at = 0; at < bytes.length && lines.length < maxLines; at++) {
-    const byte = bytes[at];
-    if (byte !== LF && (byte !== CR || (at + 1 === bytes.length && !isComplete))) continue;
+  const find = (byte: number) => {
+    const at = bytes.indexOf(byte, start);
+    return at < 0 ? bytes.length : at;
+  };
+  for (let lf = -1, cr = -1; lines.length < maxLines; ) {
+    if (lf < start) lf = find(LF);
+    if (cr < start) cr = find(CR);
+    const at = Math.min(lf, cr);
+    if (at === bytes.length || (at === cr && at + 1 === bytes.length && !isComplete)) break;
     const text = bytes.toString('utf8', start, at);
-    if (byte === CR && bytes[at + 1] === LF) at++;
-    start = at + 1;
+    start = at + (at === cr && bytes[at + 1] === LF ? 2 : 1);
     lines.push({ text, end: position + start });
   }
   if (isComplete && start < bytes.length && lines.length < maxLines) {

@@ -99,7 +99,8 @@ async function alterGroup(admin: Admin, group: string, changes: readonly OffsetC
       outcomes.values().map(({ error }) => error),
     );
   if (commits.length > 0) check(await admin.alterGroupOffsets(group, commits));
-  if (deletions.length > 0) check(await admin.deleteGroupOffsets(group, deletions));
+  if (deletions.length > 0)
+    await admin.deleteGroupOffsets(group, deletions).then(check, (error) => throwFirstError(group, [error]));
 }
 
 export function readOffsets(host: TaskHost, name: string, config: Properties): Promise<OffsetChange[]> {
