@@ -1,4 +1,5 @@
 /** Finds the operation, the row and the primary key in a record, which is a Debezium envelope or a flat struct. */
+import { parseJson, readSchemaless } from '../../converters/json/value-reader.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldIndex } from '../../data/fields.ts';
 import type { SinkRecord } from '../../data/record.ts';
@@ -115,12 +116,21 @@ export function readKey(record: SinkRecord, row: Tuple, settings: SinkSettings):
   }
 }
 
+/** SimpleHeaderConverter writes a struct as a JSON object, and reads that back as a string. */
+function parseKeyHeader(value: Value): Value {
+  try {
+    return typeof value === 'string' ? readSchemaless(parseJson(value)) : value;
+  } catch {
+    return null;
+  }
+}
+
 /**
  * Returns the key that a row has after the update that this delete event is part of. Returns null if there is none, or
  * if the header converter may have changed its values, which is the case for all but integers and strings.
  */
 export function readNewKey(record: SinkRecord, keyFields: readonly Field[]): Value[] | null {
-  const header = record.headers.find(({ key }) => key === NEW_KEY_HEADER)?.value ?? null;
+  const header = parseKeyHeader(record.headers.find(({ key }) => key === NEW_KEY_HEADER)?.value ?? null);
   if (header === null) return null;
   const values = keyFields.map(({ name, schema }): Value => {
     const value: Value = header instanceof Map ? (header.get(name) ?? null) : structField(header, name);

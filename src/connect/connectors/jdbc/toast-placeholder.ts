@@ -1,15 +1,7 @@
 /** Recognizes the placeholder that Debezium sends for a large value that an update did not change, in each of its forms. */
 import { Buffer } from 'node:buffer';
-import { createHash } from 'node:crypto';
+import { nameUuid } from '../../../base/java/name-uuid.ts';
 import type { Value } from '../../data/value.ts';
-
-/** Java's `UUID.nameUUIDFromBytes`. */
-function nameUuid(bytes: Buffer): string {
-  const hash = createHash('md5').update(bytes).digest();
-  hash.writeUInt8((hash.readUInt8(6) & 0x0f) | 0x30, 6);
-  hash.writeUInt8((hash.readUInt8(8) & 0x3f) | 0x80, 8);
-  return hash.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-}
 
 /** `configured` is the value of `unavailable.value.placeholder`. */
 export function placeholderTest(configured: string): (value: Value) => boolean {

@@ -17,11 +17,8 @@ import { clockText, dateText, isoText, timestampText } from './time-text.ts';
 export type Formatter = (value: Value) => string;
 
 const MS_NS = 1_000_000n;
-/** The numbers that Debezium sends for infinite timestamps, whatever the unit. */
-const INFINITIES: ReadonlyMap<Value, string> = new Map([
-  [9_223_372_036_825_200_000n, 'infinity'],
-  [-9_223_372_036_832_400_000n, '-infinity'],
-]);
+/** The microseconds that Debezium sends for an infinite timestamp. */
+const [MIN_MICROS, MAX_MICROS] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
 const TEMPORAL_TYPE = /^(?:date|interval|time(?:stamp)?(?:tz)?)\b/;
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|numeric|real|double precision)\b/;
 const MAX_BITS = 83_886_080;
@@ -100,8 +97,12 @@ function bitsFormatter(schema: Schema): Formatter {
   };
 }
 
-function timestampFormatter(unitNs: bigint): Formatter {
-  return (value) => INFINITIES.get(value) ?? timestampText(integer(value) * unitNs);
+/** `negative` and `positive` are the numbers that Debezium sends for infinity. */
+function withInfinity(negative: bigint, positive: bigint, format: (value: bigint) => string): Formatter {
+  return (value) => {
+    const number = integer(value);
+    return number === negative ? '-infinity' : number === positive ? 'infinity' : format(number);
+  };
 }
 
 function clockFormatter(unitNs: bigint): Formatter {
@@ -109,14 +110,17 @@ function clockFormatter(unitNs: bigint): Formatter {
 }
 
 const DEBEZIUM_TIMES = new Map<string | undefined, Formatter>([
-  ['io.debezium.time.Date', (value) => dateText(Number(integer(value)))],
+  ['io.debezium.time.Date', withInfinity(-2_147_472_691n, -2_147_472_692n, (days) => dateText(Number(days)))],
   ['io.debezium.time.Time', clockFormatter(MS_NS)],
   ['io.debezium.time.MicroTime', clockFormatter(1000n)],
   ['io.debezium.time.NanoTime', clockFormatter(1n)],
   ['io.debezium.time.MicroDuration', clockFormatter(1000n)],
-  ['io.debezium.time.Timestamp', timestampFormatter(MS_NS)],
-  ['io.debezium.time.MicroTimestamp', timestampFormatter(1000n)],
-  ['io.debezium.time.NanoTimestamp', timestampFormatter(1n)],
+  [
+    'io.debezium.time.Timestamp',
+    withInfinity(MIN_MICROS / 1000n, MAX_MICROS / 1000n, (ms) => timestampText(ms * MS_NS)),
+  ],
+  ['io.debezium.time.MicroTimestamp', withInfinity(MIN_MICROS, MAX_MICROS, (micros) => timestampText(micros * 1000n))],
+  ['io.debezium.time.NanoTimestamp', withInfinity(-(2n ** 63n), 2n ** 63n - 1n, timestampText)],
   ...['ZonedTimestamp', 'IsoDate', 'IsoTimestamp'].map(
     (name) => [`io.debezium.time.${name}`, (value: Value) => isoText(scalarText(value))] as const,
   ),

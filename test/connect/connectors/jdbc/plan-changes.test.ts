@@ -67,8 +67,15 @@ it.each<[string, Flavor, SinkRecord, object, string[]]>([
     { 'replace.null.with.default': 'true' },
     ['upsert id,a 1,x'],
   ],
+  [
+    'a key change beyond 2^53',
+    'debezium',
+    keyChange(1, '9007199254740993'),
+    {},
+    ['move id 1,9007199254740993', 'delete id 1'],
+  ],
   ['a key change', 'debezium', keyChange(1, 2), {}, ['move id 1,2', 'delete id 1']],
-  ['a key change with an unreadable header', 'debezium', keyChange(1, new Date(0)), {}, ['delete id 1']],
+  ['a key change with an unreadable header', 'debezium', keyChange(1, '2020-01-01'), {}, ['delete id 1']],
 ])('plans %s', (_title, flavor, input, config, expected) => {
   expect(plan(flavor, input, config)).toEqual(expected);
 });

@@ -17,6 +17,8 @@ function propagated(type: string, length = ''): Schema {
 it.each<[Schema, Value, string, string]>([
   [MICROS, -1n, 'timestamp(6)', '1969-12-31 23:59:59.999999000'],
   [MICROS, 9_223_372_036_825_200_000n, 'timestamp(6)', 'infinity'],
+  [logical('int64', 'time.Timestamp'), -9_223_372_036_832_400n, 'timestamp(6)', '-infinity'],
+  [logical('int32', 'time.Date'), -2_147_472_692, 'date', 'infinity'],
   [logical('int32', 'time.Date'), -719_163, 'date', '0001-12-31 BC'],
   [logical('int64', 'time.MicroTime'), 86_400_000_000n, 'time(6)', '24:00:00.000000000'],
   [logical('int64', 'time.MicroDuration'), -90_000_000_001n, 'interval', '-25:00:00.000001000'],

@@ -80,8 +80,11 @@ export function row(
 export const tombstone = (id: number): SinkRecord => record(keyOf(id), null);
 
 /** Returns the tombstone of a key change, with the header as SimpleHeaderConverter reads it. */
-export function keyChange(from: number, to: Value): SinkRecord {
-  return { ...tombstone(from), headers: [{ key: '__debezium.newkey', schema: null, value: new Map([['id', to]]) }] };
+export function keyChange(from: number, to: number | string): SinkRecord {
+  return {
+    ...tombstone(from),
+    headers: [{ key: '__debezium.newkey', schema: REQUIRED.string, value: `{"id":${to}}` }],
+  };
 }
 
 /** Wraps a flat record's value in a change event. */

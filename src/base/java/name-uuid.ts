@@ -1,0 +1,9 @@
+/** Java's `UUID.nameUUIDFromBytes`: a version 3 UUID without a namespace. */
+import { createHash } from 'node:crypto';
+
+export function nameUuid(name: Uint8Array): string {
+  const hash = createHash('md5').update(name).digest();
+  hash.writeUInt8((hash.readUInt8(6) & 0x0f) | 0x30, 6);
+  hash.writeUInt8((hash.readUInt8(8) & 0x3f) | 0x80, 8);
+  return hash.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}

@@ -1,0 +1,176 @@
+/**
+ * A worker copies tables under load through the PostgreSQL source and the JDBC sink, while the worker, the broker and
+ * PostgreSQL are killed. KTS_TEST_DRILL_SECONDS repeats the kills for that long, and KTS_TEST_SEED varies the load.
+ */
+import process from 'node:process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
+import type { Database } from '../../../src/connect/connectors/database/database.ts';
+import { RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import { COPY } from '../../connect/connectors/jdbc/support/records.ts';
+import { KTS, quickWorker, spawnWorker, WAIT } from '../../support/connect-worker.ts';
+import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
+import { makeHome, startNode } from './support/node.ts';
+
+const SEED = process.env['KTS_TEST_SEED'] ?? '1';
+const DURATION_MS = Number(process.env['KTS_TEST_DRILL_SECONDS'] ?? 0) * 1000;
+const LOAD_PAUSE_MS = 10;
+const TABLES = ['partial', 'complete'];
+
+/**
+ * `partial` sends the TOAST placeholder, so its topic has one partition and its keys are never used again. `complete`
+ * sends whole rows, so it has three partitions and takes any key.
+ */
+const SCHEMA = `
+  CREATE SEQUENCE ids;
+  CREATE FUNCTION large() RETURNS text LANGUAGE sql AS 'SELECT repeat(md5(random()::text), 200)';
+  CREATE TABLE partial (id bigint PRIMARY KEY, n numeric(20,4), note text, at timestamptz, body text NOT NULL, data bytea);
+  ALTER TABLE partial ALTER body SET STORAGE EXTERNAL, ALTER data SET STORAGE EXTERNAL;
+  CREATE TABLE complete (LIKE partial INCLUDING ALL);
+  ALTER TABLE complete REPLICA IDENTITY FULL;
+  CREATE TABLE marks (id int PRIMARY KEY);
+  INSERT INTO partial SELECT nextval('ids'), 0, NULL, now(), large(), large()::bytea FROM generate_series(1, 100);
+  INSERT INTO complete SELECT * FROM partial;
+  INSERT INTO marks VALUES (0)`;
+
+const WORKER = {
+  'offset.flush.interval.ms': '300',
+  'session.timeout.ms': '3000',
+  'heartbeat.interval.ms': '300',
+  'consumer.session.timeout.ms': '3000',
+  'consumer.heartbeat.interval.ms': '300',
+  'consumer.metadata.max.age.ms': '500',
+};
+
+function randomChange(random: Seeded): string {
+  const table = random.pick(TABLES);
+  const some = `id IN (SELECT id FROM ${table} ORDER BY random() LIMIT ${1 + random.int(3)})`;
+  const newId = table === 'partial' ? "nextval('ids')" : String(random.int(200));
+  const isFree = table === 'partial' ? 'true' : `NOT EXISTS (SELECT FROM complete WHERE id = ${newId})`;
+  const insert = `INSERT INTO ${table} SELECT ${newId}, random(), 'new', now(), large(), large()::bytea WHERE ${isFree}`;
+  const one = `id = (SELECT id FROM ${table} ORDER BY random() LIMIT 1)`;
+  return random.pick([
+    insert,
+    `UPDATE ${table} SET n = n + 1, at = clock_timestamp() WHERE ${some}`,
+    `UPDATE ${table} SET note = nullif(md5(random()::text), note), data = NULL WHERE ${one}`,
+    `UPDATE ${table} SET ${random.pick(['body = large()', 'data = large()::bytea'])} WHERE ${some}`,
+    `UPDATE ${table} SET id = ${newId} WHERE ${one} AND ${isFree}`,
+    `DELETE FROM ${table} WHERE ${one} AND (SELECT count(*) FROM ${table}) > 90`,
+  ]);
+}
+
+/** Commits, and sometimes rolls back, random transactions until the signal aborts. */
+async function runLoad(postgres: Postgres, random: Seeded, signal: AbortSignal): Promise<void> {
+  let connection: Database | undefined;
+  for (; !signal.aborted; await sleep(LOAD_PAUSE_MS)) {
+    const changes = Array.from({ length: 1 + random.int(4) }, () => randomChange(random));
+    try {
+      connection ??= await postgres.connect();
+      await connection.query(`BEGIN; ${changes.join(';')}; ${random.chance(0.1) ? 'ROLLBACK' : 'COMMIT'}`);
+    } catch (error) {
+      if (!(error instanceof RetriableError)) throw error;
+      connection?.destroy();
+      connection = undefined;
+    }
+  }
+  await connection?.close();
+}
+
+it.skipIf(!HAS_POSTGRES)(
+  `copies tables exactly while each process is killed (seed ${SEED})`,
+  { timeout: DURATION_MS + 600_000 },
+  async () => {
+    const home = await makeHome({ 'group.min.session.timeout.ms': '1000' }, 'kts');
+    onTestFinished(() => home.remove());
+    const postgres = await Postgres.start();
+    onTestFinished(() => postgres.close());
+    let broker = await startNode(home, 'kts');
+    onTestFinished(() => broker.kill());
+    const properties = Object.entries({ ...quickWorker(home.bootstrap, 'drill'), ...WORKER });
+    const args = [KTS, 'connect', ...properties.map(([key, value]) => `--override=${key}=${value}`)];
+    let worker = await spawnWorker(process.execPath, args);
+    const copy = await postgres.createDatabase();
+    await postgres.query(SCHEMA);
+    const random = new Seeded(SEED);
+    const stopLoad = new AbortController();
+    const load = runLoad(postgres, random.fork('load'), stopLoad.signal);
+    onTestFinished(() => stopLoad.abort());
+
+    await worker.put('source', {
+      'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+      'database.hostname': '127.0.0.1',
+      'database.port': String(postgres.port),
+      'database.user': 'postgres',
+      'database.dbname': 'postgres',
+      'plugin.name': 'pgoutput',
+      'topic.prefix': 'shop',
+      'topic.creation.default.partitions': '1',
+      'topic.creation.default.replication.factor': '1',
+      'topic.creation.groups': 'wide',
+      'topic.creation.wide.include': '.*complete',
+      'topic.creation.wide.partitions': '3',
+    });
+    await worker.put('sink', {
+      ...COPY.debezium,
+      'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+      'topics.regex': 'shop.public.*',
+      'tasks.max': '2',
+      'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/${copy}?user=postgres`,
+      'flush.retry.delay.ms': '100',
+    });
+    let marks = 0;
+    const newChangeArrives = async (): Promise<void> => {
+      await postgres.query(`INSERT INTO marks VALUES (${++marks})`);
+      const arrived = `SELECT 1 FROM shop_public_marks WHERE id = ${marks}`;
+      await vi.waitFor(async () => expect(await postgres.query(arrived, copy)).toHaveLength(1), WAIT);
+    };
+    // As with Debezium, a repeated snapshot would not remove the rows that were deleted after the first attempt.
+    await vi.waitFor(async () => {
+      const offsets = JSON.stringify(await worker.get('/connectors/source/offsets'));
+      expect(offsets).toContain('lsn_commit');
+    }, WAIT);
+    await newChangeArrives();
+
+    const kills = [
+      async () => {
+        await worker.stop('SIGKILL');
+        worker = await spawnWorker(process.execPath, args);
+      },
+      async () => {
+        await broker.kill();
+        broker = await startNode(home, 'kts');
+      },
+      () => postgres.restart(),
+    ];
+    const endMs = Date.now() + DURATION_MS;
+    for (const kill of kills) {
+      await kill();
+      await newChangeArrives();
+    }
+    while (Date.now() < endMs) {
+      // A second kill may hit the recovery from the first.
+      for (let count = 1 + random.int(2); count > 0; count--) {
+        await sleep(random.int(2000));
+        await random.pick(kills)();
+      }
+      await newChangeArrives();
+    }
+    stopLoad.abort();
+    await load;
+
+    const rowsOf = async (table: string, database?: string): Promise<string[]> =>
+      (
+        await postgres.query(
+          `SELECT id, n, note, at, length(body), md5(body), md5(data) FROM ${table} ORDER BY id`,
+          database,
+        )
+      ).map(String);
+    for (const table of TABLES) {
+      const original = await rowsOf(table);
+      await vi.waitFor(async () => expect(await rowsOf(`shop_public_${table}`, copy)).toEqual(original), WAIT);
+    }
+    await worker.untilStates('source', 'RUNNING', 'RUNNING');
+    await worker.untilStates('sink', 'RUNNING', 'RUNNING', 'RUNNING');
+  },
+);
