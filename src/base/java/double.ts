@@ -13,16 +13,11 @@ const MAX_FLOAT_DIGITS = 9;
 /** Java's Float.toString: prints the fewest digits that distinguish the value from other floats. */
 export function javaFloatText(value: number): string {
   if (value === 0) return javaDoubleText(value);
-  for (let digits = 2; digits < MAX_FLOAT_DIGITS; digits++) {
-    const short = roundedHalfEven(value, digits);
-    if (Math.fround(short) === value) return javaDoubleText(short);
-  }
-  return javaDoubleText(roundedHalfEven(value, MAX_FLOAT_DIGITS));
-}
-
-/** `toPrecision` rounds a tie away from zero, and Java rounds it to the even digit. */
-function roundedHalfEven(value: number, digits: number): number {
+  let digits = 2;
+  while (digits < MAX_FLOAT_DIGITS && Math.fround(Number(value.toPrecision(digits))) !== value) digits++;
+  // `toPrecision` rounds a tie away from zero, and Java rounds it to the even digit.
   const longer = value.toExponential(digits);
-  const isTieAfterEvenDigit = /[02468]5e/.test(longer) && Number(longer) === value;
-  return Number(isTieAfterEvenDigit ? longer.replace('5e', 'e') : value.toPrecision(digits));
+  const even = Number(longer.replace('5e', 'e'));
+  const isTie = /[02468]5e/.test(longer) && Number(longer) === value && Math.fround(even) === value;
+  return javaDoubleText(isTie ? even : Number(value.toPrecision(digits)));
 }

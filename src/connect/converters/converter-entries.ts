@@ -16,6 +16,11 @@ const LOADERS: Readonly<Record<string, () => Promise<Plugin>>> = {
   [`${KAFKA}.converters.LongConverter`]: async () => (await primitives()).longConverter,
   [`${KAFKA}.converters.FloatConverter`]: async () => (await primitives()).floatConverter,
   [`${KAFKA}.converters.DoubleConverter`]: async () => (await primitives()).doubleConverter,
+  'io.confluent.connect.avro.AvroConverter': async () => (await import('./registry/avro-converter.ts')).avroConverter,
+  'io.confluent.connect.protobuf.ProtobufConverter': async () =>
+    (await import('./registry/protobuf-converter.ts')).protobufConverter,
+  'io.confluent.connect.json.JsonSchemaConverter': async () =>
+    (await import('./registry/json-schema-converter.ts')).jsonSchemaConverter,
 };
 
 export const CONVERTER_ENTRIES: readonly PluginEntry[] = Object.entries(LOADERS).map(([className, load]) => ({

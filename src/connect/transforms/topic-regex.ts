@@ -45,7 +45,7 @@ function groupsOf(source: string): Group[] {
   const firstInner: number[] = [];
   for (const [token, name] of source.matchAll(REGEX_TOKEN)) {
     // A reference to a group that did not match fails in Java, and matches the empty string in JavaScript.
-    if (/^\\[1-9k]/.test(token)) throw new SyntaxError('backreferences are not supported');
+    if (/^\\[\dk]/.test(token)) throw new SyntaxError('backreferences and octal escapes are not supported');
     if (token.startsWith('(')) {
       firstInner.push(groups.length);
       if (token !== '(?') groups.push({ name, isRepeated: false });

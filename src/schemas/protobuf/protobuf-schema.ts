@@ -21,6 +21,11 @@ import type { FileNode } from './syntax.ts';
 import { toDescriptor } from './to-descriptor.ts';
 import { parseMessage } from './wire.ts';
 
+/** The codec of a Protobuf schema. Connect's converter maps the message's type itself. */
+export interface ProtobufCodec extends Codec {
+  readonly type: MessageType;
+}
+
 export function parse(schema: string, references: ReadonlyMap<string, string>, isRegistered: boolean): ParsedSchema {
   const imports = new Map<string, FileNode>();
   for (const [path, text] of references) {
@@ -143,9 +148,10 @@ class ProtobufSchema implements ParsedSchema {
     throw new InvalidSchemaError(`the schema has no message ${quoted(name)}${advice}`);
   }
 
-  #newCodec(type: MessageType): Codec {
+  #newCodec(type: MessageType): ProtobufCodec {
     const encode = (value: unknown): Buffer => new Encoder(this.#linker).message(type, value);
     return {
+      type,
       name: type.fullName,
       messageIndexes: indexesOf(type, this.#messages),
       toJson: (payload, style = 'readable') => {

@@ -1,6 +1,9 @@
 /** Creates the built-in converters, transforms and predicates as a task does. */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { ConnectRecord } from '../../../src/connect/data/record.ts';
+import type { Schema, StructSchema } from '../../../src/connect/data/schema.ts';
+import { type SchemaProperties, structSchema } from '../../../src/connect/data/schema-builders.ts';
+import { Struct, type Value } from '../../../src/connect/data/value.ts';
 import { parseConfig } from '../../../src/connect/plugin/config.ts';
 import type { Converter, PluginContext, Properties, Transform } from '../../../src/connect/plugin/plugin.ts';
 import { PluginRegistry } from '../../../src/connect/plugin/registry.ts';
@@ -29,4 +32,27 @@ export async function createPredicate(
 ): Promise<(record: ConnectRecord) => boolean> {
   const plugin = await registry.load(name, 'predicate');
   return plugin.create(parseConfig(plugin.config, config), context);
+}
+
+export function structWith(fields: Readonly<Record<string, Schema>>, properties: SchemaProperties = {}): StructSchema {
+  return structSchema(
+    Object.entries(fields).map(([name, schema]) => ({ name, schema })),
+    properties,
+  );
+}
+
+/** A record with a null key. A Struct brings its schema. */
+export function recordWith(value: Value, others: Partial<ConnectRecord> = {}): ConnectRecord {
+  const valueSchema = value instanceof Struct ? value.schema : null;
+  return {
+    topic: 'orders',
+    partition: 0,
+    keySchema: null,
+    key: null,
+    valueSchema,
+    value,
+    timestampMs: 0,
+    headers: [],
+    ...others,
+  };
 }

@@ -14,6 +14,8 @@ import { base64Text } from '../../data/value-text.ts';
 export interface PrintSettings {
   readonly hasNumericDecimals: boolean;
   readonly replacesNullWithDefault: boolean;
+  /** Confluent's JSON Schema form of a map whose keys are not required strings: `[{"key":1,"value":2}]`. */
+  readonly hasEntryObjects?: boolean;
 }
 
 export type Printer = (value: Value) => string;
@@ -90,23 +92,26 @@ function arrayJson(items: readonly Value[], print: Printer): string {
   return `${text}]`;
 }
 
-/** A map with string keys is an object, and any other map is an array of pairs. */
-function mapJson(map: ReadonlyMap<Value, Value>, isObject: boolean, printKey: Printer, printValue: Printer): string {
+type MapForm = 'object' | 'pairs' | 'entries';
+
+function mapJson(map: ReadonlyMap<Value, Value>, form: MapForm, printKey: Printer, printValue: Printer): string {
   let text = '';
   for (const [key, value] of map) {
     if (text !== '') text += ',';
     const keyText = printKey(key);
-    if (isObject) text += `${keyText === 'null' ? '"null"' : keyText}:${printValue(value)}`;
-    else text += `[${keyText},${printValue(value)}]`;
+    if (form === 'object') text += `${keyText === 'null' ? '"null"' : keyText}:${printValue(value)}`;
+    else if (form === 'pairs') text += `[${keyText},${printValue(value)}]`;
+    else text += `{"key":${keyText},"value":${printValue(value)}}`;
   }
-  return isObject ? `{${text}}` : `[${text}]`;
+  return form === 'object' ? `{${text}}` : `[${text}]`;
 }
 
-function mapPrinter(schema: MapSchema, settings: PrintSettings, other: Printer): Printer {
-  const key = compilePrinter(schema.keys, settings);
-  const item = compilePrinter(schema.values, settings);
-  const isObject = schema.keys.type === 'string';
-  return (value) => (value instanceof Map ? mapJson(value, isObject, key, item) : other(value));
+function mapPrinter({ keys, values }: MapSchema, settings: PrintSettings, other: Printer): Printer {
+  const key = compilePrinter(keys, settings);
+  const item = compilePrinter(values, settings);
+  const isObject = keys.type === 'string' && !(keys.optional && settings.hasEntryObjects);
+  const form = isObject ? 'object' : settings.hasEntryObjects ? 'entries' : 'pairs';
+  return (value) => (value instanceof Map ? mapJson(value, form, key, item) : other(value));
 }
 
 function structPrinter(schema: StructSchema, settings: PrintSettings, other: Printer): Printer {
@@ -142,5 +147,5 @@ export function schemalessJson(value: Value): string {
   if (Array.isArray(value)) return arrayJson(value, schemalessJson);
   if (!(value instanceof Map)) throw new DataError(`cannot write ${describeValue(value)} as JSON without a schema`);
   const isObject = value.keys().every((key) => typeof key === 'string');
-  return mapJson(value, isObject, schemalessJson, schemalessJson);
+  return mapJson(value, isObject ? 'object' : 'pairs', schemalessJson, schemalessJson);
 }

@@ -127,7 +127,7 @@ function typedReader(schema: Schema, replacesNullWithDefault: boolean): Reader {
 }
 
 /** The entries get the order of Java's HashMap, which shows when a sink prints the map. */
-function objectMap(object: ReadonlyMap<string, Json>, read: Reader): Map<string, Value> {
+export function objectMap(object: ReadonlyMap<string, Json>, read: Reader): Map<string, Value> {
   const map: Map<string, Json | Value> = inMapOrder(object);
   for (const [key, json] of map) map.set(key, read(json as Json));
   return map as Map<string, Value>;

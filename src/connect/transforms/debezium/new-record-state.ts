@@ -63,7 +63,7 @@ function referencedValue({ parent, field }: Reference, envelope: Struct): Value 
   return struct && fieldValue(fieldIndex(struct.schema, field) < 0 ? envelope : struct, field);
 }
 
-/** Debezium 3.2 removed two keys and now ignores them. They are rejected unless that leaves their meaning unchanged. */
+/** Debezium has removed two keys and now ignores them. They are rejected unless that leaves their meaning unchanged. */
 function modeOf(config: Properties): Mode {
   if (config[MODE_KEY] !== undefined) return config[MODE_KEY] as Mode;
   const removed = ['delete.handling.mode', 'drop.tombstones'].filter((key) => config[key] !== undefined);
@@ -71,7 +71,7 @@ function modeOf(config: Properties): Mode {
   const keepsTombstones = config['drop.tombstones']?.trim().toLowerCase() === 'false';
   if (removed.length === 0 || deletes === 'none' || (deletes === 'drop' && keepsTombstones)) return 'tombstone';
   const mode = deletes !== 'rewrite' ? 'drop' : keepsTombstones ? 'rewrite-with-tombstone' : 'rewrite';
-  throw new ConfigError(`Debezium 3.2 removed ${removed.join(' and ')}; set ${MODE_KEY}=${mode} instead`);
+  throw new ConfigError(`Debezium has removed ${removed.join(' and ')}; set ${MODE_KEY}=${mode} instead`);
 }
 
 function create(config: Properties): Transform {

@@ -1,0 +1,64 @@
+/** The config keys that Confluent's converters share. `schemas/registry-properties.ts` reads those for authentication. */
+import type { ConfigKey } from '../../plugin/plugin.ts';
+
+const STRATEGIES = ['TopicNameStrategy', 'RecordNameStrategy', 'TopicRecordNameStrategy'].map(
+  (name) => `io.confluent.kafka.serializers.subject.${name}`,
+);
+
+export function flagKey(name: string, defaultValue: boolean, documentation: string): ConfigKey {
+  return { name, type: 'boolean', defaultValue: String(defaultValue), documentation };
+}
+
+/** A key that changes the data in Confluent's converters. kts accepts only its default, which may be no value. */
+export function fixedKey(name: string, defaultValue = ''): ConfigKey {
+  const advice = `kts supports only ${defaultValue === '' ? 'an empty value' : defaultValue}; remove the key, or run Java's Kafka Connect`;
+  return {
+    name,
+    type: 'string',
+    defaultValue,
+    documentation: 'Only the default is supported.',
+    check: (value) => (value.toLowerCase() === defaultValue.toLowerCase() ? undefined : advice),
+  };
+}
+
+const secretKey = (name: string, documentation: string): ConfigKey => ({
+  name,
+  type: 'password',
+  defaultValue: null,
+  documentation,
+});
+const sourceKey = (name: string, choices: string[]): ConfigKey => ({
+  name,
+  type: 'string',
+  defaultValue: null,
+  documentation: 'Where the credentials come from.',
+  choices,
+});
+
+export const REGISTRY_KEYS: readonly ConfigKey[] = [
+  { name: 'schema.registry.url', type: 'string', documentation: "The registry's URLs, separated by commas." },
+  sourceKey('basic.auth.credentials.source', ['URL', 'USER_INFO']),
+  secretKey('basic.auth.user.info', 'USER:PASSWORD for basic authentication.'),
+  sourceKey('bearer.auth.credentials.source', ['STATIC_TOKEN']),
+  secretKey('bearer.auth.token', 'The token for bearer authentication.'),
+  flagKey('auto.register.schemas', true, 'Whether a new schema is registered. Otherwise its subject must have it.'),
+  flagKey('normalize.schemas', false, 'Whether the registry normalizes a schema before it compares or stores it.'),
+  flagKey('ignore.default.for.nullables', false, "Whether a null is written instead of its field's default value."),
+  ...['key', 'value'].flatMap((part): ConfigKey[] => [
+    {
+      name: `${part}.subject.name.strategy`,
+      type: 'class',
+      defaultValue: STRATEGIES[0] as string,
+      documentation: `How the subject of a ${part} is named.`,
+      choices: STRATEGIES,
+    },
+    fixedKey(`${part}.schema.id.serializer`, 'io.confluent.kafka.serializers.schema.id.PrefixSchemaIdSerializer'),
+  ]),
+  fixedKey('use.latest.version', 'false'),
+  fixedKey('use.latest.with.metadata'),
+  fixedKey('use.schema.id', '-1'),
+  fixedKey('use.schema.guid'),
+  fixedKey('rule.executors'),
+  fixedKey('context.name.strategy', 'io.confluent.kafka.serializers.context.NullContextNameStrategy'),
+  fixedKey('generalized.sum.type.support', 'false'),
+];

@@ -1,0 +1,263 @@
+/** Confluent's converters are not available to the tests, so the expected mappings come from their source code. */
+import { describe, expect, it } from 'vitest';
+import { Seeded } from '../../../../src/base/seeded.ts';
+import { avroReader } from '../../../../src/connect/converters/registry/avro-reader.ts';
+import { avroWriter } from '../../../../src/connect/converters/registry/avro-writer.ts';
+import { protobufReader } from '../../../../src/connect/converters/registry/protobuf-reader.ts';
+import { protobufWriter } from '../../../../src/connect/converters/registry/protobuf-writer.ts';
+import { DataError } from '../../../../src/connect/data/data-error.ts';
+import { structOf } from '../../../../src/connect/data/fields.ts';
+import type { TypedValue } from '../../../../src/connect/data/record.ts';
+import type { Schema } from '../../../../src/connect/data/schema.ts';
+import { decimalSchema, OPTIONAL, REQUIRED } from '../../../../src/connect/data/schema-builders.ts';
+import { checkValue } from '../../../../src/connect/data/validation.ts';
+import { Decimal, Struct, type Value } from '../../../../src/connect/data/value.ts';
+import { literalText } from '../../../../src/connect/data/value-text.ts';
+import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
+import { parseSchema, type SchemaSource } from '../../../../src/schemas/schema.ts';
+import { SchemaRegistry } from '../../../../src/schemas/serdes.ts';
+import { encodeFrame } from '../../../../src/schemas/wire-format.ts';
+import { startMemoryRegistry } from '../../../support/memory-registry.ts';
+import { createConverter, structWith } from '../../support/data-plugins.ts';
+import { randomStruct, randomValue } from '../../support/generated-data.ts';
+
+const ROW = structWith(
+  {
+    id: REQUIRED.int16,
+    price: decimalSchema(2, true),
+    note: { ...OPTIONAL.string, defaultValue: 'x' },
+    at: REQUIRED.timestamp,
+  },
+  { name: 'db.t.Value', optional: true },
+);
+const ENVELOPE = structWith({ before: ROW, after: ROW }, { name: 'db.t.Envelope', version: 2 });
+const ROW_TEXT = '{"before":null,"after":{"id":-1,"price":12.34,"note":"x","at":2001-09-09T01:46:40.001Z}}';
+const EVENT = {
+  schema: ENVELOPE,
+  value: structOf(ENVELOPE, { after: structOf(ROW, { id: -1, price: new Decimal(1234n, 2), at: new Date(1e12 + 1) }) }),
+};
+const textOf = ({ schema, value }: TypedValue): string => literalText(schema, value);
+
+/** Returns the registered schema, and the value as the converter reads it back. */
+async function roundTrip(name: string, typed: TypedValue, config: Properties = {}) {
+  const { url, client } = await startMemoryRegistry();
+  const converter = await createConverter(name, { 'schema.registry.url': url, ...config });
+  const read = await converter.decode('t', await converter.encode('t', typed));
+  return { read, text: (await client.version('t-value')).schema };
+}
+
+/** Reads a record that another serializer has written. */
+async function readForeign(
+  name: string,
+  schema: SchemaSource,
+  value: unknown,
+  config: Properties = {},
+): Promise<TypedValue> {
+  const { url } = await startMemoryRegistry();
+  const { serialize } = await new SchemaRegistry(url).serializer({ topic: 't', schema });
+  return (await createConverter(name, { 'schema.registry.url': url, ...config })).decode('t', serialize(value));
+}
+
+/** Ignores the order of maps. With `isLossy`, a null array or map is the same as an empty one. */
+function comparable(value: Value, isLossy: boolean): unknown {
+  if (value instanceof Struct) return value.values.map((item) => comparable(item, isLossy));
+  const items = value instanceof Map ? [...value].sort(([a], [b]) => (String(a) < String(b) ? -1 : 1)) : value;
+  if (!Array.isArray(items)) return items;
+  return isLossy && items.length === 0 ? null : items.map((item) => comparable(item, isLossy));
+}
+
+function generated(seed: number): TypedValue & { schema: Schema } {
+  const random = new Seeded(`registry ${seed}`);
+  const schema = {
+    ...randomStruct(random, { depth: 2, names: ['id', 'a', 'b', '__proto__', 'name'] }),
+    optional: false,
+  };
+  return { schema, value: randomValue(random, schema) };
+}
+
+it.each([
+  ['AVRO', avroWriter, avroReader, { 'connect.meta.data': 'true' }],
+  ['PROTOBUF', protobufWriter, protobufReader, { 'optional.for.nullables': 'true' }],
+  ['PROTOBUF', protobufWriter, protobufReader, { 'wrapper.for.nullables': 'true' }],
+] as const)(
+  "writes %s that the registry's codec accepts, and reads it back",
+  async (type, writerOf, readerOf, options) => {
+    const config = { ...options, 'ignore.default.for.nullables': 'true' };
+    let compared = 0;
+    for (let seed = 0; seed < 100; seed++) {
+      const { schema, value } = generated(seed);
+      let written: { text: string; payload: Buffer };
+      try {
+        const { text, write } = writerOf(schema, config);
+        written = { text, payload: Buffer.from(write(value)) };
+      } catch (error) {
+        expect(String(error), `seed ${seed}`).toMatch(/cannot (?:have|hold)/);
+        continue;
+      }
+      const source = { type, schema: written.text };
+      const parsed = await parseSchema(source);
+      if (type === 'AVRO') expect(parsed.codec().fits?.(written.payload), `seed ${seed}`).toBe(true);
+      const record = Buffer.concat([encodeFrame(1, parsed.codec().messageIndexes), written.payload]);
+      const read = readerOf({ source, parsed, version: undefined }, config)(record);
+      checkValue(read.schema as Schema, read.value);
+      expect(comparable(read.value, type !== 'AVRO'), `seed ${seed}`).toEqual(comparable(value, type !== 'AVRO'));
+      compared++;
+    }
+    expect(compared).toBeGreaterThan(60);
+  },
+);
+
+describe('AvroConverter', () => {
+  it("maps Connect's types and annotations", async () => {
+    const { read, text } = await roundTrip('Avro', EVENT);
+    const logical = (name: string) => ({
+      'connect.version': 1,
+      'connect.name': `org.apache.kafka.connect.data.${name}`,
+    });
+    const decimal = {
+      type: 'bytes',
+      scale: 2,
+      precision: 64,
+      ...logical('Decimal'),
+      'connect.parameters': { scale: '2' },
+      logicalType: 'decimal',
+    };
+    const fields = [
+      { name: 'id', type: { type: 'int', 'connect.type': 'int16' } },
+      { name: 'price', type: ['null', decimal], default: null },
+      { name: 'note', type: [{ type: 'string', 'connect.default': 'x' }, 'null'], default: 'x' },
+      { name: 'at', type: { type: 'long', ...logical('Timestamp'), logicalType: 'timestamp-millis' } },
+    ];
+    expect(JSON.parse(text)).toEqual({
+      ...{ type: 'record', name: 'Envelope', namespace: 'db.t', 'connect.version': 2, 'connect.name': 'db.t.Envelope' },
+      fields: [
+        {
+          name: 'before',
+          type: ['null', { type: 'record', name: 'Value', fields, 'connect.name': 'db.t.Value' }],
+          default: null,
+        },
+        { name: 'after', type: ['null', 'Value'], default: null },
+      ],
+    });
+    expect(read.schema).toEqual(ENVELOPE);
+    expect(textOf(read)).toBe(ROW_TEXT);
+  });
+
+  it('scrubs an invalid name only on request', async () => {
+    const schema = structWith({ '1 é': REQUIRED.boolean });
+    const typed = { schema, value: new Struct(schema, [true]) };
+    await expect(roundTrip('Avro', typed)).rejects.toThrow('set scrub.invalid.names=true');
+    expect(textOf((await roundTrip('Avro', typed, { 'scrub.invalid.names': 'true' })).read)).toBe('{"x1__C3_A9":true}');
+  });
+
+  it('reads unions, enums, fixed types and references', async () => {
+    const references = [{ name: 'Color', schema: '{"type":"enum","name":"Color","symbols":["RED","BLUE"]}' }];
+    const fields = [
+      { name: 'u', type: ['null', 'string', 'Color'] },
+      { name: 'f', type: { type: 'fixed', name: 'F', size: 2, logicalType: 'decimal', precision: 4, scale: 1 } },
+      { name: 'm', type: { type: 'map', values: 'long' }, default: {} },
+    ];
+    const schema = { type: 'AVRO', schema: JSON.stringify({ type: 'record', name: 'R', fields }), references } as const;
+    const read = await readForeign('Avro', schema, { u: { Color: 'BLUE' }, f: '-1.5', m: { k: 2n ** 62n } });
+    expect(textOf(read)).toBe('{"u":{"string":null,"Color":"BLUE"},"f":-1.5,"m":{"k":4611686018427387904}}');
+  });
+
+  it('rejects a recursive schema, and a record that expands without bound', async () => {
+    const node = '{"type":"record","name":"Node","fields":[{"name":"next","type":["null","Node"]}]}';
+    await expect(readForeign('Avro', { type: 'AVRO', schema: node }, { next: null })).rejects.toThrow(
+      "'Node' contains itself",
+    );
+    const source = {
+      type: 'AVRO',
+      schema: '{"type":"array","items":{"type":"record","name":"E","fields":[]}}',
+    } as const;
+    const read = avroReader({ source, parsed: await parseSchema(source), version: 1 }, {});
+    expect(() => read(Buffer.from('0000000001feffffff0f', 'hex'))).toThrow('expands to more than');
+  });
+});
+
+describe('ProtobufConverter', () => {
+  it("maps Connect's types and annotations", async () => {
+    const { read, text } = await roundTrip('Protobuf', EVENT);
+    const meta = (key: string, value: string) =>
+      `[(confluent.field_meta) = { params: [ { key: "${key}", value: "${value}" } ] }]`;
+    expect(text.trim().replace(/\s+/g, ' ')).toBe(
+      [
+        'syntax = "proto3"; package db.t; import "confluent/type/decimal.proto"; import "google/protobuf/timestamp.proto";',
+        'message Envelope { Value before = 1; Value after = 2;',
+        `message Value { int32 id = 1 ${meta('connect.type', 'int16')};`,
+        `confluent.type.Decimal price = 2 ${meta('scale', '2')};`,
+        'string note = 3; google.protobuf.Timestamp at = 4; } }',
+      ].join(' '),
+    );
+    expect(textOf(read)).toBe(ROW_TEXT);
+  });
+
+  it('writes a single value as a wrapper message', async () => {
+    expect((await roundTrip('Protobuf', { schema: REQUIRED.string, value: 'k' })).read).toMatchObject({
+      schema: { type: 'string' },
+      value: 'k',
+    });
+  });
+
+  it('reads oneofs, enums, maps and unset fields', async () => {
+    const text = `syntax = "proto3"; enum E { A = 0; B = 1; }
+      message M { int32 n = 1; optional string s = 2; E e = 3; map<string, uint64> m = 4; oneof o { bool x = 5; string y = 6; } }`;
+    const schema = { type: 'PROTOBUF', schema: text } as const;
+    const value = { e: 'B', m: { k: 0 }, x: false };
+    expect(textOf(await readForeign('Protobuf', schema, value))).toBe(
+      '{"o_0":{"x":false,"y":null},"n":0,"s":null,"e":"B","m":{"k":0}}',
+    );
+    const flat = await readForeign('Protobuf', schema, value, { 'flatten.unions': 'true', 'int.for.enums': 'true' });
+    expect(textOf(flat)).toBe('{"x":false,"y":null,"n":0,"s":null,"e":1,"m":{"k":0}}');
+    await expect(readForeign('Protobuf', schema, { m: { k: 2n ** 63n } })).rejects.toThrow(
+      'outside the range of an int64',
+    );
+  });
+});
+
+describe('JsonSchemaConverter', () => {
+  it("maps Connect's types and annotations", async () => {
+    const { read, text } = await roundTrip('JsonSchema', EVENT);
+    expect(JSON.parse(text).properties.after).toMatchObject({
+      'connect.index': 1,
+      oneOf: [
+        { type: 'null' },
+        { title: 'db.t.Value', properties: { id: { type: 'integer', 'connect.type': 'int16', 'connect.index': 0 } } },
+      ],
+    });
+    expect(read.schema).toEqual(ENVELOPE);
+    expect(textOf(read)).toBe(ROW_TEXT);
+  });
+
+  it('reads back generated values with their schemas', async () => {
+    const { url } = await startMemoryRegistry();
+    const converter = await createConverter('JsonSchema', { 'schema.registry.url': url });
+    for (let seed = 0; seed < 15; seed++) {
+      const bytes = await converter.encode(`t${seed}`, generated(seed));
+      const again = await converter.encode(`u${seed}`, await converter.decode(`t${seed}`, bytes));
+      const [before, after] = [bytes, again].map((each) =>
+        JSON.parse(String(each?.subarray(5)).replace(/-0\.0\b/g, '0.0')),
+      );
+      expect(after, `seed ${seed}`).toEqual(before);
+    }
+  });
+
+  it('reads type lists, references, alternatives and absent properties', async () => {
+    const properties = {
+      a: { type: ['string', 'null'] },
+      b: { $ref: '#/definitions/count' },
+      c: { oneOf: [{ type: 'integer' }, { type: 'object', properties: { d: { enum: ['x'] } } }] },
+    };
+    const schema = {
+      type: 'JSON',
+      schema: JSON.stringify({ type: 'object', properties, definitions: { count: { type: 'integer' } } }),
+    } as const;
+    const text = textOf(await readForeign('JsonSchema', schema, { a: null, c: { d: 'x' }, extra: 1 }));
+    expect(text.replaceAll('io.confluent.connect.json.OneOf.', '')).toBe(
+      '{"a":null,"b":null,"c":{"field.0":null,"field.1":{"d":"x"}}}',
+    );
+    const loop = { type: 'JSON', schema: '{"type":"array","items":{"$ref":"#"}}' } as const;
+    await expect(readForeign('JsonSchema', loop, [])).rejects.toThrow(DataError);
+  });
+});

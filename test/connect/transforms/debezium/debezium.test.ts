@@ -1,0 +1,78 @@
+/** test/e2e/conformance/connect-data.test.ts compares these transforms with Debezium's on generated records. */
+import { describe, expect, it } from 'vitest';
+import { structOf } from '../../../../src/connect/data/fields.ts';
+import type { ConnectRecord } from '../../../../src/connect/data/record.ts';
+import { OPTIONAL, REQUIRED } from '../../../../src/connect/data/schema-builders.ts';
+import { valueText } from '../../../../src/connect/data/value-text.ts';
+import { createTransform, recordWith, structWith } from '../../support/data-plugins.ts';
+
+const ROW = structWith(
+  { id: REQUIRED.int32, aggregatetype: OPTIONAL.string, aggregateid: OPTIONAL.string, payload: OPTIONAL.string },
+  { name: 'db.outbox.Value', optional: true },
+);
+const ENVELOPE = structWith(
+  { before: ROW, after: ROW, op: REQUIRED.string, ts_ms: OPTIONAL.int64 },
+  { name: 'db.outbox.Envelope' },
+);
+const event = (op: string, row: Record<string, string> = {}): ConnectRecord =>
+  recordWith(
+    structOf(ENVELOPE, { op, ts_ms: 5n, [op === 'd' ? 'before' : 'after']: structOf(ROW, { id: 1, ...row }) }),
+  );
+const textOf = (record: ConnectRecord | null) => record && valueText(record.valueSchema, record.value);
+
+describe('ExtractNewRecordState', () => {
+  it.each([
+    ['drop', ['Struct{id=1,__op=c}', null, null]],
+    ['tombstone', ['Struct{id=1,__op=c}', 'null', null]],
+    ['rewrite-with-tombstone', ['Struct{id=1,__deleted=false,__op=c}', 'Struct{id=1,__deleted=true,__op=d}', 'null']],
+  ])('handles an insert, a delete and a tombstone in the mode %s', async (mode, expected) => {
+    const transform = await createTransform('ExtractNewRecordState', {
+      'delete.tombstone.handling.mode': mode,
+      'add.fields': 'op',
+    });
+    expect([event('c'), event('d'), recordWith(null)].map(transform).map(textOf)).toEqual(expected);
+  });
+
+  it('accepts the removed keys only if they mean what Debezium does without them', async () => {
+    await createTransform('ExtractNewRecordState', { 'drop.tombstones': 'false' });
+    await expect(createTransform('ExtractNewRecordState', { 'delete.handling.mode': 'rewrite' })).rejects.toThrow(
+      'set delete.tombstone.handling.mode=rewrite instead',
+    );
+    await expect(createTransform('ExtractNewRecordState', { 'drop.fields.header.name': 'h' })).rejects.toThrow(
+      'use ReplaceField',
+    );
+  });
+});
+
+describe('EventRouter', () => {
+  const insert = (payload: string, aggregatetype = 'order') => event('c', { aggregatetype, aggregateid: '7', payload });
+
+  it('turns an inserted row into its event, and drops other changes', async () => {
+    const transform = await createTransform('EventRouter');
+    expect(transform(insert('{}'))).toMatchObject({
+      topic: 'outbox.event.order',
+      key: '7',
+      value: '{}',
+      timestampMs: 5,
+      headers: [{ key: 'id', value: 1 }],
+    });
+    expect([event('u'), event('d'), recordWith(null)].map(transform)).toEqual([null, null, null]);
+    expect(() => transform(event('c'))).toThrow("the column 'aggregatetype' in route.by.field is null");
+  });
+
+  it('expands payloads of one shape with one schema, and loses no field of an array element', async () => {
+    const transform = await createTransform('EventRouter', { 'table.expand.json.payload': 'true' });
+    expect(transform(insert('{"a":1}'))?.valueSchema).toBe(transform(insert('{"a":2}'))?.valueSchema);
+    expect(textOf(transform(insert('{"a":[{"b":{"c":1}},{"b":{"d":2}}]}')))).toBe(
+      'Struct{a=[Struct{b=Struct{c=1}}, Struct{b=Struct{d=2}}]}',
+    );
+    expect(transform(insert('[1]'))?.value).toBe('[1]');
+    expect(() => transform(insert('{"a":[{"b":1},{"b":"x"}]}'))).toThrow('does not fit the inferred type int32');
+  });
+
+  it("names an envelope's schema after each record's own route", async () => {
+    const transform = await createTransform('EventRouter', { 'table.fields.additional.placement': 'id:envelope' });
+    const names = ['order', 'user'].map((route) => transform(insert('{}', route))?.valueSchema?.name);
+    expect(names).toEqual(['db.outbox.order.Value', 'db.outbox.user.Value']);
+  });
+});
