@@ -12,10 +12,15 @@
  *
  * See docs/guides/connect-plugins.md.
  */
+
+export { decimalPlainText, parseDecimal } from '../connect/data/decimal.ts';
+export { fieldValue, structOf } from '../connect/data/fields.ts';
 export type * from '../connect/data/record.ts';
 export type { ArraySchema, Field, MapSchema, PrimitiveSchema, Schema, StructSchema } from '../connect/data/schema.ts';
+export { decimalSchema, OPTIONAL, REQUIRED, structSchema } from '../connect/data/schema-builders.ts';
 export type { Value } from '../connect/data/value.ts';
-export * from '../connect/plugin/api.ts';
+export { Decimal, Struct } from '../connect/data/value.ts';
+export { getBoolean, getList, getNumber, getString } from '../connect/plugin/config.ts';
 export type {
   ConfigKey,
   ConfigProblem,
@@ -36,3 +41,4 @@ export type {
   Transform,
   TransformPlugin,
 } from '../connect/plugin/plugin.ts';
+export { RetriableError } from '../connect/plugin/plugin.ts';

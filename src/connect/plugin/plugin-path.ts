@@ -76,13 +76,14 @@ function toPlugin(value: unknown): Plugin {
 
 /** A module without a default export is a helper of other modules. */
 async function importPlugins(path: string): Promise<Plugin[]> {
-  const [{ allowTypeScript, provideModule }, { importUserModule }, { nodeFollowedFiles }, api] = await Promise.all([
-    import('../../runtime/modules/provided-module.ts'),
-    import('../../runtime/modules/user-module.ts'),
-    import('../../runtime/files/followed-files.ts'),
-    import('./api.ts'),
-  ]);
-  provideModule('kts/connect', api);
+  const [{ allowTypeScript, provideModule }, { importUserModule }, { nodeFollowedFiles }, { PLUGIN_API }] =
+    await Promise.all([
+      import('../../runtime/modules/provided-module.ts'),
+      import('../../runtime/modules/user-module.ts'),
+      import('../../runtime/files/followed-files.ts'),
+      import('./api.ts'),
+    ]);
+  provideModule('kts/connect', PLUGIN_API);
   allowTypeScript(dirname(nodeFollowedFiles.realPath(path)));
   const exported = await importUserModule(path);
   return exported === undefined ? [] : [exported].flat().map(toPlugin);

@@ -4,6 +4,8 @@ import path from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { PLUGIN_API } from '../../../src/connect/plugin/api.ts';
+import * as entry from '../../../src/entry/connect.ts';
 import { temporaryFolder } from '../tasks/support/host.ts';
 
 const ROOT = path.join(import.meta.dirname, '..', '..', '..');
@@ -55,3 +57,5 @@ it('loads the example beside jars and broken modules, from a folder without kts'
     expect.stringMatching(/^kts has no connector 'Broken'.*the log says why .*b-shape.mjs.* did not load/),
   ]);
 });
+
+it('provides exactly the values that kts/connect declares', () => expect(PLUGIN_API).toEqual({ ...entry }));

@@ -25,7 +25,7 @@ import { type Trace, WORLD_OWNER, World } from '../../support/sim/world.ts';
 import { buildCluster, type Cluster } from '../shapes.ts';
 
 const FAULTS_MS = 30_000;
-const HEAL_MS = 600_000;
+const HEAL_MS = 150_000;
 const PARTITIONS = [0, 1];
 const SOURCE_PARTITION = { counter: 'main' };
 

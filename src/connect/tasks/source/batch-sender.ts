@@ -1,4 +1,5 @@
 /** Transforms, converts and sends the records of a polled batch, and collects their offsets. */
+import { asError } from '../../../base/as-error.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -99,9 +100,14 @@ export class BatchSender {
     return {
       isIndependent: true,
       ended: (error) => {
-        const isBad = error instanceof KafkaError && BAD_RECORD_CODES.includes(error.code);
-        if (isBad) this.#errors.tolerate({ step: PRODUCE, error, where: describe({ sourcePartition, sourceOffset }) });
-        batch.ended(isBad ? null : error);
+        if (!(error instanceof KafkaError && BAD_RECORD_CODES.includes(error.code))) return batch.ended(error);
+        try {
+          this.#errors.tolerate({ step: PRODUCE, error, where: describe({ sourcePartition, sourceOffset }) });
+        } catch (invalidOffset) {
+          // An exception must not reach the producer's sender.
+          return batch.ended(asError(invalidOffset));
+        }
+        batch.ended(null);
       },
     };
   }

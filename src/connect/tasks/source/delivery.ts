@@ -5,6 +5,7 @@ import { TransactionError } from '../../../client/producer/transaction/transacti
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { RetriableError, type SourceOffset } from '../../plugin/plugin.ts';
 import type { Attempt } from '../attempt.ts';
 import { errorLine, isOutage } from '../failures.ts';
@@ -14,7 +15,7 @@ import type { PendingBatches } from './pending-batches.ts';
 
 export interface Delivery {
   /** Runs `send`, which sends and seals one batch. */
-  deliver(send: () => Promise<void>): Promise<void>;
+  deliver(send: () => Promise<void>, recordCount: number): Promise<void>;
   /** Commits the offsets that are ready. */
   commit(): Promise<void>;
   /** Makes the final commit. */
@@ -83,11 +84,22 @@ async function abortAfter(producer: Producer, failure: Error | undefined): Promi
   return isAborted ? new RetriableError(errorLine(failure)) : failure;
 }
 
-/** With `commitsEachBatch`, the commit of a batch overlaps with the next poll. */
+/** A batch of this many records indicates a backlog. */
+const BACKLOG_RECORDS = 500;
+const BACKLOG_LINGER_MS = 20;
+const BACKLOG_TRANSACTION_MS = 500;
+
+/**
+ * With `commitsEachBatch`, the commit of a batch overlaps with the next poll. The batches of a backlog share a transaction,
+ * because nothing can be sent during a commit.
+ */
 export function exactlyOnce(parts: DeliveryParts, topic: OffsetTopic, commitsEachBatch: boolean): Delivery {
   const { attempt, producer, pending, offsets, onCommitted } = parts;
   const inTurn = serially();
+  const { clock, timers } = attempt.host.runtime;
   let isOpen = false;
+  let openedAtMs = 0;
+  let linger: TimerHandle | undefined;
   /** Set if the transaction may hold a part of a batch, or if the outcome of its commit is unknown. */
   let isBroken = false;
   const guarded = (operation: () => Promise<void>) =>
@@ -111,16 +123,25 @@ export function exactlyOnce(parts: DeliveryParts, topic: OffsetTopic, commitsEac
       await onCommitted(ready);
     });
   return {
-    async deliver(send) {
+    async deliver(send, recordCount) {
+      linger?.cancel();
       await guarded(() => {
-        if (!isOpen) producer.beginTransaction();
-        isOpen = true;
+        if (!isOpen) {
+          producer.beginTransaction();
+          isOpen = true;
+          openedAtMs = clock.monotonicMs();
+        }
         return send();
       });
-      if (commitsEachBatch) commit().catch(attempt.fail);
+      if (!commitsEachBatch) return;
+      const startCommit = () => void commit().catch(attempt.fail);
+      const mayGrow = recordCount >= BACKLOG_RECORDS && clock.monotonicMs() - openedAtMs < BACKLOG_TRANSACTION_MS;
+      if (mayGrow) linger = timers.after(BACKLOG_LINGER_MS, startCommit);
+      else startCommit();
     },
     commit,
     async finish() {
+      linger?.cancel();
       const error = await commit().catch((thrown: unknown) => thrown);
       if (isOpen) attempt.failure = await abortAfter(producer, attempt.failure);
       if (error !== undefined && attempt.failure === undefined) throw error;

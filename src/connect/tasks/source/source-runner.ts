@@ -112,11 +112,12 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
       if (control.isPaused) await unlessAborted(control.resumed, signal);
       const isEmpty = polled.records.length === 0 && !polled.offsets?.length;
       if (!isEmpty) {
-        await delivery.deliver(async () => {
+        const send = async () => {
           const batch = pending.open();
           await sender.send(polled, batch);
           pending.seal(batch);
-        });
+        };
+        await delivery.deliver(send, polled.records.length);
       }
       if (isEmpty || slicer.shouldYield) await slicer.next();
     }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { openOffsetFile } from '../../../../src/connect/tasks/offsets/offset-file.ts';
 import { formatOffsets, parseOffsetsRequest } from '../../../../src/connect/tasks/offsets/offset-json.ts';
 import { OffsetTable } from '../../../../src/connect/tasks/offsets/offset-table.ts';
-import { deserializeMap } from '../../../../src/connect/tasks/offsets/serialized-map.ts';
+import { deserializeMap, serializeMap } from '../../../../src/connect/tasks/offsets/serialized-map.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { temporaryFolder } from '../support/host.ts';
 
@@ -31,6 +31,7 @@ it('writes the bytes that Java writes', async () => {
   const file = fileWith();
   await openOffsetFile(nodeRuntime, file).write('a', [OFFSET]);
   expect(fs.readFileSync(file)).toEqual(ONE);
+  expect(serializeMap(deserializeMap(THREE))).toEqual(THREE);
 });
 
 it("reads Java's file, and keeps Java's spelling of a key", async () => {

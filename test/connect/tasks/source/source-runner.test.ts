@@ -250,6 +250,15 @@ describe('exactly once', () => {
     expect(source.events).toEqual(['start 7']);
   });
 
+  it('commits the end of a backlog without another poll', async () => {
+    const { source, host, config } = await setUpTransactional('backlog');
+    testTask(host, config);
+    const positions = Array.from({ length: 1_000 }, (_, at) => at);
+    source.push(batchOf('backlog', ...positions.slice(0, 500)), batchOf('backlog', ...positions.slice(500)));
+    await source.untilCommitted(999);
+    await expect.poll(() => broker.values('backlog'), WAIT).toEqual(positions.map(String));
+  });
+
   it('fails for good when it is fenced', async () => {
     const { source, host, config } = await setUpTransactional('zombie');
     const { until } = testTask(host, config);
