@@ -31,6 +31,7 @@ export abstract class JobRunner {
   #needsRestart = false;
   #retry: TimerHandle | undefined;
   #state: string | undefined;
+  #lastFailure: string | undefined;
 
   constructor(job: Job, context: JobContext) {
     this.job = job;
@@ -83,9 +84,12 @@ export abstract class JobRunner {
       }
       this.version = await pluginVersion(host.plugins, store.configs.connectors.get(this.job.connector)?.config);
       if (!this.isReleased) await this.reconcile();
+      this.#lastFailure = undefined;
     } catch (error) {
       if (this.isReleased) return;
-      host.logger.warn(`${jobName(this.job)} is waiting: ${causeText(error)}`);
+      const failure = causeText(error);
+      if (failure !== this.#lastFailure) host.logger.warn(`${jobName(this.job)} is waiting: ${failure}`);
+      this.#lastFailure = failure;
       this.#retry = host.runtime.timers.after(RETRY_MS, () => this.update(), { unref: true });
     }
   }

@@ -50,7 +50,7 @@ export class Operations {
       await store.statusLog.catchUp();
       const jobs = store.statuses.jobs.filter((job) => job.connector === name && !store.exists(job));
       await store.statusLog.append(jobs.map((job) => statusRecords.job(job, null)));
-      await this.resetTopics(name);
+      await this.#removeTopics(name);
     });
   }
 
@@ -79,7 +79,11 @@ export class Operations {
     });
   }
 
-  async resetTopics(name: string): Promise<void> {
+  resetTopics(name: string): Promise<void> {
+    return this.#change(name, () => this.#removeTopics(name));
+  }
+
+  async #removeTopics(name: string): Promise<void> {
     const { statusLog, statuses } = this.#parts.store;
     await statusLog.catchUp();
     await statusLog.append([...statuses.topics(name)].map((topic) => statusRecords.topicRemoval(name, topic)));

@@ -20,7 +20,7 @@ export const OVERVIEW: readonly OverviewGroup[] = [
       ['topics --create orders', 'create, --list or --describe; also kts generate'],
       ['console-producer orders', 'send stdin; kts console-consumer reads records'],
       ['tail -f orders', 'follow records; search with kts grep, kts sql'],
-      ['copy orders orders-2', 'also kts mirror, kts backup, kts restore'],
+      ['copy orders orders-2', 'also kts mirror, backup, restore, connect'],
     ],
   },
   {

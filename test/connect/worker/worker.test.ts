@@ -109,7 +109,7 @@ describe('a group of workers', () => {
     await api.call('PUT', '/connectors/c/stop');
     await api.untilStates('c', 'STOPPED');
     await expect(zombie.transaction((sender) => sender.send({ topic: 'zombie', value: 'x' }))).rejects.toThrow(
-      /fenced|epoch|newer/i,
+      'Another producer has taken over',
     );
     await api.call('PUT', '/connectors/c/resume');
     await api.untilStates('c', 'RUNNING', 'RUNNING', 'RUNNING');

@@ -79,7 +79,11 @@ async function tour(api: Api, file: string): Promise<Record<string, unknown>> {
     (all) => {
       const { configs, ...rest } = all as { configs: { definition: object; value: { name: string } }[] };
       const key = configs.find(({ value }) => value.name === 'topic');
-      return { fields: Object.keys(rest), definition: Object.keys(key?.definition ?? {}), value: key?.value };
+      // Older workers call the field order_in_group `order`, so kts has both.
+      const definition = Object.keys(key?.definition ?? {})
+        .filter((name) => name !== 'order')
+        .sort();
+      return { fields: Object.keys(rest), definition, value: key?.value };
     },
   );
   await send('GET', '/connector-plugins', undefined, (all) =>
@@ -162,7 +166,7 @@ it.skipIf(KAFKA_JARS === undefined)(
     expect.soft(ktsResponses).toEqual(await tour(java, other));
     const paused = { name: 'paused', config: idle, initial_state: 'PAUSED' };
     await expect.poll(async () => (await java.call('POST', '/connectors', paused)).status, WAIT).toBe(201);
-    await java.untilStates('paused', 'PAUSED', 'PAUSED');
+    await java.untilStates('paused', 'PAUSED');
     await worker.stop();
 
     const second = await startTestWorker(properties);
