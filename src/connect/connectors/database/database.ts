@@ -140,7 +140,10 @@ export class Database {
       const code = error.code ?? '';
       return RETRIABLE_STATE.test(code) ? new RetriableError(message) : new SqlError(message, code);
     }
-    return PERMANENT_FAILURE.test(causeText(cause)) ? new Error(message) : new RetriableError(message);
+    const isSystemError = cause instanceof Error && 'syscall' in cause;
+    return !isSystemError && PERMANENT_FAILURE.test(causeText(cause))
+      ? new Error(message)
+      : new RetriableError(message);
   }
 
   /** Closes the socket at once. A running query fails, and the server rolls its transaction back. */

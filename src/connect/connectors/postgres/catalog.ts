@@ -16,7 +16,6 @@ export interface Column {
   readonly modifier: number;
   readonly isOptional: boolean;
   readonly defaultExpression: string | null;
-  readonly comment: string | null;
 }
 
 export interface TableDefinition extends TableName {
@@ -42,7 +41,7 @@ const TABLES = `
   ORDER BY n.nspname, c.relname`;
 const COLUMNS = `
   SELECT a.attname, a.atttypid, a.atttypmod, NOT (a.attnotnull OR t.typnotnull), pg_get_expr(d.adbin, d.adrelid),
-    col_description(a.attrelid, a.attnum), a.attgenerated <> ''
+     a.attgenerated <> ''
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`;
@@ -104,7 +103,6 @@ export class Catalog {
         modifier,
         isOptional: known?.isOptional ?? !(isIdentity && relation.identity !== 'f'),
         defaultExpression: known?.typeOid === typeOid ? known.defaultExpression : null,
-        comment: known?.comment ?? null,
       });
     }
     const currentKey = await this.#key(relation.oid);
@@ -123,13 +121,12 @@ export class Catalog {
 
   async #columns(oid: number) {
     const rows = await this.#database.query(COLUMNS, [String(oid)]);
-    return rows.map(([name, typeOid, modifier, isOptional, expression = null, comment = null, isGenerated]) => ({
+    return rows.map(([name, typeOid, modifier, isOptional, expression = null, isGenerated]) => ({
       name: name ?? '',
       typeOid: Number(typeOid),
       modifier: Number(modifier),
       isOptional: isOptional === 't',
       defaultExpression: isGenerated === 't' ? null : expression,
-      comment,
     }));
   }
 

@@ -101,7 +101,8 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
       const records: SourceRecord[] = [];
       for (const line of lines) {
         const isFirstRow: boolean = held?.table !== table;
-        if (held !== null) records.push(recordOf(held, isFirstRow ? 'last_in_data_collection' : held.marker));
+        const endsTable = isFirstRow && held?.marker !== 'first';
+        if (held !== null) records.push(recordOf(held, endsTable ? 'last_in_data_collection' : held.marker));
         held = { table, tuple: copyRow(line), marker: markerOf(table === tables[0], isFirstRow) };
       }
       if (records.length > 0) yield { records };

@@ -123,7 +123,6 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   choice('binary.handling.mode', ['bytes', 'base64', 'base64-url-safe', 'hex'], 'The representation of bytea.'),
   int('money.fraction.digits', '2', 'The scale of money.', matches(/^\d$/, 'the scale must be between 0 and 9')),
   flag('include.unknown.datatypes', 'false', 'Whether columns of other types are written as the bytes of their text.'),
-  flag('include.schema.comments', 'false', "Whether a column's comment becomes the field's documentation."),
   text('unavailable.value.placeholder', '__debezium_unavailable_value', 'Replaces an unchanged TOAST value.'),
   choice('event.converting.failure.handling.mode', ['warn', 'fail', 'skip'], 'Handles values that do not fit a type.'),
   choice('schema.name.adjustment.mode', ADJUSTMENTS, 'Makes schema names valid for Avro.'),

@@ -23,7 +23,7 @@ const IGNORED = `
   snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema
   snapshot.mode.configuration.based.start.stream snapshot.mode.custom.name snapshot.query.mode.custom.name
   snapshot.tables.order.by.row.count statistics.metrics.enabled streaming.delay.ms table.ignore.builtin
-  event.processing.failure.handling.mode`;
+  event.processing.failure.handling.mode include.schema.comments`;
 
 const USE_JAVA = "remove the key, or run Debezium in Java's Connect against this cluster";
 const JAVA_CLASS = `kts cannot load Java classes; ${USE_JAVA}`;

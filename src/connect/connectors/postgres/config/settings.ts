@@ -60,7 +60,7 @@ export function readSettings(config: Properties) {
       joined(prefix, schema, name)
         .replace(/[^\w.-]/g, '_')
         .slice(0, MAX_TOPIC_LENGTH),
-    schemaPrefixOf: ({ schema, name }: TableName): string => joined(prefix, schema, name),
+
     heartbeatTopic: config['topic.heartbeat.name'] || joined(text('topic.heartbeat.prefix'), prefix),
     transactionTopic: joined(prefix, text('topic.transaction')),
     slot: text('slot.name'),
@@ -86,7 +86,7 @@ export function readSettings(config: Properties) {
     hasTombstones: getBoolean(config, 'tombstones.on.delete'),
     hasTransactionMetadata: getBoolean(config, 'provide.transaction.metadata'),
     hasContextHeaders: getBoolean(config, 'extended.headers.enabled'),
-    hasComments: getBoolean(config, 'include.schema.comments'),
+
     heartbeatIntervalMs: getNumber(config, 'heartbeat.interval.ms'),
     heartbeatQuery: config['heartbeat.action.query'],
     statusIntervalMs: getNumber(config, 'status.update.interval.ms'),

@@ -70,7 +70,7 @@ export class EventBuilder {
   }
 
   /** `marker` is the value of `source.snapshot`. */
-  change(table: Table, change: RowChange, origin: Origin, lsn: bigint, marker = 'false'): Event {
+  change(table: Table, change: RowChange, origin: Origin, lsn: bigint, marker: string | null = null): Event {
     const { ms, us, ns } = this.#time();
     const source = this.#source(table, origin, lsn, marker);
     const block = change.op === 'r' ? null : this.#transactionBlock(table.id, origin, lsn);
@@ -89,24 +89,24 @@ export class EventBuilder {
     const counts: Value[] = status === 'END' ? [origin.eventCount, tables] : [null, null];
     const value = new Struct(schemas.TRANSACTION_VALUE, [status, id, ...counts, origin.timeMs]);
     const key = new Struct(schemas.TRANSACTION_KEY, [id]);
-    return this.#event(this.#settings.transactionTopic, key.schema, key, value, this.#headers);
+    return this.#event(this.#settings.transactionTopic, key.schema, key, value, []);
   }
 
   message(prefix: string, content: Buffer, origin: Origin, lsn: bigint): Event {
     const [valueSchema, messageSchema] = this.#messageSchemas;
     const message = new Struct(messageSchema, [prefix, binaryFormat(this.#settings.types)[1](content)]);
     const block = this.#transactionBlock('LOGICAL_DECODING_MESSAGE', origin, lsn);
-    const source = this.#source(NO_TABLE, origin, lsn, 'false');
+    const source = this.#source(NO_TABLE, origin, lsn, null);
     const value = new Struct(valueSchema, ['m', this.#time().ms, source, block, message]);
     const key = new Struct(schemas.MESSAGE_KEY, [prefix]);
-    return this.#event(`${this.#settings.prefix}.message`, key.schema, key, value, this.#headers);
+    return this.#event(`${this.#settings.prefix}.message`, key.schema, key, value, []);
   }
 
   heartbeat(offset: SourcePosition): SourceRecord {
     const key = new Struct(schemas.HEARTBEAT_KEY, [this.#settings.prefix]);
     const value = new Struct(schemas.HEARTBEAT_VALUE, [this.#time().ms]);
     return {
-      ...this.#event(this.#settings.heartbeatTopic, key.schema, key, value, this.#headers),
+      ...this.#event(this.#settings.heartbeatTopic, key.schema, key, value, []),
       sourceOffset: offset,
     };
   }
@@ -126,7 +126,7 @@ export class EventBuilder {
     };
   }
 
-  #source(table: TableName, origin: Origin, lsn: bigint, marker: string): Struct {
+  #source(table: TableName, origin: Origin, lsn: bigint, marker: string | null): Struct {
     return new Struct(schemas.SOURCE, [
       schemas.DEBEZIUM_VERSION,
       'postgresql',

@@ -56,12 +56,12 @@ export class Table implements TableName {
       .flatMap((column) => this.#map(column, false));
     this.keyIndexes = this.#keyColumns.map(({ index }) => index);
     this.usedIndexes = [...new Set([...this.#valueColumns, ...this.#keyColumns].map(({ index }) => index))];
-    const named = (suffix: string): string => settings.schemaName(`${settings.schemaPrefixOf(definition)}.${suffix}`);
+    const named = (suffix: string): string => settings.schemaName(`${this.topic}.${suffix}`);
     const fieldsOf = (mapped: readonly MappedColumn[]): Field[] => mapped.map(({ name, schema }) => ({ name, schema }));
     this.keySchema =
       this.#keyColumns.length > 0 ? structSchema(fieldsOf(this.#keyColumns), { name: named('Key') }) : null;
     this.#rowSchema = structSchema(fieldsOf(this.#valueColumns), { name: named('Value'), optional: true });
-    this.envelopeSchema = envelopeSchema(settings.schemaName(`${this.topic}.Envelope`), this.#rowSchema);
+    this.envelopeSchema = envelopeSchema(named('Envelope'), this.#rowSchema);
   }
 
   key(tuple: Tuple): Struct | null {
@@ -86,10 +86,7 @@ export class Table implements TableName {
       return [];
     }
     const fallback = defaultValue(column.defaultExpression, column.type, type);
-    const doc = this.#settings.hasComments ? column.comment : null;
-    // A struct must keep the schema object that its values refer to.
-    const isPlain = type.schema.type === 'struct' || (fallback === undefined && doc === null);
-    const schema = isPlain ? type.schema : { ...type.schema, defaultValue: fallback, doc: doc ?? undefined };
+    const schema = fallback === undefined ? type.schema : { ...type.schema, defaultValue: fallback };
     return [
       { name: this.#settings.fieldName(column.name), schema, type, index: this.definition.columns.indexOf(column) },
     ];
@@ -99,7 +96,7 @@ export class Table implements TableName {
     return columns.map((column) => {
       const text = tuple[column.index];
       const { schema, type } = column;
-      if (text === null) return schema.optional ? null : (schema.defaultValue ?? type.parse(type.zero));
+      if (text === null) return schema.optional ? null : (schema.defaultValue ?? type.absent ?? type.parse(type.zero));
       if (text === undefined) {
         return type.placeholder ?? this.#unconvertible(column, 'an unchanged TOAST value needs REPLICA IDENTITY FULL');
       }

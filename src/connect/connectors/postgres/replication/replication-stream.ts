@@ -48,6 +48,7 @@ export class ReplicationStream {
     const sql = `START_REPLICATION SLOT ${quoteName(settings.slot)} LOGICAL ${lsnText(startLsn)} (${options.join(', ')})`;
     this.#copy = new CopyStream(database, sql, (frame) => this.#decode(frame));
     this.#timer = runtime.timers.after(this.#tickMs, () => this.#tick(server.senderTimeoutMs > 0));
+    database.client.once('end', () => this.#timer.cancel());
   }
 
   /** Returns at least once per tick. Null means that the stream was closed because nobody read it, and must be reopened. */
@@ -63,7 +64,7 @@ export class ReplicationStream {
   confirm(lsn: bigint): void {
     if (lsn <= this.#confirmedLsn) return;
     this.#confirmedLsn = lsn;
-    if (this.#receivedLsn > 0n) this.#sendStatus(lsn, false);
+    this.#sendStatus(lsn, false);
   }
 
   async close(): Promise<void> {
@@ -75,9 +76,9 @@ export class ReplicationStream {
     this.#silentTicks = 0;
     if (frame[0] !== KEEPALIVE) return decodeMessage(frame);
     const lsn = frame.readBigUInt64BE(1);
-    const isFirst = this.#receivedLsn === 0n;
+
     if (lsn > this.#receivedLsn) this.#receivedLsn = lsn;
-    if (isFirst) this.#sendStatus(this.#confirmedLsn, false);
+
     // A clean shutdown waits until the client has flushed everything (DBZ-1727). If the client reports no flush position,
     // the server accepts the received position instead, and leaves the slot where it is.
     if (frame[17] === 1) this.#sendStatus(0n, false);

@@ -22,6 +22,8 @@ export interface ColumnType {
   readonly parse: (text: string) => Value;
   /** The text of the value that Debezium gives a required column which a delete does not carry. */
   readonly zero: string;
+  /** That value, if it is not the one that `zero` parses to. */
+  readonly absent?: Value;
   /** The value for an unchanged TOAST value, if the schema can hold one. */
   readonly placeholder?: Value | undefined;
 }

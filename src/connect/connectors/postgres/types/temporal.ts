@@ -7,14 +7,18 @@ const DAY_SECONDS = 86_400;
 const DAY_MICROS = 86_400_000_000n;
 /** Debezium counts a month as a twelfth of 365.25 days. */
 const MONTH_MICROS = 2_629_800_000_000n;
-const MAX_INT64 = 2n ** 63n - 1n;
-/** The values that Debezium writes for infinity, which come from the JDBC driver. */
-const INFINITE_MICROS = new Map([
+
+/** The values that Debezium writes for infinity. */
+const INFINITE_INT64 = new Map([
+  ['infinity', 2n ** 63n - 1n],
+  ['-infinity', -(2n ** 63n)],
+]);
+const INFINITE_MILLIS = new Map([
   ['infinity', 9_223_372_036_825_200_000n],
   ['-infinity', -9_223_372_036_832_400_000n],
 ]);
 const INFINITE_DAYS = new Map([
-  ['infinity', -2_147_472_692],
+  ['infinity', 2_146_033_979],
   ['-infinity', -2_147_472_691],
 ]);
 const TIMESTAMP = /^(\d+)-(\d\d)-(\d\d)(?: (\d\d:\d\d:\d\d)(?:\.(\d+))?)?(?:\+00)?( BC)?$/;
@@ -70,15 +74,13 @@ function isoDate(match: RegExpExecArray): string {
 
 /** A `width` of 0 keeps the digits that PostgreSQL printed. */
 function isoTimestamp(text: string, width: number): string {
-  if (INFINITE_MICROS.has(text)) return text;
+  if (INFINITE_MILLIS.has(text)) return text;
   const match = parts(TIMESTAMP, text);
   const fraction = (match[5] ?? '').padEnd(width, '0');
   return `${isoDate(match)}T${match[4]}${fraction && `.${fraction}`}Z`;
 }
 
 function timestampMicros(text: string): bigint {
-  const infinite = INFINITE_MICROS.get(text);
-  if (infinite !== undefined) return infinite;
   const match = parts(TIMESTAMP, text);
   return BigInt(daysOf(match) * DAY_SECONDS + secondsOf(match[4])) * 1_000_000n + BigInt(microsOf(match[5]));
 }
@@ -121,25 +123,29 @@ export function timestampType({ time }: TypeSettings, precision: number): Column
   const type = (name: string, parse: (text: string) => bigint): ColumnType => {
     return { schema: debeziumSchema('int64', `time.${name}`), zero, parse };
   };
-  const millis = (text: string): bigint => floorDivide(timestampMicros(text), 1000n);
+  const millis = (text: string): bigint => INFINITE_MILLIS.get(text) ?? floorDivide(timestampMicros(text), 1000n);
+  const exact =
+    (factor: bigint) =>
+    (text: string): bigint =>
+      INFINITE_INT64.get(text) ?? checkedInt64(timestampMicros(text) * factor);
   if (time === 'connect')
     return { schema: REQUIRED.timestamp, zero, parse: (text) => checkedDate(Number(millis(text))) };
   if (time === 'isostring') {
     return { schema: debeziumSchema('string', 'time.IsoTimestamp'), zero, parse: (text) => isoTimestamp(text, 0) };
   }
-  if (time === 'nanoseconds') {
-    return type('NanoTimestamp', (text) => {
-      if (INFINITE_MICROS.has(text)) return text === 'infinity' ? MAX_INT64 : -MAX_INT64 - 1n;
-      return checkedInt64(timestampMicros(text) * 1000n);
-    });
-  }
+  if (time === 'nanoseconds') return type('NanoTimestamp', exact(1000n));
   if (time !== 'microseconds' && precision <= 3) return type('Timestamp', millis);
-  return type('MicroTimestamp', (text) => checkedInt64(timestampMicros(text)));
+  return type('MicroTimestamp', exact(1n));
 }
 
 export function zonedTimestampType(precision: number): ColumnType {
   const schema = debeziumSchema('string', 'time.ZonedTimestamp');
-  return { schema, zero: '1970-01-01 00:00:00+00', parse: (text) => isoTimestamp(text, precision) };
+  return {
+    schema,
+    zero: '1970-01-01 00:00:00+00',
+    absent: '1970-01-01T00:00:00Z',
+    parse: (text) => isoTimestamp(text, precision),
+  };
 }
 
 export function zonedTimeType(): ColumnType {

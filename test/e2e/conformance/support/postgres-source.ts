@@ -1,0 +1,83 @@
+/** Runs the PostgreSQL source's task without a worker, so that a test decides what Kafka has acknowledged. */
+import { onTestFinished } from 'vitest';
+import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
+import { postgresSource } from '../../../../src/connect/connectors/postgres/postgres-source.ts';
+import { fieldIndex } from '../../../../src/connect/data/fields.ts';
+import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/record.ts';
+import { Struct, type Value } from '../../../../src/connect/data/value.ts';
+import { valueText } from '../../../../src/connect/data/value-text.ts';
+import { parseConfig } from '../../../../src/connect/plugin/config.ts';
+import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
+import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
+import type { Postgres } from '../../../support/postgres.ts';
+
+/** The database's name is also the topic prefix and the slot's name. */
+export function sourceConfig(postgres: Postgres, database: string): Record<string, string> {
+  return {
+    'connector.class': postgresSource.className,
+    'database.hostname': '127.0.0.1',
+    'database.port': String(postgres.port),
+    'database.user': 'postgres',
+    'database.password': '',
+    'database.dbname': database,
+    'topic.prefix': database,
+    'plugin.name': 'pgoutput',
+    'slot.name': database,
+    'status.update.interval.ms': '50',
+  };
+}
+
+/** Returns the value at a path of field names, such as `after.id`. */
+export function valueAtPath({ value }: SourceRecord, path: string): Value {
+  return path
+    .split('.')
+    .reduce((at, name) => (at instanceof Struct ? (at.values[fieldIndex(at.schema, name)] ?? null) : null), value);
+}
+
+/** Describes a record, for example as `c Struct{id=1}`, `tombstone Struct{id=1}` or `BEGIN`. */
+export function summary(record: SourceRecord): string {
+  if (record.topic.endsWith('.transaction')) return String(valueAtPath(record, 'status'));
+
+  return `${valueAtPath(record, 'op') ?? 'tombstone'} ${valueText(null, record.key)}`;
+}
+
+/** The task stops when the test ends. */
+export async function startSource(config: Properties, stored: SourcePosition | null = null) {
+  const controller = new AbortController();
+  const warnings: string[] = [];
+  const task = await postgresSource.start(parseConfig(postgresSource.config, config), {
+    runtime: nodeRuntime,
+    logger: { ...SILENT_LOGGER, warn: (message) => warnings.push(message) },
+    connector: 'test',
+    task: 0,
+    signal: controller.signal,
+    offset: async () => stored,
+  });
+  const pending: SourceRecord[] = [];
+  const source = {
+    warnings,
+    /** The position after the last batch. */
+    offset: stored,
+    async poll(): Promise<void> {
+      const { records, offsets } = await task.poll();
+      pending.push(...records);
+      source.offset = offsets?.at(-1)?.offset ?? records.at(-1)?.sourceOffset ?? source.offset;
+    },
+    /** Returns the records before the first one that matches, and that one. */
+    async until(matches: (record: SourceRecord) => boolean): Promise<SourceRecord[]> {
+      while (!pending.some(matches)) await source.poll();
+      return pending.splice(0, pending.findIndex(matches) + 1);
+    },
+    async take(count: number): Promise<SourceRecord[]> {
+      while (pending.length < count) await source.poll();
+      return pending.splice(0, count);
+    },
+    acknowledge: (offset: SourcePosition | null) => task.committed?.([{ partition: {}, offset: offset ?? {} }]),
+    async stop(): Promise<void> {
+      controller.abort();
+      await task.stop();
+    },
+  };
+  onTestFinished(source.stop);
+  return source;
+}
