@@ -1,6 +1,7 @@
 /** The Cast transform. Numbers are narrowed as in Java: an integer wraps around, and a float saturates first. */
 import { excerpt } from '../../base/excerpt.ts';
 import { javaFloatText } from '../../base/java/double.ts';
+import { inMapOrder } from '../../base/java/order.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
 import { decimalText, isDecimalText, truncatedDecimal } from '../data/decimal.ts';
@@ -154,7 +155,7 @@ function create(config: Properties): Operation {
     );
   }
   const targets = new Map(specs.map(([name = '', type = '']) => [name.trim(), parseTarget(type)]));
-  return castFields(targets, getBoolean(config, REPLACE_NULL.name));
+  return castFields(inMapOrder(targets), getBoolean(config, REPLACE_NULL.name));
 }
 
 export const plugins: readonly TransformPlugin[] = keyAndValue(

@@ -1,4 +1,5 @@
 /** The MaskField transform. */
+import { inSetOrder } from '../../base/java/order.ts';
 import { DataError } from '../data/data-error.ts';
 import { decimalText, parseDecimal, truncatedDecimal } from '../data/decimal.ts';
 import type { Schema } from '../data/schema.ts';
@@ -45,7 +46,8 @@ function replaced(schema: Schema | null, value: Value, replacement: string): Val
 }
 
 function create(config: Properties): Operation {
-  const names = new Set(getList(config, 'fields'));
+  // Without a schema, a missing field is added, in the order of Java's HashSet.
+  const names = new Set(inSetOrder(getList(config, 'fields'), String));
   const replacesNull = getBoolean(config, REPLACE_NULL.name);
   const { replacement } = config;
   const masked = (name: string, schema: Schema | null, value: Value): Value => {
