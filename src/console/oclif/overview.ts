@@ -18,15 +18,15 @@ export const OVERVIEW: readonly OverviewGroup[] = [
     title: 'Topics and records',
     lines: [
       ['topics --create orders', 'create, --list or --describe; also kts generate'],
-      ['console-producer orders', 'send stdin; kts console-consumer reads records'],
+      ['console-producer orders', 'send stdin; kts console-consumer, kts connect'],
       ['tail -f orders', 'follow records; search with kts grep, kts sql'],
-      ['copy orders orders-2', 'also kts mirror, backup, restore, connect'],
+      ['copy orders orders-2', 'also kts mirror, kts backup, kts restore'],
     ],
   },
   {
     title: 'Operate a cluster',
     lines: [
-      ['consumer-groups --list', 'manage consumer groups; kts lag shows their lag'],
+      ['consumer-groups --list', 'manage consumer groups; kts lag, kts connectors'],
       ['configs --describe orders', 'configs; also kts acls, kts apply, kts balance'],
       ['ui', 'run the dashboard; also kts ui-access, kts top'],
       ['profile set NAME …', "save a cluster's address; also kts completion"],
