@@ -20,6 +20,8 @@ export interface KeyDefinition {
   readonly width: 'NONE';
   readonly display_name: string;
   readonly dependents: readonly string[];
+  readonly order_in_group: number;
+  /** The name of `order_in_group` in the responses of older workers. */
   readonly order: number;
 }
 
@@ -55,6 +57,7 @@ function describeKey(
     width: 'NONE',
     display_name: name,
     dependents: [],
+    order_in_group: order,
     order,
   };
 }
