@@ -16,6 +16,8 @@ import { makeHome, startNode } from './support/node.ts';
 const SEED = process.env['KTS_TEST_SEED'] ?? '1';
 const DURATION_MS = Number(process.env['KTS_TEST_DRILL_SECONDS'] ?? 0) * 1000;
 const LOAD_PAUSE_MS = 10;
+/** The transactions around each kill. The limit keeps the copy from falling ever further behind on a slow machine. */
+const ROUND_TRANSACTIONS = DURATION_MS > 0 ? 300 : 40;
 const TABLES = ['partial', 'complete'];
 
 /**
@@ -34,11 +36,25 @@ const SCHEMA = `
   INSERT INTO complete SELECT * FROM partial;
   INSERT INTO marks VALUES (0)`;
 
+const SOURCE = {
+  'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+  'database.hostname': '127.0.0.1',
+  'database.user': 'postgres',
+  'database.dbname': 'postgres',
+  'plugin.name': 'pgoutput',
+  'topic.prefix': 'shop',
+  'topic.creation.default.partitions': '1',
+  'topic.creation.default.replication.factor': '1',
+  'topic.creation.groups': 'wide',
+  'topic.creation.wide.include': '.*complete',
+  'topic.creation.wide.partitions': '3',
+};
+
 const WORKER = {
   'offset.flush.interval.ms': '300',
-  'session.timeout.ms': '3000',
+  'session.timeout.ms': '2000',
   'heartbeat.interval.ms': '300',
-  'consumer.session.timeout.ms': '3000',
+  'consumer.session.timeout.ms': '2000',
   'consumer.heartbeat.interval.ms': '300',
   'consumer.metadata.max.age.ms': '500',
 };
@@ -60,14 +76,15 @@ function randomChange(random: Seeded): string {
   ]);
 }
 
-/** Commits, and sometimes rolls back, random transactions until the signal aborts. */
-async function runLoad(postgres: Postgres, random: Seeded, signal: AbortSignal): Promise<void> {
+/** Commits, and sometimes rolls back, random transactions. Only those that reach PostgreSQL count. */
+async function runLoad(postgres: Postgres, random: Seeded, onHalfway: () => void): Promise<void> {
   let connection: Database | undefined;
-  for (; !signal.aborted; await sleep(LOAD_PAUSE_MS)) {
+  for (let done = 0; done < ROUND_TRANSACTIONS; await sleep(LOAD_PAUSE_MS)) {
     const changes = Array.from({ length: 1 + random.int(4) }, () => randomChange(random));
     try {
       connection ??= await postgres.connect();
       await connection.query(`BEGIN; ${changes.join(';')}; ${random.chance(0.1) ? 'ROLLBACK' : 'COMMIT'}`);
+      if (++done === ROUND_TRANSACTIONS / 2) onHalfway();
     } catch (error) {
       if (!(error instanceof RetriableError)) throw error;
       connection?.destroy();
@@ -93,24 +110,19 @@ it.skipIf(!HAS_POSTGRES)(
     const copy = await postgres.createDatabase();
     await postgres.query(SCHEMA);
     const random = new Seeded(SEED);
-    const stopLoad = new AbortController();
-    const load = runLoad(postgres, random.fork('load'), stopLoad.signal);
-    onTestFinished(() => stopLoad.abort());
+    let marks = 0;
+    /** Runs `action` in the middle of a load, and waits until the worker copies changes again. */
+    const underLoad = async (action: () => Promise<void>): Promise<void> => {
+      const halfway = Promise.withResolvers<void>();
+      await Promise.all([
+        runLoad(postgres, random.fork(`load ${marks}`), halfway.resolve),
+        halfway.promise.then(action),
+      ]);
+      await postgres.query(`INSERT INTO marks VALUES (${++marks})`);
+      const arrived = `SELECT 1 FROM shop_public_marks WHERE id = ${marks}`;
+      await vi.waitFor(async () => expect(await postgres.query(arrived, copy)).toHaveLength(1), WAIT);
+    };
 
-    await worker.put('source', {
-      'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
-      'database.hostname': '127.0.0.1',
-      'database.port': String(postgres.port),
-      'database.user': 'postgres',
-      'database.dbname': 'postgres',
-      'plugin.name': 'pgoutput',
-      'topic.prefix': 'shop',
-      'topic.creation.default.partitions': '1',
-      'topic.creation.default.replication.factor': '1',
-      'topic.creation.groups': 'wide',
-      'topic.creation.wide.include': '.*complete',
-      'topic.creation.wide.partitions': '3',
-    });
     await worker.put('sink', {
       ...COPY.debezium,
       'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
@@ -119,18 +131,7 @@ it.skipIf(!HAS_POSTGRES)(
       'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/${copy}?user=postgres`,
       'flush.retry.delay.ms': '100',
     });
-    let marks = 0;
-    const newChangeArrives = async (): Promise<void> => {
-      await postgres.query(`INSERT INTO marks VALUES (${++marks})`);
-      const arrived = `SELECT 1 FROM shop_public_marks WHERE id = ${marks}`;
-      await vi.waitFor(async () => expect(await postgres.query(arrived, copy)).toHaveLength(1), WAIT);
-    };
-    // As with Debezium, a repeated snapshot would not remove the rows that were deleted after the first attempt.
-    await vi.waitFor(async () => {
-      const offsets = JSON.stringify(await worker.get('/connectors/source/offsets'));
-      expect(offsets).toContain('lsn_commit');
-    }, WAIT);
-    await newChangeArrives();
+    await underLoad(() => worker.put('source', { ...SOURCE, 'database.port': String(postgres.port) }));
 
     const kills = [
       async () => {
@@ -144,20 +145,16 @@ it.skipIf(!HAS_POSTGRES)(
       () => postgres.restart(),
     ];
     const endMs = Date.now() + DURATION_MS;
-    for (const kill of kills) {
-      await kill();
-      await newChangeArrives();
-    }
+    for (const kill of kills) await underLoad(kill);
     while (Date.now() < endMs) {
-      // A second kill may hit the recovery from the first.
-      for (let count = 1 + random.int(2); count > 0; count--) {
+      await underLoad(async () => {
+        await random.pick(kills)();
+        if (random.chance(0.5)) return;
+        // A second kill hits the recovery from the first.
         await sleep(random.int(2000));
         await random.pick(kills)();
-      }
-      await newChangeArrives();
+      });
     }
-    stopLoad.abort();
-    await load;
 
     const rowsOf = async (table: string, database?: string): Promise<string[]> =>
       (

@@ -5,6 +5,8 @@ import type { Schema } from '../../../src/connect/data/schema.ts';
 import { decimalSchema, OPTIONAL, REQUIRED } from '../../../src/connect/data/schema-builders.ts';
 import { Decimal, type Value } from '../../../src/connect/data/value.ts';
 import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import { startBroker } from '../../../src/entry/broker.ts';
+import { connect } from '../../../src/entry/client.ts';
 import {
   COPY,
   envelope,
@@ -16,10 +18,10 @@ import {
   struct,
   tombstone,
 } from '../../connect/connectors/jdbc/support/records.ts';
+import { quickWorker, startTestWorker, WAIT } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { startSink, type TestSink } from './support/jdbc-sink.ts';
 
-const WAIT = { timeout: 120_000, interval: 20 };
 const TOLERANT = { 'errors.tolerance': 'all' };
 let postgres: Postgres;
 let schemas = 0;
@@ -43,12 +45,11 @@ function sink(config: Properties = {}, flavor: Flavor = 'debezium'): Promise<Tes
   });
 }
 
-/** Opens a transaction that has run `text`. */
-async function otherSession(text: string): Promise<(next: string) => Promise<unknown>> {
+/** Holds a lock on the table until the test ends. */
+async function lockItems(): Promise<void> {
   const connection = await postgres.connect();
   onTestFinished(() => connection.close());
-  await connection.query(`SET search_path = s${schemas}; BEGIN; ${text}`);
-  return (next) => connection.query(next);
+  await connection.query(`SET search_path = s${schemas}; BEGIN; LOCK items`);
 }
 
 async function sinkIsBlocked(): Promise<void> {
@@ -231,10 +232,37 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     expect([await items(), warnings]).toEqual([['1|x'], [expect.stringContaining('deadlock detected; retrying')]]);
   });
 
+  it('runs in a worker, which validates the URL and forwards a bad record to the dead-letter topic', async () => {
+    const broker = await startBroker();
+    onTestFinished(() => broker.stop());
+    const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'sink'));
+    await sql('CREATE TABLE items (record_value int)');
+    const config = {
+      ...TOLERANT,
+      'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
+      topics: 'items',
+      'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+      'errors.deadletterqueue.topic.name': 'rejected',
+      'errors.deadletterqueue.topic.replication.factor': '1',
+    };
+    const mysql = { ...config, 'connection.url': 'jdbc:mysql://127.0.0.1/shop?password=hunter2' };
+    const response = JSON.stringify(await worker.call('PUT', '/connectors/sink/config', mysql));
+    expect(response).toMatch(/400.*only to PostgreSQL/);
+    await using client = connect({ bootstrapServers: broker.bootstrapServers });
+    const producer = client.producer();
+    for (const value of ['1', 'two', '3']) await producer.send({ topic: 'items', value });
+    await worker.put('sink', { ...config, 'connection.url': `${url()}&user=postgres&password=hunter2` });
+    await vi.waitFor(async () => expect(await items()).toEqual(['1', '3']), WAIT);
+    const consumer = client.consumer({ groupId: 'reader', offsetReset: 'earliest' });
+    consumer.subscribe(['rejected']);
+    expect((await consumer.poll(WAIT.timeout)).map(({ value }) => String(value))).toEqual(['two']);
+    expect(response + worker.log.join('')).not.toContain('hunter2');
+  });
+
   it('stops while it waits for a lock', async () => {
     const { put, abort } = await sink();
     await put(row(1));
-    await otherSession('LOCK items');
+    await lockItems();
     const failed = expect(put(row(2))).rejects.toThrow(RetriableError);
     await sinkIsBlocked();
     abort();

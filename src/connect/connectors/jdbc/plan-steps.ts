@@ -1,6 +1,6 @@
 /**
- * Groups changes into as few statements as their order allows. A change joins the latest step of its form, unless that
- * would put it before an earlier change of the same row, or on the other side of a truncation.
+ * Groups changes into as few statements as their order allows. A change joins the first step of its form that comes after
+ * the earlier changes of the same row, and after the last truncation.
  */
 import type { Value } from '../../data/value.ts';
 import type { Change, Target } from './plan-changes.ts';
@@ -21,13 +21,13 @@ export function planSteps(
   settings: Pick<SinkSettings, 'maxStatementRows' | 'reduces'>,
 ): Step[] {
   const steps: Step[] = [];
-  const latestOfTarget = new Map<string, number>();
+  const stepsOfTarget = new Map<string, { readonly index: number; readonly step: Step }[]>();
   const latestOfRow = new Map<string, Position>();
   const latestOfTable = new Map<string, number>();
   for (const { target, values, rowIds } of changes) {
     if (target.operation === 'truncate') {
       steps.push({ target, rows: [] });
-      latestOfTarget.clear();
+      stepsOfTarget.clear();
       latestOfRow.clear();
       continue;
     }
@@ -48,15 +48,18 @@ export function planSteps(
       rowIds.length === 0
         ? (latestOfTable.get(target.tableId) ?? 0)
         : Math.max(0, ...previous.map(({ step }) => step + gap));
-    let index = latestOfTarget.get(target.id) ?? -1;
-    let step = steps[index];
-    if (step === undefined || index < earliest || step.rows.length >= settings.maxStatementRows) {
-      step = { target, rows: [] };
-      index = steps.push(step) - 1;
-      latestOfTarget.set(target.id, index);
-      latestOfTable.set(target.tableId, index);
+    const candidates = stepsOfTarget.get(target.id) ?? [];
+    let chosen = candidates.find(
+      ({ index, step }) => index >= earliest && step.rows.length < settings.maxStatementRows,
+    );
+    if (chosen === undefined) {
+      chosen = { index: steps.length, step: { target, rows: [] } };
+      steps.push(chosen.step);
+      candidates.push(chosen);
+      stepsOfTarget.set(target.id, candidates);
+      latestOfTable.set(target.tableId, chosen.index);
     }
-    const position = { step: index, row: step.rows.push(values) - 1 };
+    const position = { step: chosen.index, row: chosen.step.rows.push(values) - 1 };
     for (const id of rowIds) latestOfRow.set(id, position);
   }
   return steps;
