@@ -17,6 +17,7 @@ const LONG_TESTS = [
   'test/commands/backup/command.test.ts',
   'test/commands/chaos/command.test.ts',
   'test/commands/cluster/fleet/host-shell.test.ts',
+  'test/commands/connectors/command.test.ts',
   'test/commands/console-producer/feed.test.ts',
   'test/commands/copy/selection.test.ts',
   'test/commands/default-mode-features.test.ts',

@@ -15,6 +15,7 @@ import { configsTable } from './configs/options.ts';
 import { connectTable } from './connect/options.ts';
 import { connectDistributedTable } from './connect-distributed/options.ts';
 import { connectStandaloneTable } from './connect-standalone/options.ts';
+import { connectorsTable } from './connectors/options.ts';
 import { consoleConsumerTable } from './console-consumer/options.ts';
 import { consoleProducerTable } from './console-producer/options.ts';
 import { consoleShareConsumerTable } from './console-share-consumer/options.ts';
@@ -97,6 +98,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   topTable,
   uiTable,
   schemasTable,
+  connectorsTable,
   schemaRegistryTable,
   connectTable,
   connectDistributedTable,

@@ -24,6 +24,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   'consumer-groups': () => import('./consumer-groups/command.ts'),
   top: () => import('./top/command.ts'),
   ui: () => import('./ui/command.ts'),
+  connectors: () => import('./connectors/command.ts'),
   schemas: () => import('./schemas/command.ts'),
   'schema-registry': () => import('./schema-registry/command.ts'),
   connect: () => import('./connect/command.ts'),

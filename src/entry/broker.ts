@@ -114,7 +114,7 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
       await applyFile?.(node);
       registry = await startSchemaRegistry(options, node);
       connect = await startConnect(options, node);
-      dashboard = await startUi(options, node, registry?.url);
+      dashboard = await startUi(options, node, registry?.url, connect?.url);
     } catch (error) {
       await stop();
       throw error;
@@ -185,6 +185,7 @@ async function startUi(
   { ui = false, uiProperties, log = () => {} }: BrokerOptions,
   node: EmbeddedNode,
   schemaRegistryUrl: string | undefined,
+  connectUrl: string | undefined,
 ): Promise<Service | undefined> {
   if (ui === false) return undefined;
   const port = ui === true ? 0 : ui;
@@ -193,7 +194,7 @@ async function startUi(
   const { dashboardTarget } = await import('../server/dashboard-target.ts');
   const target = dashboardTarget(node, { env: nodeProcesses.env, files: nodeRuntime.files }, overridesOf(uiProperties));
   const thread = startDashboardThread(
-    { ...target, schemaRegistryUrl, port },
+    { ...target, schemaRegistryUrl, connectUrl, port },
     nodeProcesses.env,
     nodeRuntime.timers,
     log,

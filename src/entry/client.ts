@@ -102,6 +102,22 @@ export type { Measured } from '../admin/completeness/measured.ts';
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/configs/config-changes.ts';
 export type { Entities as ConfigEntities } from '../admin/configs/config-entities.ts';
 export { describeEntityConfigs, type EntityConfigs } from '../admin/configs/configs.ts';
+export type { ConnectorAdmin } from '../admin/connectors/connector-admin.ts';
+export { createConnectorAdmin } from '../admin/connectors/functions.ts';
+export type {
+  ConnectorAdminOptions,
+  ConnectorConfig,
+  ConnectorDefinition,
+  ConnectorDescription,
+  ConnectorHealth,
+  ConnectorInstance,
+  ConnectorOffset,
+  ConnectorPlan,
+  ConnectorPlugin,
+  ConnectorSummary,
+  ConnectorTarget,
+  ConnectorUnknown,
+} from '../admin/connectors/types.ts';
 export type { Diagnosis, Finding } from '../admin/diagnosis/finding.ts';
 export type { DiagnoseOptions } from '../admin/diagnosis/observe.ts';
 export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups/groups.ts';

@@ -32,6 +32,7 @@ const OBJECTS = [
   'ShareConsumer',
   'Admin',
   'RunningMirror',
+  'ConnectorAdmin',
   'Broker',
 ];
 /** Public only because other parts of kts use them. */
@@ -39,7 +40,7 @@ const INTERNAL = ['cluster', 'coordinators'];
 const OTHER_OPTIONS = [
   ...['TlsSettings', 'PasswordLogin', 'TokenLogin', 'FromPropertiesOptions', 'BrokerOptions', 'NewTopic', 'NewToken'],
   ...['ElectionOptions', 'ProposalOptions', 'ReassignOptions', 'TransactionFilter', 'HandlerContext'],
-  ...['StartMirrorOptions', 'CutOverMirrorOptions'],
+  ...['StartMirrorOptions', 'CutOverMirrorOptions', 'ConnectorAdminOptions'],
 ];
 
 interface OptionGroup {

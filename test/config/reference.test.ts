@@ -65,6 +65,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_SCHEMA_REGISTRY', 'The schema registry for commands that are given no `--schema-registry`.'],
+  ['KTS_CONNECT_URL', 'The Kafka Connect worker for commands that are given no `--connect-url`.'],
   ['KTS_TOPIC', 'The topic for commands that are given none.'],
   ['KTS_UI_TOKEN', 'The token that the dashboard requires, instead of a generated one.'],
   ['KTS_UI_ADMIN_PASSWORD', 'Turns on accounts in the dashboard, and sets the first password of `admin`.'],

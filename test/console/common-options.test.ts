@@ -43,7 +43,7 @@ const RULES: readonly Rule[] = [
   { options: ['--profile', '--command-config', '--command-property'], appliesTo: isClient, exceptions: NO_CLIENT },
   {
     options: ['--bootstrap-server'],
-    appliesTo: ({ name }) => !name.startsWith('schemas '),
+    appliesTo: ({ name }) => !/^(?:schemas|connectors) /.test(name),
     exceptions: {
       ...each('it starts or stops nodes', 'server-start', 'server-stop', 'cluster start', 'cluster stop'),
       ...each('it starts a cluster of its own', 'chaos'),

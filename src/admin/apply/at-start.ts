@@ -36,6 +36,7 @@ export async function applyAtStart(file: ClusterFile, node: StartedNode, options
       hint: 'pass --apply to a broker instead',
     });
   }
+  if (file.connectors?.length) warn(`the connectors of ${file.name} are not applied at start; use kts apply`);
   // With the node's identity, the file can create the first ACLs of a secured cluster.
   const cluster = connectAsNode(node, runtime, { clientId: 'kts-apply' });
   void whenAskedToStop?.then(() => cluster.close());

@@ -1,4 +1,4 @@
-/** The cluster file of `kts apply`: the desired topics, configs, ACLs and quotas. Parsing needs no cluster. */
+/** The cluster file of `kts apply`: the desired topics, configs, ACLs, quotas and connectors. Parsing needs no cluster. */
 
 import { excerpt } from '../../base/excerpt.ts';
 import { KtsError } from '../../base/kts-error.ts';
@@ -9,6 +9,8 @@ import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { supportedOperations } from '../acls.ts';
 import { expandUnit } from '../configs/config-units.ts';
 import { IP_QUOTAS, QUOTAS } from '../configs/known-configs.ts';
+import { TARGETS } from '../connectors/definition.ts';
+import type { ConnectorTarget } from '../connectors/types.ts';
 import { choiceOf, entriesOf, Fields, textOf, textsOf } from './fields.ts';
 import { fileError, type Position } from './file-error.ts';
 import { parseYamlTree, type YamlEntry, type YamlNode } from './yaml-tree.ts';
@@ -57,6 +59,12 @@ export interface DesiredQuota extends DesiredConfigs {
   readonly entity: readonly QuotaEntityPart[];
 }
 
+export interface DesiredConnector extends DesiredConfigs {
+  readonly name: string;
+  /** If undefined, a new connector runs, and an existing connector keeps its state. */
+  readonly state: ConnectorTarget | undefined;
+}
+
 /** A section that is undefined is not managed by the file: it is neither read nor changed. */
 export interface ClusterFile {
   readonly name: string;
@@ -64,6 +72,7 @@ export interface ClusterFile {
   readonly brokerDefaults: DesiredConfigs | undefined;
   readonly acls: readonly DesiredAcl[] | undefined;
   readonly quotas: readonly DesiredQuota[] | undefined;
+  readonly connectors: readonly DesiredConnector[] | undefined;
 }
 
 export function entityText(entity: readonly QuotaEntityPart[]): string {
@@ -182,8 +191,24 @@ function parseQuota(node: YamlNode): DesiredQuota {
   return { ...limits, configs, entity };
 }
 
+/** Values reach the worker as they are written, without the expansion of units. */
+function parseConnector(node: YamlNode): DesiredConnector {
+  const fields = new Fields(node, 'a connector', ['name', 'state', 'config']);
+  const name = fields.text('name') ?? textOf(fields.required('name'), 'name');
+  const config = fields.required('config');
+  const entries = [...entriesOf(config.value, 'config')];
+  const joined = (key: string, entry: YamlEntry) =>
+    textsOf(entry, key)
+      .map(({ text }) => text)
+      .join(',');
+  const configs = new Map(entries.map(([key, entry]) => [key, joined(key, entry)]));
+  if (!configs.get('connector.class')) throw fileError(config.at, 'the config has no connector.class');
+  const positions = new Map(entries.map(([key, { at }]) => [key, at]));
+  return { at: node.at, name, state: fields.choice('state', TARGETS), configs, positions };
+}
+
 /** The parsers of one item of each section that is a list. */
-export const ITEM_PARSERS = { topics: parseTopic, quotas: parseQuota, acls: parseAcls };
+export const ITEM_PARSERS = { topics: parseTopic, quotas: parseQuota, acls: parseAcls, connectors: parseConnector };
 
 function rejectDuplicates<T extends { readonly at: Position }>(
   items: readonly T[] | undefined,
@@ -214,12 +239,14 @@ function checkVersion(root: YamlNode): void {
 export function parseClusterFile(text: string, name: string): ClusterFile {
   const root = parseYamlTree(text, name);
   checkVersion(root);
-  const fields = new Fields(root, 'the file', ['version', 'topics', 'brokerDefaults', 'acls', 'quotas']);
+  const fields = new Fields(root, 'the file', ['version', 'topics', 'brokerDefaults', 'acls', 'quotas', 'connectors']);
   const topics = fields.list('topics')?.map(parseTopic);
   const quotas = fields.list('quotas')?.map(parseQuota);
+  const connectors = fields.list('connectors')?.map(parseConnector);
+  rejectDuplicates(connectors, (connector) => `connector ${excerpt(connector.name)}`);
   rejectDuplicates(topics, (topic) => `topic ${topic.name}`);
   rejectDuplicates(quotas, ({ entity }) => `the quota of ${entityText(entity)}`);
   const defaults = fields.get('brokerDefaults');
   const brokerDefaults = defaults && parseBrokerDefaults(defaults);
-  return { name, topics, brokerDefaults, acls: fields.list('acls')?.flatMap(parseAcls), quotas };
+  return { name, topics, brokerDefaults, acls: fields.list('acls')?.flatMap(parseAcls), quotas, connectors };
 }

@@ -4,6 +4,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Acl } from '../../client/admin/acls.ts';
 import { hasPrintableValue } from '../../config/config-report.ts';
+import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { aclsByResource } from '../acls.ts';
 import { withUnit } from '../configs/config-units.ts';
 import { compareNames } from '../topics/partition-list.ts';
@@ -16,6 +17,7 @@ import {
   RESOURCE_FIELDS,
 } from './cluster-file.ts';
 import { type ClusterState, isServiceTopic, isThrottle, type QuotaState, type TopicState } from './cluster-state.ts';
+import type { ConnectorState } from './connectors.ts';
 import { choiceText } from './fields.ts';
 import { aclSubject } from './plan.ts';
 import { MAX_FILE_BYTES } from './yaml-events.ts';
@@ -78,17 +80,24 @@ function quotaData({ entity, configs }: QuotaState) {
   return { ...Object.fromEntries(parts), limits: configsData(configs) };
 }
 
+function connectorData({ name, state, config }: ConnectorState) {
+  const entries = Object.entries(config).filter(([key]) => key !== 'name');
+  const values = new Map(entries.map(([key, value]) => [key, value === null ? null : yamlValue(value)]));
+  return { name, ...(state && { state }), config: values };
+}
+
 /** Returns the tree that parsing the YAML text of `data` would give. */
 function treeOf(data: unknown): YamlNode {
   const at = { file: '', line: 0 };
   if (Array.isArray(data)) return { kind: 'list', at, items: data.map(treeOf) };
-  if (typeof data !== 'object' || data === null) return { kind: 'text', at, text: String(data) };
+  if (data === null) return { kind: 'null', at };
+  if (typeof data !== 'object') return { kind: 'text', at, text: String(data) };
   const entries: [string, unknown][] = data instanceof Map ? [...data] : Object.entries(data);
   return { kind: 'map', at, entries: new Map(entries.map(([name, value]) => [name, { at, value: treeOf(value) }])) };
 }
 
 /** Brokers accept some items that a cluster file rejects as likely mistakes, such as an ACL to write to a group. */
-export function exportClusterFile(state: ClusterState): ExportedFile {
+export function exportClusterFile(state: ClusterState, allConnectors?: readonly ConnectorState[]): ExportedFile {
   const warnings: string[] = [];
   const isValid = (section: keyof typeof ITEM_PARSERS, data: unknown, subject: string): boolean => {
     try {
@@ -107,12 +116,17 @@ export function exportClusterFile(state: ClusterState): ExportedFile {
     isValid('quotas', quotaData(quota), `quota of ${entityText(quota.entity)}`),
   );
   const acls = state.acls?.filter((acl) => isValid('acls', aclsData([acl])[0], aclSubject(acl)));
+  const connectors = allConnectors?.filter((one) => isValid('connectors', connectorData(one), `connector ${one.name}`));
+  if (connectors?.some(({ config }) => Object.values(config).some((value) => value?.includes(HIDDEN)))) {
+    warnings.push(`not exported: the secrets of connectors; ${HIDDEN} keeps the stored value`);
+  }
   const file = {
     version: FILE_VERSION,
     brokerDefaults: configsData(state.brokerDefaults, hasPrintableValue),
     topics: topics.map(topicData),
     quotas: quotas.toSorted((a, b) => compareNames(entityText(a.entity), entityText(b.entity))).map(quotaData),
     ...(acls && { acls: aclsData(acls) }),
+    ...(connectors && { connectors: connectors.map(connectorData) }),
   };
   const comments = warnings.map((warning) => `# ${warning}\n`).join('');
   const text = dump(file, { schema: SCHEMA, lineWidth: -1, noRefs: true, quoteStyle: 'double' }) + comments;

@@ -222,7 +222,7 @@ class Planner {
 }
 
 /** A missing section does not mean that everything of its kind is to be deleted. */
-function checkPrunable(file: ClusterFile, prune: readonly Prunable[]): void {
+export function checkPrunable(file: ClusterFile, prune: readonly (Prunable | 'connectors')[]): void {
   for (const kind of prune) {
     const section = kind === 'configs' ? (file.topics ?? file.brokerDefaults) : file[kind];
     if (section !== undefined) continue;

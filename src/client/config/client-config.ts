@@ -142,7 +142,7 @@ export function clientSettings(values: ClientValues, javaOptions?: string): Part
 
 /** Prefixes of plugin and schema registry settings. */
 const PLUGIN_PREFIX =
-  /^(config\.providers\.|metric\.reporters\.|internal\.|schema\.registry\.|(?:basic|bearer)\.auth\.|(?:max\.retries|retries\.(?:max\.)?wait\.ms|http\.read\.timeout\.ms)$)/;
+  /^(config\.providers\.|metric\.reporters\.|internal\.|schema\.registry\.|connect\.(?:url$|ssl\.|basic\.auth\.user\.info$|request\.timeout\.ms$)|(?:basic|bearer)\.auth\.|(?:max\.retries|retries\.(?:max\.)?wait\.ms|http\.read\.timeout\.ms)$)/;
 
 /** Returns warnings about unknown keys and about keys that have no effect in kts. */
 export function clientReport({ kind, values, properties }: ClientValues): string[] {

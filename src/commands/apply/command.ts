@@ -2,10 +2,11 @@
 
 import { type ClusterFile, parseClusterFile } from '../../admin/apply/cluster-file.ts';
 import { readClusterState } from '../../admin/apply/cluster-state.ts';
+import type { ConnectorChange } from '../../admin/apply/connectors.ts';
 import { diffLines } from '../../admin/apply/diff-text.ts';
 import { executePlan, preparePlan } from '../../admin/apply/execute.ts';
 import { exportClusterFile } from '../../admin/apply/export-file.ts';
-import { type Plan, PRUNABLE, type Prunable } from '../../admin/apply/plan.ts';
+import { type Change, checkPrunable, PRUNABLE } from '../../admin/apply/plan.ts';
 import { planWarnings } from '../../admin/apply/plan-warnings.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
 import { MAX_FILE_BYTES } from '../../admin/apply/yaml-events.ts';
@@ -17,6 +18,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
+import { openConnectors } from '../../console/connection/connect-cluster.ts';
 import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { readStandardInput } from '../../console/files/text-file.ts';
 import { canPrompt, confirm } from '../../console/prompt.ts';
@@ -25,7 +27,18 @@ import { paints } from '../../console/show/paint.ts';
 import { applyTable } from './options.ts';
 
 const MARKS = { create: 'good', update: 'warn', delete: 'bad' } as const;
-const NOUNS: Readonly<Record<Prunable, string>> = { topics: 'topic', configs: 'config', acls: 'ACL', quotas: 'quota' };
+const KINDS = [...PRUNABLE, 'connectors'] as const;
+const NOUNS = { topics: 'topic', configs: 'config', acls: 'ACL', quotas: 'quota', connectors: 'connector' } as const;
+
+type Kind = (typeof KINDS)[number];
+
+/** The changes to the brokers and to the Connect cluster together. */
+interface Plan {
+  readonly changes: readonly (Change | ConnectorChange)[];
+  readonly kept: Readonly<Partial<Record<Kind, number>>>;
+}
+
+const connectorSteps = () => import('../../admin/apply/connectors.ts');
 
 export default class Apply extends Command<void> {
   static readonly table = applyTable;
@@ -38,18 +51,45 @@ export default class Apply extends Command<void> {
     const isDryRun = options.has('dry-run') || options.has('check');
     const prune = this.#pruned();
     const file = await this.#file();
+    checkPrunable(file, prune);
     await this.#withCluster(async (cluster) => {
-      const plan = await preparePlan(cluster, file, prune);
+      const brokerPlan = await preparePlan(
+        cluster,
+        file,
+        prune.filter((kind) => kind !== 'connectors'),
+      );
+      const connectors = await this.#planConnectors(file, prune.includes('connectors'));
+      const plan: Plan = {
+        changes: [...brokerPlan.changes, ...(connectors?.changes ?? [])],
+        kept: { ...brokerPlan.kept, ...(connectors && { connectors: connectors.kept }) },
+      };
       if (!isJson) await this.#printDiff(plan);
-      reportWarnings(context, await planWarnings(cluster, plan));
+      reportWarnings(context, await planWarnings(cluster, brokerPlan));
       if (!isDryRun) {
         await this.#confirmDeletions(plan);
-        await executePlan(cluster, file, plan);
+        await executePlan(cluster, file, brokerPlan);
+        await connectors?.execute(brokerPlan.changes.length);
       }
       if (isJson) this.print(JSON.stringify(planData(plan, isDryRun)));
       else this.#printSummary(plan, file, isDryRun);
       if (options.has('check') && plan.changes.length > 0) this.exitCode = EXIT.failed;
     });
+  }
+
+  /** There is no default URL, because a worker on this machine may belong to another cluster than the brokers. */
+  async #planConnectors({ name, connectors }: ClusterFile, prunes: boolean) {
+    if (connectors === undefined) return undefined;
+    const admin = await openConnectors(this.context);
+    if (admin === undefined) {
+      const hint = 'pass --connect-url URL, or store it with kts profile set';
+      throw usageError(`${name} has connectors, but no Kafka Connect cluster is selected`, hint);
+    }
+    const { planConnectors, executeConnectors } = await connectorSteps();
+    const plan = await planConnectors(admin, connectors, prunes);
+    return {
+      ...plan,
+      execute: (applied: number) => executeConnectors(admin, plan.changes, applied, this.context.runtime),
+    };
   }
 
   async #withCluster(work: (cluster: ClusterClient) => Promise<void>): Promise<void> {
@@ -65,19 +105,21 @@ export default class Apply extends Command<void> {
       throw usageError(`--export cannot be combined with ${what}`, 'usage: kts apply --export > cluster.yaml');
     }
     return this.#withCluster(async (cluster) => {
-      const { text, warnings } = exportClusterFile(await readClusterState(cluster));
+      const admin = await openConnectors(context);
+      const connectors = admin && (await (await connectorSteps()).readConnectors(admin));
+      const { text, warnings } = exportClusterFile(await readClusterState(cluster), connectors);
       context.output.out(text);
       context.output.flush();
       for (const warning of warnings) context.output.err(`kts: ${warning}\n`);
     });
   }
 
-  #pruned(): Prunable[] {
+  #pruned(): Kind[] {
     const names = this.options.values('prune').flatMap((list) => list.split(','));
     return names.map((name) => {
-      const kind = PRUNABLE.find((known) => known === name.trim().toLowerCase());
+      const kind = KINDS.find((known) => known === name.trim().toLowerCase());
       if (kind !== undefined) return kind;
-      throw usageError(`invalid value '${name}' for --prune`, `use one or more of ${PRUNABLE.join(', ')}`);
+      throw usageError(`invalid value '${name}' for --prune`, `use one or more of ${KINDS.join(', ')}`);
     });
   }
 
@@ -99,8 +141,13 @@ export default class Apply extends Command<void> {
   async #confirmDeletions({ changes }: Plan): Promise<void> {
     const { context, options } = this;
     const topics = changes.flatMap((change) => (change.type === 'deleteTopic' ? [change.topic] : []));
-    if (topics.length === 0 || options.has('force')) return;
-    const count = counted(topics.length, 'topic');
+    const connectors = changes.flatMap((change) => (change.type === 'deleteConnector' ? [change.name] : []));
+    const losses = [
+      { names: topics, count: counted(topics.length, 'topic'), detail: ' with all records' },
+      { names: connectors, count: counted(connectors.length, 'connector'), detail: '' },
+    ].filter(({ names }) => names.length > 0);
+    if (losses.length === 0 || options.has('force')) return;
+    const count = losses.map((loss) => loss.count).join(' and ');
     if (context.output.errIsTerminal && (options.value('file') ?? options.words[0]) === '-') {
       throw usageError(
         `cannot ask before deleting ${count}, because standard input is the cluster file; nothing was changed`,
@@ -109,7 +156,8 @@ export default class Apply extends Command<void> {
     }
     if (!canPrompt(context)) return;
     // The user has not seen the diff if the output is JSON or is redirected.
-    const question = `Delete ${count} with all records (${printable(topics.join(', '))})?`;
+    const items = losses.map((loss) => `${loss.count}${loss.detail} (${printable(loss.names.join(', '))})`);
+    const question = `Delete ${items.join(' and ')}?`;
     await confirm(context, question, 'nothing was changed');
   }
 
@@ -117,9 +165,9 @@ export default class Apply extends Command<void> {
     const { output } = this.context;
     if (changes.length === 0) this.print('Nothing to change.');
     else this.print(`${isDryRun ? 'Would make' : 'Made'} ${counted(changes.length, 'change')}.`);
-    const kinds = PRUNABLE.filter((kind) => kept[kind] > 0);
+    const kinds = KINDS.filter((kind) => kept[kind]);
     if (kinds.length === 0) return;
-    const counts = kinds.map((kind) => counted(kept[kind], NOUNS[kind])).join(', ');
+    const counts = kinds.map((kind) => counted(kept[kind] ?? 0, NOUNS[kind])).join(', ');
     output.flush();
     output.err(
       `kts: kept, but not in ${file.name}: ${counts}; to list them, add --dry-run --prune ${kinds.join(',')}\n`,

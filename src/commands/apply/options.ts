@@ -1,10 +1,20 @@
 /** The options of `kts apply`. */
-import { BOOTSTRAP, COMMAND_CONFIG, DRY_RUN, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  CONNECT_URL,
+  DRY_RUN,
+  flag,
+  HELP,
+  tool,
+  VERSION,
+  value,
+} from '../../console/options/table.ts';
 
 export const applyTable = tool({
   name: 'apply',
   parser: 'joptsimple',
-  summary: 'make topics, configs, ACLs and quotas match a YAML file',
+  summary: 'make topics, configs, ACLs, quotas and connectors match a YAML file',
   word: { name: 'FILE', help: 'same as --file' },
   options: [
     value('--file', 'FILE', 'the cluster file, or - for standard input', { short: '-f', type: 'file', ktsOnly: true }),
@@ -13,17 +23,18 @@ export const applyTable = tool({
     value(
       '--prune',
       'KIND,…',
-      'delete items of these kinds that the file does not list: topics, configs, acls, quotas',
+      'delete items of these kinds that the file does not list: topics, configs, acls, quotas, connectors',
       {
         many: true,
         ktsOnly: true,
       },
     ),
-    flag('--force', 'delete topics without asking on a terminal', { ktsOnly: true }),
+    flag('--force', 'delete topics and connectors without asking on a terminal', { ktsOnly: true }),
     flag('--export', 'print the cluster as a file, instead of applying one', { ktsOnly: true }),
     value('--output', 'FORMAT', 'text or json', { ktsOnly: true, default: 'text' }),
     BOOTSTRAP,
     COMMAND_CONFIG,
+    CONNECT_URL,
     HELP,
     VERSION,
   ],

@@ -101,13 +101,14 @@ export default class ProfileCommand extends Command<ProfileResult> {
       ['bootstrapServer', this.options.value('bootstrap-server')],
       ['topic', this.options.value('topic')],
       ['schemaRegistry', this.options.value('schema-registry')],
+      ['connectUrl', this.options.value('connect-url')],
       // Store an absolute path, so that the profile works from any directory.
       ['clientConfig', config && resolve(nodeProcesses.workingDirectory, config)],
     ];
     if (entries.every(([, value]) => value === undefined)) {
       throw usageError(
         `nothing to set in profile ${name}`,
-        'pass --bootstrap-server, --topic, --schema-registry or --client-config',
+        'pass --bootstrap-server, --topic, --schema-registry, --connect-url or --client-config',
       );
     }
     const profile: Record<string, unknown> = { ...file.profiles[name] };
@@ -149,8 +150,10 @@ export default class ProfileCommand extends Command<ProfileResult> {
       ...profile,
       ...redactedConfig(profile),
       schemaRegistry: profile.schemaRegistry && redactUrls(profile.schemaRegistry),
+      connectUrl: profile.connectUrl && redactUrls(profile.connectUrl),
     }));
     const hasRegistry = rows.some(({ schemaRegistry }) => schemaRegistry !== undefined);
+    const hasConnect = rows.some(({ connectUrl }) => connectUrl !== undefined);
     return {
       data: rows,
       empty: 'no profiles; create one with: kts profile set NAME --bootstrap-server HOST:PORT',
@@ -163,6 +166,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
             { head: 'TOPIC', key: 'topic' },
             { head: 'CLIENT CONFIG', key: 'client_config' },
             ...(hasRegistry ? [{ head: 'SCHEMA REGISTRY', key: 'schema_registry' }] : []),
+            ...(hasConnect ? [{ head: 'CONNECT', key: 'connect_url' }] : []),
           ],
           rows: Object.entries(file.profiles).map(([name, profile]) => [
             name,
@@ -171,6 +175,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
             profile.topic ?? null,
             clientConfigText(profile),
             ...(hasRegistry ? [profile.schemaRegistry ? redactUrls(profile.schemaRegistry) : null] : []),
+            ...(hasConnect ? [profile.connectUrl ? redactUrls(profile.connectUrl) : null] : []),
           ]),
         },
       ],

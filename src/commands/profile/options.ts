@@ -1,5 +1,5 @@
 /** The options of `profile`, which has no Kafka equivalent. */
-import { DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { CONNECT_URL, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
 
 const own = { ktsOnly: true } as const;
 
@@ -12,6 +12,7 @@ export const profileTable = tool({
     value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),
     value('--topic', 'NAME', 'with set: the default topic', own),
     value('--schema-registry', 'URL', "with set: the schema registry of the profile's cluster", own),
+    { ...CONNECT_URL, help: "with set: a Kafka Connect worker of the profile's cluster" },
     {
       ...value('--client-config', 'FILE', "with set: a client properties file, used only with the profile's brokers", {
         ktsOnly: true,

@@ -272,16 +272,16 @@ export default class ServerStart extends Command<void> {
     const registries = hasRegistry ? await import('./schema-registry.ts') : undefined;
     const registry = registries?.startNodeRegistry(context, node, config);
     void registry?.url.then((url) => registries?.announceRegistry(context, url));
-    const stopConnect = hasConnect ? (await import('./connect.ts')).startNodeConnect(context, node, config) : undefined;
+    const connect = hasConnect ? (await import('./connect.ts')).startNodeConnect(context, node, config) : undefined;
     const dashboard = hasDashboard ? await import('./dashboard.ts') : undefined;
-    // The dashboard needs the registry's URL. Stopping the registry settles that promise too.
-    const stopDashboard = Promise.resolve(registry?.url).then((url) =>
-      dashboard?.startNodeDashboard(context, node, config, url),
+    // The dashboard needs the URLs of the registry and the worker. Stopping them settles these promises too.
+    const stopDashboard = Promise.all([registry?.url, connect?.url]).then(([registryUrl, connectUrl]) =>
+      dashboard?.startNodeDashboard(context, node, config, registryUrl, connectUrl),
     );
     return {
       isDiskBlocked: () => node.isDiskBlocked(),
       async stop() {
-        await stopConnect?.();
+        await connect?.stop();
         await registry?.stop();
         await (await stopDashboard)?.();
         await node.stop();

@@ -36,16 +36,16 @@ export async function checkConnectVariables({ env, runtime }: CommandContext): P
   });
 }
 
-/** Returns a function that stops the worker. */
+/** `url` resolves to undefined if the worker cannot start, or is stopped before it has started. */
 export function startNodeConnect(
   { env, output, runtime }: CommandContext,
   { listeners }: RunningNode,
   config: BrokerConfig,
-): () => Promise<void> {
+): { readonly url: Promise<string | undefined>; stop(): Promise<void> } {
   const notice = (text: string) => ignoringErrors(() => output.err(`kts: ${text}\n`));
   let thread: ServiceThread | undefined;
   let isStopping = false;
-  const start = async (): Promise<void> => {
+  const start = async (): Promise<string> => {
     const properties = nodeConnectProperties({ config, listeners }, connectProperties(env));
     if (config[CONNECT_PORT] >= 0) properties.set('rest.port', String(config[CONNECT_PORT]));
     thread = startConnectThread({ properties, env: workerEnvironment(env) }, runtime.timers, notice);
@@ -54,13 +54,15 @@ export function startNodeConnect(
       output.out(`connect: ${url}\n`);
       output.flush();
     });
+    return url;
   };
-  start().catch((error: unknown) => {
+  const url = start().catch((error: unknown): undefined => {
     const reason = error instanceof KtsError ? causeWithHint(error) : causeText(error);
     if (!isStopping) notice(`${reason}; the node runs without Kafka Connect`);
   });
-  return async () => {
+  const stop = async () => {
     isStopping = true;
     await thread?.stop();
   };
+  return { url, stop };
 }

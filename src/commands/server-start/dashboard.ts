@@ -25,6 +25,7 @@ export function startNodeDashboard(
   node: RunningNode,
   config: BrokerConfig,
   schemaRegistryUrl: string | undefined,
+  connectUrl?: string,
 ): () => Promise<void> {
   const notice = (text: string) => ignoringErrors(() => output.err(`kts: ${text}\n`));
   const port = config[UI_PORT] >= 0 ? config[UI_PORT] : DEFAULT_PORT;
@@ -35,7 +36,7 @@ export function startNodeDashboard(
   try {
     const target = dashboardTarget({ config, listeners: node.listeners }, { env, files: runtime.files });
     const thread = startDashboardThread(
-      { ...target, schemaRegistryUrl, port, dataFile, isDataFileOptional: true },
+      { ...target, schemaRegistryUrl, connectUrl, port, dataFile, isDataFileOptional: true },
       env,
       runtime.timers,
       notice,

@@ -1,28 +1,41 @@
-/** Assigns the registries of `--schema-registry [CLUSTER=]URL` to the clusters that `--cluster` names. */
+/** Assigns the URLs of `--schema-registry` and `--connect-url`, given as `[CLUSTER=]URL`, to the clusters that `--cluster` names. */
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { optionsOf } from '../../console/connection/registry.ts';
 import type { ClusterOptions } from '../../web/server/cluster.ts';
 
-const EXAMPLE = 'for example --cluster dev=localhost:9092 --schema-registry dev=http://localhost:8081';
+const PORTS = { 'schema-registry': 8081, 'connect-url': 8083 };
 
 /** The key of a URL without a cluster name is undefined. An error never quotes a URL, which may hold a password. */
-export function parseRegistries(values: readonly string[], names: readonly string[]): Map<string | undefined, string> {
+export function parseUrls(
+  option: keyof typeof PORTS,
+  values: readonly string[],
+  names: readonly string[],
+): Map<string | undefined, string> {
+  const example = `for example --cluster dev=localhost:9092 --${option} dev=http://localhost:${PORTS[option]}`;
   const urls = new Map<string | undefined, string>();
   for (const text of values) {
     const [, name, url = text] = /^([^=/]+)=(\w+:\/\/.*)$/s.exec(text) ?? [];
     if (name !== undefined && !names.includes(name)) {
-      throw usageError(`--schema-registry names cluster '${name}', which no --cluster defines`, EXAMPLE);
+      throw usageError(`--${option} names cluster '${name}', which no --cluster defines`, example);
     }
     if (urls.has(name)) {
-      throw usageError(
-        `--schema-registry is given twice${name === undefined ? '' : ` for cluster '${name}'`}`,
-        EXAMPLE,
-      );
+      throw usageError(`--${option} is given twice${name === undefined ? '' : ` for cluster '${name}'`}`, example);
     }
     urls.set(name, url);
   }
   return urls;
+}
+
+/** The option overrides a profile's Connect cluster, whose credentials are not sent to another one. */
+export function withConnectUrls(clusters: readonly ClusterOptions[], values: readonly string[]): ClusterOptions[] {
+  const names = clusters.map(({ name }) => name);
+  const urls = parseUrls('connect-url', values, names);
+  return clusters.map((cluster) => {
+    const url = urls.get(cluster.name) ?? urls.get(undefined);
+    const isOwn = url?.replace(/\/+$/, '') === cluster.connect?.url.replace(/\/+$/, '');
+    return url === undefined || isOwn ? cluster : { ...cluster, connect: { url } };
+  });
 }
 
 /** The option overrides a profile's registry. The profile's credentials are sent only to its own registry. */
@@ -32,7 +45,7 @@ export function withRegistries(
   values: readonly string[],
 ): Promise<ClusterOptions[]> {
   const names = clusters.map(({ name }) => name);
-  const urls = parseRegistries(values, names);
+  const urls = parseUrls('schema-registry', values, names);
   return Promise.all(
     clusters.map(async (cluster) => {
       const url = urls.get(cluster.name) ?? urls.get(undefined);

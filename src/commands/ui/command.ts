@@ -2,6 +2,7 @@
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { checkProperties } from '../../console/connection/connect.ts';
+import { connectOptions, profileConnectOptions } from '../../console/connection/connect-cluster.ts';
 import { profileNamed, selectedProfile } from '../../console/connection/profiles.ts';
 import { profileRegistryOptions, registryOptions } from '../../console/connection/registry.ts';
 import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../console/connection/target.ts';
@@ -14,7 +15,7 @@ import type { ClusterOptions } from '../../web/server/cluster.ts';
 import { type DashboardOptions, startDashboard } from '../../web/server/dashboard.ts';
 import type { StorageOptions } from '../../web/server/storage.ts';
 import { readAccessOptions } from './access.ts';
-import { parseRegistries, withRegistries } from './cluster-registries.ts';
+import { parseUrls, withConnectUrls, withRegistries } from './cluster-registries.ts';
 import { brokerFinder, type ImportedCluster, type ImportedSetup, withImportedOptions } from './imported-setup.ts';
 import { parseMaskExceptOption, parseMaskOption } from './mask-rules.ts';
 import { MAX_HISTORY_DAYS, uiTable } from './options.ts';
@@ -121,14 +122,15 @@ export default class Ui extends Command<void> {
     );
     const repeated = clusters.find(({ name }, index) => clusters.findIndex((other) => other.name === name) < index);
     if (repeated !== undefined) throw usageError(`cluster '${repeated.name}' is given twice`, 'use distinct names');
-    return withRegistries(this.context, clusters, this.options.values('schema-registry'));
+    const connected = withConnectUrls(clusters, this.options.values('connect-url'));
+    return withRegistries(this.context, connected, this.options.values('schema-registry'));
   }
 
   /** The cluster that any other command would connect to. */
   async #selectedCluster(): Promise<ClusterOptions> {
     const { context, options } = this;
     // Rejects the forms that need --cluster.
-    parseRegistries(options.values('schema-registry'), []);
+    for (const option of ['schema-registry', 'connect-url'] as const) parseUrls(option, options.values(option), []);
     const servers = await bootstrapOf(context, options, '');
     const file = options.value('command-config');
     const properties = await clientProperties(context, file);
@@ -140,12 +142,12 @@ export default class Ui extends Command<void> {
       ...target,
       ...(file ? ['--command-config', file] : []),
     ]);
-    return { ...cluster, schemaRegistry: await registryOptions(context) };
+    return { ...cluster, schemaRegistry: await registryOptions(context), connect: await connectOptions(context) };
   }
 
   async #importedCluster(imported: ImportedCluster): Promise<ClusterOptions> {
     const { runtime, output } = this.context;
-    const { name, servers, zookeeper, properties, policy, schemaRegistry: registry } = imported;
+    const { name, servers, zookeeper, properties, policy, schemaRegistry: registry, connect } = imported;
     const cluster = await this.#cluster(name, servers, properties, [
       zookeeper ? '--zookeeper' : '--bootstrap-server',
       servers,
@@ -157,6 +159,7 @@ export default class Ui extends Command<void> {
       ...cluster,
       policy,
       schemaRegistry: registry && (await registryClientOptions(registry.url, registry.properties, runtime.files, log)),
+      connect,
       findInitialServers: zookeeper && brokerFinder(imported, zookeeper.remedy, runtime, log),
     };
   }
@@ -174,7 +177,11 @@ export default class Ui extends Command<void> {
       '--profile',
       text,
     ]);
-    return { ...cluster, schemaRegistry: await profileRegistryOptions(context, profile) };
+    return {
+      ...cluster,
+      schemaRegistry: await profileRegistryOptions(context, profile),
+      connect: await profileConnectOptions(context, profile),
+    };
   }
 
   async #cluster(

@@ -1,4 +1,5 @@
 /** The dashboard's settings as read from the configuration of EFAK, kafka-manager or kafka-ui. */
+import type { ConnectorAdminOptions } from '../../admin/connectors/types.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { usageError } from '../../console/command-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -16,6 +17,7 @@ export interface ImportedCluster {
   readonly policy: ClusterPolicy;
   /** The URL of the schema registry, and the client properties for it. */
   readonly schemaRegistry?: { readonly url: string; readonly properties: ReadonlyMap<string, string> } | undefined;
+  readonly connect?: ConnectorAdminOptions | undefined;
 }
 
 export interface ImportedSetup {

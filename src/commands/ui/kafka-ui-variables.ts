@@ -39,6 +39,7 @@ const KNOWN = [
   'SCHEMAREGISTRY',
   'SCHEMAREGISTRYAUTHUSERNAME',
   'SCHEMAREGISTRYAUTHPASSWORD',
+  ...['NAME', 'ADDRESS', 'USERNAME', 'PASSWORD'].map((name) => `KAFKACONNECT0${name}`),
   ...Object.keys(TLS_SETTINGS),
   ...Object.keys(REGISTRY_TLS_SETTINGS),
 ];
@@ -80,6 +81,13 @@ function registryOf(settings: ReadonlyMap<string, string>): ImportedCluster['sch
   return { url, properties };
 }
 
+/** kafka-ui allows several Connect clusters for one cluster. The dashboard shows the first. */
+function connectOf(settings: ReadonlyMap<string, string>): ImportedCluster['connect'] {
+  const [url, user] = [settings.get('KAFKACONNECT0ADDRESS'), settings.get('KAFKACONNECT0USERNAME')];
+  if (url === undefined) return undefined;
+  return { url, userInfo: user && `${user}:${settings.get('KAFKACONNECT0PASSWORD') ?? ''}` };
+}
+
 function clusterOf(prefix: string, variables: Variables): ImportedCluster {
   const settings = compacted(variables);
   const properties = propertiesOf(settings, TLS_SETTINGS);
@@ -91,7 +99,13 @@ function clusterOf(prefix: string, variables: Variables): ImportedCluster {
     kafkaUiMaskRules(`${prefix}_${rule}`, compacted(ofRule)),
   );
   const name = (settings.get('NAME') ?? prefix.replace('KAFKA_CLUSTERS_', 'cluster')).replaceAll('/', '-');
-  const cluster = { name, properties, policy: { masks }, schemaRegistry: registryOf(settings) };
+  const cluster = {
+    name,
+    properties,
+    policy: { masks },
+    schemaRegistry: registryOf(settings),
+    connect: connectOf(settings),
+  };
   const [servers, zookeeper] = [settings.get('BOOTSTRAPSERVERS'), settings.get('ZOOKEEPER')];
   if (servers !== undefined) return { ...cluster, servers };
   const remedy = `set ${prefix}_BOOTSTRAPSERVERS`;

@@ -3,6 +3,7 @@ import { FRAMING, PROTO_PATH } from '../../console/options/schemas.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
+  CONNECT_URL,
   flag,
   HELP,
   SCHEMA_REGISTRY,
@@ -85,6 +86,11 @@ export const uiTable = tool({
       ...SCHEMA_REGISTRY,
       many: true,
       help: 'the schema registry; with --cluster, repeat it as NAME=URL for one cluster',
+    },
+    {
+      ...CONNECT_URL,
+      many: true,
+      help: 'a Kafka Connect worker; with --cluster, repeat it as NAME=URL for one cluster',
     },
     HELP,
     VERSION,

@@ -11,6 +11,8 @@ export interface Profile {
   readonly topic?: string;
   /** The URL of the cluster's schema registry, which may contain credentials. */
   readonly schemaRegistry?: string;
+  /** The URL of the cluster's Kafka Connect workers, which may contain credentials. */
+  readonly connectUrl?: string;
   /** The path of a client's properties file, or the properties themselves. */
   readonly clientConfig?: string | Readonly<Record<string, string>>;
 }
@@ -41,7 +43,7 @@ function check(path: string, parsed: unknown): ProfilesFile {
   if (!isObject(profiles)) throw wrong('"profiles" must be an object');
   for (const [name, profile] of Object.entries(profiles)) {
     if (!isObject(profile)) throw wrong(`profile ${name} must be an object`);
-    for (const key of ['bootstrapServer', 'topic', 'schemaRegistry']) {
+    for (const key of ['bootstrapServer', 'topic', 'schemaRegistry', 'connectUrl']) {
       if (profile[key] !== undefined && typeof profile[key] !== 'string')
         throw wrong(`"${key}" of profile ${name} must be a string`);
     }

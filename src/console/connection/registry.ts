@@ -18,16 +18,33 @@ import { commandLineProperties, profileProperties, usesProfileServers, withProvi
 
 type Properties = ReadonlyMap<string, string>;
 
-const URL_KEY = 'schema.registry.url';
+/** The names under which the URL of an HTTP service beside the brokers is configured. */
+export interface Service {
+  readonly option: string;
+  readonly property: string;
+  readonly variable: string;
+  readonly field: 'schemaRegistry' | 'connectUrl';
+}
 
-interface ProfileRegistry {
+const REGISTRY: Service = {
+  option: 'schema-registry',
+  property: 'schema.registry.url',
+  variable: 'KTS_SCHEMA_REGISTRY',
+  field: 'schemaRegistry',
+};
+
+interface ProfileService {
   readonly url: string | undefined;
   readonly properties: Properties;
 }
 
-async function profileRegistry(context: CommandContext, profile: NamedProfile): Promise<ProfileRegistry> {
+export async function profileService(
+  context: CommandContext,
+  profile: NamedProfile,
+  { field, property }: Service,
+): Promise<ProfileService> {
   const properties = await withProviders(context, await profileProperties(context, profile, undefined));
-  return { url: profile.schemaRegistry ?? (properties.get(URL_KEY)?.trim() || undefined), properties };
+  return { url: profile[field] ?? (properties.get(property)?.trim() || undefined), properties };
 }
 
 /** A command may select its registry several times, for example for keys and for values. */
@@ -55,8 +72,43 @@ export async function profileRegistryOptions(
   context: CommandContext,
   profile: NamedProfile,
 ): Promise<RegistryClientOptions | undefined> {
-  const { url, properties } = await profileRegistry(context, profile);
+  const { url, properties } = await profileService(context, profile, REGISTRY);
   return url === undefined ? undefined : optionsOf(context, url, properties);
+}
+
+/** Returns the URL that the command's options and environment select, or else `defaultUrl`, and its client properties. */
+export async function selectService(
+  context: CommandContext,
+  service: Service,
+  defaultUrl: string | undefined,
+): Promise<{ readonly url: string; readonly properties: Properties } | undefined> {
+  const { option, property, variable, field } = service;
+  const { options, env, mode } = context;
+  const { file, pairs } = await commandLineProperties(context);
+  const profile = selectedProfile(context, { isRequired: false });
+  const own =
+    profile &&
+    (await profileService(context, profile, service).catch(async (error: unknown) => {
+      // A command that does not use the profile's client properties must not fail because they cannot be read.
+      const isUsed = file === undefined && (await usesProfileServers(context, profile));
+      if (isUsed || options?.has('profile')) throw error;
+      return { url: profile[field], properties: new Map<string, string>() };
+    }));
+  const url =
+    options?.value(option) ||
+    pairs.get(property) ||
+    (options?.has('profile') && own?.url) ||
+    file?.get(property)?.trim() ||
+    (mode === 'default' && env[variable]) ||
+    (profile && own?.url && (await usesProfileServers(context, profile)) && own.url) ||
+    defaultUrl;
+  if (url === undefined) return undefined;
+  const isOwn = own?.url?.replace(/\/+$/, '') === url.replace(/\/+$/, '');
+  if (!options?.has(option)) {
+    if (url === env[variable]) context.addressSources?.set(url, { addresses: url, origin: variable });
+    else if (profile && isOwn) context.addressSources?.set(url, profileSource(context, profile.name, url));
+  }
+  return { url, properties: new Map([...(file ?? (isOwn ? own?.properties : undefined) ?? []), ...pairs]) };
 }
 
 /** Returns the registry that the command's options and environment select, or else the one at `defaultUrl`, if given. */
@@ -64,33 +116,8 @@ export async function registryOptions(
   context: CommandContext,
   defaultUrl?: string,
 ): Promise<RegistryClientOptions | undefined> {
-  const { options, env, mode } = context;
-  const { file, pairs } = await commandLineProperties(context);
-  const profile = selectedProfile(context, { isRequired: false });
-  const own =
-    profile &&
-    (await profileRegistry(context, profile).catch(async (error: unknown) => {
-      // A command that does not use the profile's client properties must not fail because they cannot be read.
-      const isUsed = file === undefined && (await usesProfileServers(context, profile));
-      if (isUsed || options?.has('profile')) throw error;
-      return { url: profile.schemaRegistry, properties: new Map<string, string>() };
-    }));
-  const url =
-    options?.value('schema-registry') ||
-    pairs.get(URL_KEY) ||
-    (options?.has('profile') && own?.url) ||
-    file?.get(URL_KEY)?.trim() ||
-    (mode === 'default' && env['KTS_SCHEMA_REGISTRY']) ||
-    (profile && own?.url && (await usesProfileServers(context, profile)) && own.url) ||
-    defaultUrl;
-  if (url === undefined) return undefined;
-  const isOwn = own?.url?.replace(/\/+$/, '') === url.replace(/\/+$/, '');
-  if (!options?.has('schema-registry')) {
-    const origin = 'KTS_SCHEMA_REGISTRY';
-    if (url === env[origin]) context.addressSources?.set(url, { addresses: url, origin });
-    else if (profile && isOwn) context.addressSources?.set(url, profileSource(context, profile.name, url));
-  }
-  return optionsOf(context, url, new Map([...(file ?? (isOwn ? own?.properties : undefined) ?? []), ...pairs]));
+  const selected = await selectService(context, REGISTRY, defaultUrl);
+  return selected && optionsOf(context, selected.url, selected.properties);
 }
 
 /** Creates a client of the selected registry. If none is selected, it returns undefined and loads no client code. */

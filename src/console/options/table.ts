@@ -197,7 +197,7 @@ function withCommonOptions({ options, word }: Pick<ToolOptions, 'options' | 'wor
   const rows = options ?? [];
   const taken = new Set(rows.flatMap(defaultModeNames));
   const isFree = ({ names: [name = ''] }: OptionRow) => !taken.has(name);
-  const target = taken.has('--bootstrap-server') ? '--bootstrap-server' : '--schema-registry';
+  const target = ['--bootstrap-server', '--schema-registry', '--connect-url'].find((name) => taken.has(name));
   const noun = /\b(?:TOPIC|GROUP)\b(?!:)/.exec(word?.name ?? '')?.[0];
   const named = noun === undefined ? [] : [argumentOption(`--${noun.toLowerCase()}`)].filter(isFree);
   const all = rows.flatMap((row) => {
@@ -241,6 +241,10 @@ export const TARGET_CLIENT: readonly OptionRow[] = [
 export const SCHEMA_REGISTRY = value('--schema-registry', 'URL', 'the schema registry, such as http://localhost:8081', {
   ktsOnly: true,
 });
+export const CONNECT_URL: OptionRow = {
+  ...value('--connect-url', 'URL', 'a Kafka Connect worker, such as http://localhost:8083', { ktsOnly: true }),
+  isExact: true,
+};
 export const HELP = flag('--help', 'show this help');
 export const VERSION = flag('--version', 'show the version');
 export const OUTPUT = value(

@@ -4,6 +4,8 @@
  */
 
 import { type Names, type Snapshot, SnapshotBuilder } from '../../admin/cluster/snapshot.ts';
+import { ConnectorAdmin } from '../../admin/connectors/connector-admin.ts';
+import type { ConnectorAdminOptions } from '../../admin/connectors/types.ts';
 import { Diagnoser, type DiagnoserOptions } from '../../admin/diagnosis/diagnoser.ts';
 import type { SchemaDecoderOptions } from '../../admin/records/schema-decoder.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -36,6 +38,7 @@ export interface ClusterOptions {
   readonly policy?: ClusterPolicy | undefined;
   readonly diagnosis?: DiagnoserOptions | undefined;
   readonly schemaRegistry?: RegistryClientOptions | undefined;
+  readonly connect?: ConnectorAdminOptions | undefined;
   /** Selects the schema file of a topic, which takes precedence over the registry. */
   readonly localSchemaOf?: SchemaDecoderOptions['localSchemaOf'];
 }
@@ -46,6 +49,7 @@ export class Cluster {
   readonly policy: ClusterPolicy;
   readonly client: ClusterClient;
   readonly schemaRegistry: RegistryClient | undefined;
+  readonly connectors: ConnectorAdmin | undefined;
   readonly localSchemaOf: ClusterOptions['localSchemaOf'];
   readonly coordinators: Coordinators;
   readonly diagnoser: Diagnoser;
@@ -71,10 +75,12 @@ export class Cluster {
       policy = {},
       diagnosis,
       schemaRegistry,
+      connect,
       localSchemaOf,
     }: ClusterOptions,
   ) {
     this.name = name;
+    this.connectors = connect && new ConnectorAdmin(connect, runtime);
     this.policy = policy;
     this.commandArguments = commandArguments ?? ['--bootstrap-server', settings.bootstrapServers];
     this.client = new ClusterClient({

@@ -15,6 +15,8 @@ export interface DashboardThreadOptions extends StorageOptions, AccessOptions {
   readonly commandArguments: readonly string[];
   /** The URL of the registry beside the node. `schema.registry.url` in the client properties takes precedence. */
   readonly schemaRegistryUrl?: string | undefined;
+  /** The URL of the Connect worker beside the node. `connect.url` in the client properties takes precedence. */
+  readonly connectUrl?: string | undefined;
   readonly port: number;
 }
 

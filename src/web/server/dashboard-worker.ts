@@ -1,4 +1,5 @@
 /** The worker thread that runs the dashboard beside a node. See dashboard-thread.ts. */
+import { CONNECT_URL_KEY, connectorAdminOptions } from '../../admin/connectors/properties.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
 import { runService } from '../../runtime/threads/service-thread.ts';
@@ -22,14 +23,17 @@ async function settingsOf(
 }
 
 runService<DashboardThreadOptions>(
-  async ({ bootstrapServers, clientProperties, commandArguments, schemaRegistryUrl, ...options }, log) => {
+  async ({ bootstrapServers, clientProperties, commandArguments, schemaRegistryUrl, connectUrl, ...options }, log) => {
     const settings = { ...(await settingsOf(clientProperties, log)), bootstrapServers };
     const url =
       clientProperties.get('schema.registry.url')?.trim() ||
       schemaRegistryUrl?.replaceAll('//0.0.0.0:', '//localhost:');
     const schemaRegistry =
       url === undefined ? url : await registryClientOptions(url, clientProperties, nodeRuntime.files, log);
-    const clusters = [{ name: 'local', settings, commandArguments, schemaRegistry }];
+    const workerUrl =
+      clientProperties.get(CONNECT_URL_KEY)?.trim() || connectUrl?.replace('//0.0.0.0:', '//localhost:');
+    const connect = workerUrl ? await connectorAdminOptions(workerUrl, clientProperties, nodeRuntime.files) : undefined;
+    const clusters = [{ name: 'local', settings, commandArguments, schemaRegistry, connect }];
     return startDashboard({ ...options, runtime: nodeRuntime, clusters, log });
   },
 );

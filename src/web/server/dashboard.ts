@@ -61,9 +61,10 @@ function linkHost(host: string, isProtected: boolean): string {
   return isProtected ? '127.0.0.1' : 'localhost';
 }
 
-function holdsCredentials({ settings, schemaRegistry }: ClusterOptions): boolean {
+function holdsCredentials({ settings, schemaRegistry, connect }: ClusterOptions): boolean {
   const { url = '', userInfo, bearerToken, tls } = schemaRegistry ?? {};
-  return url.includes('@') || [settings.security, userInfo, bearerToken, tls].some(Boolean);
+  const ofConnect = [connect?.url.includes('@'), connect?.userInfo, connect?.tls];
+  return url.includes('@') || [settings.security, userInfo, bearerToken, tls, ...ofConnect].some(Boolean);
 }
 
 export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {

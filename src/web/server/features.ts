@@ -5,6 +5,7 @@ import { accountRoutes } from './routes/accounts.ts';
 import { alertChannelRoutes } from './routes/alert-channels.ts';
 import { alertRoutes } from './routes/alerts.ts';
 import { configRoutes } from './routes/configs.ts';
+import { connectorRoutes } from './routes/connectors.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { historyRoutes } from './routes/history.ts';
 import { messageRoutes } from './routes/messages.ts';
@@ -21,6 +22,7 @@ import { transactionRoutes } from './routes/transactions.ts';
 
 export const ROUTES = [
   ...configRoutes,
+  ...connectorRoutes,
   ...groupRoutes,
   ...mirrorRoutes,
   ...nodeRoutes,

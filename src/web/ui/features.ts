@@ -7,6 +7,9 @@ import { CHANGE_PAGES } from './changes/pages.ts';
 import { AlertsPage } from './pages/alerts/page.tsx';
 import { text as alertText } from './pages/alerts/strings.ts';
 import { BrokerPage, BrokersPage } from './pages/brokers.tsx';
+import { ConnectorPage } from './pages/connectors/connector.tsx';
+import { ConnectorsPage } from './pages/connectors/connectors.tsx';
+import { text as connectorText } from './pages/connectors/strings.ts';
 import { FlowPage } from './pages/flow.tsx';
 import { GroupPage } from './pages/group.tsx';
 import { GroupsPage } from './pages/groups.tsx';
@@ -55,7 +58,13 @@ export const PAGES: readonly Page[] = [
   },
   { path: 'mirrors', component: MirrorsPage, navigation: { label: mirrorText.mirrors, section: 'operate' } },
   { path: 'mirrors/:name', component: MirrorPage },
-
+  {
+    path: 'connectors',
+    component: ConnectorsPage,
+    navigation: { label: connectorText.connectors, section: 'operate' },
+    isVisible: (session) => isAllowed(session, 'view'),
+  },
+  { path: 'connectors/:name', component: ConnectorPage, isVisible: (session) => isAllowed(session, 'view') },
   {
     path: 'sql',
     component: SqlPage,

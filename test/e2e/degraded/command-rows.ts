@@ -276,5 +276,9 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
     ...['ui-access', 'dump-log', 'certificates', 'storage', 'server-stop', 'zookeeper-server-stop', 'profile'],
     ...['completion', 'shims', 'jps', 'features version-mapping', 'features feature-dependencies'],
   ],
-  'sends its requests to a schema registry or a ZooKeeper port, not to the brokers': ['schemas', 'zk-cli'],
+  'sends its requests to a schema registry, a Connect worker or a ZooKeeper port, not to the brokers': [
+    'schemas',
+    'connectors',
+    'zk-cli',
+  ],
 };

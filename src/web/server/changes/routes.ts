@@ -2,6 +2,7 @@
 import { aclChanges } from './acls.ts';
 import { balanceChanges } from './balance.ts';
 import { configChanges } from './configs.ts';
+import { connectorChanges } from './connectors.ts';
 import { electionChanges } from './elections.ts';
 import { groupChanges } from './groups.ts';
 import { quotaChanges } from './quotas.ts';
@@ -20,6 +21,7 @@ export const changeRoutes = [
   ...userChanges,
   ...quotaChanges,
   ...schemaChanges,
+  ...connectorChanges,
   ...electionChanges,
   ...transactionChanges,
   ...reassignmentChanges,

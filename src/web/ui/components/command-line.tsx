@@ -41,8 +41,8 @@ export function CommandLine({
   stdin?: string | undefined;
   isLocal?: boolean;
 }) {
-  // kts schemas connects only to a registry.
-  const hasCluster = !isLocal && args[0] !== 'schemas';
+  // These commands connect only to a registry or a Connect worker.
+  const hasCluster = !isLocal && args[0] !== 'schemas' && args[0] !== 'connectors';
   const cluster = useSession().clusters.find(({ name }) => hasCluster && name === currentCluster());
   const command = ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
   const line = stdin === undefined ? command : `printf '%s\\n' ${stdin.split('\n').map(quote).join(' ')} | ${command}`;

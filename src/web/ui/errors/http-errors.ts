@@ -87,6 +87,10 @@ export const HTTP_ERRORS = {
     '请输入偏移量（120）、时长（10m）或时间（2026-01-31T12:00Z）',
   'the messages could not be read within {} s': '未能在 {1} 秒内读取消息',
   'check that every partition has a leader': '请检查每个分区是否都有 Leader',
+  // Connectors
+  "cluster '{}' has no Kafka Connect URL": '集群“{1}”没有配置 Kafka Connect 地址',
+  "connector '{}' is not stopped": '连接器“{1}”尚未停止',
+  'stop it first': '请先停止它',
   // Schemas
   "cluster '{}' has no schema registry": '集群“{1}”没有配置 Schema Registry',
   'the {}s of this topic need a schema id, which a schema file does not have':

@@ -157,6 +157,26 @@ export const OTHER_ERRORS = {
     '被删除的字段“{1}”在旧 Schema 中没有默认值；请保留它，或先注册一个带 "default" 的版本{2}',
   "field '{}' is {} in {}, which cannot read the {} of {}; keep the type, or add a new field{}":
     '字段“{1}”的类型 {2} 无法读取 {4}；请保持类型不变，或新增字段{6}',
+  // Connectors
+  'cannot reach Kafka Connect at {}: {}': '无法连接 {1} 上的 Kafka Connect：{2t}',
+  'check the URL, or start a worker with kts connect': '请检查地址，或用 kts connect 启动 Worker',
+  'the change may have been made; check the connector before you repeat it': '更改可能已生效；重试前请先检查连接器',
+  'Kafka Connect at {} requires a valid user and password': '{1} 上的 Kafka Connect 需要有效的用户名和密码',
+  'set connect.basic.auth.user.info=USER:PASSWORD in the client properties':
+    '请在客户端属性中设置 connect.basic.auth.user.info=USER:PASSWORD',
+  'Kafka Connect at {} is still rebalancing': '{1} 上的 Kafka Connect 仍在再均衡',
+  'try again when its workers have settled': '请等 Worker 稳定后重试',
+  "there is no connector '{}'": '连接器“{1}”不存在',
+  "the worker has no connector class '{}'": 'Worker 没有连接器类“{1}”',
+  'kts connectors plugins lists the installed classes': '可用 kts connectors plugins 查看已安装的类',
+  'kts connectors list shows the connectors': '可用 kts connectors list 查看连接器',
+  "connector '{}' already exists": '连接器“{1}”已存在',
+  'update it, or choose another name': '请更新它，或换一个名称',
+  "the connector has two names, '{}' and '{}'": '连接器有两个名称：“{1}”和“{2}”',
+  'the config is not valid JSON{}': '配置不是有效的 JSON{1}',
+  'the config has no connector.class': '配置缺少 connector.class',
+  'the value of {} contains the placeholder {}': '{1} 的值含有占位符 {2}',
+  "write the secret or a config provider's reference in its place": '请在该处填写密钥或 Config Provider 引用',
   // The rules of request fields
   "use 1 to 64 letters, digits, '.', '_', '@' or '-'": '请使用 1 到 64 个字母、数字、“.”、“_”、“@”或“-”',
   "use 1 to 249 letters, digits, '.', '_' or '-'": '请使用 1 到 249 个字母、数字、“.”、“_”或“-”',

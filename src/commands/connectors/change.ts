@@ -1,0 +1,87 @@
+/** The subcommands of `kts connectors` that change a connector. */
+import { diffLines } from '../../admin/apply/diff-text.ts';
+import { TARGET_VERBS } from '../../admin/connectors/connector-admin.ts';
+import { parseDefinition } from '../../admin/connectors/definition.ts';
+import { problemText } from '../../admin/connectors/plan.ts';
+import type { ConnectorTarget } from '../../admin/connectors/types.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { printable } from '../../base/printable.ts';
+import { readText } from '../../console/files/text-file.ts';
+import { canPrompt, confirm } from '../../console/prompt.ts';
+import { type Invocation, type Result, wordOf } from './invocation.ts';
+
+export async function save({ context, options, admin }: Invocation, action: 'create' | 'update'): Promise<Result> {
+  const definition = parseDefinition(await readText(context, wordOf(options, 'config file')), options.value('name'));
+  const { name, settings, problems, apply } = await admin.plan(definition, action === 'create' ? 'new' : 'existing');
+  const dryRun = options.has('dry-run');
+  const data = { name, action, dryRun, settings, problems };
+  const subject = `connector ${name}`;
+  if (problems.length > 0) {
+    const lines = [
+      printable(`The config of ${subject} is invalid; nothing was changed.`),
+      ...problems.map((problem) => `  ${problemText(problem)}`),
+    ];
+    if (options.has('output')) return { data, sheets: [], lines, exitCode: EXIT.refused };
+    context.output.err(`${lines.join('\n')}\n`);
+    return { data, sheets: [], lines: [], exitCode: EXIT.refused };
+  }
+  if (settings.length === 0) return { data, sheets: [], lines: ['Nothing to change.'] };
+  if (!dryRun) await apply();
+  const diff = diffLines([{ type: 'putConnector', action, subject, settings }]).map(({ text }) => text);
+  const verb = dryRun ? `Would ${action}` : { create: 'Created', update: 'Updated' }[action];
+  return { data, sheets: [], lines: [...diff, printable(`${verb} ${subject}.`)] };
+}
+
+/** `what` follows "would", and `done` is its past tense. Both precede the connector's name. */
+async function perform(
+  { options }: Invocation,
+  name: string,
+  { what, done = `Asked the workers to ${what}` }: { readonly what: string; readonly done?: string },
+  change: () => Promise<void>,
+): Promise<Result> {
+  const dryRun = options.has('dry-run');
+  if (!dryRun) await change();
+  const line = printable(`${dryRun ? `Would ${what}` : done} connector ${name}.`);
+  return { data: { name, action: options.subcommand, dryRun }, sheets: [], lines: [line] };
+}
+
+async function confirmLoss({ context, options }: Invocation, question: string): Promise<void> {
+  if (!options.has('force') && canPrompt(context)) await confirm(context, printable(question), 'nothing was changed');
+}
+
+export async function setState(invocation: Invocation, target: ConnectorTarget): Promise<Result> {
+  const { admin, options } = invocation;
+  const { name } = await admin.status(wordOf(options));
+  return perform(invocation, name, { what: TARGET_VERBS[target] }, () => admin.setState(name, target));
+}
+
+export async function restart(invocation: Invocation): Promise<Result> {
+  const { admin, options } = invocation;
+  const { name } = await admin.status(wordOf(options));
+  const onlyFailed = options.has('failed');
+  const what = onlyFailed ? 'restart the failed parts of' : 'restart';
+  return perform(invocation, name, { what }, () => admin.restart(name, { onlyFailed }));
+}
+
+export async function remove(invocation: Invocation): Promise<Result> {
+  const { admin, options } = invocation;
+  const { name } = await admin.status(wordOf(options));
+  return perform(invocation, name, { what: 'delete', done: 'Deleted' }, async () => {
+    await confirmLoss(invocation, `Delete connector ${name} with its config?`);
+    await admin.delete(name);
+  });
+}
+
+export async function resetOffsets(invocation: Invocation): Promise<Result> {
+  const { admin, options } = invocation;
+  const { name, health } = await admin.status(wordOf(options));
+  // Otherwise the worker decides, because the status follows a stop with a delay.
+  if (options.has('dry-run') && health !== 'stopped') {
+    const hint = 'run kts connectors stop first';
+    throw new KtsError(`connector '${printable(name)}' is not stopped`, { hint, exitCode: EXIT.refused });
+  }
+  return perform(invocation, name, { what: 'reset the offsets of', done: 'Reset the offsets of' }, async () => {
+    await confirmLoss(invocation, `Reset the offsets of ${name}? It may copy all of its data again.`);
+    await admin.resetOffsets(name);
+  });
+}

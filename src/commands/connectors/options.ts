@@ -1,0 +1,68 @@
+/** The options of `kts connectors`. */
+import {
+  CONNECT_URL,
+  DRY_RUN,
+  flag,
+  type OptionRow,
+  OUTPUT,
+  SUMMARY_OUTPUT,
+  type Subcommand,
+  tool,
+  value,
+  WATCH,
+} from '../../console/options/table.ts';
+
+const KTS_ONLY = { ktsOnly: true } as const;
+const HELP = flag('--help', 'show this help', { short: '-h' });
+const CONNECTION = [
+  { ...CONNECT_URL, help: 'the URL of a worker (default: http://localhost:8083)' },
+  value('--command-config', 'FILE', 'a client properties file with connect.basic.auth.user.info or connect.ssl.*', {
+    ktsOnly: true,
+    type: 'file',
+  }),
+];
+const NAME = { name: 'NAME', help: 'the connector' };
+const FILE = { name: 'FILE', help: 'a JSON or properties file, or - for stdin' };
+const SAVE = [value('--name', 'NAME', "the connector's name, if the file has none", KTS_ONLY), DRY_RUN, SUMMARY_OUTPUT];
+const CHANGE = [DRY_RUN, SUMMARY_OUTPUT];
+const DESTROY = [flag('--force', 'do not ask on a terminal', KTS_ONLY), ...CHANGE];
+
+function subcommand(name: string, summary: string, word: Subcommand['word'], rows: readonly OptionRow[]): Subcommand {
+  const options = [HELP, ...rows, ...CONNECTION];
+  return { name, summary, ...(word && { word }), options, exclusive: [], ktsOnly: true };
+}
+
+export const connectorsTable = tool({
+  name: 'connectors',
+  parser: 'argparse4j',
+  summary: 'manage the connectors of a Kafka Connect cluster',
+  options: [HELP],
+  subcommands: [
+    subcommand('list', 'list the connectors; exit with 1 if one is unhealthy', undefined, [OUTPUT, WATCH]),
+    subcommand('describe', 'show the tasks, failures, config, topics and offsets', NAME, [OUTPUT, WATCH]),
+    subcommand('config', 'print the config as a file for update, with its secrets hidden', NAME, [SUMMARY_OUTPUT, WATCH]),
+    subcommand('create', 'validate a config and create its connector', FILE, SAVE),
+    subcommand('update', "validate a config and replace its connector's config", FILE, SAVE),
+    subcommand('pause', 'pause a connector; its tasks keep their connections', NAME, CHANGE),
+    subcommand('resume', 'resume a paused or stopped connector', NAME, CHANGE),
+    subcommand('stop', 'shut down the tasks of a connector, and keep its config', NAME, CHANGE),
+    subcommand('restart', 'restart a connector and its tasks', NAME, [
+      flag('--failed', 'restart only the connector or tasks that have failed', KTS_ONLY),
+      ...CHANGE,
+    ]),
+    subcommand('delete', 'delete a connector; its offsets and topics stay', NAME, DESTROY),
+    subcommand('reset-offsets', 'delete the offsets of a stopped connector', NAME, DESTROY),
+    subcommand('plugins', 'list the installed connector classes', undefined, [
+      flag('--all', 'include converters, transforms and predicates', KTS_ONLY),
+      OUTPUT,
+      WATCH,
+    ]),
+  ],
+  examples: [
+    { what: 'list the connectors and their health', line: 'kts connectors list' },
+    { what: 'check a config', line: 'kts connectors create orders.json --dry-run' },
+    { what: 'create its connector', line: 'kts connectors create orders.json' },
+    { what: 'see why a task has failed', line: 'kts connectors describe orders' },
+    { what: 'restart the failed tasks', line: 'kts connectors restart orders --failed' },
+  ],
+});

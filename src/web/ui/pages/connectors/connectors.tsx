@@ -1,0 +1,70 @@
+/** The list of the connectors in the cluster's Kafka Connect cluster. */
+import { EVERYTHING } from '../../../server/permissions.ts';
+import { useData } from '../../api.ts';
+import { ChangeButton } from '../../changes/change-dialog.tsx';
+import { CommandLine } from '../../components/command-line.tsx';
+import { Card, EmptyState, Note, PageHeader } from '../../components/layout.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { type Column, Pager, SearchBox, Table } from '../../components/table.tsx';
+import { currentQuery, href } from '../../router.ts';
+import { common } from '../../strings.ts';
+import { CreateDialog } from './dialogs.tsx';
+import { ConnectorsCommand, HealthTag, runningTasks, type Summary } from './status.tsx';
+import { text } from './strings.ts';
+
+const COLUMNS: readonly Column<Summary>[] = [
+  { label: text.connector, cell: ({ name }) => <a href={href(['connectors', name])}>{name}</a>, sort: 'name' },
+  { label: text.state, cell: ({ health }) => <HealthTag health={health} />, sort: 'health' },
+  { label: text.type, cell: ({ type }) => text.types[type ?? ''] ?? '–', isOptional: true },
+  { label: text.className, cell: ({ className }) => className?.split('.').at(-1) ?? '–', isOptional: true },
+  { label: text.runningTasks, cell: runningTasks, isNumeric: true },
+];
+
+function NoUrl() {
+  return (
+    <Card>
+      <EmptyState title={text.noUrl}>{text.noUrlHint}</EmptyState>
+      <CommandLine isLocal args={['server-start', '--ui', '--connect']} />
+      <CommandLine args={['ui', '--connect-url', 'http://localhost:8083']} />
+    </Card>
+  );
+}
+
+export function ConnectorsPage() {
+  const { q, sort, page } = currentQuery();
+  const resource = useData('/clusters/:cluster/connectors', { q, sort, page });
+  return (
+    <>
+      <PageHeader title={text.connectors}>
+        <SearchBox label={text.filter} />
+        {resource.data?.connectUrl && (
+          <ChangeButton label={text.create} class="button primary" permission="admin" resource={EVERYTHING}>
+            <CreateDialog />
+          </ChangeButton>
+        )}
+      </PageHeader>
+      <Loaded resource={resource}>
+        {({ connectUrl, failed, ...list }) => {
+          if (connectUrl === null) return <NoUrl />;
+          const isNew = list.total === 0 && !q;
+          return (
+            <>
+              {failed > 0 && <Note tone="bad">{text.failedCount(failed)}</Note>}
+              <Card>
+                {list.total === 0 ? (
+                  <EmptyState title={q ? common.noMatches : text.noConnectors}>
+                    {isNew && text.noConnectorsHint}
+                  </EmptyState>
+                ) : (
+                  <Table label={text.connectors} {...list} rowKey={({ name }) => name} columns={COLUMNS} />
+                )}
+                <Pager {...list} />
+                <ConnectorsCommand args={isNew ? ['create', 'connector.json'] : ['list']} url={connectUrl} />
+              </Card>
+            </>
+          );
+        }}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,31 @@
+/** The state of a connector as the list, its own page and the dialogs show it. */
+import './connectors.css';
+import type { Output } from '../../api.ts';
+import { CommandLine } from '../../components/command-line.tsx';
+import { Tag, type Tone } from '../../components/layout.tsx';
+import { text } from './strings.ts';
+
+export type Summary = Output<'/clusters/:cluster/connectors'>['rows'][number];
+
+const TONES: Readonly<Record<string, Tone>> = { running: 'ok', failed: 'bad', paused: 'plain', stopped: 'plain' };
+
+export function HealthTag({ health }: Pick<Summary, 'health'>) {
+  return <Tag tone={TONES[health] ?? 'warn'}>{text.healths[health]}</Tag>;
+}
+
+export function StateTag({ state }: { state: string }) {
+  return <Tag tone={TONES[state.toLowerCase()] ?? 'warn'}>{text.states[state] ?? state}</Tag>;
+}
+
+export function runningTasks({ instances }: Summary): string {
+  if ('unknown' in instances) return text.healths.unknown;
+  const tasks = instances.slice(1);
+  return `${tasks.filter(({ state }) => state === 'RUNNING').length} / ${tasks.length}`;
+}
+
+export function ConnectorsCommand({ args, name, url }: { args: readonly string[]; name?: string; url: string }) {
+  const all = ['connectors', ...args];
+  const target = ['--connect-url', url];
+  if (name?.startsWith('-')) return <CommandLine args={[...all, ...target, '--', name]} />;
+  return <CommandLine args={[...all, ...(name === undefined ? [] : [name]), ...target]} />;
+}

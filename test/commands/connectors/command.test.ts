@@ -1,0 +1,126 @@
+/** `kts connectors`, and connectors in `kts apply`, against a real worker. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { quickWorker, startTestWorker, temporaryFolder, WAIT } from '../../support/connect-worker.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { FAILED_CONNECTOR, startStubWorker } from '../../support/stub-worker.ts';
+
+let broker: Broker;
+beforeAll(async () => {
+  broker = await startBroker({ properties: { 'offsets.topic.num.partitions': 1 } });
+});
+afterAll(() => broker.stop());
+
+it('takes a connector with an odd name from its creation to its deletion', async () => {
+  const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'commands'));
+  const kts = (args: string[], stdin = '') => runTool(['connectors', ...args, '--connect-url', worker.url], { stdin });
+  const [name, file] = ['a/b %2F?#订单', path.join(temporaryFolder(), 'in.txt')];
+  const described = async () => JSON.parse((await kts(['describe', name, '--json'])).stdout);
+  const until = (expected: object) => expect.poll(described, WAIT).toMatchObject(expected);
+  fs.writeFileSync(file, 'one\n');
+  const config = { name, 'connector.class': 'FileStreamSource', file, topic: 'lines', 'db.password': 's3cr3t' };
+  const invalid = await kts(['create', '-'], JSON.stringify({ ...config, 'tasks.max': 'many' }));
+  expect(invalid).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('tasks.max') });
+  expect((await kts(['create', '-', '--dry-run'], JSON.stringify(config))).stdout).toContain('password: [new secret]');
+  expect((await kts(['update', '-'], JSON.stringify(config))).exitCode).toBe(3);
+  expect((await kts(['create', '-'], JSON.stringify(config))).exitCode).toBe(0);
+  expect((await kts(['create', '-'], JSON.stringify(config))).exitCode).toBe(4);
+  await until({ health: 'running', topics: ['lines'], offsets: [{}] });
+  expect(await kts(['list'])).toMatchObject({
+    stdout: `${name}\trunning\t1/1\tsource\tFileStreamSource\n`,
+    exitCode: 0,
+  });
+
+  const printed = (await kts(['config', name])).stdout;
+  expect((await kts(['update', '-'], printed)).stdout).toBe('Nothing to change.\n');
+  expect((await kts(['update', '-'], printed.replace('"lines"', '"other"'))).stdout).toContain('lines -> other');
+  expect(await worker.get(`/connectors/${encodeURIComponent(name)}/config`)).toEqual({ ...config, topic: 'other' });
+
+  expect((await kts(['restart', name, '--failed'])).exitCode).toBe(0);
+  expect((await kts(['reset-offsets', name])).exitCode).toBe(4);
+  for (const [verb, health] of Object.entries({ pause: 'paused', resume: 'running', stop: 'stopped' })) {
+    await kts([verb, name]);
+    await until({ health });
+  }
+  expect((await kts(['reset-offsets', name])).exitCode).toBe(0);
+  await kts(['delete', name, '--dry-run']);
+  await until({ offsets: [] });
+  await kts(['delete', name]);
+  expect((await kts(['describe', name])).exitCode).toBe(3);
+  expect((await kts(['plugins'])).stdout).toContain('FileStreamSinkConnector\tsink');
+});
+
+it('exits with 1 for a failed task, and with 6 for a status that is unknown', async () => {
+  const routes = { ...FAILED_CONNECTOR };
+  const { url } = await startStubWorker(routes);
+  for (const format of ['text', 'table', 'json', 'yaml']) {
+    const { stdout, exitCode } = await runTool([
+      'connectors',
+      'describe',
+      'db',
+      '--connect-url',
+      url,
+      '--output',
+      format,
+    ]);
+    expect([exitCode, stdout.includes('Caused by: bad [hidden]'), stdout.includes('s3cr3t')]).toEqual([1, true, false]);
+  }
+  routes['GET /connectors/db/status'] = [500, { message: 'Request timed out' }];
+  expect(await runTool(['connectors', 'list', '--connect-url', url])).toMatchObject({
+    stdout: 'db\tunknown\t-\tsource\tDb\n',
+    stderr: 'kts: cannot read the status of db: Request timed out\n',
+    exitCode: 6,
+  });
+});
+
+it("sends a profile's credentials only to the profile's own worker", async () => {
+  const [own, other] = [await startStubWorker(FAILED_CONNECTOR), await startStubWorker(FAILED_CONNECTOR)];
+  const env = { XDG_CONFIG_HOME: temporaryFolder() };
+  const file = path.join(env.XDG_CONFIG_HOME, 'client.properties');
+  fs.writeFileSync(file, 'connect.basic.auth.user.info=ann:pw\n');
+  await runTool(['profile', 'set', 'p', '--connect-url', own.url, '--client-config', file], { env });
+  await runTool(['connectors', 'plugins', '--profile', 'p'], { env });
+  await runTool(['connectors', 'plugins', '--connect-url', other.url], { env });
+  expect(own.requests).toMatchObject([{ authorization: `Basic ${btoa('ann:pw')}` }]);
+  expect(other.requests).toMatchObject([{ authorization: undefined }]);
+});
+
+it('applies, exports and prunes the connectors of a cluster file', async () => {
+  const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'apply'));
+  const brokers = ['apply', '--bootstrap-server', broker.bootstrapServers];
+  const apply = (stdin: string, ...args: string[]) =>
+    runTool([...brokers, '--connect-url', worker.url, '-f', '-', ...args], { stdin });
+  const text = `version: 1
+topics: [{ name: copied }]
+connectors:
+  - name: sink
+    state: paused
+    config:
+      connector.class: FileStreamSink
+      topics: [copied]
+      file: ${JSON.stringify(path.join(temporaryFolder(), 'out.txt'))}
+      tasks.max: 1
+      db.password: s3cr3t
+`;
+  expect((await runTool([...brokers, '-f', '-'], { stdin: text })).stderr).toContain('no Kafka Connect cluster');
+  const invalid = await apply(text.replace('max: 1', 'max: many'));
+  expect(invalid).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('stdin:10: invalid config') });
+  const created = await apply(text);
+  expect(created.stdout).toMatch(/^\+ topic copied\n\+ connector sink\n.*\[new secret\].*Made 2 changes/s);
+  await worker.untilStates('sink', 'PAUSED', 'PAUSED');
+  expect((await apply(text, '--check')).exitCode).toBe(0);
+
+  const exported = (await runTool([...brokers, '--connect-url', worker.url, '--export'])).stdout;
+  expect(exported).not.toContain('s3cr3t');
+  expect((await apply(exported)).stdout).toBe('Nothing to change.\n');
+  expect((await apply(exported.replace('state: paused', 'state: running'))).stdout).toContain('paused -> running');
+  await worker.untilStates('sink', 'RUNNING', 'RUNNING');
+
+  expect((await apply('version: 1', '--prune', 'connectors')).exitCode).toBe(2);
+  expect((await apply('version: 1\nconnectors: []')).stderr).toContain('kept, but not in stdin: 1 connector');
+  expect((await apply('version: 1\nconnectors: []', '--prune', 'connectors')).stdout).toContain('- connector sink');
+  expect((await apply(exported)).stderr).toContain('db.password contains the placeholder [hidden]');
+  expect(await worker.get('/connectors')).toEqual([]);
+});

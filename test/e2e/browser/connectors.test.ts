@@ -1,0 +1,47 @@
+/** Managing a connector in a browser, against a node with its own worker. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { startBroker } from '../../../src/entry/broker.ts';
+import { restApi, temporaryFolder } from '../../support/connect-worker.ts';
+import { expectAccessible, openDashboard } from './support.ts';
+
+it('creates, edits, pauses and deletes a connector, and keeps its password', async () => {
+  const connect = { 'offset.storage.partitions': 1, 'status.storage.partitions': 1 };
+  await using broker = await startBroker({ ui: true, connect, properties: { 'offsets.topic.num.partitions': 1 } });
+  await using dashboard = await openDashboard(`${broker.uiUrl}/clusters/local/connectors`);
+  const { page } = dashboard;
+  const worker = restApi(broker.connectUrl as string);
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
+  const field = (name: RegExp) => page.getByRole('dialog').getByRole('textbox', { name });
+  const file = path.join(temporaryFolder(), 'in.txt');
+  const config = { 'connector.class': 'FileStreamSource', file, topic: 'lines', 'db.password': 's3cr3t' };
+
+  await click('Create connector');
+  await field(/^Name/).fill('shop/lines');
+  await field(/^Config/).fill(JSON.stringify(config));
+  await click('Validate');
+  await page.getByRole('cell', { name: '[new secret]' }).waitFor();
+  await expectAccessible(page);
+  await click('Create connector');
+
+  await click('Edit config');
+  expect(await page.content()).not.toContain('s3cr3t');
+  await field(/^Config/).fill((await field(/^Config/).inputValue()).replace('"lines"', '"other"'));
+  await click('Validate');
+  await click('Save');
+  await page.getByRole('dialog').waitFor({ state: 'hidden' });
+  expect(await worker.get('/connectors/shop%2Flines/config')).toMatchObject({ ...config, topic: 'other' });
+  await expectAccessible(page);
+
+  await click('Manage');
+  await click('Pause');
+  await page.getByRole('dialog').getByRole('button', { name: 'Pause' }).click();
+  await worker.untilStates('shop%2Flines', 'PAUSED', 'PAUSED');
+
+  await click('Manage');
+  await click('Delete connector');
+  await field(/to confirm/).fill('shop/lines');
+  await click('Delete connector');
+  await page.getByText('No connectors yet').waitFor();
+  expect(dashboard.errors).toEqual([]);
+});
