@@ -76,14 +76,15 @@ export class FollowedLines {
     const isReplaced = current !== undefined && current.size > 0 && current.inode !== content.file.stat().inode;
     if (this.position === 0) this.position = await findOrigin(content, 1);
     const lines = await this.#readLines(content, maxLines, isReplaced);
-    // Verifying after the read also covers a truncation during it.
+    const last = lines.at(-1);
+    const next = last && (await this.#fingerprintAt(content, last.end));
+    // Verifying after all reads also covers a truncation during them.
     if (this.#fingerprint !== undefined && (await matchContent(content, this.#fingerprint)) !== 'full') {
       this.#warn(`${this.#path} was truncated or overwritten; reading it from its start`);
       return this.#restart(maxLines);
     }
-    const last = lines.at(-1);
-    if (last === undefined) return isReplaced ? this.#restart(maxLines) : [];
-    await this.#advance(content, last.end);
+    if (next === undefined) return isReplaced ? this.#restart(maxLines) : [];
+    this.#moveTo(next);
     return lines;
   }
 
@@ -94,11 +95,15 @@ export class FollowedLines {
     return this.read(maxLines);
   }
 
-  async #advance(content: Content, position: number): Promise<void> {
+  async #fingerprintAt(content: Content, position: number): Promise<Fingerprint> {
     const origin = this.#fingerprint?.head.origin ?? Math.min(position, await findOrigin(content, 1));
     const head = headOf(await readBytes(content, origin, Math.min(FINGERPRINT_BYTES, position - origin)), origin);
-    this.#fingerprint = { head, cursor: await cursorAt(content, head, position) };
-    this.position = position;
+    return { head, cursor: await cursorAt(content, head, position) };
+  }
+
+  #moveTo(fingerprint: Fingerprint): void {
+    this.#fingerprint = fingerprint;
+    this.position = fingerprint.cursor.position;
   }
 
   async #readLines(content: Content, maxLines: number, isReplaced: boolean): Promise<Line[]> {
@@ -127,7 +132,7 @@ export class FollowedLines {
       this.#warn(`${this.#path} is shorter than its offset ${this.position}; reading it from its start`);
       this.position = 0;
     }
-    if (this.position > 0) await this.#advance(content, await this.#lineStart(content));
+    if (this.position > 0) this.#moveTo(await this.#fingerprintAt(content, await this.#lineStart(content)));
     return content;
   }
 

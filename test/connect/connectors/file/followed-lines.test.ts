@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { FollowedLines } from '../../../../src/connect/connectors/file/followed-lines.ts';
 import { nodeFollowedFiles } from '../../../../src/runtime/files/followed-files.ts';
 
@@ -53,6 +53,23 @@ it.each([
   expect(await read()).toEqual(expected);
   expect(await read()).toEqual([]);
   expect(warnings).toEqual([expect.stringContaining('truncated or overwritten')]);
+});
+
+it.each([1, 2, 3, 4, 5, 6])('skips no new line if the file is overwritten after read %d of a poll', async (count) => {
+  const { file, read } = follow('a\n');
+  await read();
+  fs.appendFileSync(file, 'b\n');
+  const overwrite = () => fs.writeFileSync(file, 'x\ny\nz\n');
+  const readSync = fs.readSync as (...args: unknown[]) => number;
+  let reads = 0;
+  const spy = vi.spyOn(fs, 'readSync').mockImplementation((...args: unknown[]) => {
+    const length = readSync(...args);
+    if (++reads === count) overwrite();
+    return length;
+  });
+  const first = await read().finally(() => spy.mockRestore());
+  if (reads < count) overwrite();
+  expect([...first, ...(await read())].slice(-3)).toEqual(['x@2', 'y@4', 'z@6']);
 });
 
 it.each([
