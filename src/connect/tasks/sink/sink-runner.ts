@@ -72,6 +72,8 @@ class SinkRunner {
     await this.#consume(consumer, task).catch(attempt.fail);
     const warn = (error: unknown) => host.logger.warn(`the task did not stop cleanly: ${errorLine(error)}`);
     await this.#commit(consumer, task).catch(warn);
+    // Closing the consumer revokes its partitions, which must not flush the stopped connector.
+    this.#uncommitted.clear();
     await stopTask();
     await consumer
       .close({ timeoutMs: attempt.stopTimeoutMs })

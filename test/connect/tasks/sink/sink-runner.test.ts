@@ -1,7 +1,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
+import { Consumer } from '../../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import type { TopicRecord } from '../../../../src/client/producer/record.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
@@ -27,6 +28,7 @@ function setUp(name: string, more: Properties = {}, worker: Properties = {}) {
   const received: SinkRecord[] = [];
   const durable: unknown[] = [];
   const flushErrors: Error[] = [];
+  const calls: string[] = [];
   const sink: SinkConnector = {
     type: 'sink',
     className: 'test.Buffer',
@@ -42,18 +44,19 @@ function setUp(name: string, more: Properties = {}, worker: Properties = {}) {
           }
         },
         async flush() {
+          calls.push('flush');
           const values = buffer.splice(0);
           if (flushErrors.length > 0) throw flushErrors.shift();
           durable.push(...values);
         },
-        stop: async () => {},
+        stop: async () => void calls.push('stop'),
       };
     },
   };
   const host = testHost([sink], { ...broker.worker(), 'consumer.heartbeat.interval.ms': '50', ...worker });
   const config = { name, 'connector.class': 'Buffer', topics: name, ...more };
   const committed = async () => (await readOffsets(host, name, config)).map(({ offset }) => offset?.kafka_offset);
-  return { host, config, received, durable, flushErrors, committed };
+  return { host, config, received, durable, flushErrors, calls, committed };
 }
 
 it('commits in its group only after a flush, which a stop makes', async () => {
@@ -68,6 +71,17 @@ it('commits in its group only after a flush, which a stop makes', async () => {
   expect(received[1]?.origin).toEqual({ topic: 'flush', partition: 0, offset: 1 });
   expect(topics).toEqual(['flush']);
   expect((await new Admin(broker.cluster()).groupOffsets('connect-flush')).get('flush-0')?.offset).toBe(2);
+});
+
+it('does not call a stopped connector if the final commit has failed', async () => {
+  await produce('final', 'a');
+  const { host, config, received, calls } = setUp('final', {}, NEVER);
+  const commit = vi.spyOn(Consumer.prototype, 'commit').mockRejectedValue(new Error('no coordinator'));
+  onTestFinished(() => commit.mockRestore());
+  const { task } = testTask(host, config);
+  await expect.poll(() => received.length, WAIT).toBe(1);
+  await task.stop();
+  expect(calls).toEqual(['flush', 'stop']);
 });
 
 it('delivers the records again after a flush has lost them', async () => {
