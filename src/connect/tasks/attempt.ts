@@ -66,7 +66,6 @@ export class Attempt {
   readonly context: TaskContext;
   /** Aborts when the task is to stop or has failed. */
   readonly signal: AbortSignal;
-  readonly isRetry: boolean;
   readonly flushIntervalMs: number;
   /** How long the final commit and the connector's stop may take together. */
   readonly stopTimeoutMs: number;
@@ -75,11 +74,10 @@ export class Attempt {
   readonly #controller = new AbortController();
   #cleanups: (() => unknown)[] | undefined = [];
 
-  constructor(control: TaskControl, isRetry: boolean) {
+  constructor(control: TaskControl) {
     const { host, options } = control;
     this.control = control;
     this.host = host;
-    this.isRetry = isRetry;
     this.signal = this.#controller.signal;
     this.context = {
       runtime: host.runtime,

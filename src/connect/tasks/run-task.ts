@@ -96,7 +96,7 @@ class Task implements RunningTask, TaskControl {
       await unlessAborted(this.resumed, signal);
       signal.throwIfAborted();
       const startMs = runtime.clock.monotonicMs();
-      const attempt = new Attempt(this, this.#attempt !== undefined);
+      const attempt = new Attempt(this);
       this.#attempt = attempt;
       await attempt.run(() => this.#runAttempt(attempt));
       this.onPauseChange = undefined;

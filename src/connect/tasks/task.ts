@@ -32,8 +32,8 @@ export interface TaskOptions {
   /** Called for the first record of each topic, and again after `resetTopics`. */
   readonly onTopic: (topic: string) => void;
   /**
-   * Called after an exactly-once task has fenced its predecessor. Rejects if the task has been reassigned or
-   * reconfigured meanwhile, in which case it fails before it writes anything.
+   * Called before and after an exactly-once task fences its predecessor. Rejects if the task has been reassigned
+   * or reconfigured meanwhile, in which case it fails before it writes anything.
    */
   readonly checkOwnership?: () => Promise<void>;
 }

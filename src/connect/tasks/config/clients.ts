@@ -35,7 +35,7 @@ export function workerClient(worker: Properties): ClientValues {
 /** Returns the properties of a connector's client. Throws a ConfigError if one is invalid. */
 export function connectorClient(worker: Properties, config: Properties, kind: ClientKind): ClientValues {
   const own = { ...subConfig(worker, `${kind}.`), ...subConfig(config, `${kind}.override.`) };
-  // The worker's credentials are never sent to another cluster.
+  // The worker's top-level credentials are never sent to other addresses.
   const isSameCluster = (own['bootstrap.servers'] ?? worker['bootstrap.servers']) === worker['bootstrap.servers'];
   return toValues(kind, { ...connectionKeys(worker, isSameCluster && own['security.protocol'] === undefined), ...own });
 }

@@ -50,7 +50,7 @@ async function run<T>(host: TaskHost, name: string, stored: Properties, operatio
   }
   const offsets = new SourceOffsets(host, name, config);
   try {
-    await offsets.create();
+    await offsets.open();
     const result = await operation.source(offsets, offsetCheck(connector, config, secrets));
     await offsets.settle();
     return result;

@@ -3,9 +3,10 @@
  * clients write them. If that topic is not the worker's, it takes precedence and the worker's topic receives a copy.
  */
 import { KtsError } from '../../../base/kts-error.ts';
+import type { ClientValues } from '../../../client/config/client-config.ts';
 import { subConfig } from '../../plugin/config.ts';
 import type { Properties, SourceOffset } from '../../plugin/plugin.ts';
-import { connectorClient, openCluster } from '../config/clients.ts';
+import { connectorClient, openCluster, workerClient } from '../config/clients.ts';
 import { errorLine } from '../failures.ts';
 import { isExactlyOnce } from '../source/fencing.ts';
 import type { TaskHost } from '../task.ts';
@@ -21,7 +22,7 @@ export class SourceOffsets {
   readonly #connector: string;
   readonly #config: Properties;
   /** Whether `own` is another topic than the worker's. */
-  readonly #isSeparate: boolean = false;
+  #isSeparate = false;
   /** The offsets that wait to be copied to the worker's topic. */
   readonly #uncopied = new Map<string, OffsetChange>();
   #copying: Promise<void> | undefined;
@@ -37,20 +38,37 @@ export class SourceOffsets {
       connectorClient(worker, config, 'consumer'),
       connectorClient(worker, config, 'producer'),
     ];
-    const servers = producer.properties.get('bootstrap.servers');
-    if (consumer.properties.get('bootstrap.servers') !== servers) {
+    if (consumer.properties.get('bootstrap.servers') !== producer.properties.get('bootstrap.servers')) {
       throw new KtsError(`the offset topic ${topic} would be read from other brokers than it is written to`, {
         hint: 'override bootstrap.servers for the producer, the consumer and the admin client alike',
       });
     }
-    this.#isSeparate = topic !== offsets.topic || servers !== worker['bootstrap.servers'];
     const reader = openCluster(host, consumer, `connector-consumer-${connector}`);
     this.own = new OffsetTopic(topic, reader, openCluster(host, producer, `connector-producer-${connector}`));
   }
 
-  /** Creates the connector's own topic with the settings of the worker's. */
-  async create(): Promise<void> {
-    if (this.own === undefined || !this.#isSeparate) return;
+  /**
+   * Other addresses may lead to the worker's cluster. A copy would then go to the topic itself, where it could overwrite
+   * the offset of a later transaction.
+   */
+  async #isWorkerTopic(topic: string): Promise<boolean> {
+    const { worker, offsets } = this.#host;
+    if (topic !== offsets.topic) return false;
+    const producer = connectorClient(worker, this.#config, 'producer');
+    if (producer.properties.get('bootstrap.servers') === worker['bootstrap.servers']) return true;
+    // The cluster id alone is not enough, because container images have a fixed default.
+    const identify = async (values: ClientValues) => {
+      const cluster = openCluster(this.#host, values, `connector-producer-${this.#connector}`);
+      const { clusterId, topics } = await cluster.refresh([topic]).finally(() => cluster.close());
+      return `${clusterId} ${topics[0]?.topicId}`;
+    };
+    return (await identify(producer)) === (await identify(workerClient(worker)));
+  }
+
+  /** Must precede every read and write. Creates the connector's own topic with the settings of the worker's. */
+  async open(): Promise<void> {
+    if (this.own === undefined || (await this.#isWorkerTopic(this.own.topic))) return;
+    this.#isSeparate = true;
     const { worker } = this.#host;
     const admin = openCluster(
       this.#host,

@@ -1,4 +1,4 @@
-/** Transforms, converts and sends the records of a polled batch, and collects their offsets. */
+/** Transforms, converts and sends the records of a polled batch. */
 import { asError } from '../../../base/as-error.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { KtsError } from '../../../base/kts-error.ts';
@@ -10,11 +10,11 @@ import { isTopicName } from '../../../client/topic-name.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { SourceRecord } from '../../data/record.ts';
-import { RetriableError, type SourceBatch } from '../../plugin/plugin.ts';
+import { RetriableError } from '../../plugin/plugin.ts';
 import { type TaskPlan, unlessAborted } from '../attempt.ts';
 import { connectorClient } from '../config/clients.ts';
 import { ErrorPolicy } from '../error-policy.ts';
-import { partitionId, positionText } from '../offsets/offset-json.ts';
+import { positionText } from '../offsets/offset-json.ts';
 import type { EncodedRecord, Step } from '../pipeline.ts';
 import { ensureTopic, planTopic } from '../topic-creation.ts';
 import type { PendingBatch } from './pending-batches.ts';
@@ -56,7 +56,7 @@ export class BatchSender {
     this.#skipsRejected = this.#errors.isTolerant && producer.settings.transactionalId === undefined;
   }
 
-  async send({ records, offsets = [] }: SourceBatch, batch: PendingBatch): Promise<void> {
+  async send(records: readonly SourceRecord[], batch: PendingBatch): Promise<void> {
     const { attempt, pipeline } = this.#plan;
     let topic: string | undefined;
     for (const record of records) {
@@ -79,12 +79,6 @@ export class BatchSender {
       // Records that follow a rejected one would be out of order after the restart.
       if (attempt.failure !== undefined) throw attempt.failure;
     }
-    for (let index = 0; index < records.length; index++) {
-      const { sourcePartition: partition, sourceOffset: offset } = records[index] as SourceRecord;
-      if (records[index + 1]?.sourcePartition !== partition)
-        batch.offsets.set(partitionId(partition), { partition, offset });
-    }
-    for (const offset of offsets) batch.offsets.set(partitionId(offset.partition), offset);
   }
 
   async #recover(record: SourceRecord, error: unknown): Promise<EncodedRecord | null> {

@@ -1,5 +1,6 @@
 /** The transactional ids of exactly-once source tasks, which are Java's, so that each worker can fence the other's tasks. */
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { producerSettings } from '../../../client/config/producer-config.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import { getString } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
@@ -32,7 +33,8 @@ export async function fenceSourceTasks(
   try {
     const tasks = Array.from({ length: taskCount }, (_, task) => task);
     await mapConcurrently(tasks, async (task) => {
-      const producer = new Producer(cluster, { transactionalId: transactionalIdOf(host.worker, connector, task) });
+      const transactionalId = transactionalIdOf(host.worker, connector, task);
+      const producer = new Producer(cluster, { ...producerSettings(values), transactionalId });
       await producer.initTransactions().finally(() => producer.close({ timeoutMs: 0 }));
     });
   } finally {

@@ -3,21 +3,39 @@
  * batch and every earlier one is acknowledged, so records that share an offset are never separated within a batch.
  */
 import type { Waiter } from '../../../client/producer/accumulator.ts';
-import type { SourceOffset } from '../../plugin/plugin.ts';
+import type { SourceRecord } from '../../data/record.ts';
+import type { SourceBatch, SourceOffset } from '../../plugin/plugin.ts';
+import { partitionId } from '../offsets/offset-json.ts';
 
 /** Bounds the number of waiting batches that have few records or none. */
 const BATCH_OVERHEAD_BYTES = 512;
 
+/**
+ * Returns the latest offset of each source partition, by its id. The offsets are copies, because a connector that reuses
+ * its objects would otherwise move them past the batch.
+ */
+export function latestOffsets({ records, offsets = [] }: SourceBatch): Map<string, SourceOffset> {
+  const latest = new Map<string, SourceOffset>();
+  const add = ({ partition, offset }: SourceOffset) =>
+    latest.set(partitionId(partition), { partition: { ...partition }, offset: offset && { ...offset } });
+  for (let index = 0; index < records.length; index++) {
+    const { sourcePartition: partition, sourceOffset: offset } = records[index] as SourceRecord;
+    if (index === records.length - 1 || records[index + 1]?.sourcePartition !== partition) add({ partition, offset });
+  }
+  for (const offset of offsets) add(offset);
+  return latest;
+}
+
 export class PendingBatch implements Waiter {
-  /** The latest offset of each source partition, by its id. */
-  readonly offsets = new Map<string, SourceOffset>();
+  readonly offsets: ReadonlyMap<string, SourceOffset>;
   bytes = BATCH_OVERHEAD_BYTES;
   /** The unacknowledged records, plus one until the batch is sealed. A failed record is never subtracted. */
   outstanding = 1;
   readonly #onComplete: () => void;
   readonly #onError: (error: Error) => void;
 
-  constructor(onComplete: () => void, onError: (error: Error) => void) {
+  constructor(offsets: ReadonlyMap<string, SourceOffset>, onComplete: () => void, onError: (error: Error) => void) {
+    this.offsets = offsets;
     this.#onComplete = onComplete;
     this.#onError = onError;
   }
@@ -44,8 +62,8 @@ export class PendingBatches {
     };
   }
 
-  open(): PendingBatch {
-    return new PendingBatch(() => this.#advance(), this.#onError);
+  open(offsets: ReadonlyMap<string, SourceOffset>): PendingBatch {
+    return new PendingBatch(offsets, () => this.#advance(), this.#onError);
   }
 
   /** Called when all records of the batch have been sent. The offsets of a batch that is never sealed are never committed. */

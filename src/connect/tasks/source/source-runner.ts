@@ -13,7 +13,7 @@ import { SourceOffsets } from '../offsets/source-offsets.ts';
 import { BatchSender } from './batch-sender.ts';
 import { atLeastOnce, type Delivery, exactlyOnce } from './delivery.ts';
 import { isExactlyOnce, transactionalIdOf } from './fencing.ts';
-import { PendingBatches } from './pending-batches.ts';
+import { latestOffsets, PendingBatches } from './pending-batches.ts';
 
 /** The connector is not polled while this much is unacknowledged. */
 const MAX_PENDING_BYTES = 8 << 20;
@@ -53,10 +53,10 @@ async function takeOver(
   offsets: SourceOffsets,
 ): Promise<Map<string, SourceOffset>> {
   const { checkOwnership } = attempt.control.options;
-  await offsets.create();
+  await offsets.open();
   if (isExactlyOnce(attempt.host)) {
-    // A task that was reassigned during an outage must not fence its successor.
-    if (attempt.isRetry) await checkOwnership?.();
+    // A task that was reassigned during an outage or a pause must not fence its successor.
+    await checkOwnership?.();
     attempt.signal.throwIfAborted();
     await producer.initTransactions();
     await checkOwnership?.();
@@ -109,12 +109,12 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
       signal.throwIfAborted();
       polling = Promise.resolve(task.poll());
       const polled = await unlessAborted(polling, signal);
+      const batch = pending.open(latestOffsets(polled));
       if (control.isPaused) await unlessAborted(control.resumed, signal);
-      const isEmpty = polled.records.length === 0 && !polled.offsets?.length;
+      const isEmpty = batch.offsets.size === 0;
       if (!isEmpty) {
         const send = async () => {
-          const batch = pending.open();
-          await sender.send(polled, batch);
+          await sender.send(polled.records, batch);
           pending.seal(batch);
         };
         await delivery.deliver(send, polled.records.length);

@@ -5,9 +5,8 @@ function setUp(count: number) {
   const onError = vi.fn();
   const pending = new PendingBatches(onError);
   const batches = Array.from({ length: count }, (_, position) => {
-    const batch = pending.open();
+    const batch = pending.open(new Map([['p', { partition: {}, offset: { position } }]]));
     batch.outstanding++;
-    batch.offsets.set('p', { partition: {}, offset: { position } });
     pending.seal(batch);
     return batch;
   });

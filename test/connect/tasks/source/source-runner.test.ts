@@ -77,6 +77,17 @@ describe('at least once', () => {
     expect(await host.offsets.read('drop')).toEqual([{ partition: PARTITION, offset: { position: 9n } }]);
   });
 
+  it('commits the offset that a poll has returned, even if the connector changes the object later', async () => {
+    const { source, host, config } = setUp('reused', {}, NEVER);
+    const { task, topics } = testTask(host, config);
+    const sourceOffset = { position: 1 };
+    source.push({ records: [sourceRecord('reused', 1, { sourceOffset })] });
+    await expect.poll(() => topics, WAIT).toEqual(['reused']);
+    sourceOffset.position = 2;
+    await task.stop();
+    expect(await host.offsets.read('reused')).toEqual([{ partition: PARTITION, offset: { position: 1n } }]);
+  });
+
   it('commits before it restarts after a retriable error, and before it stops', async () => {
     const { source, host, config } = setUp('restart', {}, NEVER);
     const { task, statuses } = testTask(host, config);
@@ -242,9 +253,9 @@ describe('exactly once', () => {
     await previous.transaction((transaction) => transaction.send(offset(7)));
     previous.beginTransaction();
     await previous.send(offset(8));
-    const fenced = Promise.withResolvers<void>();
-    const { until } = testTask(host, config, { checkOwnership: async () => fenced.resolve() });
-    await fenced.promise;
+    const checkOwnership = vi.fn(async () => {});
+    const { until } = testTask(host, config, { checkOwnership });
+    await expect.poll(() => checkOwnership, WAIT).toHaveBeenCalledTimes(2);
     await other.commitTransaction();
     await until('RUNNING');
     expect(source.events).toEqual(['start 7']);
@@ -268,6 +279,51 @@ describe('exactly once', () => {
     source.push(batchOf('zombie', 2));
     expect(await until('FAILED')).toContain('Another producer has taken over the transactional id g-zombie-0');
     expect(await broker.values('zombie')).toEqual(['1']);
+  });
+
+  it('does not fence its successor if it was reassigned before its first start', async () => {
+    const { host, config } = await setUpTransactional('late');
+    const successor = transactionalProducer('g-late-0');
+    await successor.initTransactions();
+    const { until } = testTask(host, config, { checkOwnership: () => Promise.reject(new Error('reassigned')) });
+    expect(await until('FAILED')).toBe('reassigned');
+    await successor.transaction((transaction) => transaction.send({ topic: 'late', value: 'a' }));
+  });
+
+  it("fences with the connector's transaction timeout, which the brokers may limit", async () => {
+    const own = await startBroker({ properties: { 'transaction.max.timeout.ms': 30_000 } });
+    onTestFinished(() => own.stop());
+    const timeout = { 'producer.override.transaction.timeout.ms': '30000' };
+    const { host, config } = setUp('limit', timeout, { 'bootstrap.servers': own.bootstrapServers, 'group.id': 'g' });
+    await expect(fenceSourceTasks(host, 'limit', config, 1)).resolves.toBeUndefined();
+  });
+
+  it("writes no offset outside its transaction if other addresses lead to the worker's topic", async () => {
+    const servers = Array(2).fill(broker.worker()['bootstrap.servers']).join();
+    const { source, host, config } = await setUpTransactional('alias', {
+      'producer.override.bootstrap.servers': servers,
+      'consumer.override.bootstrap.servers': servers,
+    });
+    const write = vi.spyOn(host.offsets, 'write');
+    testTask(host, config);
+    source.push(batchOf('alias', 1));
+    await source.untilCommitted(1);
+    expect(write).not.toHaveBeenCalled();
+  });
+
+  it('keeps its offsets in another cluster, in a topic with the same name, and copies them', async () => {
+    const other = await startBroker();
+    onTestFinished(() => other.stop());
+    const overrides = ['producer', 'consumer', 'admin'].map((kind) => [
+      `${kind}.override.bootstrap.servers`,
+      other.bootstrapServers,
+    ]);
+    const { source, host, config } = await setUpTransactional('remote', Object.fromEntries(overrides));
+    const { task } = testTask(host, config);
+    source.push(batchOf('remote', 1));
+    await source.untilCommitted(1);
+    await task.stop();
+    expect(await host.offsets.read('remote')).toEqual([{ partition: PARTITION, offset: { position: 1n } }]);
   });
 
   it('commits an interval when it stops', async () => {
