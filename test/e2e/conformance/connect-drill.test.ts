@@ -20,19 +20,15 @@ const LOAD_PAUSE_MS = 10;
 const ROUND_TRANSACTIONS = DURATION_MS > 0 ? 300 : 40;
 const TABLES = ['partial', 'complete'];
 
-/**
- * `partial` sends the TOAST placeholder, so its topic has one partition and its keys are never used again. `complete`
- * sends whole rows, so it has three partitions and takes any key.
- */
+/** `partial` sends the TOAST placeholder, so its key changes also set the large values. `complete` sends whole rows. */
 const SCHEMA = `
-  CREATE SEQUENCE ids;
   CREATE FUNCTION large() RETURNS text LANGUAGE sql AS 'SELECT repeat(md5(random()::text), 200)';
   CREATE TABLE partial (id bigint PRIMARY KEY, n numeric(20,4), note text, at timestamptz, body text NOT NULL, data bytea);
   ALTER TABLE partial ALTER body SET STORAGE EXTERNAL, ALTER data SET STORAGE EXTERNAL;
   CREATE TABLE complete (LIKE partial INCLUDING ALL);
   ALTER TABLE complete REPLICA IDENTITY FULL;
   CREATE TABLE marks (id int PRIMARY KEY);
-  INSERT INTO partial SELECT nextval('ids'), 0, NULL, now(), large(), large()::bytea FROM generate_series(1, 100);
+  INSERT INTO partial SELECT id, 0, NULL, now(), large(), large()::bytea FROM generate_series(1, 100) id;
   INSERT INTO complete SELECT * FROM partial;
   INSERT INTO marks VALUES (0)`;
 
@@ -46,7 +42,7 @@ const SOURCE = {
   'topic.creation.default.partitions': '1',
   'topic.creation.default.replication.factor': '1',
   'topic.creation.groups': 'wide',
-  'topic.creation.wide.include': '.*complete',
+  'topic.creation.wide.include': '.*(partial|complete)',
   'topic.creation.wide.partitions': '3',
 };
 
@@ -62,8 +58,9 @@ const WORKER = {
 function randomChange(random: Seeded): string {
   const table = random.pick(TABLES);
   const some = `id IN (SELECT id FROM ${table} ORDER BY random() LIMIT ${1 + random.int(3)})`;
-  const newId = table === 'partial' ? "nextval('ids')" : String(random.int(200));
-  const isFree = table === 'partial' ? 'true' : `NOT EXISTS (SELECT FROM complete WHERE id = ${newId})`;
+  const newId = random.int(200);
+  const isFree = `NOT EXISTS (SELECT FROM ${table} WHERE id = ${newId})`;
+  const largeValues = table === 'partial' ? ', body = large(), data = large()::bytea' : '';
   const insert = `INSERT INTO ${table} SELECT ${newId}, random(), 'new', now(), large(), large()::bytea WHERE ${isFree}`;
   const one = `id = (SELECT id FROM ${table} ORDER BY random() LIMIT 1)`;
   return random.pick([
@@ -71,7 +68,7 @@ function randomChange(random: Seeded): string {
     `UPDATE ${table} SET n = n + 1, at = clock_timestamp() WHERE ${some}`,
     `UPDATE ${table} SET note = nullif(md5(random()::text), note), data = NULL WHERE ${one}`,
     `UPDATE ${table} SET ${random.pick(['body = large()', 'data = large()::bytea'])} WHERE ${some}`,
-    `UPDATE ${table} SET id = ${newId} WHERE ${one} AND ${isFree}`,
+    `UPDATE ${table} SET id = ${newId}${largeValues} WHERE ${one} AND ${isFree}`,
     `DELETE FROM ${table} WHERE ${one} AND (SELECT count(*) FROM ${table}) > 90`,
   ]);
 }

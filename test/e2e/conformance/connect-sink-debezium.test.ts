@@ -6,11 +6,9 @@ import process from 'node:process';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import { readNewKey } from '../../../src/connect/connectors/jdbc/record-parts.ts';
 import { simpleHeaderConverter } from '../../../src/connect/converters/header-converter.ts';
 import { jsonConverter } from '../../../src/connect/converters/json/json-converter.ts';
 import type { SinkRecord } from '../../../src/connect/data/record.ts';
-import { REQUIRED } from '../../../src/connect/data/schema-builders.ts';
 import { parseConfig } from '../../../src/connect/plugin/config.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
@@ -160,8 +158,7 @@ it.skipIf(!HAS_POSTGRES || KAFKA_JARS === undefined)(
     const random = new Seeded(SEED);
     await postgres.query(TABLES.flatMap((table) => generateChanges(table, random)).join(';'));
     const records = await readTopics(broker.bootstrapServers);
-    const newKeys = records.map((record) => readNewKey(record, [{ name: 'id', schema: REQUIRED.int32 }]));
-    expect(newKeys).toContainEqual([BigInt(LAST_ID - 1)]);
+    expect(records.flatMap(({ headers }) => headers.map(({ key }) => key))).toContain('__debezium.oldkey');
 
     const connection = (database: string) => ({
       'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/${database}`,

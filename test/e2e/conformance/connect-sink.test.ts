@@ -10,13 +10,13 @@ import { connect } from '../../../src/entry/client.ts';
 import {
   COPY,
   envelope,
-  keyChange,
   logical,
   PLACEHOLDER,
   record,
   row,
   struct,
   tombstone,
+  withOldKey,
 } from '../../connect/connectors/jdbc/support/records.ts';
 import { quickWorker, startTestWorker, WAIT } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
@@ -138,27 +138,31 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     expect(await sql(`SELECT * FROM s${schemas}.pg_class`)).toEqual(['1']);
   });
 
-  it('keeps a large value through updates, key changes and a replay', async () => {
-    await sql('CREATE TABLE items (id int PRIMARY KEY, a text, doc jsonb NOT NULL)');
+  it('keeps a large value through updates, and skips the replayed update of a deleted row', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, doc jsonb NOT NULL, a text)');
     const { put, warnings } = await sink();
-    const change = [
-      row(1, { a: 'y', doc: PLACEHOLDER }),
-      keyChange(1, 2),
-      keyChange(1, 2),
-      row(2, { a: 'z', doc: PLACEHOLDER }),
-    ];
-    await put(row(1, { a: 'x', doc: '[1]' }));
-    for (const one of change) await put(one);
-    expect([await items(), warnings]).toEqual([['2|z|[1]'], []]);
-    await put(...change);
-    expect(await items()).toEqual(['2|z|[1]']);
+    const changes = [1, 2].map((id) => envelope('u', row(id, { doc: PLACEHOLDER, a: 'y' })));
+    await put(row(1, { doc: '[1]', a: 'x' }), row(2, { doc: '[2]', a: 'x' }), ...changes);
+    expect([await items(), warnings]).toEqual([['1|[1]|y', '2|[2]|y'], []]);
+    await put(tombstone(2));
+    await put(...changes);
+    expect(await items()).toEqual(['1|[1]|y']);
+    expect(warnings).toEqual([expect.stringMatching(/^Skipped 1 update .*REPLICA IDENTITY FULL/)]);
   });
 
-  it('warns when a new row has only the placeholder', async () => {
-    const { put, warnings } = await sink();
-    await put(row(1, { a: PLACEHOLDER }));
-    expect(await items()).toEqual([`1|${PLACEHOLDER}`]);
-    expect(warnings).toEqual([expect.stringContaining('REPLICA IDENTITY FULL')]);
+  it('rejects the placeholder for a missing row if it never deletes rows', async () => {
+    const { put, reports } = await sink({ ...TOLERANT, 'delete.enabled': 'false' });
+    await put(row(1, { a: 'x' }), row(1, { a: PLACEHOLDER }), row(2, { a: PLACEHOLDER }));
+    expect([await items(), reports]).toEqual([['1|x'], [expect.stringContaining('has no such row')]]);
+  });
+
+  it('rejects a key change without its large value, also if the new key has a row', async () => {
+    const { put } = await sink();
+    await put(row(1, { a: 'x' }), row(2, { a: 'y' }));
+    for (const id of [2, 3]) {
+      await expect(put(tombstone(1), withOldKey(1, row(id, { a: PLACEHOLDER })))).rejects.toThrow('TOAST placeholder');
+    }
+    expect(await items()).toEqual(['1|x', '2|y']);
   });
 
   it('reports each bad record and writes the others', async () => {

@@ -4,6 +4,7 @@
  */
 import type { Logger } from '../../../base/logger.ts';
 import { counted } from '../../../base/plural.ts';
+import { DataError } from '../../data/data-error.ts';
 import type { Database } from '../database/database.ts';
 import { shownTable, type TableName } from './names.ts';
 import type { Target } from './plan-changes.ts';
@@ -11,6 +12,7 @@ import type { Step } from './plan-steps.ts';
 import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
 import { planStatements } from './statements.ts';
 import { alterTableSql, createTableSql, type Table } from './table-definition.ts';
+import { SEND_WHOLE_ROWS } from './toast-placeholder.ts';
 
 /** `current_schemas(false)` omits pg_catalog, so a topic that is named like a system table does not reach it. */
 const READ_TABLE = `
@@ -50,7 +52,7 @@ async function planDefinition(session: Session, target: Target, table: Table | n
     );
   }
   // These have no row to derive the columns from, and nothing to remove.
-  if (['delete', 'move', 'truncate'].includes(target.operation)) return null;
+  if (['delete', 'truncate'].includes(target.operation)) return null;
   const schema = target.table.schema ?? (await database.query('SELECT current_schema()'))[0]?.[0];
   if (schema) return createTableSql(schema, target.table.name, target.layout, settings);
   throw new Error(`no schema of the search path exists for table ${shownTable(target.table)}; create the schema`);
@@ -69,8 +71,21 @@ async function prepareTable(session: Session, target: Target, known: Table | nul
   return readTable(database, target.table);
 }
 
+/**
+ * A replay repeats the updates of rows that the sink has since removed. An error would then fail the task after an ordinary
+ * crash, so a missing row is an error only if the sink never removes rows.
+ */
+function reportMissingRows({ settings, logger }: Session, table: Table, count: number): void {
+  const reason = `the TOAST placeholder, and table ${shownTable(table)} has no such row`;
+  if (!settings.deletes && !settings.truncates) throw new DataError(`the update holds ${reason}; ${SEND_WHOLE_ROWS}`);
+  logger.warn(
+    `Skipped ${counted(count, 'update')} with ${reason}. After a restart, this is expected for deleted rows; ` +
+      `otherwise ${SEND_WHOLE_ROWS}`,
+  );
+}
+
 export async function applySteps(session: Session, steps: readonly Step[]): Promise<void> {
-  const { database, settings, logger } = session;
+  const { database, settings } = session;
   const tables = new Map<string, Table | null>();
   // PostgreSQL cannot alter a table that has pending trigger events, so all definitions come first.
   for (const target of new Set(steps.map((step) => step.target))) {
@@ -80,13 +95,9 @@ export async function applySteps(session: Session, steps: readonly Step[]): Prom
   for (const step of steps) {
     const table = tables.get(step.target.tableId);
     if (!table) continue;
-    for (const { text, parameters, returnsIncomplete } of planStatements(step, table, settings)) {
+    for (const { text, parameters, returnsMissing } of planStatements(step, table, settings)) {
       const rows = await database.query(text, parameters);
-      if (!returnsIncomplete || rows.length === 0) continue;
-      logger.warn(
-        `Stored the TOAST placeholder in ${counted(rows.length, 'new row')} of table ${shownTable(table)}, because no ` +
-          'earlier value is available; set REPLICA IDENTITY FULL on the source table',
-      );
+      if (returnsMissing && rows.length > 0) reportMissingRows(session, table, rows.length);
     }
   }
 }

@@ -4,14 +4,13 @@ import type { SinkRecord } from '../../data/record.ts';
 import type { Field } from '../../data/schema.ts';
 import type { Value } from '../../data/value.ts';
 import { shownName, type TableName, tableName } from './names.ts';
-import { EMPTY_TUPLE, type RecordEvent, readEvent, readKey, readNewKey, type Tuple } from './record-parts.ts';
-import { planLayout, type RowLayout } from './row-layout.ts';
+import { createsRow, EMPTY_TUPLE, type RecordEvent, readEvent, readKey, type Tuple } from './record-parts.ts';
+import { type Column, planLayout, type RowLayout } from './row-layout.ts';
 import type { SinkSettings } from './sink-settings.ts';
-import { placeholderTest } from './toast-placeholder.ts';
+import { placeholderTest, SEND_WHOLE_ROWS } from './toast-placeholder.ts';
 import { createFormatter, type Formatter, structField } from './value-text.ts';
 
-/** `move` gives a row another key, so that the row keeps the large values that the events of a key change lack. */
-export type Operation = 'insert' | 'upsert' | 'update' | 'delete' | 'move' | 'truncate';
+export type Operation = 'insert' | 'upsert' | 'update' | 'delete' | 'truncate';
 
 /** The form of a statement. */
 export interface Target {
@@ -27,10 +26,10 @@ export interface Target {
 
 export interface Change {
   readonly target: Target;
-  /** One value per column. A move has the old key, followed by the new key. */
+  /** One value per column. */
   readonly values: readonly Value[];
-  /** Identifies the rows that the change affects. Empty without a primary key. */
-  readonly rowIds: readonly string[];
+  /** Identifies the row. Null without a primary key. */
+  readonly rowId: string | null;
 }
 
 const NO_COLUMNS: RowLayout = { columns: [], keyCount: 0, declared: [] };
@@ -79,32 +78,26 @@ class Shape {
   }
 
   /** `values` starts with the key. */
-  rowIds(values: readonly Value[]): string[] {
-    if (this.layout.keyCount === 0) return [];
+  rowId(values: readonly Value[]): string | null {
+    if (this.layout.keyCount === 0) return null;
     const texts = this.#keyFormatters.map((format, at) => {
       const value = values[at] ?? null;
       if (value !== null) return format(value);
       throw new DataError(`the key field ${shownName(this.layout.columns[at]?.field.name ?? '')} is null`);
     });
-    return [`${this.#tableId}${texts.join('\0')}`];
+    return `${this.#tableId}${texts.join('\0')}`;
   }
 }
 
 /** Plans the records of one batch. */
 export class ChangePlanner {
   readonly #settings: SinkSettings;
-  readonly #orderedTopics: ReadonlySet<string>;
   readonly #isPlaceholder: (value: Value) => boolean;
   readonly #sourceFields: readonly string[];
   readonly #shapes = new Map<string, Shape>();
 
-  /**
-   * `orderedTopics` have one partition. In other topics the events of the new key may overtake a key change, and a move
-   * could then bring back a deleted row.
-   */
-  constructor(settings: SinkSettings, orderedTopics: ReadonlySet<string>) {
+  constructor(settings: SinkSettings) {
     this.#settings = settings;
-    this.#orderedTopics = orderedTopics;
     this.#isPlaceholder = placeholderTest(settings.placeholder);
     this.#sourceFields = Array.from(settings.tableFormat.matchAll(/\$\{source\.(\w+)\}/g), (match) => match[1] ?? '');
   }
@@ -115,7 +108,7 @@ export class ChangePlanner {
     const event = readEvent(record, settings);
     if (event.kind === 'truncate') {
       if (!settings.truncates) return [];
-      return [{ target: this.#shape(record, event, EMPTY_TUPLE).target('truncate'), values: [], rowIds: [] }];
+      return [{ target: this.#shape(record, event, EMPTY_TUPLE).target('truncate'), values: [], rowId: null }];
     }
     // A tombstone has no `source` block. The delete event before it has removed the row.
     const lacksTable = record.value === null && this.#sourceFields.length > 0;
@@ -123,25 +116,28 @@ export class ChangePlanner {
     const key = readKey(record, event.row, settings);
     const shape = this.#shape(record, event, key);
     const unavailable: number[] = [];
-    const values = shape.layout.columns.map(({ isKey, index, field }, at) => {
+    const values = shape.layout.columns.map((column, at) => {
+      const { isKey, index, field } = column;
       const value = (isKey ? key : event.row).values[index] ?? null;
       if (value === null) return settings.replacesNull ? (field.schema.defaultValue ?? null) : null;
-      if (!isKey && this.#isPlaceholder(value)) unavailable.push(at);
+      if (event.kind === 'write' && this.#isPlaceholder(value)) {
+        this.#checkPlaceholder(record, event, column);
+        unavailable.push(at);
+      }
       return value;
     });
-    const rowIds = shape.rowIds(values);
-    if (event.kind === 'write') return [{ target: shape.target(settings.insertMode, unavailable), values, rowIds }];
-    return [...this.#planMove(record, shape, values), { target: shape.target('delete'), values, rowIds }];
+    const target = shape.target(event.kind === 'write' ? settings.insertMode : 'delete', unavailable);
+    return [{ target, values, rowId: shape.rowId(values) }];
   }
 
-  #planMove(record: SinkRecord, shape: Shape, oldKey: readonly Value[]): Change[] {
-    if (this.#settings.insertMode !== 'upsert' || !this.#orderedTopics.has(record.origin.topic)) return [];
-    const keyFields = shape.layout.columns.map(({ field }) => field);
-    const newKey = readNewKey(record, keyFields);
-    if (newKey === null) return [];
-    const rowIds = [...shape.rowIds(oldKey), ...shape.rowIds(newKey)];
-    // The keys are equal if the change affects only fields that are not in the sink's key.
-    return rowIds[0] === rowIds[1] ? [] : [{ target: shape.target('move'), values: [...oldKey, ...newKey], rowIds }];
+  /**
+   * The placeholder is acceptable only if the row already has the value. After a key change, the row of the old key is no
+   * substitute: if the records are a replay, that key may already belong to another row.
+   */
+  #checkPlaceholder(record: SinkRecord, event: RecordEvent, { isKey, field }: Column): void {
+    const { insertMode, keyMode } = this.#settings;
+    if (insertMode !== 'insert' && keyMode !== 'kafka' && !isKey && !createsRow(record, event)) return;
+    throw new DataError(`field ${shownName(field.name)} of a new row holds the TOAST placeholder; ${SEND_WHOLE_ROWS}`);
   }
 
   #shape({ topic }: SinkRecord, { kind, row, source }: RecordEvent, key: Tuple): Shape {

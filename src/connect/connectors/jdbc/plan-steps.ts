@@ -24,15 +24,14 @@ export function planSteps(
   const stepsOfTarget = new Map<string, { readonly index: number; readonly step: Step }[]>();
   const latestOfRow = new Map<string, Position>();
   const latestOfTable = new Map<string, number>();
-  for (const { target, values, rowIds } of changes) {
+  for (const { target, values, rowId } of changes) {
     if (target.operation === 'truncate') {
       steps.push({ target, rows: [] });
       stepsOfTarget.clear();
       latestOfRow.clear();
       continue;
     }
-    const previous = rowIds.flatMap((id) => latestOfRow.get(id) ?? []);
-    const [last] = previous;
+    const last = rowId === null ? undefined : latestOfRow.get(rowId);
     const lastStep = last && steps[last.step];
     if (last !== undefined && lastStep?.target.id === target.id) {
       // A tombstone repeats its delete event.
@@ -44,10 +43,8 @@ export function planSteps(
     }
     // Rows without a key keep their order within the table. Only inserts may affect a row twice in one statement.
     const gap = target.operation === 'insert' ? 0 : 1;
-    const earliest =
-      rowIds.length === 0
-        ? (latestOfTable.get(target.tableId) ?? 0)
-        : Math.max(0, ...previous.map(({ step }) => step + gap));
+    const afterRow = last === undefined ? 0 : last.step + gap;
+    const earliest = rowId === null ? (latestOfTable.get(target.tableId) ?? 0) : afterRow;
     const candidates = stepsOfTarget.get(target.id) ?? [];
     let chosen = candidates.find(
       ({ index, step }) => index >= earliest && step.rows.length < settings.maxStatementRows,
@@ -60,7 +57,7 @@ export function planSteps(
       latestOfTable.set(target.tableId, chosen.index);
     }
     const position = { step: chosen.index, row: chosen.step.rows.push(values) - 1 };
-    for (const id of rowIds) latestOfRow.set(id, position);
+    if (rowId !== null) latestOfRow.set(rowId, position);
   }
   return steps;
 }

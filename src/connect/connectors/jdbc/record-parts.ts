@@ -1,5 +1,4 @@
 /** Finds the operation, the row and the primary key in a record, which is a Debezium envelope or a flat struct. */
-import { parseJson, readSchemaless } from '../../converters/json/value-reader.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldIndex } from '../../data/fields.ts';
 import type { SinkRecord } from '../../data/record.ts';
@@ -23,8 +22,8 @@ export interface RecordEvent {
   readonly source: Value;
 }
 
-/** Marks the delete event that Debezium sends for the old key when an update changes the key. */
-export const NEW_KEY_HEADER = '__debezium.newkey';
+/** Marks the create event that Debezium sends for the new key when an update changes the key. */
+const OLD_KEY_HEADER = '__debezium.oldkey';
 export const EMPTY_TUPLE: Tuple = { fields: [], values: [] };
 export const COORDINATE_FIELDS: readonly Field[] = [
   { name: '__connect_topic', schema: { type: 'string', optional: false } },
@@ -116,27 +115,7 @@ export function readKey(record: SinkRecord, row: Tuple, settings: SinkSettings):
   }
 }
 
-/** SimpleHeaderConverter writes a struct as a JSON object, and reads that back as a string. */
-function parseKeyHeader(value: Value): Value {
-  try {
-    return typeof value === 'string' ? readSchemaless(parseJson(value)) : value;
-  } catch {
-    return null;
-  }
-}
-
-/**
- * Returns the key that a row has after the update that this delete event is part of. Returns null if there is none, or
- * if the header converter may have changed its values, which is the case for all but integers and strings.
- */
-export function readNewKey(record: SinkRecord, keyFields: readonly Field[]): Value[] | null {
-  const header = parseKeyHeader(record.headers.find(({ key }) => key === NEW_KEY_HEADER)?.value ?? null);
-  if (header === null) return null;
-  const values = keyFields.map(({ name, schema }): Value => {
-    const value: Value = header instanceof Map ? (header.get(name) ?? null) : structField(header, name);
-    if (schema.type === 'string') return typeof value === 'string' ? value : null;
-    const isInteger = typeof value === 'bigint' || Number.isSafeInteger(value);
-    return isInteger && schema.type.startsWith('int') && !schema.name?.startsWith('org.apache.') ? value : null;
-  });
-  return values.includes(null) ? null : values;
+/** Whether the record is known to create its row. A flat record has no operation, but keeps the header of a key change. */
+export function createsRow({ value, headers }: SinkRecord, { source }: RecordEvent): boolean {
+  return (source !== null && structField(value, 'op') !== 'u') || headers.some(({ key }) => key === OLD_KEY_HEADER);
 }

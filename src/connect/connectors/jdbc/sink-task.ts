@@ -10,7 +10,6 @@ import { Database, SqlError } from '../database/database.ts';
 import { applySteps } from './apply-steps.ts';
 import { ChangePlanner } from './plan-changes.ts';
 import { planSteps } from './plan-steps.ts';
-import { NEW_KEY_HEADER } from './record-parts.ts';
 import type { SinkSettings } from './sink-settings.ts';
 
 /**
@@ -55,7 +54,7 @@ export class JdbcSinkTask implements SinkTask {
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     if (records.length === 0) return;
-    const planner = new ChangePlanner(this.#settings, await this.#orderedTopics(records));
+    const planner = new ChangePlanner(this.#settings);
     const rejected = new Set<SinkRecord>();
     await this.#withRetries(async (database) => {
       const write = (part: readonly SinkRecord[]): Promise<void> => {
@@ -156,13 +155,5 @@ export class JdbcSinkTask implements SinkTask {
       await database.query("SELECT set_config('search_path', $1, false)", [connection.searchPath]);
     }
     return database;
-  }
-
-  /** Returns the topics with a key change in this batch that have only one partition. */
-  async #orderedTopics(records: readonly SinkRecord[]): Promise<Set<string>> {
-    const changes = records.filter(({ headers }) => headers.some(({ key }) => key === NEW_KEY_HEADER));
-    const topics = new Set(changes.map(({ origin }) => origin.topic));
-    for (const topic of topics) if ((await this.#context.partitionCount(topic)) !== 1) topics.delete(topic);
-    return topics;
   }
 }

@@ -3,7 +3,6 @@
  * not grow with the batch.
  */
 import { DataError } from '../../data/data-error.ts';
-import type { Value } from '../../data/value.ts';
 import { quoteName } from '../database/sql-text.ts';
 import type { Step } from './plan-steps.ts';
 import type { Column } from './row-layout.ts';
@@ -14,8 +13,8 @@ import { arrayLiteral, createFormatter } from './value-text.ts';
 export interface Statement {
   readonly text: string;
   readonly parameters: readonly string[];
-  /** Whether the statement returns a row for each row that it had to store with the TOAST placeholder. */
-  readonly returnsIncomplete?: boolean;
+  /** Whether the statement returns the upserts that have the TOAST placeholder and no row to update. */
+  readonly returnsMissing?: boolean;
 }
 
 /** A column with the values that a step has for it. */
@@ -36,21 +35,15 @@ function intermediateType({ field }: Column, type: string): string | null {
 }
 
 function planInputs({ target, rows }: Step, table: Table, settings: SinkSettings): Input[] {
-  const { columns } = target.layout;
-  return (target.operation === 'move' ? [...columns, ...columns] : columns).map((column, at) => {
+  return target.layout.columns.map((column, at) => {
     const type = table.types.get(column.name) ?? 'text';
     const format = createFormatter(column.field.schema, type, settings);
-    // The placeholder is neither valid JSON nor a valid hstore.
-    const isUnavailable = target.unavailable.includes(at);
-    const text = (value: Value): string => {
-      if (isUnavailable && typeof value === 'string' && /^jsonb?$/.test(type)) return JSON.stringify(value);
-      return isUnavailable && type.endsWith('hstore') ? `${JSON.stringify(settings.placeholder)}=>NULL` : format(value);
-    };
     const via = intermediateType(column, type);
     // The type has no length, because an explicit cast would cut a long string instead of failing.
     const expression = `v.c${at}${via === null ? '' : `::${via}`}::${type}`;
     try {
-      const parameter = arrayLiteral(rows.map(({ [at]: value = null }) => (value === null ? null : text(value))));
+      const values = target.unavailable.includes(at) ? [] : rows.map((row) => row[at] ?? null);
+      const parameter = arrayLiteral(values.map((value) => (value === null ? null : format(value))));
       return { name: quoteName(column.name), parameter, expression };
     } catch (error) {
       throw DataError.inField(error, column.field.name);
@@ -72,8 +65,6 @@ export function planStatements(step: Step, table: Table, settings: SinkSettings)
   const names = (list: readonly Input[]): string => list.map((input) => input.name).join(', ');
   const source = `unnest(${inputs.map((_, at) => `$${at + 1}::text[]`).join(', ')}) v(${inputs.map((_, at) => `c${at}`).join(', ')})`;
   const matches = equalities(keys, 't.', ' AND ');
-  const isAbsent = (key: readonly Input[]): string =>
-    `NOT EXISTS (SELECT FROM ${name} e WHERE ${equalities(key, 'e.', ' AND ')})`;
   const insert = `INSERT INTO ${name} (${names(inputs)}) SELECT ${inputs.map(({ expression }) => expression).join(', ')} FROM ${source}`;
   const known = others.filter((_, at) => !unavailable.includes(layout.keyCount + at));
   const update = `UPDATE ${name} t SET ${equalities(known, '', ', ')} FROM ${source} WHERE ${matches}`;
@@ -85,15 +76,10 @@ export function planStatements(step: Step, table: Table, settings: SinkSettings)
       return updates;
     case 'delete':
       return [{ text: `DELETE FROM ${name} t USING ${source} WHERE ${matches}`, parameters }];
-    case 'move':
-      // The new key exists if the records are being replayed.
-      return [{ text: `${update} AND ${isAbsent(others)}`, parameters }];
     case 'upsert': {
       if (unavailable.length > 0) {
-        return [
-          ...updates,
-          { text: `${insert} WHERE ${isAbsent(keys)} RETURNING 1`, parameters, returnsIncomplete: true },
-        ];
+        const missing = `SELECT 1 FROM ${source} WHERE NOT EXISTS (SELECT FROM ${name} t WHERE ${matches})`;
+        return [...updates, { text: missing, parameters, returnsMissing: true }];
       }
       const assignments = others.map((input) => `${input.name} = EXCLUDED.${input.name}`).join(', ');
       const action = others.length > 0 ? `UPDATE SET ${assignments}` : 'NOTHING';

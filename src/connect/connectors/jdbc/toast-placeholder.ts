@@ -3,6 +3,8 @@ import { Buffer } from 'node:buffer';
 import { nameUuid } from '../../../base/java/name-uuid.ts';
 import type { Value } from '../../data/value.ts';
 
+export const SEND_WHOLE_ROWS = 'set REPLICA IDENTITY FULL on the source table, and update the row again';
+
 /** `configured` is the value of `unavailable.value.placeholder`. */
 export function placeholderTest(configured: string): (value: Value) => boolean {
   const bytes = configured.startsWith('hex:') ? Buffer.from(configured.slice(4), 'hex') : Buffer.from(configured);

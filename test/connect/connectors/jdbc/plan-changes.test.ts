@@ -4,11 +4,21 @@ import type { Flavor } from '../../../../src/connect/connectors/jdbc/sink-settin
 import { createTableSql } from '../../../../src/connect/connectors/jdbc/table-definition.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
 import { OPTIONAL, REQUIRED } from '../../../../src/connect/data/schema-builders.ts';
-import { COPY, envelope, keyChange, record, row, settingsOf, struct, tombstone } from './support/records.ts';
+import {
+  COPY,
+  envelope,
+  PLACEHOLDER,
+  record,
+  row,
+  settingsOf,
+  struct,
+  tombstone,
+  withOldKey,
+} from './support/records.ts';
 
 /** Returns each change as its operation, followed by its columns and values. */
-function plan(flavor: Flavor, input: SinkRecord, config = {}, orderedTopics = ['items']): string[] {
-  const planner = new ChangePlanner(settingsOf(flavor, { ...COPY[flavor], ...config }), new Set(orderedTopics));
+function plan(flavor: Flavor, input: SinkRecord, config = {}): string[] {
+  const planner = new ChangePlanner(settingsOf(flavor, { ...COPY[flavor], ...config }));
   return planner
     .plan(input)
     .map(({ target, values }) =>
@@ -17,6 +27,8 @@ function plan(flavor: Flavor, input: SinkRecord, config = {}, orderedTopics = ['
 }
 
 const ITEM = row(1, { Name: 'tea', note: 'hot' });
+const PARTIAL = row(1, { a: PLACEHOLDER });
+const NEW_ROW = "field 'a' of a new row holds the TOAST placeholder; set REPLICA IDENTITY FULL";
 const NO_DELETES = { 'delete.enabled': 'false' };
 const BY_SOURCE = { 'collection.name.format': `\${source.table}` };
 const WITH_DEFAULT = row(1, { a: [{ ...OPTIONAL.string, defaultValue: 'x' }, null] });
@@ -67,21 +79,10 @@ it.each<[string, Flavor, SinkRecord, object, string[]]>([
     { 'replace.null.with.default': 'true' },
     ['upsert id,a 1,x'],
   ],
-  [
-    'a key change beyond 2^53',
-    'debezium',
-    keyChange(1, '9007199254740993'),
-    {},
-    ['move id 1,9007199254740993', 'delete id 1'],
-  ],
-  ['a key change', 'debezium', keyChange(1, 2), {}, ['move id 1,2', 'delete id 1']],
-  ['a key change with an unreadable header', 'debezium', keyChange(1, '2020-01-01'), {}, ['delete id 1']],
+  ['a key change with a whole row', 'debezium', withOldKey(2, row(1, { a: 'x' })), {}, ['upsert id,a 1,x']],
+  ['an excluded placeholder', 'debezium', withOldKey(2, PARTIAL), { 'field.exclude.list': 'a' }, ['upsert id 1']],
 ])('plans %s', (_title, flavor, input, config, expected) => {
   expect(plan(flavor, input, config)).toEqual(expected);
-});
-
-it('does not move a row if the topic has several partitions', () => {
-  expect(plan('debezium', keyChange(1, 2), {}, [])).toEqual(['delete id 1']);
 });
 
 it.each<[Flavor, SinkRecord, object, string]>([
@@ -98,6 +99,11 @@ it.each<[Flavor, SinkRecord, object, string]>([
   ['debezium', record(null, struct({}, 'x.SchemaChangeValue')), {}, 'exclude the topic'],
   ['debezium', row(1, { a: '', A: '' }), {}, "two fields map to column 'a'"],
   ['debezium', row(1, { ['a'.repeat(64)]: '' }), {}, '1 to 63 bytes'],
+  ['debezium', envelope('c', PARTIAL), {}, NEW_ROW],
+  ['confluent', withOldKey(2, PARTIAL), {}, NEW_ROW],
+  ['debezium', envelope('u', PARTIAL), { 'insert.mode': 'insert' }, NEW_ROW],
+  ['debezium', PARTIAL, { ...NO_DELETES, 'primary.key.mode': 'kafka' }, NEW_ROW],
+  ['debezium', PARTIAL, { ...NO_DELETES, 'primary.key.mode': 'record_value' }, NEW_ROW],
 ])('rejects bad record %#', (flavor, input, config, message) => {
   expect(() => plan(flavor, input, config)).toThrow(message);
 });
@@ -108,7 +114,7 @@ it.each([
 ] as const)('declares the columns as the sink of %s does', (flavor, columns) => {
   const settings = settingsOf(flavor, COPY[flavor]);
   const value = struct({ 'a"': [{ ...REQUIRED.string, defaultValue: "it's" }, ''], at: [OPTIONAL.timestamp, null] });
-  const changes = new ChangePlanner(settings, new Set()).plan({ ...row(1), value });
+  const changes = new ChangePlanner(settings).plan({ ...row(1), value });
   expect(changes.map(({ target }) => createTableSql('s', 't', target.layout, settings))).toEqual([
     `CREATE TABLE "s"."t" (${columns}, PRIMARY KEY ("id"))`,
   ]);

@@ -3,13 +3,13 @@ import { Seeded } from '../../../../src/base/seeded.ts';
 import { ChangePlanner } from '../../../../src/connect/connectors/jdbc/plan-changes.ts';
 import { planSteps, type Step } from '../../../../src/connect/connectors/jdbc/plan-steps.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
-import { COPY, envelope, keyChange, PLACEHOLDER, record, row, settingsOf, tombstone } from './support/records.ts';
+import { COPY, envelope, PLACEHOLDER, record, row, settingsOf, tombstone } from './support/records.ts';
 
 const TRUNCATE = envelope('t', record(null, null));
 
 function stepsOf(records: readonly SinkRecord[], config = {}): Step[] {
   const settings = settingsOf('debezium', { ...COPY.debezium, 'truncate.enabled': 'true', ...config });
-  const planner = new ChangePlanner(settings, new Set(['items']));
+  const planner = new ChangePlanner(settings);
   return planSteps(
     records.flatMap((input) => planner.plan(input)),
     settings,
@@ -41,10 +41,8 @@ function simulate(steps: readonly Step[]): Map<unknown, unknown> {
   for (const { target, rows } of steps) {
     if (target.operation === 'truncate') table.clear();
     for (const [id, other] of rows.toReversed()) {
-      if (target.operation === 'upsert' && (other !== PLACEHOLDER || !table.has(id))) table.set(id, other);
-      if (target.operation === 'move' && table.has(id) && !table.has(other)) table.set(other, table.get(id));
-      else if (target.operation !== 'delete') continue;
-      table.delete(id);
+      if (target.operation === 'upsert' && other !== PLACEHOLDER) table.set(id, other);
+      if (target.operation === 'delete') table.delete(id);
     }
   }
   return table;
@@ -56,7 +54,7 @@ it.each(['false', 'true'])('has the effect of one statement per record, with use
     const records = Array.from({ length: 40 }, (_, n) => {
       const id = random.int(6);
       if (random.chance(0.03)) return TRUNCATE;
-      if (random.chance(0.3)) return random.chance(0.5) ? tombstone(id) : keyChange(id, random.int(6));
+      if (random.chance(0.3)) return tombstone(id);
       return row(id, { a: random.chance(0.3) ? PLACEHOLDER : String(n) });
     });
     const expected = simulate(records.flatMap((input) => stepsOf([input])));

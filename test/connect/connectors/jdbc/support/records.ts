@@ -79,12 +79,9 @@ export function row(
 
 export const tombstone = (id: number): SinkRecord => record(keyOf(id), null);
 
-/** Returns the tombstone of a key change, with the header as SimpleHeaderConverter reads it. */
-export function keyChange(from: number, to: number | string): SinkRecord {
-  return {
-    ...tombstone(from),
-    headers: [{ key: '__debezium.newkey', schema: REQUIRED.string, value: `{"id":${to}}` }],
-  };
+/** Marks a record as the create event of a key change, with the header as SimpleHeaderConverter reads it. */
+export function withOldKey(id: number, created: SinkRecord): SinkRecord {
+  return { ...created, headers: [{ key: '__debezium.oldkey', schema: REQUIRED.string, value: `{"id":${id}}` }] };
 }
 
 /** Wraps a flat record's value in a change event. */
