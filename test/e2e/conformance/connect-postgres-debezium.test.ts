@@ -275,6 +275,8 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const stopDebezium = async (): Promise<SourcePosition | null> => {
       await debezium.call('PUT', `${route}/stop`);
       await debezium.untilStates(database, 'STOPPED');
+      const active = `SELECT FROM pg_replication_slots WHERE slot_name = '${database}' AND active`;
+      await until(debezium, database, async () => (await run(active)).length === 0);
       return (await storedOffset(debezium, database)) ?? null;
     };
     /** Lets kts write `count` records, and hands the offset of the last, or the idle offset after it, to Debezium. */

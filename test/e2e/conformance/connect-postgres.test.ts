@@ -37,18 +37,20 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
       (await run(`SELECT ${column} FROM pg_replication_slots WHERE slot_name = '${name}'`))[0]?.[0];
     const start = (stored: SourcePosition | null = null, more: Properties = {}) =>
       startSource({ ...config, ...more }, stored);
+    const untilActive = (isActive: boolean) => expect.poll(() => slot('active'), WAIT).toBe(isActive ? 't' : 'f');
     return {
       name,
       run,
       config,
       start,
       confirmedLsn: async () => BigInt((await slot("confirmed_flush_lsn - '0/0'")) ?? 0),
-      untilActive: (isActive: boolean) => expect.poll(() => slot('active'), WAIT).toBe(isActive ? 't' : 'f'),
+      untilActive,
       /** Returns a source whose snapshot is finished. */
       async streaming() {
         const source = await start();
         while (source.offset?.['lsn_commit'] === undefined) await source.poll();
         await source.poll();
+        await untilActive(true);
         return source;
       },
     };
@@ -185,7 +187,8 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
   it('releases the connection while nobody polls, and then continues exactly', async () => {
     const database = await setUp(TABLE, { 'database.sslmode': 'disable' });
     await database.run(`ALTER DATABASE ${database.name} SET wal_sender_timeout = '1s'`);
-    const source = await database.streaming();
+    // The task reads the timeout at its start, and opens the stream later, so the server never enforces it.
+    const source = await database.start();
     await database.run(`ALTER DATABASE ${database.name} RESET wal_sender_timeout; ${FLOOD}`);
     const records = await source.take(1);
     await database.untilActive(false);
@@ -257,6 +260,15 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
       .encode('', { schema: update.valueSchema, value: update.value });
     expect(JSON.parse(String(json)).payload.after).toEqual({ id: 1, v: null, big: '__debezium_unavailable_value' });
     expect(valueAtPath(full, 'after.big')).toBe('x'.repeat(9000));
+  });
+
+  it('fails instead of writing null for an unchanged TOAST value whose type has no placeholder', async () => {
+    const database = await setUp(
+      'CREATE TABLE t (id int PRIMARY KEY, n numeric[]); ALTER TABLE t ALTER n SET STORAGE EXTERNAL',
+    );
+    const source = await database.streaming();
+    await database.run('INSERT INTO t VALUES (1, array_fill(1.5, ARRAY[900])); UPDATE t SET id = id');
+    await expect(source.take(2)).rejects.toThrow('unchanged TOAST value of public.t.n');
   });
 
   it('uses the definition that a table had at the time of each change', async () => {
@@ -363,7 +375,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     expect(await problems({ 'database.password': 'wrong' })).toMatch(
       /password authentication failed for user "reader"$/,
     );
-    expect(await problems()).toMatch(/replication/i);
+    expect(await problems()).toContain('needs CONNECT and REPLICATION');
     await database.run('ALTER USER reader REPLICATION');
     expect(await problems({ 'database.sslmode': 'verify-ca' })).toContain('certificate');
     const ca = { 'database.sslrootcert': certificatePath('authority.pem') };

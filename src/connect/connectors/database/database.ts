@@ -45,6 +45,8 @@ export class SqlError extends Error {
   }
 }
 
+export const INSUFFICIENT_PRIVILEGE = '42501';
+
 const SESSION_SETTINGS = [
   "DateStyle = 'ISO, MDY'",
   "IntervalStyle = 'postgres'",

@@ -10,7 +10,7 @@ import type {
   SourceContext,
   SourceTask,
 } from '../../plugin/plugin.ts';
-import { Database } from '../database/database.ts';
+import { Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../database/database.ts';
 import { Capture } from './capture.ts';
 import { SUPPORTED_KEYS } from './config/keys.ts';
 import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
@@ -37,7 +37,10 @@ async function validate(config: Properties, { runtime }: PluginContext): Promise
     if (isReplication) await readServerSettings(database);
     return [];
   } catch (error) {
-    return [{ key: 'database.hostname', message: causeText(error) }];
+    if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
+      return [{ key: 'database.hostname', message: causeText(error) }];
+    }
+    return [{ key: 'database.user', message: `${error.message}; the user needs CONNECT and REPLICATION` }];
   } finally {
     await database?.close();
   }

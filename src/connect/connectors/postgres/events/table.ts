@@ -98,7 +98,13 @@ export class Table implements TableName {
       const { schema, type } = column;
       if (text === null) return schema.optional ? null : (schema.defaultValue ?? type.absent ?? type.parse(type.zero));
       if (text === undefined) {
-        return type.placeholder ?? this.#unconvertible(column, 'an unchanged TOAST value needs REPLICA IDENTITY FULL');
+        if (type.placeholder !== undefined) return type.placeholder;
+        // A sink would overwrite the stored value with null, so a warning is not enough.
+        if (schema.optional && this.#settings.conversionFailures === 'skip') return null;
+        throw new Error(
+          `an update lacks the unchanged TOAST value of ${this.#nameOf(column)}, whose type has no placeholder; ` +
+            'set REPLICA IDENTITY FULL, and event.converting.failure.handling.mode=skip to write null for the changes so far',
+        );
       }
       try {
         return type.parse(text);
@@ -108,8 +114,13 @@ export class Table implements TableName {
     });
   }
 
-  #unconvertible({ index, schema }: MappedColumn, reason: string): null {
-    const problem = `cannot convert a value of ${this.id}.${this.definition.columns[index]?.name}: ${reason}`;
+  #nameOf({ index }: MappedColumn): string {
+    return `${this.id}.${this.definition.columns[index]?.name}`;
+  }
+
+  #unconvertible(column: MappedColumn, reason: string): null {
+    const { index, schema } = column;
+    const problem = `cannot convert a value of ${this.#nameOf(column)}: ${reason}`;
     // Null in a column with a default would reach consumers as that default.
     const canBeNull = schema.optional && schema.defaultValue === undefined && !this.keyIndexes.includes(index);
     if (!canBeNull || this.#settings.conversionFailures === 'fail') {

@@ -1,5 +1,5 @@
 /** Creates or updates the publication, without ever making the application's own statements fail. */
-import { type Database, SqlError } from '../../database/database.ts';
+import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
 import { quoteName } from '../../database/sql-text.ts';
 import { Catalog, type CatalogTable } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
@@ -10,7 +10,6 @@ const PUBLISHED = `
   SELECT format('%I.%I', schemaname, tablename)::regclass::oid FROM pg_publication_tables WHERE pubname = $1`;
 const LISTED = 'SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = $1';
 const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_tree(root)';
-const INSUFFICIENT_PRIVILEGE = '42501';
 
 function names(tables: readonly CatalogTable[]): string {
   const more = tables.length > MAX_NAMES ? ` and ${tables.length - MAX_NAMES} more` : '';

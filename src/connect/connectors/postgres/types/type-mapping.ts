@@ -1,5 +1,5 @@
 /** Maps PostgreSQL's types to the schemas and values that Debezium uses for them. */
-import { createHash } from 'node:crypto';
+import { nameUuid } from '../../../../base/java/name-uuid.ts';
 import { inMapOrder } from '../../../../base/java/order.ts';
 import type { Schema } from '../../../data/schema.ts';
 import { OPTIONAL, REQUIRED, structSchema } from '../../../data/schema-builders.ts';
@@ -156,14 +156,6 @@ function standardType(type: PostgresType, modifier: number, optional: boolean, s
   const name = NAMED_STRINGS.get(type.name);
   if (name !== undefined) return stringType(debeziumSchema('string', name), settings);
   return STRINGS.has(type.name) ? stringType(REQUIRED.string, settings) : null;
-}
-
-/** Java's `UUID.nameUUIDFromBytes`. */
-function nameUuid(name: Buffer): string {
-  const bytes = createHash('md5').update(name).digest();
-  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x30, 6);
-  bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
 function arrayPlaceholder(element: PostgresType, item: ColumnType, { placeholder }: TypeSettings): Value | undefined {
