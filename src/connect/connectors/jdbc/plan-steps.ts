@@ -1,6 +1,7 @@
 /**
  * Groups changes into as few statements as their order allows. A change joins the first step of its form that comes after
- * the earlier changes of the same row, and after the last truncation.
+ * the earlier changes of the same row. No change passes a truncation, and writes and deletes do not pass each other,
+ * because a delete may cascade to other rows.
  */
 import type { Value } from '../../data/value.ts';
 import type { Change, Target } from './plan-changes.ts';
@@ -25,10 +26,13 @@ export function planSteps(
   const latestOfRow = new Map<string, Position>();
   const latestOfTable = new Map<string, number>();
   for (const { target, values, rowId } of changes) {
-    if (target.operation === 'truncate') {
-      steps.push({ target, rows: [] });
+    const switchesKind = (target.operation === 'delete') !== (steps.at(-1)?.target.operation === 'delete');
+    if (switchesKind || target.operation === 'truncate') {
       stepsOfTarget.clear();
       latestOfRow.clear();
+    }
+    if (target.operation === 'truncate') {
+      steps.push({ target, rows: [] });
       continue;
     }
     const last = rowId === null ? undefined : latestOfRow.get(rowId);

@@ -20,9 +20,9 @@ function summary(records: readonly SinkRecord[], config = {}): string[] {
   return stepsOf(records, config).map(({ target, rows }) => [target.operation, ...rows].join(' '));
 }
 
-it('groups the changes of different rows into one statement per operation', () => {
-  const records = [row(1), tombstone(2), tombstone(2), row(3), tombstone(1), row(2), row(4)];
-  expect(summary(records)).toEqual(['upsert 1 3 4', 'delete 2 1', 'upsert 2']);
+it('groups the changes of different rows, but keeps the order between writes and deletes', () => {
+  const records = [row(1), row(1), row(3), tombstone(2), tombstone(2), tombstone(1), row(4), tombstone(5)];
+  expect(summary(records)).toEqual(['upsert 1 3', 'upsert 1', 'delete 2 1', 'upsert 4', 'delete 5']);
 });
 
 it('limits a statement to batch.size rows', () => {
