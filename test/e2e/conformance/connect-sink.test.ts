@@ -203,8 +203,35 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
 
   it('falls back to the order of the records if grouping violates a constraint', async () => {
     await sql("CREATE TABLE items (id int PRIMARY KEY, a text UNIQUE); INSERT INTO items VALUES (1, 'x')");
-    await (await sink()).put(row(2, { a: 'y' }), tombstone(1), row(3, { a: 'x' }));
-    expect(await items()).toEqual(['2|y', '3|x']);
+    await (await sink()).put(row(1, { a: 'y' }), row(1, { a: 'z' }), row(2, { a: 'y' }));
+    expect(await items()).toEqual(['1|z', '2|y']);
+  });
+
+  it('loses no row to a cascading delete of the same batch', async () => {
+    await sql(`CREATE TABLE items (id int PRIMARY KEY, parent int REFERENCES items ON DELETE CASCADE);
+      INSERT INTO items VALUES (1, NULL)`);
+    await (await sink()).put(row(2, { parent: '2' }), tombstone(1), row(1, { parent: '2' }), row(3, { parent: '1' }));
+    expect(await items()).toEqual(['1|2', '2|2', '3|1']);
+  });
+
+  it('truncates a table whose deferred constraints are still to be checked', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, parent int REFERENCES items DEFERRABLE INITIALLY DEFERRED)');
+    const { put } = await sink({ 'truncate.enabled': 'true' });
+    await put(row(1, { parent: '1' }), envelope('t', record(null, null)), row(2, { parent: '2' }));
+    expect(await items()).toEqual(['2|2']);
+  });
+
+  it('rejects a decimal that its column would round', async () => {
+    await sql('CREATE DOMAIN cents AS numeric(10,2); CREATE TABLE items (id int PRIMARY KEY, a numeric(5), b cents)');
+    const { put, reports } = await sink(TOLERANT);
+    const decimal = (unscaled: bigint) => [decimalSchema(4), new Decimal(unscaled, 4)] as const;
+    await put(
+      row(1, { a: decimal(10_000n), b: decimal(12_300n) }),
+      row(2, { a: decimal(15_000n) }),
+      row(3, { b: decimal(12_301n) }),
+    );
+    expect(await items()).toEqual(['1|1|1.23']);
+    expect(reports).toEqual([expect.stringMatching(/'a'.*scale of 0/), expect.stringMatching(/'b'.*scale of 2/)]);
   });
 
   it('fails instead of reporting records if the table, the permission or the password is missing', async () => {

@@ -22,12 +22,13 @@ const READ_TABLE = `
       AND (n.nspname = $1 OR $1 IS NULL AND n.nspname = ANY (current_schemas(false)))
     ORDER BY array_position(current_schemas(false), n.nspname) LIMIT 1
   ), typed AS (
-    SELECT attname, atttypid AS type, 0 AS depth FROM pg_attribute
+    SELECT attname, atttypid AS type, atttypmod AS modifier, 0 AS depth FROM pg_attribute
     WHERE attrelid = (SELECT oid FROM found) AND attnum > 0 AND NOT attisdropped
     UNION ALL
-    SELECT attname, typbasetype, depth + 1 FROM typed JOIN pg_type t ON t.oid = type WHERE typtype = 'd'
+    SELECT attname, typbasetype, typtypmod, depth + 1 FROM typed JOIN pg_type t ON t.oid = type WHERE typtype = 'd'
   )
-  SELECT nspname, attname, format_type(type, -1) FROM found LEFT JOIN typed ON true ORDER BY depth`;
+  SELECT nspname, attname, format_type(type, -1), format_type(type, modifier)
+  FROM found LEFT JOIN typed ON true ORDER BY depth`;
 
 export interface Session {
   readonly database: Database;
@@ -39,7 +40,14 @@ async function readTable(database: Database, { schema, name }: TableName): Promi
   const rows = await database.query(READ_TABLE, [schema, name]);
   const foundSchema = rows[0]?.[0];
   if (!foundSchema) return null;
-  return { schema: foundSchema, name, types: new Map(rows.map(([, column, type]) => [column ?? '', type ?? ''])) };
+  const types = new Map<string, string>();
+  const scales = new Map<string, number>();
+  for (const [, column, type, fullType] of rows) {
+    types.set(column ?? '', type ?? '');
+    const scale = /^numeric\(\d+,(\d+)\)/.exec(fullType ?? '')?.[1];
+    if (scale !== undefined) scales.set(column ?? '', Number(scale));
+  }
+  return { schema: foundSchema, name, types, scales };
 }
 
 /** Returns the statement that the table needs before the target can be written, if any. */

@@ -8,7 +8,7 @@ import type { Step } from './plan-steps.ts';
 import type { Column } from './row-layout.ts';
 import type { SinkSettings } from './sink-settings.ts';
 import type { Table } from './table-definition.ts';
-import { arrayLiteral, createFormatter } from './value-text.ts';
+import { arrayLiteral, createFormatter, type Formatter } from './value-text.ts';
 
 export interface Statement {
   readonly text: string;
@@ -34,10 +34,22 @@ function intermediateType({ field }: Column, type: string): string | null {
   return type === 'money' && field.schema.type !== 'string' ? 'numeric' : null;
 }
 
+/** PostgreSQL would round a decimal to the column's scale, for example after the source column has become wider. */
+function withinScale(format: Formatter, scale: number): Formatter {
+  const excessDigits = new RegExp(`\\.\\d{${scale}}0*[1-9]`);
+  return (value) => {
+    const text = format(value);
+    if (!excessDigits.test(text)) return text;
+    throw new DataError(`the decimal has more digits than the column's scale of ${scale}; widen the column`);
+  };
+}
+
 function planInputs({ target, rows }: Step, table: Table, settings: SinkSettings): Input[] {
   return target.layout.columns.map((column, at) => {
     const type = table.types.get(column.name) ?? 'text';
-    const format = createFormatter(column.field.schema, type, settings);
+    const scale = column.type.startsWith('numeric') ? table.scales.get(column.name) : undefined;
+    const unchecked = createFormatter(column.field.schema, type, settings);
+    const format = scale === undefined ? unchecked : withinScale(unchecked, scale);
     const via = intermediateType(column, type);
     // The type has no length, because an explicit cast would cut a long string instead of failing.
     const expression = `v.c${at}${via === null ? '' : `::${via}`}::${type}`;
@@ -58,7 +70,9 @@ function equalities(inputs: readonly Input[], prefix: string, separator: string)
 export function planStatements(step: Step, table: Table, settings: SinkSettings): Statement[] {
   const { operation, layout, unavailable } = step.target;
   const name = quoteName(table.schema, table.name);
-  if (operation === 'truncate') return [{ text: `TRUNCATE TABLE ${name}`, parameters: [] }];
+  // PostgreSQL cannot truncate a table while the checks of its deferred constraints are pending.
+  if (operation === 'truncate')
+    return [{ text: `SET CONSTRAINTS ALL IMMEDIATE; TRUNCATE TABLE ${name}`, parameters: [] }];
   const inputs = planInputs(step, table, settings);
   const parameters = inputs.map(({ parameter }) => parameter);
   const [keys, others] = [inputs.slice(0, layout.keyCount), inputs.slice(layout.keyCount)];

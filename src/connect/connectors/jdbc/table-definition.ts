@@ -11,6 +11,8 @@ export interface Table extends TableName {
   readonly schema: string;
   /** The type of each column, without its length and with a domain replaced by its base type. */
   readonly types: ReadonlyMap<string, string>;
+  /** The scale of each `numeric` column that has one. */
+  readonly scales: ReadonlyMap<string, number>;
 }
 
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|real|double precision|numeric(?:\([\d,]+\))?)$/;
