@@ -1,7 +1,8 @@
 /**
  * Runs one seed of a source and a sink task, while their workers and the brokers crash, freeze and lose their network. The
  * topic must end up with every number, exactly once and in order if the source uses transactions, and so must the sink, at
- * least once. A source must never be told of an offset whose records are not in the topic.
+ * least once. Without transactions, the source discards the numbers that are reported as committed, like a replication slot,
+ * so a report that precedes the acknowledgement loses them.
  */
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
@@ -26,6 +27,8 @@ import { buildCluster, type Cluster } from '../shapes.ts';
 
 const FAULTS_MS = 30_000;
 const HEAL_MS = 150_000;
+/** Consecutive polls of this size share a transaction. */
+const MAX_POLL_RECORDS = 500;
 const PARTITIONS = [0, 1];
 const SOURCE_PARTITION = { counter: 'main' };
 
@@ -77,6 +80,7 @@ class Scenario {
     config: [],
     start: async (_config, { offset, runtime }) => {
       let count = Number((await offset(SOURCE_PARTITION))?.count ?? 0);
+      if (!this.#isExactlyOnce) count = Math.max(count, this.#committed);
       const { random } = this.#world;
       const next = () => ({
         ...{ topic: 'numbers', keySchema: null, key: null, valueSchema: null, timestampMs: null, headers: [] },
@@ -84,10 +88,11 @@ class Scenario {
       });
       return {
         poll: async () => {
-          await pause(runtime, random.between(0, 200));
+          await pause(runtime, random.between(0, this.#counts.records > count ? 30 : 200));
           this.#maybeFail();
-          if (this.#hasFaults) this.#counts.records = Math.max(this.#counts.records, count + random.int(6));
-          return { records: Array.from({ length: Math.min(8, this.#counts.records - count) }, next) };
+          const added = random.chance(0.01) ? 3 * MAX_POLL_RECORDS : random.int(6);
+          if (this.#hasFaults) this.#counts.records = Math.max(this.#counts.records, count + added);
+          return { records: Array.from({ length: Math.min(MAX_POLL_RECORDS, this.#counts.records - count) }, next) };
         },
         committed: ([latest]) => {
           this.#committed = Math.max(this.#committed, Number(latest?.offset.count));
@@ -214,7 +219,8 @@ class Scenario {
       const expected = Array.from({ length: this.#counts.records }, (_, at) => at + 1).filter(
         (one) => one % 2 === partition,
       );
-      if (actual.join() !== expected.join()) return `partition ${partition} has other numbers: ${actual.join()}`;
+      const at = [...expected, undefined].findIndex((number, index) => actual[index] !== number);
+      if (at >= 0) return `partition ${partition} has other numbers: ${actual[at]} instead of ${expected[at]}`;
     }
     return undefined;
   }

@@ -270,6 +270,21 @@ describe('exactly once', () => {
     await expect.poll(() => broker.values('backlog'), WAIT).toEqual(positions.map(String));
   });
 
+  it('commits no part of a failed poll that shares its transaction with an earlier one', async () => {
+    const { source, host, config } = await setUpTransactional('shared', { 'value.converter': 'Flaky' });
+    const { until } = testTask(host, config);
+    const positions = Array.from({ length: 500 }, (_, at) => at);
+    source.push(batchOf('shared', ...positions), {
+      records: [sourceRecord('shared', 500), sourceRecord('shared', 501, { value: 'bad' })],
+    });
+    await until('FAILED');
+    // On a slow machine, the first poll has a transaction of its own.
+    const stored = await host.offsets.read('shared');
+    expect([[], [{ partition: PARTITION, offset: { position: 499n } }]]).toContainEqual(stored);
+    expect(source.committed).toHaveLength(stored.length);
+    await expect.poll(() => broker.values('shared'), WAIT).toEqual(stored.length === 0 ? [] : positions.map(String));
+  });
+
   it('fails for good when it is fenced', async () => {
     const { source, host, config } = await setUpTransactional('zombie');
     const { until } = testTask(host, config);
