@@ -58,7 +58,7 @@ if (mayRun('avro')) {
   if (avro !== null) env.KTS_TEST_AVRO_JARS = avro;
   else leftOut.push('Apache Avro: it needs a JDK, and mvn once for the jars');
 }
-if (mayRun('protobuf') || mayRun('json-schema')) {
+if (mayRun('protobuf') || mayRun('json-schema') || mayRun('connect-registry')) {
   const python = fetchSchemaPython();
   if (python !== null) env.KTS_TEST_SCHEMA_PYTHON = python;
   else leftOut.push("Google's protobuf and jsonschema: they need python3 with venv, and pip once");

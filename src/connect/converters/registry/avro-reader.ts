@@ -19,7 +19,7 @@ import { IS_KIND } from '../../data/validation.ts';
 import { Struct, type Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
-import { compileReader } from '../json/value-reader.ts';
+import { compileReader, objectMap } from '../json/value-reader.ts';
 import { AVRO_NAMESPACE, DEFAULT_PRECISION } from './avro-writer.ts';
 import { mappingBudget, recursiveType, withParameters } from './mapping.ts';
 import { type FormatReader, PREFIX_BYTES, type WrittenSchema } from './registry-converter.ts';
@@ -40,11 +40,14 @@ interface Shape {
 interface Usage {
   readonly optional?: boolean;
   readonly fieldDefault?: Json | undefined;
+  /** A record is declared once, so each further field of its type has its own `connect.parameters`. */
+  readonly fieldParameters?: Json | undefined;
   readonly version?: number | undefined;
 }
 
 /** The estimated memory of a value, which bounds the values that take no bytes in a record. */
 const VALUE_COST = 16;
+const UNION = `${AVRO_NAMESPACE}.Union`;
 
 const readSize = (reader: PayloadReader): number => Number(reader.zigzag());
 const numberOf = (json: Json | undefined): number | undefined => (json instanceof JsonNumber ? json.value : undefined);
@@ -107,12 +110,35 @@ function primitiveReader(type: AvroType, schema: Schema): Read {
   };
 }
 
+/** Reads a default value from Avro's JSON form, in which each character of a string is one byte of a bytes value. */
+function readLiteral(schema: Schema, json: Json): Value {
+  if (schema.type === 'bytes' && typeof json === 'string') return fromPrimitive(schema, Buffer.from(json, 'latin1'));
+  if (schema.type === 'array' && Array.isArray(json)) return json.map((item) => readLiteral(schema.items, item));
+  if (schema.type === 'map' && json instanceof Map) return objectMap(json, (item) => readLiteral(schema.values, item));
+  if (schema.type === 'map' && Array.isArray(json) && json.every((pair) => Array.isArray(pair))) {
+    return new Map(
+      json.map(([key = null, item = null]) => [readLiteral(schema.keys, key), readLiteral(schema.values, item)]),
+    );
+  }
+  if (schema.type === 'struct' && json instanceof Map) {
+    if (schema.name === UNION) throw new DataError("a union's default does not name its branch");
+    return new Struct(
+      schema,
+      schema.fields.map((field) =>
+        json.has(field.name)
+          ? readLiteral(field.schema, json.get(field.name) as Json)
+          : (field.schema.defaultValue ?? readLiteral(field.schema, null)),
+      ),
+    );
+  }
+  return compileReader(schema, false)(json);
+}
+
 /** Returns undefined for a struct's default, and for one that does not fit. */
 function defaultOf(schema: Schema, json: Json | undefined): Value | undefined {
   if (json === undefined || json === null || schema.type === 'struct') return undefined;
   try {
-    if (schema.type !== 'bytes') return compileReader(schema, false)(json);
-    return typeof json === 'string' ? fromPrimitive(schema, Buffer.from(json, 'latin1')) : undefined;
+    return readLiteral(schema, json);
   } catch (error) {
     if (error instanceof DataError) return undefined;
     throw error;
@@ -134,7 +160,10 @@ class TypeMapper {
     return this.#budget.nested(() => {
       const present = type.kind === 'union' ? type.branches.filter(({ kind }) => kind !== 'null') : [];
       if (type.kind === 'union' && present.length === 1) {
-        const { schema, read } = this.map(present[0] as AvroType, { optional: type.branches.length > 1 });
+        const { schema, read } = this.map(present[0] as AvroType, {
+          optional: type.branches.length > 1,
+          fieldParameters: usage.fieldParameters,
+        });
         const reads = type.branches.map(({ kind }): Read => (kind === 'null' ? () => null : read));
         return { schema, read: (reader) => readChoice(reader, reads)(reader) };
       }
@@ -153,12 +182,16 @@ class TypeMapper {
     return { schema: primitiveSchema(type), reader: (schema) => primitiveReader(type, schema) };
   }
 
-  #annotated(type: AvroType, plain: Schema, { optional = false, fieldDefault, version }: Usage): Schema {
+  #annotated(
+    type: AvroType,
+    plain: Schema,
+    { optional = false, fieldDefault, fieldParameters, version }: Usage,
+  ): Schema {
     const { properties } = type;
     const name = textOf(properties.get('connect.name')) ?? plain.name ?? (isNamed(type) ? type.fullName : undefined);
-    const given = this.#hasMetadata ? properties.get('connect.parameters') : undefined;
+    const given = this.#hasMetadata ? [properties.get('connect.parameters'), fieldParameters] : [];
     const parameters = [
-      ...(given instanceof Map ? given : []),
+      ...given.flatMap((each) => (each instanceof Map ? [...each] : [])),
       ...[...properties].filter(([key]) => key.startsWith('avro')),
     ];
     const connectDefault = properties.get('connect.default');
@@ -186,7 +219,10 @@ class TypeMapper {
     if (this.#open.has(type)) throw recursiveType(type.fullName);
     this.#open.add(type);
     const fields = [...type.fields.values()].map((field) => ({
-      ...this.map(field.type, { fieldDefault: field.default }),
+      ...this.map(field.type, {
+        fieldDefault: field.default,
+        fieldParameters: field.properties.get('connect.parameters'),
+      }),
       field,
     }));
     this.#open.delete(type);
@@ -219,7 +255,7 @@ class TypeMapper {
       return { read, index: fields.push({ name, schema }) - 1 };
     });
     return {
-      schema: structSchema(fields, { name: `${AVRO_NAMESPACE}.Union`, optional: choices.includes(null) }),
+      schema: structSchema(fields, { name: UNION, optional: choices.includes(null) }),
       reader: (schema) => (reader) => {
         const choice = readChoice(reader, choices);
         reader.charge(fields.length * VALUE_COST);

@@ -9,7 +9,7 @@ import { percentDecoded } from '../../../schemas/registry-transport.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldSchema } from '../../data/fields.ts';
 import type { Field, Schema, StructSchema } from '../../data/schema.ts';
-import { REQUIRED, structSchema } from '../../data/schema-builders.ts';
+import { OPTIONAL, REQUIRED, structSchema } from '../../data/schema-builders.ts';
 import { Struct, type Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
@@ -50,9 +50,10 @@ class SchemaMapper {
         return annotated(keywords, this.#shape(keywords, document), optional);
       const isNullable = optional || present.length < choices.length;
       if (present.length === 1) return this.map(present[0], document, isNullable);
+      // A default would take the place of the null in an alternative that a value does not use.
       const fields = present.map((choice, i) => ({
         name: `${ONE_OF}.field.${i}`,
-        schema: this.map(choice, document, true),
+        schema: { ...this.map(choice, document, true), defaultValue: undefined },
       }));
       return structSchema(fields, { name: ONE_OF, optional: isNullable });
     });
@@ -83,7 +84,8 @@ class SchemaMapper {
     const symbols = keywords.has('const') ? [keywords.get('const') as Json] : keywords.get('enum');
     if (Array.isArray(symbols) && (type === undefined || type === 'string')) {
       const names = symbols.map((symbol) => (symbol === null ? '<NULL>' : (textOf(symbol) ?? printJson(symbol))));
-      return withParameters(REQUIRED.string, [[ENUM, ''], ...names.map((name) => [`${ENUM}.${name}`, name] as const)]);
+      const plain = (type === undefined && symbols.includes(null) ? OPTIONAL : REQUIRED).string;
+      return withParameters(plain, [[ENUM, ''], ...names.map((name) => [`${ENUM}.${name}`, name] as const)]);
     }
     if (type === 'boolean') return REQUIRED.boolean;
     if (type === 'string') return connectType === 'bytes' ? REQUIRED.bytes : REQUIRED.string;
@@ -145,13 +147,20 @@ function annotated(keywords: JsonObject, plain: Schema, optional: boolean): Sche
       plain,
       parameters.map(([key, value]) => [key, textOf(value) ?? printJson(value)]),
     ),
-    optional,
+    optional: optional || plain.optional,
     name: textOf(keywords.get('title')),
     version: numberOf(keywords.get('connect.version')),
     doc: textOf(keywords.get('description')),
   };
   const json = keywords.get('default') ?? null;
-  return json === null || schema.type === 'struct' ? schema : { ...schema, defaultValue: valueReader(schema)(json) };
+  if (json === null || schema.type === 'struct') return schema;
+  try {
+    return { ...schema, defaultValue: valueReader(schema, true)(json) };
+  } catch (error) {
+    // JSON Schema does not require a default to fit its type.
+    if (error instanceof DataError) return schema;
+    throw error;
+  }
 }
 
 /** Whether a value belongs to a union's alternative that is not a struct. */
@@ -171,8 +180,8 @@ function declaredCount(schema: Schema | undefined, json: Json): number {
   );
 }
 
-function structReader(schema: StructSchema): Reader {
-  const readers = schema.fields.map((field) => valueReader(field.schema));
+function structReader(schema: StructSchema, replacesNull: boolean): Reader {
+  const readers = schema.fields.map((field) => valueReader(field.schema, replacesNull));
   if (schema.name === ONE_OF) {
     return (json) => {
       let chosen = schema.fields.findIndex((field) => isOfType(field.schema, json));
@@ -201,11 +210,11 @@ function structReader(schema: StructSchema): Reader {
   };
 }
 
-function containerReader(schema: Schema): Reader | undefined {
-  if (schema.type === 'struct') return structReader(schema);
+function containerReader(schema: Schema, replacesNull: boolean): Reader | undefined {
+  if (schema.type === 'struct') return structReader(schema, replacesNull);
   if (schema.type !== 'array' && schema.type !== 'map') return undefined;
-  const item = valueReader(schema.type === 'array' ? schema.items : schema.values);
-  const key = schema.type === 'map' ? valueReader(schema.keys) : undefined;
+  const item = valueReader(schema.type === 'array' ? schema.items : schema.values, replacesNull);
+  const key = schema.type === 'map' ? valueReader(schema.keys, replacesNull) : undefined;
   return (json) => {
     if (json instanceof Map && schema.type === 'map' && schema.keys.type === 'string') return objectMap(json, item);
     if (!Array.isArray(json)) throw unexpectedJson(`a value of type ${schema.type}`, json);
@@ -216,20 +225,18 @@ function containerReader(schema: Schema): Reader | undefined {
   };
 }
 
-function valueReader(schema: Schema): Reader {
-  const container = containerReader(schema);
-  if (container === undefined) return compileReader(schema, true);
-  return (json) => {
-    if (json !== null || !(schema.optional || schema.defaultValue)) return container(json);
-    return schema.defaultValue ?? null;
-  };
+/** Without `replacesNull`, a default takes the place of a null only where the schema does not allow the null. */
+function valueReader(schema: Schema, replacesNull: boolean): Reader {
+  const read = containerReader(schema, replacesNull) ?? compileReader(schema, false);
+  const fallback = replacesNull || !schema.optional ? (schema.defaultValue ?? null) : null;
+  return (json) => (json === null && (schema.optional || fallback !== null) ? fallback : read(json));
 }
 
 export function jsonSchemaReader(written: WrittenSchema, config: Properties): FormatReader {
   const document = parseSchemaJson(written.source.schema);
   const mapped = new SchemaMapper(written, config).map(document, document);
   const schema = { ...mapped, version: mapped.version ?? written.version };
-  const read = valueReader(schema);
+  const read = valueReader(schema, !getBoolean(config, 'ignore.default.for.nullables'));
   return (record) => {
     const payload = record.subarray(PREFIX_BYTES);
     if (!isUtf8(payload)) throw new DataError('the record is not JSON: it is not valid UTF-8');

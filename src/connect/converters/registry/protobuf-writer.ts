@@ -8,6 +8,7 @@ import { WIRE } from '../../../base/wire-reader.ts';
 import { PayloadWriter } from '../../../schemas/payload-writer.ts';
 import { builtInImport } from '../../../schemas/protobuf/built-in-imports.ts';
 import { printProto } from '../../../schemas/protobuf/printer.ts';
+import { isScalar } from '../../../schemas/protobuf/syntax.ts';
 import { calendarDate } from '../../data/calendar.ts';
 import { DataError } from '../../data/data-error.ts';
 import { decimalToBytes } from '../../data/decimal.ts';
@@ -234,6 +235,8 @@ class FileBuilder {
   }
 
   #nested(scope: Scope, name: string, fields: readonly Field[]): ProtoType {
+    // A field of this type would be read as the scalar.
+    if (isScalar(name)) throw new DataError(`Protobuf cannot have a message named '${name}'; rename its struct`);
     const schema = structSchema(fields);
     const known = scope.get(name);
     if (known !== undefined && schemasEqual(known.schema, schema)) return known.type;

@@ -11,13 +11,14 @@ import type { TypedValue } from '../../../../src/connect/data/record.ts';
 import type { Schema } from '../../../../src/connect/data/schema.ts';
 import { decimalSchema, OPTIONAL, REQUIRED } from '../../../../src/connect/data/schema-builders.ts';
 import { checkValue } from '../../../../src/connect/data/validation.ts';
-import { Decimal, Struct, type Value } from '../../../../src/connect/data/value.ts';
+import { Decimal, Struct } from '../../../../src/connect/data/value.ts';
 import { literalText } from '../../../../src/connect/data/value-text.ts';
 import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import { parseSchema, type SchemaSource } from '../../../../src/schemas/schema.ts';
 import { SchemaRegistry } from '../../../../src/schemas/serdes.ts';
 import { encodeFrame } from '../../../../src/schemas/wire-format.ts';
 import { startMemoryRegistry } from '../../../support/memory-registry.ts';
+import { comparable } from '../../support/change-events.ts';
 import { createConverter, structWith } from '../../support/data-plugins.ts';
 import { randomStruct, randomValue } from '../../support/generated-data.ts';
 
@@ -56,14 +57,6 @@ async function readForeign(
   const { url } = await startMemoryRegistry();
   const { serialize } = await new SchemaRegistry(url).serializer({ topic: 't', schema });
   return (await createConverter(name, { 'schema.registry.url': url, ...config })).decode('t', serialize(value));
-}
-
-/** Ignores the order of maps. With `isLossy`, a null array or map is the same as an empty one. */
-function comparable(value: Value, isLossy: boolean): unknown {
-  if (value instanceof Struct) return value.values.map((item) => comparable(item, isLossy));
-  const items = value instanceof Map ? [...value].sort(([a], [b]) => (String(a) < String(b) ? -1 : 1)) : value;
-  if (!Array.isArray(items)) return items;
-  return isLossy && items.length === 0 ? null : items.map((item) => comparable(item, isLossy));
 }
 
 function generated(seed: number): TypedValue & { schema: Schema } {
@@ -162,6 +155,21 @@ describe('AvroConverter', () => {
     expect(textOf(read)).toBe('{"u":{"string":null,"Color":"BLUE"},"f":-1.5,"m":{"k":4611686018427387904}}');
   });
 
+  it('gives each use of a record the parameters of its field', async () => {
+    const column = (name: string) => ({ 'connect.parameters': { '__debezium.source.column.name': name } });
+    const record = { type: 'record', name: 'N', fields: [{ name: 'scale', type: 'int' }], ...column('a') };
+    const fields = [
+      { name: 'a', type: record },
+      { name: 'b', type: ['null', 'N'], ...column('b') },
+    ];
+    const schema = { type: 'AVRO', schema: JSON.stringify({ type: 'record', name: 'R', fields }) } as const;
+    const read = await readForeign('Avro', schema, { a: { scale: 1 }, b: { scale: 2 } });
+    expect(read.schema).toMatchObject({
+      fields: ['a', 'b'].map((name) => ({ schema: { parameters: column(name)['connect.parameters'] } })),
+    });
+    checkValue(read.schema as Schema, read.value);
+  });
+
   it('rejects a recursive schema, and a record that expands without bound', async () => {
     const node = '{"type":"record","name":"Node","fields":[{"name":"next","type":["null","Node"]}]}';
     await expect(readForeign('Avro', { type: 'AVRO', schema: node }, { next: null })).rejects.toThrow(
@@ -198,6 +206,11 @@ describe('ProtobufConverter', () => {
       schema: { type: 'string' },
       value: 'k',
     });
+  });
+
+  it('rejects a struct that has the name of a scalar type', () => {
+    const schema = structWith({ a: structWith({ b: REQUIRED.int32 }, { name: 'x.string' }) });
+    expect(() => protobufWriter(schema, {})).toThrow("cannot have a message named 'string'");
   });
 
   it('reads oneofs, enums, maps and unset fields', async () => {
@@ -241,6 +254,19 @@ describe('JsonSchemaConverter', () => {
       );
       expect(after, `seed ${seed}`).toEqual(before);
     }
+  });
+
+  it('reads an enum with null, and ignores defaults that do not fit or belong to an alternative', async () => {
+    const properties = {
+      a: { enum: ['x', null] },
+      b: { type: 'integer', default: '' },
+      c: { type: ['integer', 'string'], default: 'x' },
+    };
+    const schema = { type: 'JSON', schema: JSON.stringify({ type: 'object', properties }) } as const;
+    const text = textOf(await readForeign('JsonSchema', schema, { a: null, b: 1, c: 2 }));
+    expect(text.replaceAll('io.confluent.connect.json.OneOf.', '')).toBe(
+      '{"a":null,"b":1,"c":{"field.0":2,"field.1":null}}',
+    );
   });
 
   it('reads type lists, references, alternatives and absent properties', async () => {
