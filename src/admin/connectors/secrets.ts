@@ -16,7 +16,9 @@ const SECRET_KEY =
 const REFERENCE = /^\$\{[\w.-]+:[^{}]*\}$/;
 /** In each pattern, the first group precedes the secret, which is the second group. All prefixes are bounded. */
 const EMBEDDED: readonly RegExp[] = [
-  // A parameter of a URL, a JAAS option, a libpq keyword or a JSON property.
+  // A query parameter, which may contain a semicolon.
+  /([?&][\w.-]{0,64}(?:password|secret|token)=)([^&\s]+)/gi,
+  // A parameter of a connection string, a JAAS option, a libpq keyword or a JSON property.
   /((?:passw(?:or)?d|passphrase|pwd|secret|token|signature|[?&]sig|credentials?|(?:api|access|account|private|secret)[._-]?key)(?:"\s{0,9}:\s{0,9}|[ \t]{0,9}=[ \t]{0,9}))(\$\{[^{}]{0,999}\}(?![^&;\s])|"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|\{(?:[^}]|\}\})*\}?|[^&;\r\n]+)/gi,
   /(:\/\/(?:\$\{[^{}]{0,999}\}|[^\s:/@]{0,256}):)((?!\d{1,5}[/;?,])\S{1,999})(?=@)/g,
   /(jdbc:oracle:\w{1,9}:[^\s/@]{1,256}\/)(\S{1,999})(?=@)/gi,

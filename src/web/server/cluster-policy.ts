@@ -16,6 +16,12 @@ export interface ClusterPolicy {
   readonly previewRecords?: number | undefined;
 }
 
+/** Connect stores configs with their passwords in a topic. No API names it, so the usual names are masked. */
+export const CONNECT_CONFIGS_MASK: MaskRule = {
+  appliesTo: (topic) => /connect.*[._-]configs?$/i.test(topic),
+  part: 'value',
+};
+
 /** Returns the function that masks the topic's records, if a rule applies. Throws if the topic is hidden. */
 export function rewriterOf({ hiddenTopics, masks = [] }: ClusterPolicy, topic: string): RecordRewriter | undefined {
   if (hiddenTopics?.includes(topic)) throw new HttpError(404, `topic '${topic}' does not exist`);

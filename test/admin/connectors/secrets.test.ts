@@ -16,6 +16,7 @@ it.each([
     'jdbc:postgresql://h:5432/d?user=a@b&password=p w&ssl=1',
     'jdbc:postgresql://h:5432/d?user=a@b&password=[hidden]&ssl=1',
   ],
+  ['url', 'jdbc:postgresql://h/d?password=a;b&ssl=1', 'jdbc:postgresql://h/d?password=[hidden]&ssl=1'],
   ['url', 'jdbc:sqlserver://h;Password={a;}}b};x=1', 'jdbc:sqlserver://h;Password=[hidden];x=1'],
   ['url', 'jdbc:oracle:thin:scott/tiger@h:1521/d', 'jdbc:oracle:thin:scott/[hidden]@h:1521/d'],
   ['uri', 'mongodb://ann:p@s/s@h:1/d', 'mongodb://ann:[hidden]@h:1/d'],

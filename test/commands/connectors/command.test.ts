@@ -87,6 +87,33 @@ it("sends a profile's credentials only to the profile's own worker", async () =>
   expect(other.requests).toMatchObject([{ authorization: undefined }]);
 });
 
+it('reaches a worker with TLS and passwords, and names the missing setting', async () => {
+  const certificate = (name: string) => path.resolve(import.meta.dirname, '../../support/certificates', name);
+  const users = path.join(temporaryFolder(), 'users.txt');
+  fs.writeFileSync(users, 'ann: a-long-password\n');
+  const { url } = await startTestWorker({
+    ...quickWorker(broker.bootstrapServers, 'secure'),
+    listeners: 'https://localhost:0',
+    'listeners.https.ssl.keystore.type': 'PEM',
+    'listeners.https.ssl.keystore.key': fs.readFileSync(certificate('node.key'), 'utf8'),
+    'listeners.https.ssl.keystore.certificate.chain': fs.readFileSync(certificate('node.pem'), 'utf8'),
+    'kts.users.file': users,
+  });
+  const list = (...properties: string[]) =>
+    runTool(['connectors', 'list', '--connect-url', url, ...properties.flatMap((one) => ['--command-property', one])]);
+  const trust = ['connect.ssl.truststore.type=PEM', `connect.ssl.truststore.location=${certificate('authority.pem')}`];
+  expect(await list()).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('connect.ssl.truststore') });
+  expect(await list(...trust)).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('connect.basic.auth') });
+  expect(await list(...trust, 'connect.basic.auth.user.info=ann:a-long-password')).toMatchObject({ exitCode: 0 });
+});
+
+it('warns that a starting node does not apply connectors', async () => {
+  const [apply, log] = [path.join(temporaryFolder(), 'cluster.yaml'), [] as string[]];
+  fs.writeFileSync(apply, 'version: 1\nconnectors: [{ name: a, config: { connector.class: A } }]');
+  await using _ = await startBroker({ apply, log: (line) => log.push(line) });
+  expect(log.join('')).toContain('are not applied at start');
+});
+
 it('applies, exports and prunes the connectors of a cluster file', async () => {
   const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'apply'));
   const brokers = ['apply', '--bootstrap-server', broker.bootstrapServers];

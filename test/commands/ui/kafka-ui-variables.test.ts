@@ -15,6 +15,9 @@ it('reads clusters, client properties, masks and the account', () => {
       KAFKA_CLUSTERS_1_MASKING_0_FIELDS_0: 'id',
       KAFKA_CLUSTERS_1_MASKING_0_TOPICKEYSPATTERN: 'events-.*',
       KAFKA_CLUSTERS_1_METRICS_PORT: '9997',
+      KAFKA_CLUSTERS_1_KAFKACONNECT_0_ADDRESS: 'http://c:8083',
+      KAFKA_CLUSTERS_1_KAFKACONNECT_0_USERNAME: 'ann',
+      KAFKA_CLUSTERS_1_KAFKACONNECT_0_PASSWORD: 'pw',
       ...CLUSTER,
       AUTH_TYPE: 'LOGIN_FORM',
       SPRING_SECURITY_USER_PASSWORD: 'pass',
@@ -27,6 +30,7 @@ it('reads clusters, client properties, masks and the account', () => {
     { name: 'cluster0', servers: 'k:9092' },
     { name: 'prod', servers: 'p:9093', properties, policy: { masks: [{ part: 'key' }] } },
   ]);
+  expect(clusters.map(({ connect }) => connect)).toEqual([undefined, { url: 'http://c:8083', userInfo: 'ann:pw' }]);
   const configuredAccount = { name: 'user', password: 'pass' };
   expect(options).toEqual({ isReadOnly: true, configuredAccount, publicUrl: 'http://localhost:8080/kafka' });
   expect(notices).toEqual([

@@ -6,8 +6,12 @@ import { restApi, temporaryFolder } from '../../support/connect-worker.ts';
 import { expectAccessible, openDashboard } from './support.ts';
 
 it('creates, edits, pauses and deletes a connector, and keeps its password', async () => {
-  const connect = { 'offset.storage.partitions': 1, 'status.storage.partitions': 1 };
-  await using broker = await startBroker({ ui: true, connect, properties: { 'offsets.topic.num.partitions': 1 } });
+  const connect = { 'offset.storage.partitions': 1, 'status.storage.partitions': 1, 'heartbeat.interval.ms': 100 };
+  await using broker = await startBroker({
+    ui: true,
+    connect,
+    properties: { 'offsets.topic.num.partitions': 1, 'group.initial.rebalance.delay.ms': 0 },
+  });
   await using dashboard = await openDashboard(`${broker.uiUrl}/clusters/local/connectors`);
   const { page } = dashboard;
   const worker = restApi(broker.connectUrl as string);
@@ -21,7 +25,6 @@ it('creates, edits, pauses and deletes a connector, and keeps its password', asy
   await field(/^Config/).fill(JSON.stringify(config));
   await click('Validate');
   await page.getByRole('cell', { name: '[new secret]' }).waitFor();
-  await expectAccessible(page);
   await click('Create connector');
 
   await click('Edit config');
@@ -32,6 +35,8 @@ it('creates, edits, pauses and deletes a connector, and keeps its password', asy
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect(await worker.get('/connectors/shop%2Flines/config')).toMatchObject({ ...config, topic: 'other' });
   await expectAccessible(page);
+  const records = await (await fetch(`${broker.uiUrl}/api/clusters/local/topics/connect-configs/messages/0/0`)).text();
+  expect([records.includes('connector-shop/lines'), records.includes('s3cr3t')]).toEqual([true, false]);
 
   await click('Manage');
   await click('Pause');

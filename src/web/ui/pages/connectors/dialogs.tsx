@@ -56,6 +56,11 @@ interface ConfigDialogProps {
 function ConfigDialog({ isNew, name, config, onConfig, children }: ConfigDialogProps) {
   const [validated, setValidated] = useState<{ name: string; config: string }>();
   const isCurrent = validated?.name === name && validated.config === config;
+  // Clearing the body first repeats the validation of an unchanged config, such as after an outage of its database.
+  const validate = () => {
+    setValidated(undefined);
+    setTimeout(() => setValidated({ name, config }));
+  };
   return (
     <ChangeDialog
       change={isNew ? 'create-connector' : 'update-connector'}
@@ -79,12 +84,7 @@ function ConfigDialog({ isNew, name, config, onConfig, children }: ConfigDialogP
         />
       </Field>
       <div>
-        <button
-          type="button"
-          class="button"
-          disabled={isCurrent || name === '' || config.trim() === ''}
-          onClick={() => setValidated({ name, config })}
-        >
+        <button type="button" class="button" disabled={name === '' || config.trim() === ''} onClick={validate}>
           {text.validate}
         </button>
       </div>
