@@ -87,8 +87,6 @@ export interface SourceConnector extends ConnectorBase {
 export interface SinkContext extends TaskContext {
   /** Sends a record to the dead-letter topic. Rejects with `error` unless `errors.tolerance` is `all`. */
   report(record: SinkRecord, error: Error): Promise<void>;
-  /** Returns the number of partitions of a consumed topic, as of the consumer's last metadata. */
-  partitionCount(topic: string): Promise<number>;
 }
 
 export interface SinkTask {

@@ -60,12 +60,7 @@ class SinkRunner {
     if (this.#deadLetters !== undefined) await unlessAborted(this.#deadLetters.create(), signal);
     const consumer = createConsumer(this.#plan);
     const report = (record: SinkRecord, error: Error) => this.#report(record, error);
-    const partitionCount = async (topic: string) => {
-      const { cluster } = consumer;
-      if (!cluster.metadata.topic(topic)?.partitions.length) await cluster.refresh([topic]);
-      return cluster.metadata.topic(topic)?.partitions.length ?? 0;
-    };
-    const task = await this.#connector.start(taskConfig, { ...attempt.context, report, partitionCount });
+    const task = await this.#connector.start(taskConfig, { ...attempt.context, report });
     const stopTask = attempt.own(task);
     if (signal.aborted) return stopTask();
     attempt.control.started();

@@ -26,7 +26,6 @@ export async function startSink(flavor: Flavor, config: Properties): Promise<Tes
     connector: 'sink',
     task: 0,
     signal: controller.signal,
-    partitionCount: async () => 1,
     async report(_record, error) {
       if (config['errors.tolerance'] !== 'all') throw error;
       reports.push(error.message);
