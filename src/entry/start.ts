@@ -20,6 +20,9 @@ import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
 
+/** Commands that move many records and keep few. */
+const SMALL_HEAP_COMMANDS = /^(?:mirror|mirror-maker|connect|connect-distributed|connect-standalone)$/;
+
 export interface StartIo {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
@@ -182,7 +185,7 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
   const [word, ...more] = typed?.includes('.') ? await commandOfClass(typed, remaining) : [typed];
   const rest = [...more, ...remaining];
   if (needsRecord(word, nodeProcesses.platform)) await recordServer(argv);
-  if (word === 'mirror' || word === 'mirror-maker') (await import('../runtime/process/small-heap.ts')).keepHeapSmall();
+  if (SMALL_HEAP_COMMANDS.test(word ?? '')) (await import('../runtime/process/small-heap.ts')).keepHeapSmall();
   const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];
   try {
     if (load === undefined) return await withoutCommand(word, rest, context, io);
