@@ -35,6 +35,7 @@ const LONG_TESTS = [
   'test/commands/tail-source/command.test.ts',
   'test/commands/transcripts/single-node.test.ts',
   'test/commands/transcripts/three-nodes.test.ts',
+  'test/connect/converters/registry/change-events.test.ts',
   'test/connect/converters/registry/formats.test.ts',
   'test/connect/plugin/plugin-path.test.ts',
   'test/connect/tasks/sink/sink-runner.test.ts',

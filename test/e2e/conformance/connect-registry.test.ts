@@ -1,5 +1,6 @@
 /** Checks the schemas and records of the Avro, Protobuf and JSON Schema converters with Python's libraries. */
 import { describe, expect, it } from 'vitest';
+import type { Properties } from '../../../src/connect/plugin/plugin.ts';
 import { changeEvent, comparable } from '../../connect/support/change-events.ts';
 import { createConverter } from '../../connect/support/data-plugins.ts';
 import { startMemoryRegistry } from '../../support/memory-registry.ts';
@@ -13,7 +14,7 @@ interface Result {
 }
 
 const LOGICAL = ['-12345678901234567890.12', '1969-12-31', '23:59:59.999000', '1969-12-31T23:59:59.999000+00:00'];
-const CASES = [
+const CASES: readonly { name: string; prefixBytes: number; options: Properties }[] = [
   { name: 'Avro', prefixBytes: 5, options: {} },
   { name: 'JsonSchema', prefixBytes: 5, options: {} },
   { name: 'Protobuf', prefixBytes: 6, options: { 'optional.for.nullables': 'true' } },

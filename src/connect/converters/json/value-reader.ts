@@ -17,6 +17,8 @@ export type Reader = (json: Json) => Value;
 const STRING_OR_LEADING_ZEROS = /("[^"\\]*(?:\\.[^"\\]*)*"?)|(?<![\d.])0+(?=\d)/gs;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 const NOT_FINITE = new Set<Json>(['NaN', 'Infinity', '-Infinity']);
+/** An absent field takes memory but no text, so an array of `{}` with a wide schema could otherwise take gigabytes. */
+const MAX_ABSENT_FIELDS = 2_000_000;
 
 /** Parses JSON in which, as Java's converter allows, numbers may have leading zeros. */
 export function parseJson(text: string): Json {
@@ -76,9 +78,38 @@ function bytes(json: Json): Uint8Array {
   return Buffer.from(text, 'base64');
 }
 
+/** The state that the readers of one schema share. */
+export class Reading {
+  readonly replacesNull: boolean;
+  #absentFields = 0;
+
+  constructor(replacesNull: boolean) {
+    this.replacesNull = replacesNull;
+  }
+
+  countAbsentField(): void {
+    if (++this.#absentFields > MAX_ABSENT_FIELDS) {
+      throw new DataError(`the record omits more than ${MAX_ABSENT_FIELDS} fields that its schema declares`);
+    }
+  }
+
+  /** Returns a reader of whole records. */
+  ofRecords(read: Reader): Reader {
+    return (json) => {
+      this.#absentFields = 0;
+      return read(json);
+    };
+  }
+}
+
 export function compileReader(schema: Schema, replacesNullWithDefault: boolean): Reader {
-  const read = typedReader(schema, replacesNullWithDefault);
-  const fallback = replacesNullWithDefault ? (schema.defaultValue ?? null) : null;
+  const reading = new Reading(replacesNullWithDefault);
+  return reading.ofRecords(nullableReader(schema, reading));
+}
+
+function nullableReader(schema: Schema, reading: Reading): Reader {
+  const read = typedReader(schema, reading);
+  const fallback = reading.replacesNull ? (schema.defaultValue ?? null) : null;
   return (json) => {
     if (json !== null) return read(json);
     if (fallback === null && !schema.optional) throw mismatch(schema, null);
@@ -86,7 +117,7 @@ export function compileReader(schema: Schema, replacesNullWithDefault: boolean):
   };
 }
 
-function typedReader(schema: Schema, replacesNullWithDefault: boolean): Reader {
+function typedReader(schema: Schema, reading: Reading): Reader {
   const kind = kindOf(schema);
   switch (kind) {
     case 'string':
@@ -117,9 +148,9 @@ function typedReader(schema: Schema, replacesNullWithDefault: boolean): Reader {
         return fromPrimitive(schema, json.value);
       };
   }
-  if (schema.type === 'map') return mapReader(schema, replacesNullWithDefault);
-  if (schema.type !== 'array') return structReader(schema as StructSchema, replacesNullWithDefault);
-  const item = compileReader(schema.items, replacesNullWithDefault);
+  if (schema.type === 'map') return mapReader(schema, reading);
+  if (schema.type !== 'array') return structReader(schema as StructSchema, reading);
+  const item = nullableReader(schema.items, reading);
   return (json) => {
     if (!Array.isArray(json)) throw unexpectedJson('an array', json);
     return json.map(item);
@@ -133,9 +164,9 @@ export function objectMap(object: ReadonlyMap<string, Json>, read: Reader): Map<
   return map as Map<string, Value>;
 }
 
-function mapReader(schema: MapSchema, replacesNullWithDefault: boolean): Reader {
-  const key = compileReader(schema.keys, replacesNullWithDefault);
-  const item = compileReader(schema.values, replacesNullWithDefault);
+function mapReader(schema: MapSchema, reading: Reading): Reader {
+  const key = nullableReader(schema.keys, reading);
+  const item = nullableReader(schema.values, reading);
   const entry = (pair: Json): [Value, Value] => {
     if (!Array.isArray(pair) || pair.length !== 2) throw unexpectedJson('a pair of a key and a value', pair);
     return [key(pair[0] as Json), item(pair[1] as Json)];
@@ -150,17 +181,19 @@ function mapReader(schema: MapSchema, replacesNullWithDefault: boolean): Reader 
   };
 }
 
-function structReader(schema: StructSchema, replacesNullWithDefault: boolean): Reader {
+function structReader(schema: StructSchema, reading: Reading): Reader {
   const fields = schema.fields.map(({ name, schema }) => ({
     name,
-    read: compileReader(schema, replacesNullWithDefault),
+    read: nullableReader(schema, reading),
   }));
   return (json) => {
     if (!(json instanceof Map)) throw unexpectedJson('an object', json);
     const values: Value[] = [];
     for (const { name, read } of fields) {
       try {
-        values.push(read(json.get(name) ?? null));
+        const member = json.get(name);
+        if (member === undefined) reading.countAbsentField();
+        values.push(read(member ?? null));
       } catch (error) {
         throw DataError.inField(error, name);
       }

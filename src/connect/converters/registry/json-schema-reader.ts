@@ -13,7 +13,7 @@ import { OPTIONAL, REQUIRED, structSchema } from '../../data/schema-builders.ts'
 import { Struct, type Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
-import { compileReader, objectMap, parseJson, type Reader, unexpectedJson } from '../json/value-reader.ts';
+import { compileReader, objectMap, parseJson, type Reader, Reading, unexpectedJson } from '../json/value-reader.ts';
 import { mappingBudget, recursiveType, withParameters } from './mapping.ts';
 import { type FormatReader, PREFIX_BYTES, type WrittenSchema } from './registry-converter.ts';
 
@@ -155,7 +155,7 @@ function annotated(keywords: JsonObject, plain: Schema, optional: boolean): Sche
   const json = keywords.get('default') ?? null;
   if (json === null || schema.type === 'struct') return schema;
   try {
-    return { ...schema, defaultValue: valueReader(schema, true)(json) };
+    return { ...schema, defaultValue: valueReader(schema, new Reading(true))(json) };
   } catch (error) {
     // JSON Schema does not require a default to fit its type.
     if (error instanceof DataError) return schema;
@@ -180,8 +180,8 @@ function declaredCount(schema: Schema | undefined, json: Json): number {
   );
 }
 
-function structReader(schema: StructSchema, replacesNull: boolean): Reader {
-  const readers = schema.fields.map((field) => valueReader(field.schema, replacesNull));
+function structReader(schema: StructSchema, reading: Reading): Reader {
+  const readers = schema.fields.map((field) => valueReader(field.schema, reading));
   if (schema.name === ONE_OF) {
     return (json) => {
       let chosen = schema.fields.findIndex((field) => isOfType(field.schema, json));
@@ -192,7 +192,11 @@ function structReader(schema: StructSchema, replacesNull: boolean): Reader {
       if (chosen < 0) throw unexpectedJson('one of the alternatives of oneOf', json);
       return new Struct(
         schema,
-        readers.map((read, index) => (index === chosen ? read(json) : null)),
+        readers.map((read, index) => {
+          if (index === chosen) return read(json);
+          reading.countAbsentField();
+          return null;
+        }),
       );
     };
   }
@@ -200,8 +204,10 @@ function structReader(schema: StructSchema, replacesNull: boolean): Reader {
     if (!(json instanceof Map)) throw unexpectedJson('an object', json);
     const values = schema.fields.map(({ name, schema: field }, index): Value => {
       try {
+        if (json.has(name)) return (readers[index] as Reader)(json.get(name) as Json);
         // JSON Schema lets a property be absent although its type has no null.
-        return json.has(name) ? (readers[index] as Reader)(json.get(name) as Json) : (field.defaultValue ?? null);
+        reading.countAbsentField();
+        return field.defaultValue ?? null;
       } catch (error) {
         throw DataError.inField(error, name);
       }
@@ -210,11 +216,11 @@ function structReader(schema: StructSchema, replacesNull: boolean): Reader {
   };
 }
 
-function containerReader(schema: Schema, replacesNull: boolean): Reader | undefined {
-  if (schema.type === 'struct') return structReader(schema, replacesNull);
+function containerReader(schema: Schema, reading: Reading): Reader | undefined {
+  if (schema.type === 'struct') return structReader(schema, reading);
   if (schema.type !== 'array' && schema.type !== 'map') return undefined;
-  const item = valueReader(schema.type === 'array' ? schema.items : schema.values, replacesNull);
-  const key = schema.type === 'map' ? valueReader(schema.keys, replacesNull) : undefined;
+  const item = valueReader(schema.type === 'array' ? schema.items : schema.values, reading);
+  const key = schema.type === 'map' ? valueReader(schema.keys, reading) : undefined;
   return (json) => {
     if (json instanceof Map && schema.type === 'map' && schema.keys.type === 'string') return objectMap(json, item);
     if (!Array.isArray(json)) throw unexpectedJson(`a value of type ${schema.type}`, json);
@@ -225,10 +231,10 @@ function containerReader(schema: Schema, replacesNull: boolean): Reader | undefi
   };
 }
 
-/** Without `replacesNull`, a default takes the place of a null only where the schema does not allow the null. */
-function valueReader(schema: Schema, replacesNull: boolean): Reader {
-  const read = containerReader(schema, replacesNull) ?? compileReader(schema, false);
-  const fallback = replacesNull || !schema.optional ? (schema.defaultValue ?? null) : null;
+/** Without `reading.replacesNull`, a default takes the place of a null only where the schema does not allow the null. */
+function valueReader(schema: Schema, reading: Reading): Reader {
+  const read = containerReader(schema, reading) ?? compileReader(schema, false);
+  const fallback = reading.replacesNull || !schema.optional ? (schema.defaultValue ?? null) : null;
   return (json) => (json === null && (schema.optional || fallback !== null) ? fallback : read(json));
 }
 
@@ -236,7 +242,8 @@ export function jsonSchemaReader(written: WrittenSchema, config: Properties): Fo
   const document = parseSchemaJson(written.source.schema);
   const mapped = new SchemaMapper(written, config).map(document, document);
   const schema = { ...mapped, version: mapped.version ?? written.version };
-  const read = valueReader(schema, !getBoolean(config, 'ignore.default.for.nullables'));
+  const reading = new Reading(!getBoolean(config, 'ignore.default.for.nullables'));
+  const read = reading.ofRecords(valueReader(schema, reading));
   return (record) => {
     const payload = record.subarray(PREFIX_BYTES);
     if (!isUtf8(payload)) throw new DataError('the record is not JSON: it is not valid UTF-8');

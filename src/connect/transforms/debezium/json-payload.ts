@@ -1,6 +1,7 @@
 /** Expands the JSON text of an outbox payload into a struct, whose schema is inferred from the text. */
 import { SchemaDataError } from '../../../schemas/errors.ts';
 import { type Json, JsonNumber, parseRecordJson } from '../../../schemas/json.ts';
+import { Budget } from '../../../schemas/limits.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { TypedValue } from '../../data/record.ts';
 import type { Schema } from '../../data/schema.ts';
@@ -18,7 +19,14 @@ export interface ExpansionSettings {
 /** The payload has no Connect schema, and stays text. */
 export class NotExpandableError extends Error {}
 
+/** Each element of an array has the fields of all others, so the work can be quadratic in the payload's size. */
+interface Expansion extends ExpansionSettings {
+  readonly budget: Budget;
+}
+
 const MAX_CACHED_CHARACTERS = 1024 * 1024;
+/** A struct's name repeats the keys of all enclosing objects. */
+const NAME_CHARACTERS_PER_STEP = 16;
 
 function numberSchema({ text, isIntegral }: JsonNumber): Schema {
   const bits = isIntegral
@@ -32,51 +40,58 @@ function jsonType(json: Json): unknown {
 }
 
 /** Combines the schemas of an array's elements. Debezium's field order varies from run to run here; kts uses the text's. */
-function merged(left: Schema, right: Schema, isElement: boolean): Schema {
+function merged(left: Schema, right: Schema, isElement: boolean, budget: Budget): Schema {
   if (schemasEqual(left, right)) return left;
-  if (left.type === 'array' && right.type === 'array') return { ...left, items: merged(left.items, right.items, true) };
+  if (left.type === 'array' && right.type === 'array')
+    return { ...left, items: merged(left.items, right.items, true, budget) };
   if (left.type !== 'struct' || right.type !== 'struct') return left.type === 'bytes' ? right : left;
+  budget.spend(left.fields.length);
   const fields = new Map(left.fields.map(({ name, schema }) => [name, schema]));
-  for (const { name, schema } of right.fields) fields.set(name, merged(fields.get(name) ?? schema, schema, false));
+  for (const { name, schema } of right.fields)
+    fields.set(name, merged(fields.get(name) ?? schema, schema, false, budget));
   return structSchema(
     [...fields].map(([name, schema]) => ({ name, schema })),
     { name: left.name, optional: !isElement },
   );
 }
 
-function infer(name: string | undefined, json: Json, settings: ExpansionSettings): Schema | undefined {
-  if (json === null) return settings.keepsNulls ? OPTIONAL.bytes : undefined;
+function infer(name: string | undefined, json: Json, expansion: Expansion): Schema | undefined {
+  if (json === null) return expansion.keepsNulls ? OPTIONAL.bytes : undefined;
   if (typeof json !== 'object') return typeof json === 'string' ? OPTIONAL.string : OPTIONAL.boolean;
   if (json instanceof JsonNumber) return numberSchema(json);
   if (json instanceof Map) {
+    expansion.budget.spend((name?.length ?? 0) / NAME_CHARACTERS_PER_STEP);
     const fields = [...json].flatMap(([key, member]) => {
-      const schema = infer(name ? `${name}.${key}` : key, member, settings);
+      const schema = infer(name ? `${name}.${key}` : key, member, expansion);
       if (schema !== undefined && key === '') throw new NotExpandableError('it has an empty key');
       return schema === undefined ? [] : { name: key, schema };
     });
     return structSchema(fields, { name, optional: true });
   }
   if (json.length === 0)
-    return settings.keepsEmptyArrays ? { type: 'array', optional: true, items: OPTIONAL.string } : undefined;
+    return expansion.keepsEmptyArrays ? { type: 'array', optional: true, items: OPTIONAL.string } : undefined;
   const present = json.filter((item) => item !== null);
   if (new Set(present.map(jsonType)).size > 1) throw new NotExpandableError('an array has elements of different types');
   const items =
     present[0] instanceof Map
-      ? present.map((item) => infer(name, item, settings) as Schema).reduce((left, right) => merged(left, right, true))
-      : infer(undefined, present[0] ?? null, settings);
+      ? present
+          .map((item) => infer(name, item, expansion) as Schema)
+          .reduce((left, right) => merged(left, right, true, expansion.budget))
+      : infer(undefined, present[0] ?? null, expansion);
   if (items === undefined) throw new NotExpandableError("an array's elements have no type");
   return { type: 'array', optional: true, items };
 }
 
-function read(schema: Schema, json: Json): Value {
+function read(schema: Schema, json: Json, budget: Budget): Value {
   if (json === null && schema.optional) return null;
   if (json instanceof Map && schema.type === 'struct') {
+    budget.spend(schema.fields.length);
     return new Struct(
       schema,
-      schema.fields.map((field) => read(field.schema, json.get(field.name) ?? null)),
+      schema.fields.map((field) => read(field.schema, json.get(field.name) ?? null, budget)),
     );
   }
-  if (Array.isArray(json) && schema.type === 'array') return json.map((item) => read(schema.items, item));
+  if (Array.isArray(json) && schema.type === 'array') return json.map((item) => read(schema.items, item, budget));
   if (json instanceof JsonNumber) {
     const type = numberSchema(json).type;
     const isExact = type !== 'float64' || !json.isIntegral;
@@ -98,7 +113,8 @@ export function payloadExpander(name: string, settings: ExpansionSettings): (tex
     } catch (error) {
       throw error instanceof SchemaDataError ? new NotExpandableError(error.message) : error;
     }
-    const shape = JSON.stringify(infer(name, json, settings));
+    const budget = new Budget((reason) => new DataError(`expanding the outbox payload ${reason}`));
+    const shape = JSON.stringify(infer(name, json, { ...settings, budget }));
     let schema = schemas.get(shape);
     if (schema === undefined) {
       cachedCharacters += shape.length;
@@ -110,6 +126,6 @@ export function payloadExpander(name: string, settings: ExpansionSettings): (tex
       schema = JSON.parse(shape) as Schema;
       schemas.set(shape, schema);
     }
-    return { schema, value: read(schema, json) };
+    return { schema, value: read(schema, json, budget) };
   };
 }

@@ -88,6 +88,15 @@ describe('JsonConverter', () => {
     await expect(decode(text)).rejects.toThrow(message);
   });
 
+  it('limits the absent fields of each record', async () => {
+    const fields = Array.from({ length: 1000 }, (_, index) => ({ field: `f${index}`, type: 'int8', optional: true }));
+    const content = JSON.stringify({ type: 'array', items: { type: 'struct', fields } });
+    const converter = await createConverter('Json', { 'schema.content': content });
+    const read = (count: number) => converter.decode('t', Buffer.from(JSON.stringify(Array(count).fill({}))));
+    expect(() => read(2001)).toThrow('omits more than 2000000 fields');
+    expect(read(1)).toMatchObject({ value: { length: 1 } });
+  });
+
   it("reads NaN, and explains a plugin's plain object", async () => {
     expect((await decode(envelope('double', '"NaN"'))).value).toBeNaN();
     await expect(encode({ schema: null, value: {} as Value })).rejects.toThrow('use a Map or a Struct');

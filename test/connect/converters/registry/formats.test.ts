@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { avroReader } from '../../../../src/connect/converters/registry/avro-reader.ts';
 import { avroWriter } from '../../../../src/connect/converters/registry/avro-writer.ts';
+import { jsonSchemaReader } from '../../../../src/connect/converters/registry/json-schema-reader.ts';
 import { protobufReader } from '../../../../src/connect/converters/registry/protobuf-reader.ts';
 import { protobufWriter } from '../../../../src/connect/converters/registry/protobuf-writer.ts';
 import { DataError } from '../../../../src/connect/data/data-error.ts';
@@ -267,6 +268,14 @@ describe('JsonSchemaConverter', () => {
     expect(text.replaceAll('io.confluent.connect.json.OneOf.', '')).toBe(
       '{"a":null,"b":1,"c":{"field.0":2,"field.1":null}}',
     );
+  });
+
+  it('limits the absent properties of a record', async () => {
+    const properties = Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`f${i}`, { type: 'string' }]));
+    const source = { type: 'JSON', schema: JSON.stringify({ type: 'array', items: { properties } }) } as const;
+    const read = jsonSchemaReader({ source, parsed: await parseSchema(source), version: 1 }, {});
+    const record = Buffer.concat([encodeFrame(1, undefined), Buffer.from(JSON.stringify(Array(2001).fill({})))]);
+    expect(() => read(record)).toThrow('omits more than 2000000 fields');
   });
 
   it('reads type lists, references, alternatives and absent properties', async () => {

@@ -70,6 +70,16 @@ describe('EventRouter', () => {
     expect(() => transform(insert('{"a":[{"b":1},{"b":"x"}]}'))).toThrow('does not fit the inferred type int32');
   });
 
+  it('rejects a payload whose expansion is far larger than its text', async () => {
+    const transform = await createTransform('EventRouter', { 'table.expand.json.payload': 'true' });
+    const keys = Array.from({ length: 1500 }, (_, index) => `"k${index}"`);
+    const distinctElements = `{"a":[${keys.map((key) => `{${key}:1}`)}]}`;
+    const longNames = `{"${'a'.repeat(100_000)}":{${keys.map((key) => `${key}:{}`)}}}`;
+    for (const payload of [distinctElements, longNames]) {
+      expect(() => transform(insert(payload))).toThrow('expanding the outbox payload takes more than 1000000 steps');
+    }
+  });
+
   it("names an envelope's schema after each record's own route", async () => {
     const transform = await createTransform('EventRouter', { 'table.fields.additional.placement': 'id:envelope' });
     const names = ['order', 'user'].map((route) => transform(insert('{}', route))?.valueSchema?.name);
