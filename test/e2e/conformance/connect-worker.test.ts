@@ -26,7 +26,7 @@ type Api = ReturnType<typeof restApi>;
 
 const SOURCE = 'org.apache.kafka.connect.file.FileStreamSourceConnector';
 /** CONNECT_EXACTLY_ONCE=1 runs both workers with exactly-once support. */
-const EXTRA = process.env['CONNECT_EXACTLY_ONCE'] ? { 'exactly.once.source.support': 'enabled' } : {};
+const EXTRA = { 'exactly.once.source.support': process.env['CONNECT_EXACTLY_ONCE'] ? 'enabled' : 'disabled' };
 
 /** Replaces the values that name a worker or a release. */
 function normalized(value: unknown): unknown {
