@@ -40,7 +40,10 @@ export const connectorsTable = tool({
   subcommands: [
     subcommand('list', 'list the connectors; exit with 1 if one is unhealthy', undefined, [OUTPUT, WATCH]),
     subcommand('describe', 'show the tasks, failures, config, topics and offsets', NAME, [OUTPUT, WATCH]),
-    subcommand('config', 'print the config as a file for update, with its secrets hidden', NAME, [SUMMARY_OUTPUT, WATCH]),
+    subcommand('config', 'print the config as a file for update, with its secrets hidden', NAME, [
+      SUMMARY_OUTPUT,
+      WATCH,
+    ]),
     subcommand('create', 'validate a config and create its connector', FILE, SAVE),
     subcommand('update', "validate a config and replace its connector's config", FILE, SAVE),
     subcommand('pause', 'pause a connector; its tasks keep their connections', NAME, CHANGE),

@@ -39,13 +39,14 @@ it('shows references, empty values and keys that only resemble secrets', () => {
   expect(maskConfig(config, NONE)).toEqual(config);
 });
 
-it.each([{ url: 'jdbc:x://other?password=[hidden]' }, { 'other.password': '[hidden]' }, { password: '[new secret]' }])(
-  'never stores a placeholder: %j',
-  (config) => {
-    const stored = { url: 'jdbc:x://h?password=a', password: 'b' };
-    expect(() => restoreSecrets(config, stored, NONE)).toThrow(/contains the placeholder/);
-  },
-);
+it.each<Record<string, string>>([
+  { url: 'jdbc:x://other?password=[hidden]' },
+  { 'other.password': '[hidden]' },
+  { password: '[new secret]' },
+])('never stores a placeholder: %j', (config) => {
+  const stored = { url: 'jdbc:x://h?password=a', password: 'b' };
+  expect(() => restoreSecrets(config, stored, NONE)).toThrow(/contains the placeholder/);
+});
 
 it('removes secrets from a trace without marking them in other words', () => {
   const redact = redactor({ password: 'postgres', jaas: 'M password="p$&1";', 'auth.user.info': 'ann:pw9' });
