@@ -31,6 +31,8 @@ const LEAVE_TIMEOUT_MS = 3_000;
 /** The additional time that the coordinator gets beyond the rebalance timeout. */
 const SLACK_MS = 5_000;
 
+const renewsSession = (code: number): boolean => code === 0 || code === ErrorCode.REBALANCE_IN_PROGRESS;
+
 export interface GroupMemberOptions {
   readonly cluster: ClusterClient;
   readonly coordinators: Coordinators;
@@ -168,6 +170,15 @@ export class ClassicMember implements Membership {
     this.#joined = undefined;
     this.#heartbeat?.cancel();
     this.rejoin();
+  }
+
+  /**
+   * Sends an extra heartbeat on the connection for `purpose`, where it does not wait behind a JoinGroup request.
+   * Resolves to whether the coordinator has renewed the session.
+   */
+  async confirm(purpose: string): Promise<boolean> {
+    const { identity } = this;
+    return identity !== undefined && this.#sendHeartbeat(identity, purpose).then(renewsSession, () => false);
   }
 
   stop(): void {
@@ -367,9 +378,7 @@ export class ClassicMember implements Membership {
     this.#isBeating = true;
     let nextMs = settings.heartbeatIntervalMs;
     try {
-      const sentAtMs = this.#now();
-      const code = await this.#sendHeartbeat(identity);
-      if (code === 0 || code === ErrorCode.REBALANCE_IN_PROGRESS) this.#options.onRenewed?.(sentAtMs);
+      const code = await this.#sendHeartbeat(identity, this.#purpose);
       this.problem = isCoordinatorGone(code) ? toKafkaError(code) : undefined;
       // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
       if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#handleHeartbeatError(code);
@@ -383,9 +392,10 @@ export class ClassicMember implements Membership {
     }
   }
 
-  async #sendHeartbeat({ memberId, generation, instanceId }: MemberIdentity): Promise<number> {
+  async #sendHeartbeat({ memberId, generation, instanceId }: MemberIdentity, purpose: string): Promise<number> {
     const { cluster, settings, groupId, coordinators } = this.#options;
     const timeoutMs = Math.min(settings.sessionTimeoutMs, cluster.settings.requestTimeoutMs);
+    const sentAtMs = this.#now();
     const response = await coordinators.call(
       groupId,
       HEARTBEAT,
@@ -394,11 +404,12 @@ export class ClassicMember implements Membership {
         codeOf: (r) => r.errorCode,
         deadline: cluster.deadline(settings.sessionTimeoutMs),
         timeoutMs,
-        purpose: this.#purpose,
+        purpose,
         operation: 'heartbeat',
         once: true,
       },
     );
+    if (renewsSession(response.errorCode)) this.#options.onRenewed?.(sentAtMs);
     return response.errorCode;
   }
 

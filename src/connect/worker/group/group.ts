@@ -31,6 +31,8 @@ export interface Group {
   rejoin(): void;
   /** Why the worker is not a working member. */
   readonly problem: string | undefined;
+  /** Asks the coordinator whether the worker is still a member. False also means that there was no response. */
+  confirm(): Promise<boolean>;
   leave(): Promise<void>;
 }
 
@@ -47,6 +49,7 @@ export function soloGroup(listener: GroupListener): Group {
       last = last.then(assign).catch((error: Error) => listener.onFailure(error));
     },
     problem: undefined,
+    confirm: async () => true,
     async leave() {},
   };
 }

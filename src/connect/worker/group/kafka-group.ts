@@ -49,9 +49,12 @@ export class KafkaGroup implements Group {
   readonly #listener: GroupListener;
   readonly #logger: Logger;
   readonly #member: ClassicMember;
+  readonly #probePurpose: string;
   #round = 0;
+  #renewedAtMs = Number.NEGATIVE_INFINITY;
   #polls = Promise.resolve();
   #lease: TimerHandle | undefined;
+  #probe: TimerHandle | undefined;
   #hasEnded = false;
 
   constructor(cluster: ClusterClient, settings: GroupSettings, listener: GroupListener, logger: Logger) {
@@ -59,6 +62,7 @@ export class KafkaGroup implements Group {
     this.#settings = settings;
     this.#listener = listener;
     this.#logger = logger;
+    this.#probePurpose = cluster.newPurpose('group');
     this.#member = new ClassicMember({
       cluster,
       coordinators: new Coordinators(cluster),
@@ -86,9 +90,13 @@ export class KafkaGroup implements Group {
     this.#member.rejoin();
   }
 
+  confirm(): Promise<boolean> {
+    return this.#member.confirm(this.#probePurpose);
+  }
+
   async leave(): Promise<void> {
     this.#hasEnded = true;
-    this.#lease?.cancel();
+    this.#endLease();
     this.#member.stop();
     await this.#member.leave('the worker is stopping');
   }
@@ -112,7 +120,10 @@ export class KafkaGroup implements Group {
   }
 
   async #prepare(isLost: boolean): Promise<void> {
-    if (isLost) await this.#listener.onLost();
+    if (isLost) {
+      this.#endLease();
+      await this.#listener.onLost();
+    }
     for (let attempt = 0; !this.#hasEnded; attempt++) {
       try {
         this.#round = await this.#listener.beforeJoin();
@@ -140,24 +151,35 @@ export class KafkaGroup implements Group {
 
   /** The jobs stop shortly before the coordinator can expire the session and give them to another worker. */
   #renewLease(sentAtMs: number): void {
+    // Responses on the two connections may overtake each other.
+    if (sentAtMs < this.#renewedAtMs) return;
+    this.#renewedAtMs = sentAtMs;
     const { sessionTimeoutMs, heartbeatIntervalMs } = this.#settings;
     const marginMs = Math.min(heartbeatIntervalMs, sessionTimeoutMs - heartbeatIntervalMs) / 2;
-    this.#expireLeaseIn(sentAtMs + sessionTimeoutMs - marginMs - this.#cluster.runtime.clock.monotonicMs());
+    const { clock, timers } = this.#cluster.runtime;
+    const remainingMs = sentAtMs + sessionTimeoutMs - marginMs - clock.monotonicMs();
+    this.#endLease();
+    if (this.#hasEnded) return;
+    this.#lease = timers.after(Math.max(0, remainingMs), () => this.#expireLease(), { unref: true });
+    this.#scheduleProbe();
   }
 
-  #expireLeaseIn(ms: number): void {
+  /** A member sends no heartbeats while it joins, which may take longer than a session. */
+  #scheduleProbe(): void {
+    const probe = (): void => {
+      this.#scheduleProbe();
+      if (this.#member.isRebalancing) void this.confirm();
+    };
+    this.#probe = this.#cluster.runtime.timers.after(this.#settings.heartbeatIntervalMs, probe, { unref: true });
+  }
+
+  #endLease(): void {
     this.#lease?.cancel();
-    if (this.#hasEnded) return;
-    this.#lease = this.#cluster.runtime.timers.after(Math.max(0, ms), () => this.#expireLease(), { unref: true });
+    this.#probe?.cancel();
   }
 
   #expireLease(): void {
-    // The coordinator keeps the session of a member whose JoinGroup request is waiting for the other members.
-    const isWaiting = this.#member.isRebalancing && this.#member.problem === undefined;
-    if (isWaiting) {
-      this.#expireLeaseIn(this.#settings.heartbeatIntervalMs);
-      return;
-    }
+    this.#endLease();
     this.#logger.warn(`the coordinator of the group ${this.#settings.groupId} does not respond; stopping all tasks`);
     void this.#listener.onLost();
     this.#member.lost(false);
