@@ -34,7 +34,8 @@ export class ConnectorRunner extends JobRunner {
     const stored = store.configs.connectors.get(connector);
     // A newer config has queued another step.
     if (stored?.config !== config) return;
-    if (!isDeepStrictEqual(stored.tasks, { configs: tasks, connectorConfig: config })) {
+    // A commit must follow even an equal config record: after compaction, other workers ignore a commit in front of it.
+    if (stored.tasks?.connectorConfig !== config || !isDeepStrictEqual(stored.tasks.configs, tasks)) {
       await store.configLog.append(configRecords.tasks(connector, tasks));
     }
     if (!(await this.#fence(config)) || this.isReleased) return;
@@ -74,6 +75,10 @@ export class ConnectorRunner extends JobRunner {
     if (!stored?.needsFencing || !usesExactlyOnce(host.worker)) return true;
     if (connectorType(host.plugins, config) !== 'source') return true;
     const [previous, count] = [store.configs.fencedCount(connector) ?? 0, stored.tasks?.configs.length ?? 0];
+    const isCurrent = async (): Promise<boolean> =>
+      (await this.confirmOwnership()) && store.configs.connectors.get(connector)?.tasks === stored.tasks;
+    // The job's next owner may have done the fencing, and started the tasks.
+    if (!(await isCurrent()) || !store.configs.connectors.get(connector)?.needsFencing) return true;
     try {
       // A single task fences its predecessor by starting.
       if (previous > 0 && (previous !== 1 || count !== 1)) await fenceSourceTasks(host, connector, config, previous);
@@ -82,9 +87,7 @@ export class ConnectorRunner extends JobRunner {
       this.#fail(config, error);
       return false;
     }
-    await store.configLog.catchUp();
-    if (this.isReleased || store.configs.connectors.get(connector)?.tasks !== stored.tasks) return true;
-    await store.configLog.append([configRecords.taskCount(connector, count)]);
+    if (await isCurrent()) await store.configLog.append([configRecords.taskCount(connector, count)]);
     return true;
   }
 }

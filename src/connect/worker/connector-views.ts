@@ -35,7 +35,7 @@ function jobStatus({ store, herder, workerId }: WorkerParts, job: Job, isRestart
   const id = job.task === CONNECTOR ? {} : { id: job.task };
   if (isRestarting) return { ...id, state: 'RESTARTING', worker_id, version };
   // A worker that has lost its jobs, or was killed and is starting again, could not update their statuses.
-  if (worker_id === workerId && !herder.runs(job)) return { ...id, state: 'UNASSIGNED', worker_id, version };
+  if (worker_id === workerId && !herder.isMember) return { ...id, state: 'UNASSIGNED', worker_id, version };
   return { ...id, state, worker_id, ...(trace && { trace }), version };
 }
 

@@ -48,7 +48,8 @@ export class Herder implements GroupListener, StoreListener {
   /** The store must have read both logs. */
   constructor({ joinGroup, onFailure, ...options }: HerderOptions) {
     const statusWriter = new StatusWriter(options.store.statusLog, options.host);
-    this.#context = { ...options, statusWriter, generation: () => this.#generation };
+    const confirmMembership = () => this.#group.confirm();
+    this.#context = { ...options, statusWriter, generation: () => this.#generation, confirmMembership };
     this.onFailure = onFailure;
     this.#group = joinGroup(this);
     options.store.listener = this;
@@ -68,10 +69,6 @@ export class Herder implements GroupListener, StoreListener {
   /** The worker has been a member at some time. */
   get hasStarted(): boolean {
     return this.#generation >= 0;
-  }
-
-  runs(job: Job): boolean {
-    return this.#runners.has(jobKey(job));
   }
 
   get problem(): string | undefined {
@@ -110,6 +107,10 @@ export class Herder implements GroupListener, StoreListener {
 
   onRestart(request: RestartRequest): void {
     for (const job of this.#context.store.restartedJobs(request)) this.#runners.get(jobKey(job))?.restart();
+  }
+
+  onStatus(job: Job): void {
+    this.#runners.get(jobKey(job))?.repairStatus();
   }
 
   onTopicsReset(connector: string): void {

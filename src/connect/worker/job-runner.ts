@@ -1,14 +1,16 @@
 /** Keeps one assigned job in step with the config topic. The steps of a job never overlap, and never delay another job. */
 import { causeText } from '../../base/logger.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { TaskHost } from '../tasks/task.ts';
 import { type Job, jobName } from './job.ts';
 import { pluginVersion } from './plugin-info.ts';
-import { statusRecords } from './state/status-state.ts';
+import { type Status, statusRecords } from './state/status-state.ts';
 import type { StatusWriter } from './status-writer.ts';
 import type { Store } from './store.ts';
 
 const RETRY_MS = 1_000;
+const CONFIRM_RETRY_MS = 100;
 /** A trace must fit into a record of the status topic. */
 const MAX_TRACE_LENGTH = 16_384;
 
@@ -19,6 +21,7 @@ export interface JobContext {
   readonly workerId: string;
   readonly tracksTopics: boolean;
   generation(): number;
+  confirmMembership(): Promise<boolean>;
 }
 
 export abstract class JobRunner {
@@ -30,7 +33,7 @@ export abstract class JobRunner {
   #isQueued = false;
   #needsRestart = false;
   #retry: TimerHandle | undefined;
-  #state: string | undefined;
+  #status: Status | undefined;
   #lastFailure: string | undefined;
 
   constructor(job: Job, context: JobContext) {
@@ -64,12 +67,32 @@ export abstract class JobRunner {
 
   report(state: string, trace?: string): void {
     const { host, statusWriter, workerId } = this.context;
-    if (state === this.#state && trace === undefined) return;
-    this.#state = state;
+    if (state === this.#status?.state && trace === undefined) return;
     host.logger.info(`${jobName(this.job)} is ${state}`);
     const shortTrace = trace?.slice(0, MAX_TRACE_LENGTH) ?? null;
     const status = { state, trace: shortTrace, worker_id: workerId, generation: this.context.generation() };
-    statusWriter.write(statusRecords.job(this.job, { ...status, version: this.version }));
+    this.#status = { ...status, version: this.version };
+    statusWriter.write(statusRecords.job(this.job, this.#status));
+  }
+
+  /** Writes the status again if a delayed write of the job's previous owner has replaced it. */
+  repairStatus(): void {
+    const { store, statusWriter } = this.context;
+    const [own, stored] = [this.#status, store.statuses.status(this.job)];
+    if (own && stored && stored.generation < own.generation) statusWriter.write(statusRecords.job(this.job, own));
+  }
+
+  /**
+   * Reads the config topic to its end, and resolves to whether the job is still this worker's. A worker that was frozen
+   * or cut off may not have noticed its eviction yet, so the coordinator has the last word.
+   */
+  protected async confirmOwnership(): Promise<boolean> {
+    const { host, store } = this.context;
+    await store.configLog.catchUp();
+    while (!this.isReleased && !(await this.context.confirmMembership())) {
+      await pause(host.runtime, CONFIRM_RETRY_MS, { unref: true });
+    }
+    return !this.isReleased;
   }
 
   async #step(): Promise<void> {

@@ -2,6 +2,7 @@
  * The changes to connectors. Any worker serves them by appending to the config topic, so no request is forwarded. One
  * worker runs the changes to a connector in order; between workers, the last write wins.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Properties } from '../plugin/plugin.ts';
 import { validateConnector } from '../tasks/validate.ts';
 import { type NewConnector, namedConnector } from './connector-request.ts';
@@ -132,7 +133,11 @@ export class Operations {
     const isNew = checkIsNew();
     const info = connectorInfo(this.#parts, name, config);
     const target = initialState === undefined ? [] : [configRecords.target(name, initialState)];
-    await store.configLog.append([...target, configRecords.connector(name, config)]);
+    // As in Java, an unchanged config restarts the connector's instance, and leaves the tasks running.
+    const record = isDeepStrictEqual(store.configs.connectors.get(name)?.config, config)
+      ? configRecords.restart({ connector: name, includeTasks: false, onlyFailed: false })
+      : configRecords.connector(name, config);
+    await store.configLog.append([...target, record]);
     return { isNew, info };
   }
 

@@ -4,13 +4,14 @@ import { Changes } from './changes.ts';
 import { CONNECTOR, type Job } from './job.ts';
 import { ConfigState, type RestartRequest } from './state/config-state.ts';
 import type { Replay, StateLog } from './state/state-log.ts';
-import { StatusState } from './state/status-state.ts';
+import { jobOf, StatusState } from './state/status-state.ts';
 
 export type OpenLog = (kind: 'config' | 'status', replay: Replay) => StateLog;
 
 export interface StoreListener {
   onConfigChange(): void;
   onRestart(request: RestartRequest): void;
+  onStatus(job: Job): void;
   onTopicsReset(connector: string): void;
 }
 
@@ -35,6 +36,8 @@ export class Store {
     this.statusLog = openLog('status', (key, value) => {
       const connector = this.statuses.replay(key, value);
       if (connector !== undefined) this.listener?.onTopicsReset(connector);
+      const job = jobOf(key);
+      if (job !== undefined) this.listener?.onStatus(job);
       this.changes.notify();
     });
   }

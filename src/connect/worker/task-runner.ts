@@ -77,8 +77,7 @@ export class TaskRunner extends JobRunner {
   }
 
   async #checkOwnership(set: TaskSet): Promise<void> {
-    await this.context.store.configLog.catchUp();
-    if (!this.isReleased && this.#currentSet() === set) return;
+    if ((await this.confirmOwnership()) && this.#currentSet() === set) return;
     throw new Error(`${jobName(this.job)} has been reassigned or reconfigured`);
   }
 }

@@ -2,11 +2,14 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { removeMembers } from '../../../src/client/admin/groups.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
 import { httpRequest } from '../../../src/runtime/net/http-client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { linesOf, quickWorker, restApi, startTestWorker, temporaryFolder, WAIT } from '../../support/connect-worker.ts';
@@ -45,6 +48,12 @@ function newGroup(overrides: Record<string, string> = {}) {
   const file = path.join(folder, 'journal');
   const properties = { ...quickWorker(broker.bootstrapServers, group), 'plugin.path': folder, ...overrides };
   return { group, file, config: { 'connector.class': 'Journal', file }, start: () => startTestWorker(properties) };
+}
+
+async function append(topic: string, key: string, value: object): Promise<void> {
+  const producer = new Producer(cluster);
+  await producer.send({ topic, key, value: JSON.stringify(value) });
+  await producer.close();
 }
 
 function expectNoOverlap(file: string, tasks: number): void {
@@ -113,6 +122,58 @@ describe('a group of workers', () => {
     );
     await api.call('PUT', '/connectors/c/resume');
     await api.untilStates('c', 'RUNNING', 'RUNNING', 'RUNNING');
+  });
+
+  it('does not start an exactly-once task on a worker that has not noticed its eviction', async () => {
+    const { group, file, config, start } = newGroup({
+      'exactly.once.source.support': 'enabled',
+      'heartbeat.interval.ms': '500000',
+      'session.timeout.ms': '600000',
+    });
+    const evicted = await start();
+    await evicted.call('POST', '/connectors', { name: 'c', config, initial_state: 'PAUSED' });
+    await evicted.untilStates('c', 'PAUSED', 'PAUSED');
+    await removeMembers(cluster, new Coordinators(cluster), group);
+    const successor = await start();
+    await successor.call('PUT', '/connectors/c/resume');
+    await expect
+      .poll(() => successor.jobs('c'), WAIT)
+      .toMatchObject(Array(2).fill({ state: 'RUNNING', worker_id: successor.id }));
+    await evicted.close();
+    expect(linesOf(file)).toEqual(['start 0']);
+  });
+
+  it('keeps the tasks running if a config is unchanged, and commits them after every config record', async () => {
+    const { group, file, config, start } = newGroup();
+    const api = await start();
+    await api.put('c', config);
+    await api.untilStates('c', 'RUNNING', 'RUNNING');
+    await api.put('c', config);
+    await api.call('PUT', '/connectors/c/pause');
+    await api.untilStates('c', 'PAUSED', 'PAUSED');
+    expect(linesOf(file)).toEqual(['start 0']);
+
+    // Java's worker stores an unchanged config again.
+    await append(`${group}-configs`, 'connector-c', { properties: { ...config, name: 'c' } });
+    const compactedKeys = async () => {
+      const place = { topic: `${group}-configs`, partition: 0 };
+      const records = await Array.fromAsync(readRange(cluster, place, 0, await boundOf(cluster, place, 'stable')));
+      const keys = records.flat().map(({ key }) => String(key));
+      return keys.filter((key, at) => keys.lastIndexOf(key) === at).slice(-3);
+    };
+    await expect.poll(compactedKeys, WAIT).toEqual(['connector-c', 'task-c-0', 'commit-c']);
+  });
+
+  it('shows a failure on a worker of the same name, and after a delayed status of a previous owner', async () => {
+    const { group, file, config, start } = newGroup({ 'rest.advertised.port': '8083' });
+    const a = await start();
+    fs.writeFileSync(`${file}.fail`, '');
+    await a.put('c', config);
+    await a.untilStates('c', 'RUNNING', 'FAILED');
+    const b = await start();
+    await b.untilStates('c', 'RUNNING', 'FAILED');
+    await append(`${group}-status`, 'status-task-c-0', { state: 'RUNNING', worker_id: 'previous:1', generation: 0 });
+    await b.untilStates('c', 'RUNNING', 'FAILED');
   });
 
   it('reports a stored connector whose class it lacks, and skips invalid records', async () => {

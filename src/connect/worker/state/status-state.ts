@@ -27,7 +27,7 @@ export const statusRecords = {
   ],
 };
 
-function jobOf(key: string): Job | undefined {
+export function jobOf(key: string): Job | undefined {
   const [, connector] = /^status-connector-(.+)$/s.exec(key) ?? [];
   if (connector !== undefined) return { connector, task: CONNECTOR };
   const [, name, task] = /^status-task-(.+)-(\d+)$/s.exec(key) ?? [];
