@@ -14,6 +14,8 @@ import { KTS_SOURCE } from './kts-source.ts';
 
 export const KTS = path.resolve(import.meta.dirname, '../../bin/kts.js');
 export const WAIT = { timeout: 90_000, interval: 25 };
+/** With these settings, a stopping task commits its offsets even on a loaded machine, so no record is repeated. */
+export const SLOW_MACHINE = { 'task.shutdown.graceful.timeout.ms': '60000', 'offset.flush.timeout.ms': '60000' };
 
 export interface JobStatus {
   readonly state: string;

@@ -8,6 +8,7 @@ import {
   KTS,
   linesOf,
   quickWorker,
+  SLOW_MACHINE,
   spawnWorker,
   startTestWorker,
   temporaryFolder,
@@ -70,6 +71,7 @@ it('runs connectors from files in standalone mode, and resumes from its offset f
     'key.converter': STRINGS,
     'value.converter': STRINGS,
     'offset.storage.file.filename': file('offsets'),
+    ...SLOW_MACHINE,
   });
   const source = { name: 'in', 'connector.class': 'FileStreamSource', file: file('in'), topic: 'standalone' };
   const sink = {
@@ -88,7 +90,7 @@ it('runs connectors from files in standalone mode, and resumes from its offset f
     fs.appendFileSync(file('in'), `${lines.at(-1)}\n`);
     const running = await spawnWorker(process.execPath, args, { KTS_STRICT: '1' });
     await expect.poll(() => linesOf(file('out')), WAIT).toEqual(lines);
-    expect(running.output()).toContain('Kafka Connect started');
+    await expect.poll(running.output, WAIT).toContain('Kafka Connect started');
     await running.stop();
   }
   writeProperties(file('source.properties'), { ...source, 'connector.class': 'com.example.Source' });

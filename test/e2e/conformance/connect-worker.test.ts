@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { expect, it, onTestFailed, onTestFinished } from 'vitest';
+import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import { isObject } from '../../../src/base/is-object.ts';
 import { withWorkerDefaults } from '../../../src/connect/worker/config.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
@@ -12,6 +12,7 @@ import {
   linesOf,
   quickWorker,
   restApi,
+  SLOW_MACHINE,
   spawnWorker,
   startTestWorker,
   temporaryFolder,
@@ -132,7 +133,7 @@ it.skipIf(KAFKA_JARS === undefined)(
       string,
       string,
     ];
-    const properties = { ...quickWorker(broker.bootstrapServers, 'connect'), ...EXTRA };
+    const properties = { ...quickWorker(broker.bootstrapServers, 'connect'), ...SLOW_MACHINE, ...EXTRA };
     const file = path.join(folder, 'worker.properties');
     writeProperties(file, Object.fromEntries(withWorkerDefaults(new Map(Object.entries(properties)))));
     execFileSync(process.execPath, [KTS, 'shims', folder], { env: { KTS_SOURCE } });
@@ -155,6 +156,8 @@ it.skipIf(KAFKA_JARS === undefined)(
 
     const worker = await startJavaConnect(broker.bootstrapServers, [], {
       'scheduled.rebalance.max.delay.ms': '0',
+      'session.timeout.ms': '60000',
+      ...SLOW_MACHINE,
       ...EXTRA,
     });
     onTestFinished(() => worker.stop('SIGKILL'));
@@ -169,7 +172,8 @@ it.skipIf(KAFKA_JARS === undefined)(
     await java.untilStates('paused', 'PAUSED');
     await worker.stop();
 
-    const second = await startTestWorker(properties);
+    // Java's worker does not wait for the response to its LeaveGroup request.
+    const second = await vi.waitFor(() => startTestWorker(properties), { ...WAIT, interval: 1_000 });
     await copy('from kts again');
     await second.untilStates('paused', 'PAUSED', 'PAUSED');
     await second.untilStates('stopped', 'STOPPED');
