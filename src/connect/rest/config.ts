@@ -45,7 +45,7 @@ async function readTls(reader: PropertyReader, prefix: string, isUsed: boolean, 
   const values = new Map(keys.map((key) => [key.slice(prefix.length), reader.text(key)]));
   const choices = ['NONE', 'REQUESTED', 'REQUIRED'];
   const clientAuth = reader.choice(`${prefix}ssl.client.auth`, choices) ?? 'NONE';
-  if (!values.has('ssl.client.auth') && (reader.choice('ssl.client.auth', choices) ?? 'NONE') !== 'NONE') {
+  if (!values.get('ssl.client.auth') && (reader.choice('ssl.client.auth', choices) ?? 'NONE') !== 'NONE') {
     throw new ConfigError(`ssl.client.auth has no effect beside ${prefix}*`, { hint: `set ${prefix}ssl.client.auth` });
   }
   if (!isUsed) {

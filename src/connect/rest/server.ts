@@ -107,6 +107,9 @@ export async function openRestServer(config: RestConfig, { runtime, logger }: Pl
       logger.warn(`anyone who can reach ${url} can read passwords and this machine's files: it has no authentication`);
     }
   }
+  if (config.auth === undefined && config.allowedOrigins.includes('*')) {
+    logger.warn("any web page can read passwords and this machine's files: access.control.allow.origin is *");
+  }
   const serve = (given: RouteDeps): void => {
     deps = given;
   };

@@ -13,7 +13,7 @@ import type { Environment } from '../../config/sources/environment.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { subConfig } from '../plugin/config.ts';
 import type { Properties } from '../plugin/plugin.ts';
-import { type RestConfig, readRestConfig } from '../rest/config.ts';
+import { HTTPS_PREFIX, type RestConfig, readRestConfig } from '../rest/config.ts';
 import type { GroupSettings } from './group/kafka-group.ts';
 import type { InternalTopic } from './state/internal-topics.ts';
 
@@ -27,7 +27,7 @@ const DEFAULT_PARTITIONS = { config: 1, offset: 25, status: 5 };
 
 /** The keys that the tasks read from the worker's properties. */
 const TASK_KEY =
-  /^(?:(?:producer|consumer|admin)\.(?!listeners$)|(?:key|value|header)\.converter(?:$|\.)|config\.providers(?:$|\.)|connector\.client\.config\.override\.policy$)/;
+  /^(?:(?:producer|consumer|admin)\.(?!listeners$)|(?:key|value|header)\.converter(?:$|\.)|config\.providers(?:$|\.)|connector\.client\.config\.override\.(?:policy|allowlist)$)/;
 /** Keys for Java's class loading, logging and metrics, and for its requests between workers, none of which kts has. */
 const WITHOUT_EFFECT =
   /^(?:plugin\.discovery$|log4j|jmx\.|cub\.|metrics?\.|internal\.|inter\.worker\.|connect\.protocol$|worker\.(?:un)?sync\.|admin\.listeners$)/;
@@ -142,13 +142,18 @@ function readClient(reader: PropertyReader, rest: RestConfig, env: Environment) 
   for (const key of properties.keys()) reader.text(key);
   const protocol = reader.text('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   const stores = ['keystore.location', 'keystore.key', 'truststore.location', 'truststore.certificates'];
+  const hasTls = rest.listeners.some(({ tls }) => tls !== undefined);
+  // An https listener with keys of its own ignores these too, and would accept weaker connections than they allow.
+  const limits = hasTls ? ['enabled.protocols', 'cipher.suites'] : [];
   const unused = [
     ...(protocol.startsWith('SASL') ? [] : ['sasl.jaas.config']),
-    ...(protocol.endsWith('SSL') || rest.usesClientStores ? [] : stores.map((name) => `ssl.${name}`)),
+    ...(protocol.endsWith('SSL') || rest.usesClientStores ? [] : [...stores, ...limits].map((name) => `ssl.${name}`)),
   ].find((key) => reader.text(key) !== undefined);
   if (unused !== undefined) {
+    const alternative =
+      hasTls && unused.startsWith('ssl.') ? `rename the key to ${HTTPS_PREFIX}${unused}` : 'remove the key';
     throw new ConfigError(`${unused} has no effect with security.protocol=${protocol}`, {
-      hint: 'set security.protocol, or remove the key',
+      hint: `set security.protocol, or ${alternative}`,
     });
   }
   const values = clientValues('admin', properties);

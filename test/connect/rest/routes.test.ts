@@ -6,7 +6,15 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_WRONG_PASSWORDS } from '../../../src/connect/rest/guards.ts';
 import { MAX_BODY_BYTES } from '../../../src/connect/rest/request.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
-import { linesOf, quickWorker, restApi, startTestWorker, temporaryFolder, WAIT } from '../../support/connect-worker.ts';
+import {
+  linesOf,
+  quickWorker,
+  restApi,
+  SLOW_MACHINE,
+  startTestWorker,
+  temporaryFolder,
+  WAIT,
+} from '../../support/connect-worker.ts';
 
 let broker: Broker;
 let groups = 0;
@@ -20,7 +28,7 @@ const start = (properties: Record<string, string> = {}) =>
 
 describe('connectors', () => {
   it('are created, paused, stopped, rewound, reconfigured and deleted', async () => {
-    const api = await start();
+    const api = await start(SLOW_MACHINE);
     const [input, output] = ['in', 'out'].map((name) => path.join(temporaryFolder(), name)) as [string, string];
     fs.writeFileSync(input, 'a\nb\n');
     const config = { 'connector.class': 'FileStreamSource', file: input, topic: 'lines', 'tasks.max': 1 };
@@ -98,6 +106,11 @@ describe('the guards', () => {
     const allowed = [{ host: 'connect.example.com' }, { host: 'connect:8083' }, { origin: 'http://ui' }];
     const statuses = await Promise.all([...headers, ...allowed].map((each) => statusOf(url, each as never)));
     expect(statuses).toEqual([403, 403, 403, 200, 200, 200]);
+  });
+
+  it('warn if every site may use an API without passwords', async () => {
+    const { log } = await start({ 'access.control.allow.origin': '*' });
+    expect(log.join('')).toContain('any web page can read passwords');
   });
 
   it('require a password, and block an address that guesses', async () => {

@@ -9,6 +9,14 @@ import { temporaryFolder } from '../../support/connect-worker.ts';
 
 const { files } = nodeRuntime;
 const EXTENSION = 'org.apache.kafka.connect.rest.basic.auth.extension';
+const pem = (name: string) =>
+  fs.readFileSync(path.resolve(import.meta.dirname, '../../support/certificates', name), 'utf8');
+const HTTPS = {
+  listeners: 'https://:8443',
+  'listeners.https.ssl.keystore.type': 'PEM',
+  'listeners.https.ssl.keystore.key': pem('node.key'),
+  'listeners.https.ssl.keystore.certificate.chain': pem('node.pem'),
+};
 
 function read(properties: Record<string, string>, env: Record<string, string> = {}) {
   const given = new Map(Object.entries({ 'bootstrap.servers': 'localhost:9092', ...properties }));
@@ -39,11 +47,12 @@ describe('the worker config', () => {
   });
 
   it('warns of an unknown key, but not of keys for the JVM', async () => {
-    const { warnings } = await read({ 'plugin.discovery': 'hybrid_warn', 'ofset.flush': '1', 'producer.acks': 'all' });
+    const known = { 'producer.acks': 'all', 'connector.client.config.override.allowlist': 'acks' };
+    const { warnings } = await read({ 'plugin.discovery': 'hybrid_warn', 'ofset.flush': '1', ...known });
     expect(warnings).toEqual(['set, but without effect in kts: ofset.flush']);
   });
 
-  it.each([
+  it.each<[Record<string, string>, string]>([
     [{ 'rest.extension.classes': 'com.example.Guard' }, 'com.example.Guard is not supported'],
     [{ 'rest.extension.classes': `${EXTENSION}.BasicAuthSecurityRestExtension` }, 'needs a JAAS section KafkaConnect'],
     [{ 'kts.users.file': ' ' }, 'kts.users.file is empty'],
@@ -56,6 +65,11 @@ describe('the worker config', () => {
       { listeners: 'https://:8443', 'listeners.https.ssl.keystore.location': 'a', 'ssl.client.auth': 'required' },
       'has no effect',
     ],
+    [
+      { ...HTTPS, 'listeners.https.ssl.client.auth': '', 'ssl.client.auth': 'required' },
+      'ssl.client.auth has no effect',
+    ],
+    [{ ...HTTPS, 'ssl.enabled.protocols': 'TLSv1.3' }, 'ssl.enabled.protocols has no effect'],
     [{ 'sasl.jaas.config': 'x' }, 'sasl.jaas.config has no effect with security.protocol=PLAINTEXT'],
     [{ 'ssl.truststore.location': 'x' }, 'ssl.truststore.location has no effect'],
     [{ listeners: 'localhost:8083' }, 'invalid listener'],
@@ -63,7 +77,7 @@ describe('the worker config', () => {
     [{ 'heartbeat.interval.ms': '10000' }, 'must be lower than session.timeout.ms'],
     [{ 'exactly.once.source.support': 'true' }, 'is not supported'],
     [{ 'producer.linger.ms': 'soon' }, 'Invalid value soon'],
-  ])('rejects %o', async (properties, message) => {
+  ])('rejects the settings of case %$', async (properties, message) => {
     await expect(read(properties)).rejects.toThrow(message);
   });
 
