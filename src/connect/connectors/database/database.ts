@@ -19,7 +19,7 @@ export interface DatabaseOptions {
   readonly user: string;
   readonly password: string;
   readonly sslMode: SslMode;
-  /** The paths of PEM files. Without `sslRootCert`, the verifying modes use the CAs that Node trusts. */
+  /** The paths of PEM files. Without `sslRootCert`, `verify-full` uses the CAs that Node trusts. */
   readonly sslRootCert?: string | undefined;
   readonly sslCert?: string | undefined;
   readonly sslKey?: string | undefined;
@@ -61,8 +61,10 @@ const CLOSE_TIMEOUT_MS = 2000;
 const MAX_PEM_BYTES = 1 << 20;
 /** Connection failures, conflicts between transactions, exhausted resources, shutdowns, and objects in use. */
 const RETRIABLE_STATE = /^(?:08(?!P01)|40|53|57P0[1235]|55006|55P03|25P03)/;
-/** The errors that pg and Node raise for a connection that a retry would not repair. */
-const PERMANENT_FAILURE = /SASL|SSL|certificate|password|PEM|decrypt/i;
+/** The errors of pg and Node that a retry would not repair. pg says "an SSL connection" if the server cannot fork. */
+const PERMANENT_FAILURE = /SASL|(?<!an )SSL|certificate|password|PEM|decrypt|DECODER/i;
+/** Among other cases, pg_hba.conf has no line for this kind of connection. */
+const INVALID_AUTHORIZATION = '28000';
 const RAW_TEXT = { getTypeParser: () => (text: string) => text } as unknown as pg.CustomTypesConfig;
 
 export class Database {
@@ -115,11 +117,9 @@ export class Database {
     if (options.sslMode !== 'prefer' && options.sslMode !== 'allow') return open(tls);
     const [first, second] = options.sslMode === 'prefer' ? ([tls, false] as const) : ([false, tls] as const);
     return open(first).catch((error: unknown) => {
-      // 28000 means that pg_hba.conf has no line for this kind of connection.
-      const isRejected = error instanceof SqlError ? error.code === '28000' : !(error instanceof RetriableError);
-      if (!isRejected) throw error;
+      if (!rejectsTransport(error)) throw error;
       return open(second).catch((next: unknown) => {
-        throw error instanceof SqlError && !(next instanceof SqlError) ? error : next;
+        throw error instanceof SqlError && rejectsTransport(next) ? error : next;
       });
     });
   }
@@ -161,21 +161,39 @@ export class Database {
   }
 }
 
-function tlsOptions(options: DatabaseOptions, { files }: Runtime): ConnectionOptions {
-  const read = (path: string | undefined): Buffer | undefined => {
-    try {
-      return path ? files.readFileSync(path, MAX_PEM_BYTES) : undefined;
-    } catch (error) {
-      throw new Error(`cannot read the TLS file '${path}': ${causeText(error)}`);
-    }
-  };
+/** Whether the server may accept the other of TLS and plaintext. A failed handshake is no reason to give up TLS. */
+function rejectsTransport(error: unknown): boolean {
+  if (error instanceof SqlError) return error.code === INVALID_AUTHORIZATION;
+  return causeText(error).endsWith('does not support SSL connections');
+}
+
+function readPem(path: string | undefined, { files }: Runtime): Buffer | undefined {
+  if (!path) return undefined;
+  let content: Buffer;
+  try {
+    content = files.readFileSync(path, MAX_PEM_BYTES);
+  } catch (error) {
+    throw new Error(`cannot read the TLS file '${path}': ${causeText(error)}`);
+  }
+  if (!content.includes('-----BEGIN ')) throw new Error(`the TLS file '${path}' is not PEM; convert it with openssl`);
+  return content;
+}
+
+function tlsOptions(options: DatabaseOptions, runtime: Runtime): ConnectionOptions {
+  const { sslMode } = options;
+  const ca = readPem(options.sslRootCert, runtime);
+  // Anyone can get a certificate from a public CA, so those CAs prove nothing unless the host name is checked.
+  if (sslMode === 'verify-ca' && ca === undefined) {
+    throw new Error("sslmode=verify-ca needs sslrootcert; name the server's CA, or use verify-full");
+  }
   return {
-    ca: read(options.sslRootCert),
-    cert: read(options.sslCert),
-    key: read(options.sslKey),
+    ca,
+    cert: readPem(options.sslCert, runtime),
+    key: readPem(options.sslKey, runtime),
     passphrase: options.sslPassword,
     host: options.host,
-    rejectUnauthorized: options.sslMode.startsWith('verify'),
-    ...(options.sslMode === 'verify-full' ? {} : { checkServerIdentity: () => undefined }),
+    // As in libpq, `require` with a CA means `verify-ca`.
+    rejectUnauthorized: sslMode === 'verify-full' || sslMode === 'verify-ca' || (sslMode === 'require' && !!ca),
+    ...(sslMode === 'verify-full' ? {} : { checkServerIdentity: () => undefined }),
   };
 }

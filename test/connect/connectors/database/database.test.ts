@@ -1,10 +1,17 @@
 import { once } from 'node:events';
 import net, { type AddressInfo } from 'node:net';
+import tls from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { Database, type DatabaseOptions } from '../../../../src/connect/connectors/database/database.ts';
 import { quoteLiteral, quoteName } from '../../../../src/connect/connectors/database/sql-text.ts';
 import { RetriableError } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
+import { certificate, certificatePath, PASSWORD } from '../../../support/certificates/certificates.ts';
+
+const SSL_REQUEST_BYTES = 8;
+const CA = { sslRootCert: certificatePath('authority.pem') };
+const OTHER_CA = { sslRootCert: certificatePath('stranger.pem') };
+const CLIENT = { sslCert: certificatePath('node.pem'), sslKey: certificatePath('node-encrypted.key') };
 
 async function serverOptions(serve: (socket: net.Socket) => void): Promise<DatabaseOptions> {
   const server = net.createServer((socket) => serve(socket.on('error', () => {}).resume())).listen(0, '127.0.0.1');
@@ -12,6 +19,29 @@ async function serverOptions(serve: (socket: net.Socket) => void): Promise<Datab
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   return { host: '127.0.0.1', port, database: 'd', user: 'u', password: 'p', sslMode: 'disable', applicationName: 't' };
+}
+
+/** Responds to the startup message with an error, whose text shows how far the client came. */
+function rejectStartup(socket: net.Socket, code: string, text: string): void {
+  const fields = Buffer.from(`SFATAL\0C${code}\0M${text}\0\0`);
+  socket.end(Buffer.concat([Buffer.from('E'), Buffer.of(0, 0, 0, 4 + fields.length), fields]));
+}
+
+/** Returns the error of connecting to a server with this certificate, or without TLS. */
+async function outcome(name: string | null, more: Partial<DatabaseOptions>, code = '28P01'): Promise<Error> {
+  const options = await serverOptions((socket) => {
+    socket.on('data', function onMessage(message) {
+      if (message.length !== SSL_REQUEST_BYTES) return rejectStartup(socket, code, 'reached in plaintext');
+      if (name === null) return socket.write('N');
+      socket.off('data', onMessage).write('S');
+      const secure = new tls.TLSSocket(socket, { isServer: true, requestCert: true, ...certificate(name) });
+      secure.on('error', () => {});
+      secure.once('data', () => {
+        rejectStartup(secure, code, `reached with TLS${secure.getPeerX509Certificate() ? ' and a certificate' : ''}`);
+      });
+    });
+  });
+  return Database.connect({ ...options, ...more }, nodeRuntime).catch((error) => error);
 }
 
 it('quotes names and literals, and rejects NUL', () => {
@@ -33,11 +63,36 @@ it('stops connecting when the signal aborts', async () => {
   await expect(Database.connect(options, nodeRuntime, controller.signal)).rejects.toThrow('PostgreSQL at 127.0.0.1');
 });
 
-it('does not fall back to plaintext when TLS is required', async () => {
-  const options = await serverOptions((socket) => socket.once('data', () => socket.write('N')));
-  const error = await Database.connect({ ...options, sslMode: 'require' }, nodeRuntime).catch((error) => error);
-  expect(error.message).toContain('does not support SSL');
+it.for<[string, string | null, Partial<DatabaseOptions>, string]>([
+  ['disable uses plaintext', 'node', { sslMode: 'disable' }, 'reached in plaintext'],
+  ['allow tries plaintext first', 'node', { sslMode: 'allow' }, 'reached in plaintext'],
+  ['prefer tries TLS first', 'untrusted', { sslMode: 'prefer' }, 'reached with TLS'],
+  ['prefer accepts a server without TLS', null, { sslMode: 'prefer' }, 'reached in plaintext'],
+  ['prefer reports a wrong key password', 'node', { sslMode: 'prefer', ...CLIENT, sslPassword: 'x' }, 'decrypt'],
+  ['require rejects a server without TLS', null, { sslMode: 'require' }, 'does not support SSL'],
+  ['require accepts any certificate', 'untrusted', { sslMode: 'require' }, 'reached with TLS'],
+  ['require verifies against a given CA', 'node', { sslMode: 'require', ...OTHER_CA }, 'unable to verify'],
+  ['verify-ca accepts another name', 'elsewhere', { sslMode: 'verify-ca', ...CA }, 'reached with TLS'],
+  ['verify-ca rejects another CA', 'node', { sslMode: 'verify-ca', ...OTHER_CA }, 'unable to verify'],
+  ['verify-ca needs a CA', 'node', { sslMode: 'verify-ca' }, 'verify-ca needs sslrootcert'],
+  ['verify-full accepts the right name', 'node', { sslMode: 'verify-full', ...CA }, 'reached with TLS'],
+  ['verify-full rejects another name', 'elsewhere', { sslMode: 'verify-full', ...CA }, 'does not match'],
+  ['verify-full rejects an unknown CA', 'node', { sslMode: 'verify-full' }, 'unable to verify'],
+  ['an encrypted key works', 'node', { sslMode: 'require', ...CLIENT, sslPassword: PASSWORD }, 'and a certificate'],
+  ['a missing file is named', 'node', { sslMode: 'require', sslRootCert: 'missing.pem' }, "TLS file 'missing.pem'"],
+  ['a key store is rejected', 'node', { sslMode: 'require', sslKey: certificatePath('openssl3.p12') }, 'is not PEM'],
+  ['a certificate is not a key', 'node', { sslMode: 'require', sslKey: CLIENT.sslCert }, 'unsupported'],
+])('TLS: %s', async ([, name, options, message]) => {
+  const error = await outcome(name, options);
+  expect(error.message).toContain(message);
   expect(error).not.toBeInstanceOf(RetriableError);
-  const missing = { ...options, sslMode: 'verify-ca', sslRootCert: 'missing.pem' } as const;
-  await expect(Database.connect(missing, nodeRuntime)).rejects.toThrow("cannot read the TLS file 'missing.pem'");
+});
+
+it('reports the first rejection if the server rejects both kinds of connection', async () => {
+  expect((await outcome('node', { sslMode: 'prefer' }, '28000')).message).toContain('reached with TLS');
+});
+
+it('reports an error response to the request for TLS as retriable', async () => {
+  const options = await serverOptions((socket) => socket.once('data', () => socket.end('Ecould not fork')));
+  await expect(Database.connect({ ...options, sslMode: 'require' }, nodeRuntime)).rejects.toThrow(RetriableError);
 });

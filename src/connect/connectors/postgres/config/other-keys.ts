@@ -60,7 +60,7 @@ const REJECTED_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/^(?:schema|table|column)\.whitelist$/, "Debezium 2 renamed this key; replace 'whitelist' with 'include.list'"],
   [/^(?:schema|table|column)\.blacklist$/, "Debezium 2 renamed this key; replace 'blacklist' with 'exclude.list'"],
   [
-    /^driver\.|^database\.(?:ssl|options|currentSchema|gssEncMode|channelBinding|connection\.factory\.class)$/,
+    /^driver\.|^database\.(?:ssl|sslhostnameverifier|options|currentSchema|gssEncMode|channelBinding|requireAuth|connection\.factory\.class)$/,
     'kts has no JDBC driver to pass this to; use the database.ssl* keys, or ALTER ROLE ... SET',
   ],
 ];

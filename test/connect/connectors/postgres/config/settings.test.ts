@@ -31,6 +31,8 @@ it.for<[string, string, string]>([
   ['signal.data.collection', 'public.signals', 'no signals'],
   ['converters', 'isbn', 'Java classes'],
   ['column.mask.with.3.chars', 'a', 'MaskField'],
+  ['database.requireAuth', 'scram-sha-256', 'no JDBC driver'],
+  ['database.sslhostnameverifier', 'a.B', 'no JDBC driver'],
   ['driver.options', '-c a=b', 'no JDBC driver'],
 ])('rejects %s=%s with the way out', ([key, value, advice]) => {
   expect(problemsOf({ [key]: value })).toContain(key);
