@@ -59,6 +59,8 @@ export async function startSource(config: Properties, stored: SourcePosition | n
     /** The position after the last batch. */
     offset: stored,
     async poll(): Promise<void> {
+      // A stopped task returns at once, so the loop of a test that has timed out would block the process.
+      controller.signal.throwIfAborted();
       const { records, offsets } = await task.poll();
       pending.push(...records);
       source.offset = offsets?.at(-1)?.offset ?? records.at(-1)?.sourceOffset ?? source.offset;
