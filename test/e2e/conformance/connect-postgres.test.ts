@@ -171,10 +171,27 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     await expect.poll(database.confirmedLsn, WAIT).toBe(source.offset?.['lsn_commit']);
   });
 
-  it('lets PostgreSQL shut down cleanly before Kafka has acknowledged anything, and loses nothing', async () => {
+  it('advances an idle slot from an offset that names a transaction which is already complete', async () => {
+    const database = await setUp(`${TABLE} CREATE TABLE other (id int PRIMARY KEY)`, {
+      'table.include.list': 'public.t',
+      'publication.autocreate.mode': 'filtered',
+      'heartbeat.interval.ms': '10',
+    });
+    const stored = { ...(await stopped(database)), messageType: 'INSERT', txId: 3n };
+    const source = await database.start(stored);
+    await database.run('INSERT INTO other VALUES (1)');
+    const end = BigInt((await database.run("SELECT pg_current_wal_flush_lsn() - '0/0'"))[0]?.[0] ?? 0);
+    await source.until(({ sourceOffset }) => BigInt(sourceOffset['lsn_commit'] ?? 0) >= end);
+    await source.stop();
+    await database.run('INSERT INTO t VALUES (99)');
+    await (await database.start(source.offset)).until(isLast);
+  });
+
+  it('lets PostgreSQL shut down cleanly before Kafka has acknowledged everything, and loses nothing', async () => {
     const database = await setUp();
     const source = await database.streaming();
     const offset = source.offset;
+    await source.acknowledge(offset);
     await database.run('INSERT INTO t VALUES (1)');
     await source.take(1);
     await postgres.stop('clean');
@@ -269,6 +286,9 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     const source = await database.streaming();
     await database.run('INSERT INTO t VALUES (1, array_fill(1.5, ARRAY[900])); UPDATE t SET id = id');
     await expect(source.take(2)).rejects.toThrow('unchanged TOAST value of public.t.n');
+    await source.stop();
+    // After a reset of the offsets, the update is still in the slot.
+    expect(summaries(await (await database.start()).take(1))).toEqual(['r Struct{id=1}']);
   });
 
   it('uses the definition that a table had at the time of each change', async () => {
@@ -377,7 +397,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     );
     expect(await problems()).toContain('needs CONNECT and REPLICATION');
     await database.run('ALTER USER reader REPLICATION');
-    expect(await problems({ 'database.sslmode': 'verify-ca' })).toContain('certificate');
+    expect(await problems({ 'database.sslmode': 'verify-full' })).toContain('certificate');
     const ca = { 'database.sslrootcert': certificatePath('authority.pem') };
     expect(await problems({ ...ca, 'database.sslmode': 'verify-full' })).toBe('');
     await expect(database.start()).rejects.toThrow('have an owner set up the publication');

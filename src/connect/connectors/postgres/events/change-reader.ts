@@ -104,16 +104,28 @@ export class ChangeReader {
       case 'KEEPALIVE':
         if (this.#transaction !== null) return;
         this.hasEnded = this.#endLsn !== null && message.lsn >= this.#endLsn;
-        // A new position would forget how much of the next transaction has been written.
-        if (this.#partial !== null || this.#writtenRecords > 0 || message.lsn <= this.#commitLsn) return;
-        this.#advance([], message.lsn, this.#session.nowUs());
+        if (message.lsn > this.#commitLsn) this.#advanceIdle(message.lsn);
     }
+  }
+
+  /**
+   * Keeps how much of the next transaction has been written. The position must move even then, because an offset of
+   * Debezium's may name a transaction that is complete, and that the server therefore never sends.
+   */
+  #advanceIdle(lsn: bigint): void {
+    const isBetweenTransactions = this.#partial === null && this.#writtenRecords === 0;
+    this.#commitLsn = lsn;
+    this.offset = isBetweenTransactions
+      ? commitOffset(lsn, this.#session.nowUs())
+      : { ...this.offset, lsn_commit: lsn };
   }
 
   #readRow(message: RowMessage): void {
     const table = this.#relations.table(message.relationOid);
     if (table === null) return;
-    const isSkipped = this.#session.settings.skippedOperations.has(OPERATIONS[message.type]);
+    // Before a snapshot, a change that removes no row is not converted, so a value that has been corrected cannot fail it.
+    const isSuperseded = this.#endLsn !== null && message.before === null;
+    const isSkipped = isSuperseded || this.#session.settings.skippedOperations.has(OPERATIONS[message.type]);
     this.#emitRows(table, isSkipped ? [] : this.#changesOf(table, message), message);
   }
 
