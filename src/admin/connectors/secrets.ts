@@ -18,6 +18,8 @@ const REFERENCE = /^\$\{[\w.-]+:[^{}]*\}$/;
 const EMBEDDED: readonly RegExp[] = [
   // A query parameter, which may contain a semicolon.
   /([?&][\w.-]{0,64}(?:password|secret|token)=)([^&\s]+)/gi,
+  // A parameter after a semicolon, which may contain an ampersand.
+  /(;[ \t]{0,9}[\w.-]{0,64}(?:password|pwd|secret)=)([^;{"'\r\n][^;\r\n]*)/gi,
   // A parameter of a connection string, a JAAS option, a libpq keyword or a JSON property.
   /((?:passw(?:or)?d|passphrase|pwd|secret|token|signature|[?&]sig|credentials?|(?:api|access|account|private|secret)[._-]?key)(?:"\s{0,9}:\s{0,9}|[ \t]{0,9}=[ \t]{0,9}))(\$\{[^{}]{0,999}\}(?![^&;\s])|"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|\{(?:[^}]|\}\})*\}?|[^&;\r\n]+)/gi,
   /(:\/\/(?:\$\{[^{}]{0,999}\}|[^\s:/@]{0,256}):)((?!\d{1,5}[/;?,])\S{1,999})(?=@)/g,

@@ -18,6 +18,7 @@ it.each([
   ],
   ['url', 'jdbc:postgresql://h/d?password=a;b&ssl=1', 'jdbc:postgresql://h/d?password=[hidden]&ssl=1'],
   ['url', 'jdbc:sqlserver://h;Password={a;}}b};x=1', 'jdbc:sqlserver://h;Password=[hidden];x=1'],
+  ['url', 'jdbc:sqlserver://h;password=a&b;x=1', 'jdbc:sqlserver://h;password=[hidden];x=1'],
   ['url', 'jdbc:oracle:thin:scott/tiger@h:1521/d', 'jdbc:oracle:thin:scott/[hidden]@h:1521/d'],
   ['uri', 'mongodb://ann:p@s/s@h:1/d', 'mongodb://ann:[hidden]@h:1/d'],
   ['login', 'Module required password="a \\" ;b" x=1;', 'Module required password=[hidden] x=1;'],
@@ -32,6 +33,7 @@ it('shows references, empty values and keys that only resemble secrets', () => {
   const config = {
     'database.password': '${file:/run/db:password}',
     url: 'jdbc:x://${env:U}:${env:P}@h/d?password=${env:P}&a=b',
+    other: 'jdbc:sqlserver://h;password=${env:P};x=1',
     'table.field.event.key': 'id',
     'ssl.key.password': '',
     nothing: null,
