@@ -14,7 +14,7 @@ import type { ClientSettings } from '../../client/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schemas/registry-client.ts';
-import { type ClusterPolicy, CONNECT_CONFIGS_MASK } from './cluster-policy.ts';
+import type { ClusterPolicy } from './cluster-policy.ts';
 import { History } from './history.ts';
 
 const TIMEOUTS = { requestTimeoutMs: 8_000, apiTimeoutMs: 8_000, bootstrapTimeoutMs: 2_000 };
@@ -81,7 +81,7 @@ export class Cluster {
   ) {
     this.name = name;
     this.connectors = connect && new ConnectorAdmin(connect, runtime);
-    this.policy = connect ? { ...policy, masks: [...(policy.masks ?? []), CONNECT_CONFIGS_MASK] } : policy;
+    this.policy = connect ? { ...policy, protectsConnectConfigs: true } : policy;
     this.commandArguments = commandArguments ?? ['--bootstrap-server', settings.bootstrapServers];
     this.client = new ClusterClient({
       runtime,

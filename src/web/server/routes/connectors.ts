@@ -3,7 +3,6 @@ import { z } from 'zod';
 import type { ConnectorAdmin } from '../../../admin/connectors/connector-admin.ts';
 import type { ConnectorUnknown } from '../../../admin/connectors/types.ts';
 import type { Cluster } from '../cluster.ts';
-import { CONNECT_CONFIGS_MASK } from '../cluster-policy.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { WHOLE_CLUSTER } from '../permissions.ts';
@@ -71,7 +70,7 @@ export const connectorRoutes = [
       const admin = connectorsOf(cluster);
       const { instances, topics, offsets, ...rest } = await admin.describe(input.name);
       const { masks = [], hiddenTopics = [] } = cluster.policy;
-      const hidesRecords = hiddenTopics.length > 0 || masks.some((rule) => rule !== CONNECT_CONFIGS_MASK);
+      const hidesRecords = hiddenTopics.length > 0 || masks.length > 0;
       const showsTraces = access.can(hidesRecords ? 'admin' : 'read-messages', WHOLE_CLUSTER);
       const isHidden = (partition: string) => hiddenTopics.some((topic) => partition.includes(`"${topic}"`));
       return {

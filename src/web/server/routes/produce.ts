@@ -1,6 +1,7 @@
 /** Producing a message to a topic, and the schemas that the message must fit. */
 
 import { z } from 'zod';
+import { holdsConnectSecrets } from '../../../admin/connectors/internal-records.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import { positionSchema, topicSchema as topic } from '../messages/message.ts';
@@ -8,6 +9,7 @@ import { encodeWithSchema } from '../messages/schemas.ts';
 import { type SchemasInUse, schemasInUse } from '../messages/schemas-in-use.ts';
 import { openTopic } from '../messages/topic-reader.ts';
 import { describeTopicSchema, topicSchemaSchema } from '../messages/topic-schema.ts';
+import { EVERYTHING } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 
 const PRODUCER_SETTINGS = { lingerMs: 0, maxBlockMs: 8_000, deliveryTimeoutMs: 15_000 };
@@ -46,7 +48,7 @@ export const produceRoutes = [
         .default([]),
     }),
     output: positionSchema,
-    handle: async ({ cluster, input, body, audit }) => {
+    handle: async ({ cluster, access, input, body, audit }) => {
       // Fails at once if the topic or the partition does not exist, instead of creating the topic or waiting for it.
       (await openTopic(cluster, { ...input, partition: body.partition }, false)).browser.close();
       const encoded = async (part: SchemaPart) => {
@@ -55,6 +57,8 @@ export const produceRoutes = [
         return isJson ? encodeWithSchema(cluster, input.topic, part, data) : bytesOf(data);
       };
       const data = { key: await encoded('key'), value: await encoded('value') };
+      // In the config topic, such a record creates or edits a connector.
+      if (cluster.policy.protectsConnectConfigs && holdsConnectSecrets(data)) access.require('admin', EVERYTHING);
       const producer = new Producer(cluster.client, PRODUCER_SETTINGS);
       try {
         const headers = body.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }));

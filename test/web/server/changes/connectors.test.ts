@@ -1,5 +1,6 @@
 /** The permissions, previews and audit entries of the connector routes. */
 import { expect, it } from 'vitest';
+import { startBroker } from '../../../../src/entry/broker.ts';
 import { runTool } from '../../../support/run-tool.ts';
 import { FAILED_CONNECTOR, startStubWorker } from '../../../support/stub-worker.ts';
 import { startSite } from '../access/support.ts';
@@ -51,4 +52,37 @@ it('shows and changes a connector according to the role, and never reveals a sec
   expect((await runTool(args, { stdin })).stderr).toContain('pin contains the placeholder [new secret]');
   expect((await runTool(args, { stdin: stdin.replace('[new secret]', 's3cr3t-3') })).exitCode).toBe(0);
   expect(JSON.parse(worker.requests.at(-1)?.body ?? '')).toEqual(stored);
+});
+
+it("masks Connect's config records in a topic of any name, and lets only an administrator produce them", async () => {
+  await using broker = await startBroker();
+  const { bootstrapServers } = broker;
+  const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
+  const clusters = [
+    { name: 'test', settings, connect: { url: (await startStubWorker(FAILED_CONNECTOR)).url } },
+    { name: 'plain', settings },
+  ];
+  await using site = await startSite({ hasAccounts: true, clusters });
+  const as = async (role: string) => {
+    const { stdout } = await site.command(`add-token ${role} --role ${role}`);
+    return site.caller({ authorization: `Bearer ${stdout.trim()}` });
+  };
+  const [admin, operator] = [await as('admin'), await as('operator')];
+  await admin.call(`POST ${C}/changes/create-topic`, { topic: 'state', partitions: 1 });
+  const messages = `${C}/topics/state/messages`;
+  const config = { key: 'connector-db', value: '{"properties":{"password":"s3cr3t"}}' };
+  expect(await operator.status(`POST ${messages}`, config)).toBe(403);
+  expect(await admin.status(`POST ${messages}`, config)).toBe(200);
+  expect(await operator.status(`POST ${messages}`, { key: 'connector-7', value: 'round' })).toBe(200);
+
+  const search = async (body: object, path = messages) => {
+    const { json } = await admin.call(`POST ${path}/search`, { order: 'oldest', ...body });
+    return json.messages.map(({ value }: { value: { text: string } }) => value.text);
+  };
+  expect(await search({})).toEqual(['***', 'round']);
+  expect(await search({ keyDecoder: 'hex', valueDecoder: 'hex' })).toEqual(['***', '726f756e64']);
+  expect(await search({ where: 's3cr3t' })).toEqual([]);
+  expect((await admin.call(`GET ${messages}/0/0?valueDecoder=hex`)).json.value).toMatchObject({ base64: btoa('***') });
+  expect((await admin.call(`GET ${messages}/export`)).text).toContain('"value":"***"');
+  expect(await search({}, '/clusters/plain/topics/state/messages')).toEqual([config.value, 'round']);
 });
