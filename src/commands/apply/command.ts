@@ -2,6 +2,7 @@
 
 import { type ClusterFile, parseClusterFile } from '../../admin/apply/cluster-file.ts';
 import { readClusterState } from '../../admin/apply/cluster-state.ts';
+import { checkConnectTopics } from '../../admin/apply/connect-topics.ts';
 import type { ConnectorChange } from '../../admin/apply/connectors.ts';
 import { diffLines } from '../../admin/apply/diff-text.ts';
 import { executePlan, preparePlan } from '../../admin/apply/execute.ts';
@@ -58,6 +59,7 @@ export default class Apply extends Command<void> {
         file,
         prune.filter((kind) => kind !== 'connectors'),
       );
+      const connectWarnings = await checkConnectTopics(cluster, file, brokerPlan);
       const connectors = await this.#planConnectors(file, prune.includes('connectors'));
       const plan: Plan = {
         changes: [...brokerPlan.changes, ...(connectors?.changes ?? [])],
@@ -65,6 +67,7 @@ export default class Apply extends Command<void> {
       };
       if (!isJson) await this.#printDiff(plan);
       reportWarnings(context, await planWarnings(cluster, brokerPlan));
+      for (const warning of connectWarnings) context.output.err(`kts: ${printable(warning)}\n`);
       if (!isDryRun) {
         await this.#confirmDeletions(plan);
         await executePlan(cluster, file, brokerPlan);

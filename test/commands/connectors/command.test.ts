@@ -151,3 +151,27 @@ connectors:
   expect((await apply(exported)).stderr).toContain('db.password contains the placeholder [hidden]');
   expect(await worker.get('/connectors')).toEqual([]);
 });
+
+it("warns before it prunes a worker's topics, and rejects that if the file has connectors", async () => {
+  const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'pruned'));
+  const selection = ['--bootstrap-server', broker.bootstrapServers, '--connect-url', worker.url];
+  const prune = (stdin: string, ...args: string[]) =>
+    runTool(['apply', ...selection, '-f', '-', '--prune', 'topics', ...args], { stdin });
+  const file = path.join(temporaryFolder(), 'in.txt');
+  fs.writeFileSync(file, 'one\n');
+  await worker.put('source', { 'connector.class': 'FileStreamSource', file, topic: 'pruned-lines' });
+  await expect.poll(() => worker.get('/connectors/source/offsets'), WAIT).toMatchObject({ offsets: [{}] });
+  await worker.untilStates('source', 'RUNNING', 'RUNNING');
+
+  const warned = await prune('version: 1\ntopics: []', '--dry-run');
+  expect(warned).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('- topic pruned-configs') });
+  expect(warned.stderr.match(/(?<=topic pruned-).*(?= of Kafka Connect)/g)).toEqual([
+    'configs holds the configs',
+    'offsets holds the source offsets',
+    'status holds the states',
+  ]);
+  const rejected = await prune('version: 1\ntopics: []\nconnectors: []', '--force');
+  expect(rejected).toMatchObject({ exitCode: 4, stdout: '', stderr: expect.stringContaining('pruned-configs') });
+  const exported = await runTool(['apply', ...selection, '--export']);
+  expect((await prune(exported.stdout)).stdout).toBe('Nothing to change.\n');
+});

@@ -1,0 +1,42 @@
+/** Reads a bounded sample of a topic, for a warning that depends on the topic's records. */
+import { KtsError } from '../../base/kts-error.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { isUnreachable } from '../../client/unreachable-error.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
+import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
+import { RecordBrowser } from '../records/browser.ts';
+import type { RecordView } from '../records/record-view.ts';
+
+const SAMPLED_RECORDS = 20;
+const SAMPLED_PARTITIONS = 8;
+const IDLE_TIMEOUT_MS = 3_000;
+
+/** Whether any of the newest records of a few partitions matches. Returns undefined if they cannot be read. */
+export async function sampleHas(
+  cluster: ClusterClient,
+  topic: string,
+  isMatch: (record: RecordView) => boolean,
+): Promise<boolean | undefined> {
+  let browser: RecordBrowser | undefined;
+  try {
+    browser = await RecordBrowser.open(cluster, { topics: [topic], waits: BRIEF_WAITS });
+    const { starts: firsts, readableEnds, ends } = await browser.plan({ from: undefined, to: { kind: 'latest' } });
+    const endOf = new Map(readableEnds.map(({ partition, offset }) => [partition, offset]));
+    const starts = firsts
+      .filter(({ partition, offset }) => offset < (endOf.get(partition) ?? 0))
+      .slice(0, SAMPLED_PARTITIONS)
+      .map((one) => ({ ...one, offset: Math.max(one.offset, (endOf.get(one.partition) ?? 0) - SAMPLED_RECORDS) }));
+    const progress = { count: 0, stopped: false };
+    const visit = (record: RecordView) => {
+      progress.stopped ||= isMatch(record);
+    };
+    if (starts.length > 0) await browser.read({ starts, ends }, { progress, visit, idleTimeoutMs: IDLE_TIMEOUT_MS });
+    if (progress.stopped) return true;
+    return browser.gaps.length > 0 || (starts.length > 0 && progress.count === 0) ? undefined : false;
+  } catch (error) {
+    if (error instanceof KafkaError || error instanceof KtsError || isUnreachable(error)) return undefined;
+    throw error;
+  } finally {
+    browser?.close();
+  }
+}
