@@ -59,6 +59,7 @@ check('the tarball holds the build with its types, the pages, the examples, and 
     'dist/broker.js',
     'dist/kafkajs.js',
     'dist/plugin.js',
+    'dist/connect.js',
   ]) {
     if (!names.includes(name)) throw new Error(`${name} is missing`);
   }

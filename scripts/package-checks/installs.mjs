@@ -65,7 +65,7 @@ export function checkInstalls() {
       lib: ['es2024', 'esnext.disposable'],
     };
     const compile = (module, extensions) => {
-      const files = ['embedded', 'kafkajs', 'schemas', 'plugin', 'testing'].flatMap((name) =>
+      const files = ['embedded', 'kafkajs', 'schemas', 'plugin', 'connect', 'testing'].flatMap((name) =>
         extensions.map((extension) => {
           example(`${name}.ts.txt`, `${name}.${extension}`);
           return `${name}.${extension}`;

@@ -22,7 +22,7 @@ const lock = JSON.parse(read('package-lock.json')) as {
 };
 
 describe('the manifest', () => {
-  it('has exactly eight exports', () => {
+  it('has exactly nine exports', () => {
     expect(Object.keys(manifest.exports)).toEqual([
       '.',
       './client',
@@ -30,6 +30,7 @@ describe('the manifest', () => {
       './kafkajs',
       './schemas',
       './plugin',
+      './connect',
       './testing',
       './package.json',
     ]);
