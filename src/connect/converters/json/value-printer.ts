@@ -22,6 +22,9 @@ export type Printer = (value: Value) => string;
 
 const NEEDS_ESCAPE = /["\\\x00-\x1f\ud800-\udfff]/;
 const ESCAPED = new RegExp(NEEDS_ESCAPE.source, 'g');
+/** The characters for which `JSON.stringify` may differ from Jackson. */
+const NEEDS_HEX = /[\x00-\x07\x0b\x0e-\x1f\ud800-\udfff]/;
+const MAX_REPEATED_LENGTH = 256;
 
 /** Jackson writes upper-case hex digits, and escapes each half of a surrogate pair. */
 function escapeCharacter(character: string): string {
@@ -30,7 +33,8 @@ function escapeCharacter(character: string): string {
 }
 
 export function jsonString(text: string): string {
-  return `"${NEEDS_ESCAPE.test(text) ? text.replace(ESCAPED, escapeCharacter) : text}"`;
+  if (!NEEDS_ESCAPE.test(text)) return `"${text}"`;
+  return NEEDS_HEX.test(text) ? `"${text.replace(ESCAPED, escapeCharacter)}"` : JSON.stringify(text);
 }
 
 function floatJson(value: number, text: (value: number) => string): string {
@@ -114,10 +118,35 @@ function mapPrinter({ keys, values }: MapSchema, settings: PrintSettings, other:
   return (value) => (value instanceof Map ? mapJson(value, form, key, item) : other(value));
 }
 
+/** Prints a field with its label. Most fields of a change event repeat the previous record's value, and reuse its text. */
+function memberPrinter(label: string, print: Printer): Printer {
+  let previous: Value = Number.NaN;
+  let repeated: string | undefined;
+  return (value) => {
+    if (value === previous) {
+      repeated ??= [label, print(value)].join('');
+      return repeated;
+    }
+    const text = label + print(value);
+    // An object may be changed in place, and -0 equals 0.
+    if (
+      value === null ||
+      typeof value === 'bigint' ||
+      (typeof value === 'string' && text.length <= MAX_REPEATED_LENGTH)
+    ) {
+      previous = value;
+      repeated = undefined;
+    }
+    return text;
+  };
+}
+
 function structPrinter(schema: StructSchema, settings: PrintSettings, other: Printer): Printer {
-  // Joining makes a label one flat string, which is cheaper to copy into each record than a concatenation.
-  const labels = schema.fields.map(({ name }, index) => [index === 0 ? '' : ',', jsonString(name), ':'].join(''));
-  const printers = schema.fields.map((field) => compilePrinter(field.schema, settings));
+  const printers = schema.fields.map((field, index) => {
+    // Joining makes a label one flat string, which is cheaper to copy into each record than a concatenation.
+    const label = [index === 0 ? '' : ',', jsonString(field.name), ':'].join('');
+    return memberPrinter(label, compilePrinter(field.schema, settings));
+  });
   let lastEqual = schema;
   return (value) => {
     if (!(value instanceof Struct)) return other(value);
@@ -129,9 +158,7 @@ function structPrinter(schema: StructSchema, settings: PrintSettings, other: Pri
     let text = '{';
     let index = 0;
     try {
-      for (; index < printers.length; index++) {
-        text += (labels[index] as string) + (printers[index] as Printer)(values[index] as Value);
-      }
+      for (; index < printers.length; index++) text += (printers[index] as Printer)(values[index] as Value);
     } catch (error) {
       throw DataError.inField(error, schema.fields[index]?.name as string);
     }

@@ -34,6 +34,19 @@ describe('JsonConverter', () => {
     );
   });
 
+  it('writes repeated, changed and reused values of consecutive records', async () => {
+    const converter = await createConverter('Json', PLAIN);
+    const schema = structWith({ text: OPTIONAL.string, zero: REQUIRED.float64, bytes: REQUIRED.bytes });
+    const bytes = Buffer.alloc(1);
+    const long = 'x'.repeat(300);
+    for (const [index, text] of ['a"\\\n', 'a"\\\n', long, long, 'a"\\\n', null, null, 'b', 'b', 'b'].entries()) {
+      const zero = index % 2 === 0 ? 0 : -0;
+      bytes[0] = index;
+      const encoded = await converter.encode('t', { schema, value: structOf(schema, { text, zero, bytes }) });
+      expect(JSON.parse(String(encoded))).toEqual({ text, zero, bytes: bytes.toString('base64') });
+    }
+  });
+
   it('reads what it writes, and rejects truncated or mutated records as bad data', async () => {
     const converter = await createConverter('Json', {
       'replace.null.with.default': 'false',
